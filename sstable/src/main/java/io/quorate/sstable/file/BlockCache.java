@@ -1,7 +1,6 @@
 package io.quorate.sstable.file;
 
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
-import static java.lang.foreign.ValueLayout.JAVA_INT;
 
 import io.quorate.sstable.row.ByteWriter;
 import java.lang.foreign.MemorySegment;
@@ -24,10 +23,16 @@ import org.slf4j.LoggerFactory;
  * others are dropped. This is the second-chance algorithm (Corbató, A Paging Experiment with the
  * Multics System, 1968), for a region at a time.
  *
- * <p>An SSTable finds its blocks by number, in an array of positions. A position counts the bytes
- * since the start of the cache, so none occurs twice. Readers take no lock: they copy the block,
- * and then look whether it still has the same position. It loses the position before its bytes are
- * overwritten.
+ * <p>An SSTable finds its blocks by number, in an array of <em>places</em>:
+ *
+ * <pre>
+ * place := region number, 30 bits | offset / 8, 15 bits | length, 18 bits | was read, 1 bit
+ * </pre>
+ *
+ * <p>A region gets a new number each time that it is reused, so a place occurs again only after
+ * hundreds of millions of regions. Readers take no lock: they copy the block, and then check that
+ * it still has the same place. It loses the place before its bytes are overwritten. The place has
+ * the length, so that the copy need not wait for a first access to the region.
  */
 public final class BlockCache {
   private static final Logger LOG = LoggerFactory.getLogger(BlockCache.class);
@@ -36,9 +41,10 @@ public final class BlockCache {
   private static final int MOST_REGION_BYTES = 256 << 10;
 
   private static final int LEAST_REGIONS = 8;
-  private static final int HEADER_BYTES = Integer.BYTES;
 
-  /** The lowest bit of a place tells whether the block was read; the others are its position. */
+  private static final int NUMBER_SHIFT = 34;
+  private static final int OFFSET_SHIFT = 19;
+  private static final int LENGTH_SHIFT = 1;
   private static final long WAS_READ = 1;
 
   private static final long ABSENT = 0;
@@ -71,7 +77,7 @@ public final class BlockCache {
     final MemorySegment memory;
     OfTable[] tables = new OfTable[16];
     int[] blocks = new int[16];
-    int[] offsets = new int[16];
+    long[] places = new long[16];
     int count;
     int usedBytes;
 
@@ -79,16 +85,16 @@ public final class BlockCache {
       this.memory = memory;
     }
 
-    void add(OfTable table, int block, int length) {
+    void add(OfTable table, int block, long place) {
       if (count == blocks.length) {
         tables = Arrays.copyOf(tables, 2 * count);
         blocks = Arrays.copyOf(blocks, 2 * count);
-        offsets = Arrays.copyOf(offsets, 2 * count);
+        places = Arrays.copyOf(places, 2 * count);
       }
       tables[count] = table;
       blocks[count] = block;
-      offsets[count++] = usedBytes;
-      usedBytes += storedBytes(length);
+      places[count++] = place;
+      usedBytes += storedBytes(lengthOf(place));
     }
   }
 
@@ -110,7 +116,7 @@ public final class BlockCache {
   }
 
   private static int storedBytes(int length) {
-    return (HEADER_BYTES + length + Long.BYTES - 1) / Long.BYTES * Long.BYTES;
+    return (length + Long.BYTES - 1) / Long.BYTES * Long.BYTES;
   }
 
   /** Frees the memory as soon as no SSTable is open, since a read may still use it. */
@@ -163,18 +169,12 @@ public final class BlockCache {
       if (place == ABSENT) {
         return false;
       }
-      long position = place >>> 1;
-      int index = (int) (position / regionBytes % regions.length);
-      Region region = Objects.requireNonNull(regions[index]);
-      int offset = (int) (position % regionBytes);
-      int length = region.memory.get(JAVA_INT, offset);
-      if (length <= 0 || length > regionBytes - offset - HEADER_BYTES) {
-        return false; // overwritten meanwhile
-      }
+      Region region =
+          Objects.requireNonNull(regions[(int) (place >>> NUMBER_SHIFT) % regions.length]);
+      int length = lengthOf(place);
       target.clear();
       target.reserve(length);
-      MemorySegment.copy(
-          region.memory, JAVA_BYTE, offset + HEADER_BYTES, target.bytes(), 0, length);
+      MemorySegment.copy(region.memory, JAVA_BYTE, offsetOf(place), target.bytes(), 0, length);
       VarHandle.acquireFence();
       if ((places.getOpaque(block) | WAS_READ) != (place | WAS_READ) || this.places == null) {
         return false; // overwritten meanwhile
@@ -188,7 +188,7 @@ public final class BlockCache {
 
     /** Adds a block, unless another thread is adding one. */
     void put(int block, byte[] content, int length) {
-      if (storedBytes(length) <= regionBytes && adding.tryLock()) {
+      if (length < regionBytes && adding.tryLock()) {
         try {
           AtomicLongArray places = this.places;
           if (places != null && places.get(block) == ABSENT) {
@@ -216,15 +216,28 @@ public final class BlockCache {
       }
     }
     int offset = region.usedBytes;
-    region.memory.set(JAVA_INT, offset, length);
-    MemorySegment.copy(content, 0, region.memory, JAVA_BYTE, offset + HEADER_BYTES, length);
-    region.add(table, block, length);
-    places.setRelease(block, place(offset));
+
+    MemorySegment.copy(content, 0, region.memory, JAVA_BYTE, offset, length);
+    long place = place(offset, length);
+    region.add(table, block, place);
+    places.setRelease(block, place);
   }
 
   /** The place of a block in the newest region. */
-  private long place(int offset) {
-    return (newest * regionBytes + offset) << 1;
+  private long place(int offset, int length) {
+    // A multiple of the length of the ring, so that the number still tells the index.
+    long numbers = (1L << (Long.SIZE - NUMBER_SHIFT)) / regions.length * regions.length;
+    return (newest % numbers) << NUMBER_SHIFT
+        | (long) (offset / Long.BYTES) << OFFSET_SHIFT
+        | (long) length << LENGTH_SHIFT;
+  }
+
+  private static int offsetOf(long place) {
+    return ((int) (place >>> OFFSET_SHIFT) * Long.BYTES) & (MOST_REGION_BYTES - 1);
+  }
+
+  private static int lengthOf(long place) {
+    return (int) (place >>> LENGTH_SHIFT) & (MOST_REGION_BYTES - 1);
   }
 
   private int newestIndex() {
@@ -278,11 +291,11 @@ public final class BlockCache {
 
   /** Takes the places of a region's blocks away. Returns which of the blocks were read. */
   private boolean[] removeBlocks(Region region) {
-    long start = (newest - regions.length) * regionBytes;
+
     boolean[] wereRead = new boolean[region.count];
     for (int i = 0; i < region.count; i++) {
       AtomicLongArray places = region.tables[i].places;
-      long place = (start + region.offsets[i]) << 1;
+      long place = region.places[i];
       if (places != null && (places.get(region.blocks[i]) | WAS_READ) == (place | WAS_READ)) {
         wereRead[i] = (places.getAndSet(region.blocks[i], ABSENT) & WAS_READ) != 0;
       }
@@ -296,12 +309,13 @@ public final class BlockCache {
     AtomicLongArray places = table.places;
     if (places != null) {
       int block = region.blocks[i];
-      int from = region.offsets[i];
+      int from = offsetOf(region.places[i]);
       int to = region.usedBytes;
-      int length = region.memory.get(JAVA_INT, from);
+      int length = lengthOf(region.places[i]);
       MemorySegment.copy(region.memory, from, region.memory, to, storedBytes(length));
-      region.add(table, block, length);
-      places.setRelease(block, place(to));
+      long place = place(to, length);
+      region.add(table, block, place);
+      places.setRelease(block, place);
     }
   }
 }

@@ -16,6 +16,12 @@ final class BlockCursor {
   private int entryOffset;
   private int nextOffset;
 
+  /** Number of bytes that the current key shares with the previous key. */
+  private int shared;
+
+  /** Number of the other bytes of the current key. They precede the value. */
+  private int rest;
+
   byte[] key = new byte[64];
   int keyLength;
   int valueOffset;
@@ -44,28 +50,38 @@ final class BlockCursor {
     if (nextOffset >= restartsOffset) {
       return false;
     }
+    readLengths();
+    completeKey();
+    return true;
+  }
+
+  /** Copies the bytes of the current key that follow the shared bytes. */
+  private void completeKey() {
+    int length = shared + rest;
+    if (length > key.length) {
+      key = Arrays.copyOf(key, 2 * length);
+    }
+    System.arraycopy(content, valueOffset - rest, key, shared, rest);
+    keyLength = length;
+  }
+
+  /** Moves to the next entry without copying its key. */
+  private void readLengths() {
     entryOffset = nextOffset;
-    int shared = content[nextOffset];
-    int rest = content[nextOffset + 1];
+    shared = content[nextOffset];
+    rest = content[nextOffset + 1];
     valueLength = content[nextOffset + 2];
-    int keyAt = nextOffset + 3;
+    int restOffset = nextOffset + 3;
     if ((shared | rest | valueLength) < 0) {
       // A length of more than one byte, which is rare.
       in.over(content, nextOffset, restartsOffset - nextOffset);
       shared = in.readUvarint();
       rest = in.readUvarint();
       valueLength = in.readUvarint();
-      keyAt = in.position();
+      restOffset = in.position();
     }
-    int length = shared + rest;
-    if (length > key.length) {
-      key = Arrays.copyOf(key, 2 * length);
-    }
-    System.arraycopy(content, keyAt, key, shared, rest);
-    keyLength = length;
-    valueOffset = keyAt + rest;
+    valueOffset = restOffset + rest;
     nextOffset = valueOffset + valueLength;
-    return true;
   }
 
   /** Moves to the first entry not below a key. */
@@ -81,9 +97,30 @@ final class BlockCursor {
       }
     }
     nextOffset = restart(Math.max(0, low - 1));
-    keyLength = 0;
-    while (next()) {
-      if (Arrays.compareUnsigned(key, 0, keyLength, bound, 0, length) >= 0) {
+    return scanTo(bound, length);
+  }
+
+  /**
+   * Moves from a restart to the first entry not below a key. The keys of skipped entries are not
+   * copied, and most of them take one comparison of a byte.
+   */
+  private boolean scanTo(byte[] bound, int length) {
+    int matched = 0; // bytes that the previous key shares with the bound
+    while (nextOffset < restartsOffset) {
+      readLengths();
+      if (shared > matched) {
+        continue; // this key has the byte that made the previous key lower than the bound
+      }
+      matched = shared;
+      int at = valueOffset - rest;
+      while (at < valueOffset && matched < length && content[at] == bound[matched]) {
+        at++;
+        matched++;
+      }
+      if (matched == length
+          || (at < valueOffset && Byte.compareUnsigned(content[at], bound[matched]) > 0)) {
+        completeKey();
+        System.arraycopy(bound, 0, key, 0, shared);
         return true;
       }
     }

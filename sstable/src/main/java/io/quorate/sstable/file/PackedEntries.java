@@ -20,7 +20,9 @@ final class PackedEntries {
   private final Partitioner partitioner;
   private final ByteReader in = new ByteReader();
 
-  byte[] key = new byte[128];
+  /** Allocated with the first block, because reads from the cache have no packed blocks. */
+  byte[] key = RowKeys.LOWEST;
+
   int keyLength;
 
   /** Number of bytes that the key shares with the previous key. */
@@ -50,6 +52,9 @@ final class PackedEntries {
    * entry.
    */
   void over(byte[] packed, int length) {
+    if (key.length == 0) {
+      key = new byte[128];
+    }
     in.over(packed, 0, length - Integer.BYTES);
     keyLength = 0;
     partitionLength = 0;
