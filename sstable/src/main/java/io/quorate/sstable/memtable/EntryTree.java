@@ -104,6 +104,8 @@ final class EntryTree {
 
   /**
    * Path to the last leaf that was searched: the nodes, and the index of the child taken in each.
+   * The nodes are stored only when the leaf has to be replaced, because storing a reference in an
+   * old object costs a memory fence.
    */
   private Inner[] path = new Inner[8];
 
@@ -154,7 +156,7 @@ final class EntryTree {
     Inner inner = root;
     for (int level = 0; level < height; level++) {
       int child = childFor(inner, key, length);
-      path[level] = inner;
+
       pathChildren[level] = child;
       inner = level + 1 < height ? inner.inner(child) : inner;
     }
@@ -267,7 +269,13 @@ final class EntryTree {
   private void addToLeaf(long[] leaf, int position, long word) {
     if (1 + count(leaf) < leaf.length) {
       insert(leaf, position, word);
-    } else if (count(leaf) < FANOUT) {
+      return;
+    }
+    path[0] = root;
+    for (int level = 1; level < height; level++) {
+      path[level] = path[level - 1].inner(pathChildren[level - 1]);
+    }
+    if (count(leaf) < FANOUT) {
       insert(replaceLeaf(leaf, count(leaf)), position, word);
     } else {
       splitLeaf(leaf, position, word);

@@ -33,8 +33,7 @@ public final class Memtable {
 
   private final Entries entries = new Entries();
   private final EntryTree tree = new EntryTree(entries);
-  private final FragmentReader fragment = new FragmentReader();
-  private final RowReader row = new RowReader();
+
   private final RowMerger merger = new RowMerger();
   private final ByteWriter key = new ByteWriter(128);
   private final ByteWriter range = new ByteWriter(64);
@@ -57,6 +56,8 @@ public final class Memtable {
     StoreKey.writePartition(
         key, mutation.token(), bytes, mutation.keyOffset(), mutation.keyLength());
     int partitionLength = key.length();
+    // A new reader is cheaper than a reused one, whose references the collector has to track.
+    FragmentReader fragment = new FragmentReader();
     fragment.reset(bytes, mutation.fragmentOffset(), mutation.fragmentLength());
     if (!fragment.partitionDeletion().isNone()) {
       putDeletion(fragment.partitionDeletion());
@@ -78,6 +79,14 @@ public final class Memtable {
     if (tree.added) {
       return;
     }
+    RowReader stored =
+        new RowReader()
+            .reset(
+                entries.valueBytes(entry), entries.valueOffset(entry), entries.valueLength(entry));
+    if (RowMerger.replaces(new RowReader().reset(body, offset, length), stored)) {
+      entries.setValue(entry, body, offset, length, length * 2);
+      return;
+    }
     merger.begin();
     merger.add(entries.valueBytes(entry), entries.valueOffset(entry), entries.valueLength(entry));
     merger.add(body, offset, length);
@@ -88,7 +97,7 @@ public final class Memtable {
   }
 
   private void noteTimestamps(byte[] body, int offset, int length) {
-    row.reset(body, offset, length);
+    RowReader row = new RowReader().reset(body, offset, length);
     if (row.hasLiveness()) {
       minTimestampMicros = Math.min(minTimestampMicros, row.livenessTimestampMicros());
     }

@@ -89,6 +89,25 @@ public final class RowMerger {
     return remains;
   }
 
+  /**
+   * Returns true if the merge of two bodies is known to equal the newer one. This is the common
+   * case of a row that is overwritten: the same cells with greater timestamps. Moves both readers.
+   */
+  public static boolean replaces(RowReader newer, RowReader older) {
+    if (((newer.flags() | older.flags()) & ~RowReader.LIVENESS) != 0
+        || newer.livenessTimestampMicros() < older.livenessTimestampMicros()) {
+      return false;
+    }
+    while (older.nextCell()) {
+      if (!newer.nextCell()
+          || RowReader.compareCells(newer, older) != 0
+          || newer.timestampMicros() <= older.timestampMicros()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   private Deletion mergeDeletion(Deletion cover, Purge purge) {
     Deletion greatest = Deletion.NONE;
     for (int i = 0; i < sourceCount; i++) {

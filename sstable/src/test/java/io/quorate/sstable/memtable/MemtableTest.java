@@ -2,9 +2,11 @@ package io.quorate.sstable.memtable;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.sstable.row.Deletion;
 import io.quorate.sstable.row.EntryCursorChecks;
 import io.quorate.sstable.row.FragmentAssembler;
 import io.quorate.sstable.row.FragmentMerger;
+import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.PartitionCursor;
@@ -14,6 +16,7 @@ import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.RandomFragments;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.RowMerger;
+import io.quorate.sstable.row.RowReader;
 import io.quorate.sstable.row.Slice;
 import io.quorate.sstable.row.StoreKey;
 import java.io.IOException;
@@ -207,5 +210,46 @@ class MemtableTest {
       least = Math.min(least, memory.getHeapMemoryUsage().getUsed());
     }
     return least;
+  }
+
+  /** An overwrite skips the merge only if the result is the same. */
+  @Test
+  void aRowThatReplacesAnotherIsTheirMerge() {
+    Random random = new Random(1);
+    int replaced = 0;
+    for (int i = 0; i < 20_000; i++) {
+      byte[] older = plainRow(random);
+      byte[] newer = plainRow(random);
+      if (RowMerger.replaces(
+          new RowReader().reset(newer, 0, newer.length),
+          new RowReader().reset(older, 0, older.length))) {
+        RowMerger merger = new RowMerger();
+        merger.add(older, 0, older.length);
+        merger.add(newer, 0, newer.length);
+        merger.merge(Deletion.NONE, RowMerger.NEVER_SECONDS, Purge.NONE);
+        assertThat(Arrays.copyOf(merger.bytes(), merger.length())).isEqualTo(newer);
+        replaced++;
+      }
+    }
+    assertThat(replaced).isGreaterThan(100);
+  }
+
+  private static byte[] plainRow(Random random) {
+    FragmentWriter writer =
+        new FragmentWriter().begin(TABLE, 0, new byte[] {1}).beginRow(new byte[] {0x40});
+    if (random.nextBoolean()) {
+      writer.rowLiveness(random.nextInt(3));
+    }
+    for (int column = 0; column < 3; column++) {
+      if (column == 1 || random.nextBoolean()) {
+        writer.cell(column, null, random.nextInt(3), new byte[] {(byte) random.nextInt(3)});
+      }
+    }
+    Mutation mutation = Mutation.of(writer.endRow().finish());
+    FragmentReader row =
+        new FragmentReader()
+            .reset(mutation.bytes(), mutation.fragmentOffset(), mutation.fragmentLength());
+    row.next();
+    return Arrays.copyOfRange(row.bytes(), row.bodyOffset(), row.bodyOffset() + row.bodyLength());
   }
 }
