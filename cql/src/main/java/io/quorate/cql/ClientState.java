@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 /** The CQL state of a client connection. Owned by the connection's shard; not thread-safe. */
 public final class ClientState {
   private @Nullable String keyspace;
+  private long executions;
   private final FragmentWriter writer = new FragmentWriter();
   private final MemoryBudget.Account memory;
 
@@ -35,5 +36,10 @@ public final class ClientState {
   /** A reusable writer for encoding mutations. */
   FragmentWriter writer() {
     return writer;
+  }
+
+  /** Counts an execution of a prepared statement. Returns the number of earlier ones. */
+  long countExecution() {
+    return executions++;
   }
 }

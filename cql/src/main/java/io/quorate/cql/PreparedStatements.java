@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 final class PreparedStatements {
   private static final long MAX_BYTES = 32L << 20;
 
+  /** A prime, so that a client with a cycle of statements mostly gets each of them recorded. */
+  private static final int RECORDED_SHARE = 31;
+
   private final Coordinator coordinator;
   private final SystemTables system;
   private final Cache<Md5, PreparedStatement> cache =
@@ -99,5 +102,17 @@ final class PreparedStatements {
           new ErrorDetails.Unprepared(id));
     }
     return statement;
+  }
+
+  /**
+   * As {@link #known(Md5)}, but only a sample of the executions counts for the eviction. To record
+   * a use, the cache writes to memory that all shards share.
+   *
+   * @param executions number of earlier executions on the connection
+   */
+  PreparedStatement known(Md5 id, long executions) {
+    PreparedStatement statement =
+        executions % RECORDED_SHARE == 0 ? null : cache.policy().getIfPresentQuietly(id);
+    return statement != null && statement.isOf(coordinator.metadata()) ? statement : known(id);
   }
 }

@@ -154,7 +154,7 @@ public final class QueryProcessor {
         answer,
         () ->
             run(
-                prepared.known(request.statementId()),
+                prepared.known(request.statementId(), client.countExecution()),
                 request.parameters(),
                 request.resultMetadataId(),
                 client,
@@ -333,6 +333,11 @@ public final class QueryProcessor {
     return services.clock().nanos() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
   }
 
+  /** Returns the deadline of a frequent kind of request, mostly without reading the clock. */
+  private long deadlineNanos(ResponseReceiver request, long timeoutMillis) {
+    return request.startNanos(services.clock()) + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+  }
+
   private void run(
       PreparedStatement statement,
       QueryParameters given,
@@ -392,7 +397,7 @@ public final class QueryProcessor {
       scan(plan, context, knownMetadata, answer);
       return;
     }
-    long deadlineNanos = deadlineNanos(timeouts.readMillis());
+    long deadlineNanos = deadlineNanos(answer, timeouts.readMillis());
     if (keys.size() != 1
         || !coordinator.answersAlone(plan.table(), keys.getFirst().token(), level)) {
       SelectExecution.start(plan, keys, context, deadlineNanos, knownMetadata, answer);
@@ -562,7 +567,7 @@ public final class QueryProcessor {
     }
     List<TableMutation> merged = BatchMerge.byPartition(mutations);
     answer.begins(merged.size() > 1 ? RequestKind.BATCH : RequestKind.WRITE, level);
-    long deadlineNanos = deadlineNanos(timeouts.writeMillis());
+    long deadlineNanos = deadlineNanos(answer, timeouts.writeMillis());
     if (merged.isEmpty()) {
       answer.accept(Response.VoidResult.INSTANCE);
     } else if (merged.size() == 1) {

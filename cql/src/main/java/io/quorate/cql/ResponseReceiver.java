@@ -1,6 +1,7 @@
 package io.quorate.cql;
 
 import io.quorate.coordinator.tracing.Trace;
+import io.quorate.environment.Clock;
 import io.quorate.protocol.CausalContext;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Response;
@@ -40,6 +41,15 @@ public interface ResponseReceiver extends Consumer<Response> {
    * given.
    */
   default void sees(CausalContext context) {}
+
+  /**
+   * Returns the monotonic time from which the time limit of the request counts. A receiver that
+   * knows a recent time saves the reading of the clock. Called on the shard that received the
+   * request.
+   */
+  default long startNanos(Clock clock) {
+    return clock.nanos();
+  }
 
   /** Returns the trace of the request; null for almost all requests, which are not traced. */
   default @Nullable Trace trace() {

@@ -420,6 +420,7 @@ final class CqlConnection implements Handler {
     requestBytes += underWay.bytes;
     try {
       session.process(request, underWay);
+      underWay.isInTurn = false;
     } catch (RuntimeException bug) {
       underWay.accept(FAILED);
       // The shard logs the exception. This connection and its other requests continue.
@@ -462,6 +463,9 @@ final class CqlConnection implements Handler {
     private int deletedRows;
     private boolean isAnswered;
 
+    /** False if the request continues in a later task, for example after it was planned. */
+    private boolean isInTurn = true;
+
     UnderWay(Envelope envelope, @Nullable Trace trace) {
       this.trace = trace;
       this.spoken = envelope.version();
@@ -480,6 +484,11 @@ final class CqlConnection implements Handler {
       if (trace != null) {
         RequestTracer.planned(trace, planned);
       }
+    }
+
+    @Override
+    public long startNanos(Clock now) {
+      return isInTurn ? turnBeganNanos : now.nanos();
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.quorate.cql.ExecutedStatement;
 import io.quorate.cql.QueryProcessor;
 import io.quorate.cql.RequestKind;
 import io.quorate.cql.ResponseReceiver;
+import io.quorate.environment.Clock;
 import io.quorate.environment.Environment;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.Shard;
@@ -80,6 +81,11 @@ final class Queries {
       @Override
       public void executes(ExecutedStatement statement) {
         answer.executes(statement);
+      }
+
+      @Override
+      public long startNanos(Clock clock) {
+        return answer.startNanos(clock);
       }
 
       @Override
