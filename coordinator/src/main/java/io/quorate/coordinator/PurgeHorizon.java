@@ -6,6 +6,7 @@ import io.quorate.coordinator.metadata.RepairRounds;
 import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.environment.Shards;
 import io.quorate.sstable.PurgeRule;
+import io.quorate.sstable.SnapshotManifest;
 import io.quorate.sstable.TableSettings;
 import io.quorate.sstable.compaction.CompactionSettings;
 import io.quorate.sstable.row.Mutation;
@@ -118,6 +119,41 @@ public final class PurgeHorizon implements PurgeRule {
       ClusterMetadata metadata, TableMetadata table, Mutation mutation, long nowSeconds) {
     long purgedSeconds = purgedBeforeSeconds(metadata, table, nowSeconds);
     return mutation.oldestMicros() < TimeUnit.SECONDS.toMicros(purgedSeconds);
+  }
+
+  /**
+   * Returns a timestamp above the tombstones that a snapshot may lack, and that may be purged
+   * before another repair round has been compared; {@link Long#MIN_VALUE} if there are none.
+   *
+   * <p>Tombstones are purged only if all replicas had them at the start of the newest round. So a
+   * later snapshot has them too, unless it lacks damaged files.
+   *
+   * @param isEmpty whether this node had no SSTables of the table when the import began
+   */
+  public static long purgedSinceSnapshot(
+      ClusterMetadata metadata,
+      TableMetadata table,
+      SnapshotManifest.Origin origin,
+      SnapshotManifest.TableFiles files,
+      boolean isEmpty,
+      long nowSeconds) {
+    boolean isSameTable = files.id().equals(table.id());
+    if (isEmpty && (!isSameTable || metadata.truncatedAt(table) > origin.epoch())) {
+      return Long.MIN_VALUE; // the table was created or truncated for the import
+    }
+    if (CompactionSettings.purgesByAge(table.options().compaction())) {
+      return TimeUnit.SECONDS.toMicros(purgedBeforeSeconds(metadata, table, nowSeconds));
+    }
+    RepairRounds rounds = metadata.repairRounds();
+    boolean hasAll =
+        isSameTable
+            && origin.epoch() >= Math.max(rounds.newest().number(), metadata.fence())
+            && rounds.horizonSeconds() >= rounds.purgedBeforeSeconds()
+            && files.files().stream().noneMatch(SnapshotManifest.DataFile::missing);
+    long seconds =
+        Math.max(
+            rounds.purgedBeforeSeconds(), rounds.equalSeconds() - rounds.newest().marginSeconds());
+    return hasAll || seconds == 0 ? Long.MIN_VALUE : TimeUnit.SECONDS.toMicros(seconds);
   }
 
   private static List<UUID> hostIds(List<NodeInfo> nodes) {

@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * to the tables, one table at a time. A failure before that changes nothing. The rows merge with
  * existing rows by their timestamps, as all writes do. To return to the state of the snapshot,
  * truncate the table first.
+ *
+ * <p>A snapshot may have rows that were deleted later. If their tombstones may have been purged,
+ * the rows would come back. So such a snapshot is refused ({@link PurgedTombstones}).
  */
 public final class SnapshotImport {
   private final FileSystem files;
@@ -77,13 +81,34 @@ public final class SnapshotImport {
    * @param layout layout of its rows, for messages
    * @param reads whether the table can read rows of a given layout
    * @param owned the tokens that this node owns
+   * @param purged tells which tombstones cannot delete imported rows any more
    */
-  public record Target(UUID id, String layout, Predicate<String> reads, List<TokenRange> owned) {
+  public record Target(
+      UUID id,
+      String layout,
+      Predicate<String> reads,
+      List<TokenRange> owned,
+      PurgedTombstones purged) {
 
     /** A table that reads rows of its own layout only. */
     public Target(UUID id, String layout, List<TokenRange> owned) {
-      this(id, layout, layout::equals, owned);
+      this(id, layout, layout::equals, owned, PurgedTombstones.IGNORED);
     }
+  }
+
+  /** The tombstones that a snapshot may lack, and that the table may have purged. */
+  @FunctionalInterface
+  public interface PurgedTombstones {
+    /** Accepts that deleted rows come back. */
+    PurgedTombstones IGNORED = (origin, table, isEmpty) -> Long.MIN_VALUE;
+
+    /**
+     * Returns a timestamp above all these tombstones; {@link Long#MIN_VALUE} if there are none. The
+     * result can grow during an import. Called on a background thread.
+     *
+     * @param isEmpty whether the table had no SSTables when the import began
+     */
+    long belowMicros(SnapshotManifest.Origin origin, TableFiles table, boolean isEmpty);
   }
 
   /**
@@ -109,8 +134,13 @@ public final class SnapshotImport {
   /** New SSTables that were not yet added to their table. */
   private record Staged(Table table, int generation, List<SSTable> sstables) {}
 
-  /** A file to import. */
-  private record Piece(Path path, DataFile file, Table table, List<TokenRange> owned) {
+  /**
+   * A file to import.
+   *
+   * @param purgedMicros gives the result of {@link PurgedTombstones} for the file
+   */
+  private record Piece(
+      Path path, DataFile file, Table table, List<TokenRange> owned, LongSupplier purgedMicros) {
     boolean isWhole() {
       return TokenRange.allContain(owned, file.minToken(), file.maxToken());
     }
@@ -135,7 +165,12 @@ public final class SnapshotImport {
       for (TableFiles table : source.getValue().tables()) {
         if (request.wanted().test(table.name())) {
           names.add(table.name());
-          addPieces(source.getKey(), table, pieces);
+          addPieces(
+              source.getKey(),
+              source.getValue().origin(),
+              table,
+              currentTokens(table, sources),
+              pieces);
         }
       }
     }
@@ -146,6 +181,7 @@ public final class SnapshotImport {
     task.begin(request.onlyVerify() ? bytes : 2 * bytes);
     CheckedCopy copy = new CheckedCopy(files, task);
     int damagedFiles = verify(pieces, copy);
+    refuseDeletedRows(pieces);
     if (request.onlyVerify()) {
       pieces.clear();
       staged.clear();
@@ -154,6 +190,8 @@ public final class SnapshotImport {
       for (Piece piece : pieces) {
         stage(piece, copy, task);
       }
+      refuseDeletedRows(pieces); // more tombstones may have been purged meanwhile
+
     } catch (IOException e) {
       staged.values().forEach(one -> engine.discard(one.sstables()));
       throw e;
@@ -189,6 +227,28 @@ public final class SnapshotImport {
     }
     pieces.removeAll(damaged);
     return damaged.size();
+  }
+
+  /** Fails if a file may have rows whose tombstones were purged. */
+  private void refuseDeletedRows(List<Piece> pieces) throws IOException {
+    for (Piece piece : pieces) {
+      long purgedMicros = piece.purgedMicros().getAsLong();
+      if (purgedMicros != Long.MIN_VALUE && oldestMicros(piece) < purgedMicros) {
+        throw new IOException(
+            "rows that were deleted after snapshot "
+                + request.name()
+                + " could come back: TRUNCATE the tables first, or accept this with --merge");
+      }
+    }
+  }
+
+  private long oldestMicros(Piece piece) throws IOException {
+    SSTable source = engine.openElsewhere(piece.path(), piece.file().number());
+    try {
+      return source.statistics().minTimestampMicros();
+    } finally {
+      source.release();
+    }
   }
 
   /** The snapshots with a name in a directory of exports, by the directories of their nodes. */
@@ -233,7 +293,33 @@ public final class SnapshotImport {
     return List.copyOf(absent);
   }
 
-  private void addPieces(Path host, TableFiles table, List<Piece> pieces) throws IOException {
+  /**
+   * Returns the tokens whose rows are taken from the snapshot of one node: the tokens that it
+   * owned, and those that no node owned. The second kind exists if rows moved between two
+   * snapshots.
+   */
+  private static List<TokenRange> currentTokens(
+      TableFiles table, Map<Path, SnapshotManifest> sources) {
+    List<TokenRange> tokens = new ArrayList<>(table.owned());
+    if (absent(sources).isEmpty()) {
+      tokens.addAll(
+          TokenRange.complement(
+              sources.values().stream()
+                  .flatMap(manifest -> manifest.tables().stream())
+                  .filter(other -> other.id().equals(table.id()))
+                  .flatMap(other -> other.owned().stream())
+                  .toList()));
+    }
+    return tokens;
+  }
+
+  private void addPieces(
+      Path host,
+      SnapshotManifest.Origin origin,
+      TableFiles table,
+      List<TokenRange> current,
+      List<Piece> pieces)
+      throws IOException {
     Target target = request.target().apply(table.name());
     Table own = target == null ? null : tables.get(target.id());
     if (target == null || own == null) {
@@ -250,15 +336,21 @@ public final class SnapshotImport {
               + "]");
     }
     staged.computeIfAbsent(own.id(), id -> new Staged(own, own.generation(), new ArrayList<>()));
+    List<TokenRange> owned = TokenRange.intersection(target.owned(), current);
+    Version present = own.version();
+    boolean isEmpty = present.tables().isEmpty() && present.quarantined().isEmpty();
+
     for (DataFile file : table.files()) {
-      if (!TokenRange.anyMeets(target.owned(), file.minToken(), file.maxToken())) {
+      if (!TokenRange.anyMeets(owned, file.minToken(), file.maxToken())) {
         continue;
       }
       if (file.missing()) {
         missingFiles++;
       } else {
         Path path = SnapshotExport.file(host, table, file);
-        pieces.add(new Piece(path, file, own, target.owned()));
+        pieces.add(
+            new Piece(
+                path, file, own, owned, () -> target.purged().belowMicros(origin, table, isEmpty)));
       }
     }
   }

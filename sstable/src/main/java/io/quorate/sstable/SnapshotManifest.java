@@ -5,6 +5,7 @@ import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.FileSystem;
 import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.ByteWriter;
+import io.quorate.sstable.row.TokenRange;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -22,6 +23,8 @@ import java.util.UUID;
  *           | tokenCount u32 | token i64 * | hostCount u32 | hostId 16 bytes *
  *           | schema text
  *           | tableCount u32 | table *
+ *           | owned *, one for each table; early builds neither write nor read them
+ * owned    := rangeCount u32 | (firstToken i64 | lastToken i64) *
  * table    := id 16 bytes | name text | layout text | fileCount u32 | file *
  * file     := number i64 | bytes i64 | crc32c u32 over the whole file
  *           | minToken i64 | maxToken i64 | missing u8
@@ -68,9 +71,13 @@ public record SnapshotManifest(
    *
    * @param name keyspace and table, separated by a dot
    * @param layout description of the rows' encoding; an import compares it
+   * @param owned the tokens that the node owned. The files may also have outdated rows of other
+   *     tokens, which an import leaves out
    */
-  public record TableFiles(UUID id, String name, String layout, List<DataFile> files) {
+  public record TableFiles(
+      UUID id, String name, String layout, List<DataFile> files, List<TokenRange> owned) {
     public TableFiles {
+      owned = List.copyOf(owned);
       files = List.copyOf(files);
     }
   }
@@ -150,6 +157,13 @@ public record SnapshotManifest(
         out.putByte(file.missing() ? 1 : 0);
       }
     }
+    for (TableFiles table : tables) {
+      out.putInt(table.owned().size());
+      for (TokenRange range : table.owned()) {
+        out.putLong(range.first());
+        out.putLong(range.last());
+      }
+    }
     return FORMAT.encode(out.buffer());
   }
 
@@ -181,7 +195,13 @@ public record SnapshotManifest(
     Origin origin = new Origin(hostId, cluster, epoch, tokens, hosts, readText(in));
     List<TableFiles> tables = new ArrayList<>();
     for (int i = in.readInt(); i > 0; i--) {
-      tables.add(new TableFiles(readUuid(in), readText(in), readText(in), readFiles(in)));
+      tables.add(
+          new TableFiles(
+              readUuid(in), readText(in), readText(in), readFiles(in), List.of(TokenRange.ALL)));
+    }
+    if (in.hasRemaining()) {
+      tables.replaceAll(
+          table -> new TableFiles(table.id, table.name, table.layout, table.files, readRanges(in)));
     }
     return new SnapshotManifest(name, series, createdMillis, expiresMillis, origin, tables);
   }
@@ -199,6 +219,14 @@ public record SnapshotManifest(
               in.readByte() == 1));
     }
     return files;
+  }
+
+  private static List<TokenRange> readRanges(ByteReader in) {
+    List<TokenRange> ranges = new ArrayList<>();
+    for (int i = in.readInt(); i > 0; i--) {
+      ranges.add(new TokenRange(in.readLong(), in.readLong()));
+    }
+    return ranges;
   }
 
   private static void putText(ByteWriter out, String text) {

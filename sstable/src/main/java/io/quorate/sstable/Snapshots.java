@@ -13,6 +13,7 @@ import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableStatistics;
 import io.quorate.sstable.row.EntryCursor;
 import io.quorate.sstable.row.RowKeys;
+import io.quorate.sstable.row.TokenRange;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -104,8 +105,13 @@ public final class Snapshots {
     }
   }
 
-  /** The name and the layout of a table; see {@link TableFiles}. */
-  public record Named(String name, String layout) {}
+  /** The name, the layout and the owned tokens of a table; see {@link TableFiles}. */
+  public record Named(String name, String layout, List<TokenRange> owned) {
+    /** A table of which this node owns all tokens. */
+    public Named(String name, String layout) {
+      this(name, layout, List.of(TokenRange.ALL));
+    }
+  }
 
   /**
    * An existing snapshot.
@@ -337,7 +343,9 @@ public final class Snapshots {
     for (TableManifest.Listed aside : missing(kept)) {
       described.add(new DataFile(aside.number(), 0, 0, aside.minToken(), aside.maxToken(), true));
     }
-    return new TableFiles(kept.table().id(), kept.named().name(), kept.named().layout(), described);
+    Named named = kept.named();
+    return new TableFiles(
+        kept.table().id(), named.name(), named.layout(), described, named.owned());
   }
 
   /** Verifies every block of an SSTable. */

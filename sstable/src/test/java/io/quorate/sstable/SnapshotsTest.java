@@ -560,4 +560,59 @@ class SnapshotsTest {
     }
     assertThat(none).isGreaterThan(5);
   }
+
+  @Test
+  void aSnapshotIsRefusedIfTombstonesOfItsRowsMayBePurged() {
+    fill(0, 60);
+    create("s");
+    export("s", null).value();
+    Target guarded =
+        new Target(
+            EngineFixture.TABLE,
+            LAYOUT,
+            LAYOUT::equals,
+            ALL,
+            (origin, table, isEmpty) -> isEmpty ? Long.MIN_VALUE : Long.MAX_VALUE);
+    List<Path> before = fixture.files("/tables/");
+    assertThat(bringIn("s", guarded).failure()).hasMessageContaining("--merge");
+    assertThat(fixture.files("/tables/")).isEqualTo(before);
+
+    truncate();
+    bringIn("s", guarded).value();
+    assertThat(rows(EngineFixture.TABLE)).isEqualTo(model);
+  }
+
+  private void exportAsOwner(UUID host, TokenRange owned) {
+    Request request =
+        new Request(
+            "s",
+            "",
+            0,
+            0,
+            origin(host),
+            Map.of(EngineFixture.TABLE, new Named(NAME, LAYOUT, List.of(owned))));
+    this.<SnapshotManifest>ask(to -> snapshots().create(request, to)).value();
+    export("s", null).value();
+    this.<String>ask(to -> snapshots().clear("s", to)).value();
+  }
+
+  @Test
+  void rowsThatANodeGaveUpAreNotRestored() {
+    fill(0, 60);
+    exportAsOwner(HOST, new TokenRange(7, 7));
+    truncate(); // the new owner has deleted the rows, and purged their tombstones
+    exportAsOwner(OTHER_HOST, TokenRange.ALL);
+    bringIn("s", EngineFixture.TABLE, ALL).value();
+    assertThat(rows(EngineFixture.TABLE)).isEmpty();
+  }
+
+  @Test
+  void rowsThatMovedBetweenTwoSnapshotsAreRestored() {
+    exportAsOwner(OTHER_HOST, new TokenRange(9, 9));
+    fill(0, 60);
+    exportAsOwner(HOST, new TokenRange(7, 7));
+    truncate();
+    bringIn("s", EngineFixture.TABLE, ALL).value();
+    assertThat(rows(EngineFixture.TABLE)).isEqualTo(model);
+  }
 }

@@ -185,6 +185,22 @@ class ClusterBackupTest {
     assertThat(node(1).tool(1, "restore", "one")).contains("cannot find the export of");
   }
 
+  @Test
+  void deletedRowsComeBackOnlyOnRequest() {
+    session.execute(
+        "CREATE TABLE safe.aged (k int PRIMARY KEY) WITH gc_grace_seconds = 0 AND compaction ="
+            + " {'class': 'UnifiedCompactionStrategy', 'only_purge_repaired_tombstones': 'false'}");
+    session.execute("INSERT INTO safe.aged (k) VALUES (1) USING TIMESTAMP 1");
+    node(1).tool(0, "backup", "one", "safe.aged");
+    assertThat(node(1).tool(1, "restore", "one"))
+        .contains("no rows were restored", "TRUNCATE", "--merge")
+        .doesNotContain("--partial");
+    node(1).tool(0, "restore", "one", "--merge");
+    session.execute("TRUNCATE safe.aged");
+    node(1).tool(0, "restore", "one");
+    assertThat(rows("safe.aged")).isEqualTo(1);
+  }
+
   private String hostOf(Path file) {
     return directory.resolve("backups").relativize(file).getName(0).toString();
   }

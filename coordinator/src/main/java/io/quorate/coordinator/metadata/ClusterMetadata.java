@@ -17,6 +17,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -361,11 +362,20 @@ public final class ClusterMetadata {
 
   /** Returns the token ranges of a keyspace of which a node is a replica, in order. */
   public List<TokenRange> ownedTokens(UUID hostId, String keyspace) {
+    return tokensWhere(token -> ownsAll(hostId, keyspace, token, token));
+  }
+
+  /** As {@link #ownedTokens}, but only the ranges for which reads at ONE may ask the node. */
+  public List<TokenRange> readTokens(UUID hostId, String keyspace) {
+    return tokensWhere(token -> reading.isReplica(hostId, keyspace, token));
+  }
+
+  private List<TokenRange> tokensWhere(LongPredicate isOwned) {
     List<TokenRange> owned = new ArrayList<>();
     long first = Long.MIN_VALUE;
     while (true) {
       long last = lastTokenOfRange(first);
-      if (ownsAll(hostId, keyspace, first, last)) {
+      if (isOwned.test(first)) {
         boolean isNext = !owned.isEmpty() && owned.getLast().last() == first - 1;
         owned.add(new TokenRange(isNext ? owned.removeLast().first() : first, last));
       }

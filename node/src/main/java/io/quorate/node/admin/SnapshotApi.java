@@ -1,5 +1,6 @@
 package io.quorate.node.admin;
 
+import io.quorate.coordinator.PurgeHorizon;
 import io.quorate.coordinator.metadata.ClusterMetadata;
 import io.quorate.coordinator.metadata.ColumnMetadata;
 import io.quorate.coordinator.metadata.KeyspaceMetadata;
@@ -49,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  *   POST /v1/snapshots/clear?name=  /v1/snapshots/verify?name=
  *   POST /v1/snapshots/export?name=&amp;directory=&amp;since=
  *   POST /v1/snapshots/import?name=&amp;directory=&amp;keyspace=&amp;table=&amp;epoch=
- *        &amp;only_verify=&amp;skip_damaged=
+ *        &amp;only_verify=&amp;skip_damaged=&amp;merge=
  * </pre>
  *
  * <p>With {@code epoch}, this node first catches up with the metadata ring. The snapshot is then
@@ -198,7 +199,12 @@ final class SnapshotApi {
       Request request, ClusterMetadata metadata, BooleanSupplier isCurrent, Consumer<Reply> reply) {
     Map<UUID, Named> tables = new LinkedHashMap<>();
     for (TableMetadata table : TablesApi.wanted(metadata, request)) {
-      tables.put(table.id(), new Named(qualified(table), layout(table)));
+      tables.put(
+          table.id(),
+          new Named(
+              qualified(table),
+              layout(table),
+              metadata.readTokens(node.hostId(), table.keyspace())));
     }
     String series = Objects.requireNonNullElse(request.parameter("series"), "");
     long keep = number(request, "keep");
@@ -380,7 +386,7 @@ final class SnapshotApi {
                   directory,
                   name,
                   wanted(request),
-                  table -> target(metadata, table),
+                  table -> target(metadata, table, "true".equals(request.parameter("merge"))),
                   "true".equals(request.parameter("only_verify")),
                   "true".equals(request.parameter("skip_damaged")));
           this.<SnapshotImport.Imported>begin(
@@ -395,7 +401,10 @@ final class SnapshotApi {
                                 node.server().rowsImported();
                                 answer.succeeded(imported);
                               },
-                              answer::failed)));
+                              failure -> {
+                                node.server().rowsImported(); // some tables may have got their rows
+                                answer.failed(failure);
+                              })));
         };
     if (request.parameter("epoch") == null) {
       inDirectory(request, reply, begin);
@@ -451,7 +460,8 @@ final class SnapshotApi {
         : name -> name.equals(keyspace + "." + table);
   }
 
-  private SnapshotImport.@Nullable Target target(ClusterMetadata metadata, String name) {
+  private SnapshotImport.@Nullable Target target(
+      ClusterMetadata metadata, String name, boolean merges) {
     for (KeyspaceMetadata keyspace : metadata.keyspaces()) {
       for (TableMetadata table : keyspace.tables().values()) {
         if (qualified(table).equals(name)) {
@@ -459,7 +469,17 @@ final class SnapshotApi {
               table.id(),
               layout(table),
               layout -> reads(table, layout),
-              metadata.ownedTokens(node.hostId(), keyspace.name()));
+              metadata.ownedTokens(node.hostId(), keyspace.name()),
+              merges
+                  ? SnapshotImport.PurgedTombstones.IGNORED
+                  : (origin, files, isEmpty) ->
+                      PurgeHorizon.purgedSinceSnapshot(
+                          node.metadata(),
+                          table,
+                          origin,
+                          files,
+                          isEmpty,
+                          environment.clock().wallSeconds()));
         }
       }
     }

@@ -1,5 +1,7 @@
 package io.quorate.sstable.row;
 
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -48,5 +50,37 @@ public record TokenRange(long first, long last) {
         return false;
       }
     }
+  }
+
+  /** Returns the tokens that are in both lists. If the lists are in order, so is the result. */
+  public static List<TokenRange> intersection(List<TokenRange> some, List<TokenRange> others) {
+    List<TokenRange> both = new ArrayList<>();
+    for (TokenRange one : some) {
+      for (TokenRange other : others) {
+        if (one.first <= other.last && other.first <= one.last) {
+          both.add(
+              new TokenRange(Math.max(one.first, other.first), Math.min(one.last, other.last)));
+        }
+      }
+    }
+    return both;
+  }
+
+  /** Returns the tokens that are in none of the ranges, in order. */
+  public static List<TokenRange> complement(List<TokenRange> ranges) {
+    List<TokenRange> gaps = new ArrayList<>();
+    long next = Long.MIN_VALUE;
+    for (TokenRange range :
+        ranges.stream().sorted(Comparator.comparingLong(TokenRange::first)).toList()) {
+      if (range.first > next) {
+        gaps.add(new TokenRange(next, range.first - 1));
+      }
+      if (range.last == Long.MAX_VALUE) {
+        return gaps;
+      }
+      next = Math.max(next, range.last + 1);
+    }
+    gaps.add(new TokenRange(next, Long.MAX_VALUE));
+    return gaps;
   }
 }

@@ -125,7 +125,7 @@ final class RestoreDrillCommand implements Callable<Integer> {
           START_LIMIT);
       NodeDirectory node = cluster.nodes().getFirst();
       new ClusterBackup(node.admin(), node.config().adminPort(), false, false, progress)
-          .restore(backup.name(), Map.of(), "");
+          .restore(backup.name(), Map.of(), "", false);
       double seconds = (System.nanoTime() - begun) / 1e9;
       int code = report(backup, seconds, compare(live, node.config(), backup, progress));
       List<String> failures =

@@ -309,8 +309,9 @@ public final class ClusterBackup {
    *
    * @param tables request parameters with a keyspace and perhaps a table; empty for all
    * @param directory relative to the nodes' backup directories; empty for these
+   * @param merges true to go on although deleted rows can come back
    */
-  public Json restore(String name, Map<String, String> tables, String directory) {
+  public Json restore(String name, Map<String, String> tables, String directory, boolean merges) {
     Map<String, String> parameters = new LinkedHashMap<>(tables);
     parameters.put("name", name);
     parameters.put("directory", directory);
@@ -333,15 +334,16 @@ public final class ClusterBackup {
     }
     parameters.put("epoch", Long.toString(epoch()));
     parameters.put("skip_damaged", Boolean.toString(partial));
+    parameters.put("merge", Boolean.toString(merges));
     report("verifying the files at " + count());
     Map<String, String> onlyVerify = new LinkedHashMap<>(parameters);
     onlyVerify.put("only_verify", "true");
     List<Outcome> verified = everywhere("/v1/snapshots/import", onlyVerify);
     if (!failures(verified).isEmpty()) {
-      throw new CommandFailed(
-          "no rows were restored: "
-              + String.join("; ", failures(verified))
-              + "; use --partial to go on without damaged files");
+      String why = String.join("; ", failures(verified));
+      String advice =
+          why.contains("--merge") ? "" : "; use --partial to go on without damaged files";
+      throw new CommandFailed("no rows were restored: " + why + advice);
     }
     report("importing the rows at " + count());
     List<Outcome> imported = everywhere("/v1/snapshots/import", parameters);
@@ -349,7 +351,7 @@ public final class ClusterBackup {
       throw new CommandFailed(
           "the restore is not complete: "
               + String.join("; ", failures(imported))
-              + "; run the command again to resume it");
+              + "; run the command again to resume it, with --merge if it asks for that");
     }
     answer.put("tables", imported.getFirst().result().at("tables").value());
     answer.put("damaged_files", sum(imported, "damaged_files"));

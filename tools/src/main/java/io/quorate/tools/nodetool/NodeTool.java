@@ -682,10 +682,12 @@ public final class NodeTool implements Callable<Integer> {
       @Parameters(index = "0", paramLabel = "DIR", description = EXPORT_DIRECTORY) String directory,
       @Parameters(index = "1", paramLabel = "SNAPSHOT") String name,
       @Parameters(arity = "0..1", index = "2", paramLabel = TABLES) @Nullable String keyspace,
-      @Parameters(arity = "0..1", index = "3", paramLabel = "TABLE") @Nullable String table) {
+      @Parameters(arity = "0..1", index = "3", paramLabel = "TABLE") @Nullable String table,
+      @Option(names = "--merge", description = RestoreCommand.MERGE) boolean merges) {
     Map<String, String> parameters = tables(keyspace, table);
     parameters.put("name", name);
     parameters.put("directory", directory);
+    parameters.put("merge", Boolean.toString(merges));
     snapshotWork("/v1/snapshots/import", parameters, SnapshotReports::imported);
     return CommandLine.ExitCode.OK;
   }

@@ -19,6 +19,8 @@ import picocli.CommandLine.ParentCommand;
           + " timestamp: TRUNCATE a table first to get exactly the state of the backup."
     })
 final class RestoreCommand implements Callable<Integer> {
+  static final String MERGE = "go on although rows that were deleted since can come back";
+
   @ParentCommand private @Nullable NodeTool parent;
 
   @Parameters(index = "0", paramLabel = "NAME", description = "name of the backup")
@@ -45,13 +47,16 @@ final class RestoreCommand implements Callable<Integer> {
       description = "go on when nodes are down, or files are missing or damaged, without them")
   private boolean partial;
 
+  @Option(names = "--merge", description = MERGE)
+  private boolean merges;
+
   @Override
   public Integer call() {
     NodeTool nodetool = Objects.requireNonNull(parent);
     Json done =
         nodetool
             .backups(onlyThisNode, partial)
-            .restore(name, NodeTool.tables(keyspace, table), directory);
+            .restore(name, NodeTool.tables(keyspace, table), directory, merges);
     return nodetool.print(done, SnapshotReports::restored);
   }
 }
