@@ -494,7 +494,8 @@ final class Compaction {
     if (over) {
       end(work, worker, retained);
     } else {
-      pauseBetweenSteps(bytes, () -> worker.execute(() -> step(work, worker, retained)));
+      pauseBetweenSteps(
+          job.isUrgent() ? 0 : bytes, () -> worker.execute(() -> step(work, worker, retained)));
     }
   }
 

@@ -49,6 +49,14 @@ abstract class CompactionJob {
   /** Makes the result of all steps take effect at once. */
   abstract void complete() throws IOException;
 
+  /**
+   * Returns whether reads are refused until this job ends. Then its bytes do not count against the
+   * throughput limit.
+   */
+  boolean isUrgent() {
+    return false;
+  }
+
   /** A message for the administrator; null when there is none. */
   @Nullable String finding() {
     return null;

@@ -171,4 +171,9 @@ final class RewriteJob extends CompactionJob {
   long writtenBytes() {
     return writtenBytes;
   }
+
+  @Override
+  boolean isUrgent() {
+    return leftOut != null && !table.version().quarantined().isEmpty();
+  }
 }

@@ -201,4 +201,9 @@ final class ScrubJob extends CompactionJob {
   long writtenBytes() {
     return writtenBytes;
   }
+
+  @Override
+  boolean isUrgent() {
+    return quarantined;
+  }
 }
