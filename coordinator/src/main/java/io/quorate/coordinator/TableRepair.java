@@ -12,6 +12,7 @@ import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.Shard;
+import io.quorate.sstable.row.Digest;
 import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.RangeSums;
@@ -357,10 +358,13 @@ public final class TableRepair {
 
     private void compare(long bytes) {
       BitSet found = new BitSet(RangeSums.PARTS);
-      for (int part = 0; part < RangeSums.PARTS; part++) {
-        int index = part;
-        found.set(
-            part, results.stream().map(result -> result.parts()[index]).distinct().count() > 1);
+      Digest[] first = results.getFirst().parts();
+      for (Result other : results) {
+        for (int part = 0; part < RangeSums.PARTS; part++) {
+          if (!other.parts()[part].equals(first[part])) {
+            found.set(part);
+          }
+        }
       }
       if (differing != null) {
         found.and(differing);
@@ -406,7 +410,7 @@ public final class TableRepair {
     }
 
     /**
-     * Reads the parts that differ.
+     * Reads the parts that differ. Adjacent parts are read together.
      *
      * @param from the first part to look at
      */
@@ -416,9 +420,12 @@ public final class TableRepair {
         done(tokens, bytes);
         return;
       }
-      TokenRange range = new RangeSums(tokens, Purge.NONE).tokens(part);
+      int end = parts.nextClearBit(part);
+      RangeSums division = new RangeSums(tokens, Purge.NONE);
       read(
-          RangePosition.startOf(range.first()), range.last(), () -> repair(parts, part + 1, bytes));
+          RangePosition.startOf(division.tokens(part).first()),
+          division.tokens(end - 1).last(),
+          () -> repair(parts, end, bytes));
     }
 
     /**
