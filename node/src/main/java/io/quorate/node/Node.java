@@ -93,6 +93,7 @@ public final class Node {
       Path data = config.dataDirectory();
       environment.files().createDirectories(data);
       directoryLock = environment.files().lock(data.resolve("lock"));
+      boolean isNew = !environment.files().exists(data.resolve("storage"));
       NodeIdentity identity =
           NodeIdentity.begin(
               environment,
@@ -107,7 +108,8 @@ public final class Node {
               Assembly.engineOptions(config),
               watch.reports());
       engine.maintenance().configure(config.compaction());
-      ClosedRound lastRound = ClosedRound.load(environment.files(), data);
+      ClosedRound lastRound =
+          isNew ? ClosedRound.OF_NEW_NODE : ClosedRound.load(environment.files(), data);
       lastRound.clean(false).store(environment.files(), data);
       createInternalTables(
           engine,

@@ -24,6 +24,11 @@ public record ClosedRound(long number, boolean isClean) {
 
   private static final ClosedRound NONE = new ClosedRound(0, false);
 
+  /**
+   * The state of a node at its first start. It has coordinated no writes that others could lack.
+   */
+  public static final ClosedRound OF_NEW_NODE = new ClosedRound(0, true);
+
   /** Reads the file in a data directory. */
   public static ClosedRound load(FileSystem files, Path directory) throws IOException {
     Path path = directory.resolve(FILE_NAME);
