@@ -51,6 +51,9 @@ public final class LocalReplica {
      */
     void fetched(PartitionRows registers, Answer<Done, Refusal> answer);
 
+    /** See {@link LocalReplica#forgetRegisters}. */
+    void forgetAll(Runnable done);
+
     /**
      * Returns whether the rows of a token have all conditional updates that were accepted there.
      * Called on the shard that owns the token, for each read.
@@ -67,6 +70,11 @@ public final class LocalReplica {
   }
 
   private static final class NoRegisters implements Registers {
+    @Override
+    public void forgetAll(Runnable done) {
+      done.run();
+    }
+
     @Override
     public void fetched(PartitionRows registers, Answer<Done, Refusal> answer) {
       answer.succeeded(Done.DONE);
@@ -109,6 +117,16 @@ public final class LocalReplica {
         Answer.of(
             done -> shards.owner(fetched.token()).execute(() -> registers.fetched(fetched, back)),
             answer::failed));
+  }
+
+  /**
+   * Removes the registers of conditional updates from memory, as a restart does. Afterwards,
+   * requests for damaged registers are refused.
+   *
+   * @param done called on any shard
+   */
+  public void forgetRegisters(Runnable done) {
+    registers.forgetAll(done);
   }
 
   StorageEngine engine() {

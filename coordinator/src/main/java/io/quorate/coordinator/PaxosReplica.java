@@ -82,7 +82,32 @@ final class PaxosReplica implements LocalReplica.Registers {
     }
     OfShard owner = parts.get(shards.owner(token).index());
     owner.registers.forget(token);
-    owner.look(partitions(fetched), answer);
+    if (isDamaged(token) || isDamaged(RegisterFloor.PARTITION.token())) {
+      answer.succeeded(Done.DONE); // the registers cannot be read before all are restored
+    } else {
+      owner.look(partitions(fetched), answer);
+    }
+  }
+
+  private boolean isDamaged(long token) {
+    return engine.isDamaged(RegisterRows.TABLE, token);
+  }
+
+  @Override
+  public void forgetAll(Runnable done) {
+    floor.forget(() -> forgetFrom(0, done));
+  }
+
+  private void forgetFrom(int shardIndex, Runnable done) {
+    if (shardIndex == parts.size()) {
+      done.run();
+      return;
+    }
+    OfShard part = parts.get(shardIndex);
+    part.shard.execute(() -> {
+      part.registers.forgetAll();
+      forgetFrom(shardIndex + 1, done);
+    });
   }
 
   private static List<Partition> partitions(PartitionRows registers) {
@@ -310,6 +335,8 @@ final class PaxosReplica implements LocalReplica.Registers {
       Partition partition = accept.partition();
       Ballot ballot = accept.proposal().ballot();
       if (ballot.equals(register.acceptedBallot())) {
+        open.note(partition, register); // the register may have been restored from another replica
+
         engine.whenSynced(
             partition.token(), SyncStart.AT_ONCE, synced(answer, new PaxosReply.Accepted()));
       } else if (isReady(register, partition, ballot.term(), accept.predecessor(), answer)) {
@@ -598,6 +625,10 @@ final class PaxosReplica implements LocalReplica.Registers {
     }
 
     private void load(Partition partition, Answer<PaxosRegister, Refusal> answer) {
+      if (isDamaged(RegisterFloor.PARTITION.token())) {
+        answer.failed(new Refusal("the registers of conditional updates are damaged"));
+        return;
+      }
       byte[] registerKey = partition.registerKey();
       read(
           registerRead(partition, List.of(Slice.ofRow(registerKey))),

@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 public final class RangeFetch {
   private static final long PAGE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+  /** The token under which a node stores its promise for all deleted registers. */
+  public static final long FLOOR_TOKEN = RegisterFloor.PARTITION.token();
+
   /** Receives the progress. Called on the shard. */
   public interface Listener {
     /**
@@ -43,6 +46,9 @@ public final class RangeFetch {
     void reached(RangePosition position, long bytes);
 
     void done();
+
+    /** A fetch of registers has received those of a token. */
+    default void receivedRegisters(long token) {}
 
     /**
      * The fetch has failed and does not retry.
@@ -132,11 +138,10 @@ public final class RangeFetch {
     } else if (hasFloor) {
       read(RegisterRows.TABLE, from, lastToken, registersOf(table), epoch, new Page(epoch));
     } else {
-      long token = RegisterFloor.PARTITION.token();
       read(
           RegisterRows.TABLE,
-          RangePosition.startOf(token),
-          token,
+          RangePosition.startOf(FLOOR_TOKEN),
+          FLOOR_TOKEN,
           registersOf(RegisterRows.FLOOR_TABLE),
           epoch,
           new Floor(from));
@@ -200,6 +205,7 @@ public final class RangeFetch {
     for (PartitionRows partition : rows.partitions()) {
       Applied applied = new Applied(rows, bytes, begunNanos);
       if (ofRegisters) {
+        listener.receivedRegisters(partition.token());
         local.applyRegisters(partition, applied);
       } else if (onlyMissing) {
         applyMissing(partition, epoch, applied);

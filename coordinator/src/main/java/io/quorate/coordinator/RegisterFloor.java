@@ -116,6 +116,18 @@ final class RegisterFloor {
     owner.execute(() -> load(Answer.ended(done)));
   }
 
+  /**
+   * Reads the floor from the storage engine next time.
+   *
+   * @param done called on the owner
+   */
+  void forget(Runnable done) {
+    owner.execute(() -> {
+      floor = null;
+      done.run();
+    });
+  }
+
   /** Raises the floor to a term or above it. Answers the calling shard when that is on disk. */
   void raise(Term to, Shard caller, Answer<Done, Refusal> answer) {
     if (covers(to)) {

@@ -130,6 +130,11 @@ final class SimulatedReplicas {
     }
 
     @Override
+    public void forgetAll(Runnable done) {
+      registers.forgetAll(done);
+    }
+
+    @Override
     public void fetched(PartitionRows fetched, Answer<Done, Refusal> answer) {
       registers.fetched(fetched, answer);
     }

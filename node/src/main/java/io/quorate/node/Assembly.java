@@ -36,6 +36,7 @@ import io.quorate.node.metadata.VotingRight;
 import io.quorate.node.ownership.Rebuild;
 import io.quorate.node.ownership.StreamingFactory;
 import io.quorate.node.repair.ClosedRound;
+import io.quorate.node.repair.DamagedRegisters;
 import io.quorate.node.repair.DamagedRows;
 import io.quorate.node.repair.LackingNodes;
 import io.quorate.node.repair.RoundMember;
@@ -212,19 +213,21 @@ final class Assembly {
             environment.background().serial("streaming"),
             tasks::add);
     TableRepairs repairs = new TableRepairs(shard, coordinator, tasks::add);
+    RoundServices roundServices =
+        new RoundServices(
+            environment,
+            shard,
+            self.hostId(),
+            ring,
+            engine,
+            hints,
+            batchLog,
+            lacking,
+            TimeUnit.MILLISECONDS.toNanos(config.writeTimeoutMillis()),
+            TimeUnit.MILLISECONDS.toNanos(config.repairIntervalMillis()));
     RoundMember rounds =
         new RoundMember(
-            new RoundServices(
-                environment,
-                shard,
-                self.hostId(),
-                ring,
-                engine,
-                hints,
-                batchLog,
-                lacking,
-                TimeUnit.MILLISECONDS.toNanos(config.writeTimeoutMillis()),
-                TimeUnit.MILLISECONDS.toNanos(config.repairIntervalMillis())),
+            roundServices,
             repairs,
             membership::isAlive,
             config.dataDirectory(),
@@ -280,7 +283,8 @@ final class Assembly {
         repairs,
         lacking,
         rounds,
-        damagedRows);
+        damagedRows,
+        new DamagedRegisters(roundServices, internode, local, config.streamBytesPerSecond()));
   }
 
   /** Returns whether a write to a table is on the disk of this node when it is acknowledged. */

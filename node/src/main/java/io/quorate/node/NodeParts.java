@@ -12,6 +12,7 @@ import io.quorate.node.metadata.RingEvents;
 import io.quorate.node.metadata.VotingRight;
 import io.quorate.node.ownership.Rebuild;
 import io.quorate.node.ownership.StreamingFactory;
+import io.quorate.node.repair.DamagedRegisters;
 import io.quorate.node.repair.DamagedRows;
 import io.quorate.node.repair.LackingNodes;
 import io.quorate.node.repair.RoundMember;
@@ -48,4 +49,5 @@ record NodeParts(
     TableRepairs repairs,
     LackingNodes lackingNodes,
     RoundMember rounds,
-    DamagedRows damagedRows) {}
+    DamagedRows damagedRows,
+    DamagedRegisters damagedRegisters) {}

@@ -275,6 +275,7 @@ public final class RunningNode {
     BooleanSupplier isServing = () -> life.state() == NodeState.NORMAL;
     parts.rounds().start(isServing, this::refused);
     parts.damagedRows().start(isServing);
+    parts.damagedRegisters().start(isServing);
     if (config.canaryIntervalMillis() > 0) {
       parts
           .canaries()

@@ -812,6 +812,12 @@ public final class StorageEngine {
     return numbers;
   }
 
+  /** Returns whether reads of a token are refused because of damage. Called on any shard. */
+  public boolean isDamaged(UUID tableId, long token) {
+    TableShard table = shards.get(environment.shards().currentOrFirst().index()).table(tableId);
+    return table != null && table.table.version().damagedBetween(token, token) != null;
+  }
+
   /** Returns the tokens of each table whose reads are refused because of damage. */
   public Map<UUID, List<TokenRange>> damagedTokens() {
     Map<UUID, List<TokenRange>> damaged = new TreeMap<>();

@@ -4,6 +4,7 @@ import io.quorate.coordinator.BatchLog;
 import io.quorate.coordinator.Internode;
 import io.quorate.coordinator.LocalReplica;
 import io.quorate.coordinator.RangeFetch;
+import io.quorate.coordinator.metadata.CanaryTable;
 import io.quorate.coordinator.metadata.ClusterMetadata;
 import io.quorate.coordinator.metadata.NodeInfo;
 import io.quorate.coordinator.metadata.RepairRounds;
@@ -121,8 +122,8 @@ public final class DamagedRows {
       Pause pause = pauses.get(id);
       boolean isDue = pause == null || environment.clock().nanos() - pause.untilNanos >= 0;
       TableMetadata table = metadata.table(id);
-      if (isDue && id.equals(BatchLog.TABLE)) {
-        dropLostBatches(again);
+      if (isDue && (id.equals(BatchLog.TABLE) || id.equals(CanaryTable.ID))) {
+        dropLostRows(id, again);
         return;
       } else if (isDue && table != null && canBegin(metadata, hostId)) {
         new Refill(table, again).begin();
@@ -148,19 +149,20 @@ public final class DamagedRows {
   }
 
   /**
-   * Gives up the lost entries of the batch log. Each of them is also in the log of another node.
+   * Gives up the lost rows of an internal table. Each logged batch is also in the log of another
+   * node, and each canary is written again within seconds.
    */
-  private void dropLostBatches(Runnable ended) {
-    log.warn("the log of batches has a damaged SSTable; other nodes complete the lost batches");
-    pause(BatchLog.TABLE);
+  private void dropLostRows(UUID table, Runnable ended) {
+    log.warn("internal table {} has a damaged SSTable; its lost rows are not needed", table);
+    pause(table);
     engine
         .maintenance()
         .salvage(
-            BatchLog.TABLE,
+            table,
             Answer.ended(() ->
                 engine.forgetQuarantined(
-                    BatchLog.TABLE,
-                    engine.quarantinedFiles(BatchLog.TABLE),
+                    table,
+                    engine.quarantinedFiles(table),
                     Answer.ended(() -> shard.execute(ended)))));
   }
 
@@ -177,10 +179,10 @@ public final class DamagedRows {
    * @param beforeMicros the replicas may have purged tombstones with lower timestamps; {@link
    *     Long#MIN_VALUE} if no old data is to be removed
    */
-  private record Piece(TokenRange tokens, List<NodeInfo> sources, long beforeMicros) {}
+  record Piece(TokenRange tokens, List<NodeInfo> sources, long beforeMicros) {}
 
   /** Returns the damaged tokens that this node owns. */
-  private static List<Piece> pieces(
+  static List<Piece> pieces(
       ClusterMetadata metadata, UUID hostId, TableMetadata table, List<TokenRange> damaged) {
     boolean purgesByAge = CompactionSettings.purgesByAge(table.options().compaction());
     List<Piece> pieces = new ArrayList<>();

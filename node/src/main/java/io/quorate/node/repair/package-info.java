@@ -23,6 +23,8 @@
  *   <li>{@link io.quorate.node.repair.TableRepairs}: runs the comparisons of tables, one after the
  *       other. {@link io.quorate.coordinator.TableRepair} is such a comparison.
  *   <li>{@link io.quorate.node.repair.DamagedRows}: fetches the rows of damaged SSTables.
+ *   <li>{@link io.quorate.node.repair.DamagedRegisters}: does the same for the registers of
+ *       conditional updates.
  *   <li>{@link io.quorate.node.repair.RepairCounters}: statistics of the comparisons.
  * </ul>
  *

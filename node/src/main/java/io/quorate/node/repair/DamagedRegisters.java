@@ -1,0 +1,262 @@
+package io.quorate.node.repair;
+
+import io.quorate.coordinator.Internode;
+import io.quorate.coordinator.LocalReplica;
+import io.quorate.coordinator.RangeFetch;
+import io.quorate.coordinator.metadata.ClusterMetadata;
+import io.quorate.coordinator.metadata.KeyspaceMetadata;
+import io.quorate.coordinator.metadata.NodeInfo;
+import io.quorate.coordinator.metadata.RepairRound;
+import io.quorate.coordinator.metadata.TableMetadata;
+import io.quorate.coordinator.paxos.RegisterRows;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Done;
+import io.quorate.environment.FileFailure;
+import io.quorate.sstable.row.RangePosition;
+import io.quorate.sstable.row.TokenRange;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Restores the registers of conditional updates after one of their SSTables was damaged. This node
+ * has forgotten what it promised and accepted for the damaged tokens. It learns this from the other
+ * replicas, as a new owner does:
+ *
+ * <ol>
+ *   <li>Recover the readable blocks. Remove the remaining registers of the damaged tokens, because
+ *       an old version could show an abandoned proposal as open.
+ *   <li>Wait until a repair round has been closed. Then replicas refuse all requests that this node
+ *       answered before. If such an answer was part of a majority, another replica has given it
+ *       too.
+ *   <li>Fetch the registers from all other replicas.
+ *   <li>Fetch the rows of these registers, so that this node has the updates that they call
+ *       applied.
+ * </ol>
+ *
+ * <p>Owned by the metadata ring's shard.
+ */
+public final class DamagedRegisters {
+  private static final Logger log = LoggerFactory.getLogger(DamagedRegisters.class);
+  private static final long LOOK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long ROUND_LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  private final RoundServices node;
+  private final Internode internode;
+  private final LocalReplica local;
+  private final long bytesPerSecond;
+  private BooleanSupplier isServing = () -> false;
+
+  /** The reason of the last failure, which is not logged again. */
+  private String trouble = "";
+
+  /**
+   * @param bytesPerSecond rate limit for fetching; 0 for none
+   */
+  public DamagedRegisters(
+      RoundServices node, Internode internode, LocalReplica local, long bytesPerSecond) {
+    this.node = node;
+    this.internode = internode;
+    this.local = local;
+    this.bytesPerSecond = bytesPerSecond;
+  }
+
+  /**
+   * Starts to look for damage.
+   *
+   * @param serving returns whether this node still serves requests
+   */
+  public void start(BooleanSupplier serving) {
+    isServing = serving;
+    look();
+  }
+
+  private void look() {
+    if (damagedTokens().isEmpty()) {
+      after(LOOK_EVERY_NANOS, this::look);
+    } else {
+      node.engine()
+          .maintenance()
+          .salvage(
+              RegisterRows.TABLE, then(() -> local.forgetRegisters(new Refill()::removeRemains)));
+    }
+  }
+
+  private List<TokenRange> damagedTokens() {
+    return node.engine().damagedTokens().getOrDefault(RegisterRows.TABLE, List.of());
+  }
+
+  private void after(long nanos, Runnable task) {
+    node.shard()
+        .schedule(
+            nanos,
+            () -> {
+              if (isServing.getAsBoolean()) {
+                task.run();
+              }
+            });
+  }
+
+  /** Returns an answer that continues on the shard. After a failure, all steps are repeated. */
+  private Answer<Done, IOException> then(Runnable next) {
+    return Answer.of(
+        done -> node.shard().execute(next),
+        failure -> retry(FileFailure.describe(failure), this::look));
+  }
+
+  /** Repeats a step later. Safe for any thread. */
+  private void retry(String why, Runnable step) {
+    node.shard()
+        .execute(() -> {
+          if (!why.equals(trouble)) {
+            trouble = why;
+            log.warn("cannot restore the damaged registers of conditional updates yet: {}", why);
+          }
+          after(LOOK_EVERY_NANOS, step);
+        });
+  }
+
+  /** The fetch of registers, or of rows, from one replica. */
+  private record Part(NodeInfo source, UUID table, TokenRange tokens, boolean ofRegisters) {}
+
+  /** The restoration of the registers that are damaged at its start. */
+  private final class Refill {
+    private final Set<Long> files = node.engine().quarantinedFiles(RegisterRows.TABLE);
+    private final List<TokenRange> damaged = damagedTokens();
+    private final ArrayDeque<Part> parts = new ArrayDeque<>();
+
+    /** The forgotten requests were planned under this epoch, or earlier. */
+    private long forgottenEpoch;
+
+    /** The keyspaces whose registers no other node has. */
+    private final Set<String> withoutSource = new TreeSet<>();
+
+    void removeRemains() {
+      node.engine()
+          .flush(
+              RegisterRows.TABLE,
+              then(() ->
+                  node.engine()
+                      .maintenance()
+                      .removeOld(
+                          RegisterRows.TABLE, damaged, Long.MAX_VALUE, then(this::requestRound))));
+    }
+
+    private void requestRound() {
+      // Before a restart, this node may have answered under newer metadata than it has now.
+      node.ring()
+          .catchUp(
+              node.environment().clock().nanos() + LOOK_EVERY_NANOS,
+              () ->
+                  node.shard()
+                      .execute(() -> {
+                        forgottenEpoch = node.ring().metadata().epoch();
+                        node.lacking().add(node.hostId(), forgottenEpoch);
+                        plan();
+                      }),
+              why -> retry(why, this::requestRound));
+    }
+
+    /** Plans the fetches, as soon as replicas refuse the requests that this node has forgotten. */
+    private void plan() {
+      ClusterMetadata metadata = node.ring().metadata();
+      if (metadata.isChanging()) {
+        retry("a change of ownership is in progress. If it does not end, cancel it", this::plan);
+        return;
+      }
+      if (metadata.fence() <= forgottenEpoch && metadata.hasTables()) {
+        RepairRound round = metadata.repairRounds().newest();
+        if (round.step() == RepairRound.Step.COMPARING && !round.absent().contains(node.hostId())) {
+          node.leaveRound(); // the comparison may need reads that this node refuses
+        }
+        after(ROUND_LOOK_NANOS, this::plan);
+        return;
+      }
+      // The floor replaces the promises of deleted registers, which other replicas may still have.
+      List<TokenRange> tokens =
+          TokenRange.anyContains(damaged, RangeFetch.FLOOR_TOKEN)
+              ? List.of(TokenRange.ALL)
+              : damaged;
+      parts.clear();
+      for (KeyspaceMetadata keyspace : metadata.keyspaces()) {
+        for (TableMetadata table : keyspace.tables().values()) {
+          for (DamagedRows.Piece piece :
+              DamagedRows.pieces(metadata, node.hostId(), table, tokens)) {
+            if (piece.sources().isEmpty()) {
+              withoutSource.add(keyspace.name());
+            }
+            piece
+                .sources()
+                .forEach(source -> parts.add(new Part(source, table.id(), piece.tokens(), true)));
+          }
+        }
+      }
+      fetchNext();
+    }
+
+    private void fetchNext() {
+      Part part = parts.poll();
+      if (part == null) {
+        node.engine().flushAll(then(() -> local.forgetRegisters(this::answerRequests)));
+        return;
+      }
+      RangeFetch.Listener listener =
+          new RangeFetch.Listener() {
+            @Override
+            public void receivedRegisters(long token) {
+              parts.addFirst(
+                  new Part(part.source, part.table, new TokenRange(token, token), false));
+            }
+
+            @Override
+            public void reached(RangePosition position, long bytes) {}
+
+            @Override
+            public void done() {
+              fetchNext();
+            }
+
+            @Override
+            public void failed(String why) {
+              retry(why, Refill.this::plan);
+            }
+          };
+      new RangeFetch(
+              node.environment().clock(),
+              node.shard(),
+              internode,
+              local,
+              part.source,
+              part.table,
+              part.ofRegisters,
+              false,
+              part.tokens.last(),
+              bytesPerSecond,
+              listener)
+          .start(RangePosition.startOf(part.tokens.first()));
+    }
+
+    private void answerRequests() {
+      node.engine().forgetQuarantined(RegisterRows.TABLE, files, then(this::end));
+    }
+
+    private void end() {
+      if (!withoutSource.isEmpty()) {
+        log.warn(
+            "no other node has the damaged registers of {}: conditional updates that were"
+                + " in progress may be lost",
+            withoutSource);
+      }
+      log.info("the damaged registers of conditional updates have been restored");
+      trouble = "";
+      after(LOOK_EVERY_NANOS, DamagedRegisters.this::look);
+    }
+  }
+}

@@ -1,0 +1,121 @@
+package io.quorate.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.coordinator.RequestFailure;
+import io.quorate.coordinator.SerialStatement;
+import io.quorate.coordinator.metadata.CanaryTable;
+import io.quorate.coordinator.paxos.PaxosRegister;
+import io.quorate.coordinator.paxos.RegisterRows;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Shards;
+import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.protocol.Murmur3;
+import io.quorate.sstable.ReadCommand;
+import io.quorate.sstable.ReadFailure;
+import io.quorate.sstable.StorageEngine;
+import io.quorate.sstable.row.ReadLimits;
+import io.quorate.sstable.row.ReadResult;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** If this breaks, a flipped bit in an internal table costs a node until it is replaced. */
+class DamagedInternalTablesTest {
+  private final SimulatedWorld world = new SimulatedWorld(1);
+  private final SimulatedCluster cluster = new SimulatedCluster(world, 3);
+  private final SimulatedHost victim = cluster.hosts().getFirst();
+
+  @BeforeEach
+  void start() {
+    cluster.setCanaryInterval(1_000);
+    cluster.startAll();
+    Registers schema = new Registers(cluster, new History());
+    schema.create(3);
+    schema.change(ConditionalRegisters.creation());
+    world.runFor(TimeUnit.SECONDS.toNanos(40));
+  }
+
+  private boolean swap(int register, long expected, long next) {
+    RecordedAnswer<SerialStatement.Outcome, RequestFailure> answer = new RecordedAnswer<>();
+    ConditionalRegisters.swap(
+        cluster, victim, new ConditionalRegisters.Swap(register, expected, next), answer);
+    world.runUntil(() -> !answer.isOpen(), TimeUnit.SECONDS.toNanos(5));
+    return answer.value().applied();
+  }
+
+  /** Damages the first block of each SSTable of a table, and waits until the node has healed. */
+  private void damageAndHeal(UUID table) throws IOException {
+    cluster.node(victim).engine().flushAll(Answer.ended(() -> {}));
+    world.runFor(TimeUnit.SECONDS.toNanos(2));
+    victim.kill();
+    for (Path file : victim.disk().files()) {
+      if (file.toString().matches(".*/tables/" + table + "/.*[.]sst")) {
+        victim.disk().flipBit(file, 80);
+      }
+    }
+    cluster.start(victim);
+    world.runUntil(() -> cluster.serves(victim), TimeUnit.SECONDS.toNanos(20));
+    StorageEngine engine = cluster.node(victim).engine();
+    engine.maintenance().verify(table, Answer.ended(() -> {}));
+    assertThat(
+            world.runUntil(
+                () -> engine.damagedTokens().containsKey(table), TimeUnit.SECONDS.toNanos(5)))
+        .as("the damage is found")
+        .isTrue();
+    world.runFor(TimeUnit.SECONDS.toNanos(55));
+    assertThat(engine.damagedTokens()).isEmpty();
+  }
+
+  private Map<RegisterRows.Key, PaxosRegister> stored(int register) {
+    byte[] key = new ConditionalRegisters.Swap(register, 0, 0).key();
+    ReadCommand read =
+        new ReadCommand(RegisterRows.TABLE, Murmur3.token(key), key, ReadLimits.all(0));
+    RecordedAnswer<ReadResult, ReadFailure> answer = new RecordedAnswer<>();
+    cluster
+        .shard(victim, Shards.ownerIndex(read.token(), 2))
+        .execute(() -> cluster.node(victim).engine().read(read, answer));
+    world.runUntil(() -> !answer.isOpen(), TimeUnit.SECONDS.toNanos(5));
+    return RegisterRows.registers(answer.value().fragment());
+  }
+
+  private List<String> promisesAndCommits() {
+    return IntStream.range(0, 10)
+        .boxed()
+        .flatMap(register -> stored(register).values().stream())
+        .map(register -> register.promised() + " " + register.committedBallot())
+        .toList();
+  }
+
+  @Test
+  void registersAreRestoredWithinAMinute() throws IOException {
+    for (int register = 0; register < 10; register++) {
+      assertThat(swap(register, 0, 1)).isTrue();
+    }
+    world.runFor(TimeUnit.SECONDS.toNanos(2));
+    List<String> before = promisesAndCommits();
+
+    damageAndHeal(RegisterRows.TABLE);
+    assertThat(promisesAndCommits()).hasSize(10).isEqualTo(before);
+
+    cluster.hosts().getLast().kill(); // now each majority needs the healed node
+    world.runFor(TimeUnit.SECONDS.toNanos(10));
+    for (int register = 0; register < 10; register++) {
+      assertThat(swap(register, 0, 2)).isFalse();
+      assertThat(swap(register, 1, 2)).isTrue();
+    }
+  }
+
+  @Test
+  void canariesAreReadableAgainWithinAMinute() throws IOException {
+    damageAndHeal(CanaryTable.ID);
+  }
+}
