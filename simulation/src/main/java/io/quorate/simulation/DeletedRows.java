@@ -11,9 +11,9 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongConsumer;
 
 /**
  * Rows that clients write and delete at QUORUM, one operation at a time for each row. Checks that a
@@ -26,10 +26,15 @@ import java.util.function.LongConsumer;
  * a read finds no row                      correct
  * a read finds the value 3                 violation: "a deleted row is back"
  * </pre>
+ *
+ * <p>After a few operations a client turns to a new row. So no later write or read repair hides
+ * what became of the old row. Some deletions have a timestamp in the future. They must also delete
+ * the writes that follow them until then.
  */
 final class DeletedRows {
   static final UUID TABLE_ID = new UUID(0x64656C65746564L, 1);
   static final String KEYSPACE = "deletes";
+  private static final long AHEAD_MICROS = TimeUnit.SECONDS.toMicros(45);
 
   private final SimulatedCluster cluster;
   private final SimulatedWorld world;
@@ -54,6 +59,9 @@ final class DeletedRows {
     final List<Boolean> deletes = new ArrayList<>(List.of(true));
 
     long timestampMicros;
+
+    /** True if the last operation is a deletion whose timestamp was in the future. */
+    boolean isDeletedAhead;
 
     /** The last operation that was acknowledged, or whose result was read. */
     int known;
@@ -98,7 +106,7 @@ final class DeletedRows {
 
   void begin() {
     isWorking = true;
-    rows.forEach(this::work);
+    List.copyOf(rows).forEach(this::work);
   }
 
   void end() {
@@ -109,15 +117,23 @@ final class DeletedRows {
     if (!isWorking) {
       return;
     }
-    Runnable next = () -> world.after(pauseNanos(), () -> work(row));
+    Runnable next = () -> world.after(pauseNanos(), () -> work(nextRow(row)));
     SimulatedHost host = any();
     if (!cluster.serves(host)) {
       next.run();
-    } else if (world.random().nextInt(3) == 0) {
-      read(row, host, ConsistencyLevel.QUORUM, found -> next.run());
+    } else if (world.random().nextInt(5) == 0) {
+      read(row, host, next);
     } else {
       write(row, host, next);
     }
+  }
+
+  private Row nextRow(Row last) {
+    if (!isWorking || last.isDeletedAhead || world.random().nextInt(4) > 0) {
+      return last;
+    }
+    rows.add(new Row(rows.size()));
+    return rows.getLast();
   }
 
   /** Returns the pause before the next operation. Some pauses are long, so that tombstones age. */
@@ -131,6 +147,10 @@ final class DeletedRows {
     return hosts.get(world.random().nextInt(hosts.size()));
   }
 
+  private ConsistencyLevel writeLevel() {
+    return isDurable ? ConsistencyLevel.QUORUM : ConsistencyLevel.ALL;
+  }
+
   private void write(Row row, SimulatedHost host, Runnable then) {
     Coordinator coordinator = cluster.node(host).coordinator();
     long micros = coordinator.nextTimestampMicros();
@@ -138,9 +158,19 @@ final class DeletedRows {
       then.run();
       return;
     }
+    if (row.isDeletedAhead && micros < row.timestampMicros) {
+      if (row.known == row.deletes.size() - 1) {
+        table.write(host, row.key, row.known - 1, micros, writeLevel(), any -> then.run());
+      } else {
+        then.run();
+      }
+      return;
+    }
     row.timestampMicros = Math.max(row.timestampMicros + 1, micros);
     int number = row.deletes.size();
     boolean isDelete = world.random().nextInt(2) == 0;
+    row.isDeletedAhead = isDelete && number > 1 && world.random().nextInt(20) == 0;
+    row.timestampMicros += row.isDeletedAhead ? AHEAD_MICROS : 0;
     row.deletes.add(isDelete);
     deletes += isDelete ? 1 : 0;
     table.write(
@@ -148,7 +178,7 @@ final class DeletedRows {
         row.key,
         isDelete ? 0 : number,
         row.timestampMicros,
-        isDurable ? ConsistencyLevel.QUORUM : ConsistencyLevel.ALL,
+        writeLevel(),
         isAcknowledged -> {
           if (isAcknowledged) {
             row.known = Math.max(row.known, number);
@@ -157,24 +187,21 @@ final class DeletedRows {
         });
   }
 
-  /**
-   * @param then receives the value; 0 for no row, -1 if the read has failed
-   */
-  private void read(Row row, SimulatedHost host, ConsistencyLevel level, LongConsumer then) {
+  private void read(Row row, SimulatedHost host, Runnable then) {
     int before = row.known;
     table.read(
         host,
         row.key,
-        level,
+        ConsistencyLevel.QUORUM,
         found -> {
-          if (level != ConsistencyLevel.ONE && found >= 0) {
-            check(row, before, (int) found, host);
+          if (found >= 0) {
+            check(row, before, (int) found, host.name());
           }
-          then.accept(found);
+          then.run();
         });
   }
 
-  private void check(Row row, int before, int found, SimulatedHost host) {
+  private void check(Row row, int before, int found, String host) {
     reads++;
     if (found > 0) {
       if (found < before) {
@@ -186,7 +213,7 @@ final class DeletedRows {
                 + " has value "
                 + found
                 + " at "
-                + host.name()
+                + host
                 + ", after operation "
                 + before);
       }
@@ -196,30 +223,28 @@ final class DeletedRows {
     }
   }
 
-  /** Reads each row at QUORUM, and from each node alone. The results must be the same. */
+  /** Checks that all replicas store the same value for each row, and that it is up to date. */
   void checkAll() {
     for (Row row : rows) {
-      long expected = readNow(row, cluster.dataHosts().getFirst(), ConsistencyLevel.QUORUM);
-      for (SimulatedHost host : cluster.dataHosts()) {
-        long found = readNow(row, host, ConsistencyLevel.ONE);
-        if (found != expected) {
-          violations.add(
-              "row " + row.key + " has " + found + " at " + host.name() + ", and " + expected);
-        }
+      SortedMap<String, Long> values = table.stored(row.key);
+      if (values.containsValue(-1L)) {
+        violations.add("row " + row.key + " cannot be read: " + values);
+        continue;
       }
+      checkEqual(row.key, values);
+      int known = row.known;
+      values.forEach((host, value) -> check(row, known, value.intValue(), host));
     }
   }
 
-  private long readNow(Row row, SimulatedHost host, ConsistencyLevel level) {
-    for (int attempt = 0; attempt < 10; attempt++) {
-      long[] found = {-2};
-      read(row, host, level, value -> found[0] = value);
-      world.runUntil(() -> found[0] != -2, TimeUnit.SECONDS.toNanos(10));
-      if (found[0] >= 0) {
-        return found[0];
-      }
+  /** Checks that all replicas store the same value for a row that no client uses. */
+  void checkEqual(int key) {
+    checkEqual(key, table.stored(key));
+  }
+
+  private void checkEqual(int key, SortedMap<String, Long> values) {
+    if (values.values().stream().distinct().count() != 1) {
+      violations.add("the replicas differ: row " + key + " is " + values);
     }
-    violations.add("row " + row.key + " cannot be read at " + host.name());
-    return -1;
   }
 }

@@ -8,6 +8,7 @@ import io.quorate.coordinator.metadata.RepairRounds;
 import io.quorate.coordinator.metadata.TableOptions;
 import io.quorate.coordinator.metadata.TokenAllocation;
 import io.quorate.coordinator.metadata.Transition;
+import io.quorate.coordinator.paxos.RegisterRows;
 import io.quorate.environment.Answer;
 import io.quorate.environment.FileSystem.Operation;
 import io.quorate.environment.Messaging;
@@ -16,17 +17,13 @@ import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.environment.simulated.SimulatedWorld.SimulationFailure;
 import io.quorate.node.RunningNode;
 import io.quorate.simulation.FlawedMessaging.Flaw;
-import io.quorate.sstable.SnapshotImport;
-import io.quorate.sstable.SnapshotManifest;
-import io.quorate.sstable.Snapshots;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.BooleanSupplier;
 
 /**
  * A simulation that tests whether deleted rows come back. Clients write and delete rows. Meanwhile,
@@ -34,12 +31,15 @@ import java.util.function.Consumer;
  * bits of SSTables flip and clocks jump. Repair rounds run every few seconds, and compactions purge
  * tombstones as early as possible.
  *
+ * <p>Each run has only some kinds of faults (Groce et al., Swarm Testing, 2012). With all kinds,
+ * the repair of one fault would often hide that another fault was overlooked.
+ *
  * <p>Checks that no acknowledged deletion is undone, and that all replicas are equal soon after the
  * last fault.
  */
 public final class DeletesSimulation {
   private static final int ROWS = 24;
-  private static final String LAYOUT = "k int, v bigint";
+
   private static final long INTERVAL_MILLIS = 6_000;
   private static final long HINT_WINDOW_MILLIS = 4_000;
   private static final long WORK_NANOS = TimeUnit.SECONDS.toNanos(150);
@@ -56,8 +56,21 @@ public final class DeletesSimulation {
   private final int nodes;
   private final boolean isDurable;
 
-  /** If true, nodes get other token ranges. With three nodes, each node always has all rows. */
-  private final boolean areRowsMoved;
+  /** The longest pause between two faults. Frequent faults keep tombstones from being purged. */
+  private final int faultPauseMillis;
+
+  /**
+   * If true, the first node never compacts. Its rows and their tombstones stay in different files.
+   */
+  private final boolean hasLazyNode;
+
+  private final List<Fault> faults = new ArrayList<>();
+  private final SnapshotImports imports;
+  private final Operator operator;
+  private final ConditionalRegisters conditional;
+
+  /** Number of compared rounds at the last change of the members. */
+  private long comparedAtChange;
 
   private boolean areFaultsOver;
   private boolean isOneAway;
@@ -71,7 +84,20 @@ public final class DeletesSimulation {
   private int absences;
   private int damages;
   private int moves;
-  private int imports;
+
+  private enum Fault {
+    ABSENCE,
+    RESTART,
+    BAD_HINTS,
+    CUT,
+    CLOCK_JUMP,
+    DAMAGED_ROWS,
+    DAMAGED_REGISTERS,
+    IMPORT,
+    MOVE,
+    /** A node joins, leaves, or is removed or replaced. */
+    MEMBERS
+  }
 
   /** The negative controls. The checks must detect each of them. */
   public enum Control {
@@ -89,7 +115,7 @@ public final class DeletesSimulation {
    * @param rounds number of completed repair rounds
    * @param absences number of times that a node was down for longer than hints are kept
    * @param damages number of damaged SSTables
-   * @param moves number of times that a node got other token ranges
+   * @param moves number of changes of ownership that were requested
    * @param imports number of snapshots that were imported
    * @param equalAfterMillis time after the last fault until all replicas were equal; -1: never
    * @param story a log of the run, one line per event
@@ -112,8 +138,11 @@ public final class DeletesSimulation {
     story = new Story(world);
     nodes = 3 + world.random().nextInt(2);
     isDurable = world.random().nextInt(4) > 0;
-    areRowsMoved = nodes > 3 && isDurable && world.random().nextInt(2) == 0;
+    chooseFaults();
     cluster = new SimulatedCluster(world, nodes);
+    faultPauseMillis = 8_000 << world.random().nextInt(4);
+    hasLazyNode = faults.contains(Fault.DAMAGED_ROWS) && world.random().nextInt(2) == 0;
+    cluster.setMemtableMaxAge(world.random().nextInt(2) == 0 ? 1_000_000 : 2_000);
     cluster.setRepairInterval(INTERVAL_MILLIS);
     cluster.setHintWindow(HINT_WINDOW_MILLIS);
     cluster.filterMessaging((host, messaging) -> {
@@ -123,12 +152,41 @@ public final class DeletesSimulation {
           : late;
     });
     metadataClient = new Registers(cluster, new History());
+    imports = new SnapshotImports(cluster, story);
+    operator = new Operator(cluster, new MetadataChecker(cluster), 3, 1, story);
+    conditional = new ConditionalRegisters(cluster);
+    TableOptions usual = hasLazyNode ? SmallRows.compactedOnRequest() : TableOptions.DEFAULT;
     rows =
         new DeletedRows(
             cluster,
             ROWS,
-            control == Control.PURGES_BY_AGE ? SmallRows.purgedAfter(15) : TableOptions.DEFAULT,
+            control == Control.PURGES_BY_AGE ? SmallRows.purgedAfter(15) : usual,
             isDurable);
+  }
+
+  private void chooseFaults() {
+    int percent = 15 + world.random().nextInt(60);
+    while (faults.isEmpty()) {
+      for (Fault fault : Fault.values()) {
+        if (world.random().nextInt(100) < percent && isTolerated(fault)) {
+          faults.add(fault);
+        }
+      }
+    }
+  }
+
+  /** Returns whether the cluster keeps its promises under a fault and those that were chosen. */
+  private boolean isTolerated(Fault fault) {
+    // Damaged registers are not restored while ownership changes.
+    boolean mayMove = isDurable && !faults.contains(Fault.DAMAGED_REGISTERS);
+    return switch (fault) {
+      case MOVE -> mayMove && nodes > 3;
+      // A damaged file and a lost node may have been the only two copies of a write.
+      case MEMBERS ->
+          mayMove && !faults.contains(Fault.DAMAGED_ROWS) && !faults.contains(Fault.MOVE);
+      case DAMAGED_REGISTERS -> isDurable && world.random().nextInt(3) == 0;
+      default -> true;
+    };
   }
 
   /** Runs the simulation with one seed. */
@@ -142,21 +200,38 @@ public final class DeletesSimulation {
       cluster.startAll();
       rows.creation(3).forEach(metadataClient::change);
       story.tell(nodes + " nodes; writes go to " + (isDurable ? "the commit log" : "memory"));
+      story.tell("faults: " + faults);
+      if (faults.contains(Fault.IMPORT)) {
+        metadataClient.change(imports.creation());
+      }
+      if (faults.contains(Fault.DAMAGED_REGISTERS)) {
+        metadataClient.create(3);
+        metadataClient.change(ConditionalRegisters.creation());
+        conditional.begin(2);
+      }
+      if (faults.contains(Fault.MEMBERS)) {
+        operator.end(); // it makes plans only on request
+        operator.begin();
+      }
       rows.begin();
       compactNow();
       fault();
       world.runFor(WORK_NANOS);
       areFaultsOver = true;
       rows.end();
+      imports.end();
+      conditional.end();
       story.tell("everything heals");
+      cluster.hosts().forEach(host -> host.disk().heal());
       world.links().heal();
-      world.runUntil(
-          () -> cluster.hosts().stream().allMatch(cluster::serves), TimeUnit.SECONDS.toNanos(90));
+      await(() -> allServe() && operator.isIdle(), TimeUnit.SECONDS.toNanos(90));
+      findDamage();
       long begin = world.nowNanos();
-      if (world.runUntil(this::isCalm, EQUAL_LIMIT_NANOS)) {
+      if (await(this::isCalm, EQUAL_LIMIT_NANOS)) {
         equalAfterNanos = world.nowNanos() - begin;
         rows.checkAll();
-        checkEqual();
+        imports.otherKeys().forEach(rows::checkEqual);
+        cluster.dataHosts().forEach(this::checkEqual);
       } else {
         violations.add("the replicas are not compared: " + rounds() + waiting());
       }
@@ -164,6 +239,9 @@ public final class DeletesSimulation {
       violations.add(String.valueOf(e.getMessage()));
     }
     violations.addAll(rows.violations());
+    if (conditional.anomaly() != null) {
+      violations.add("conditional updates are not linearisable: " + conditional.anomaly());
+    }
     violations.forEach(story::tell);
     return new Verdict(
         world.seed(),
@@ -174,9 +252,36 @@ public final class DeletesSimulation {
         absences,
         damages,
         moves,
-        imports,
+        imports.count(),
         equalAfterNanos < 0 ? -1 : TimeUnit.NANOSECONDS.toMillis(equalAfterNanos),
         story.lines());
+  }
+
+  /** Runs until a condition holds. The condition is checked ten times a second. */
+  private boolean await(BooleanSupplier condition, long limitNanos) {
+    long end = world.nowNanos() + limitNanos;
+    while (!condition.getAsBoolean()) {
+      if (world.nowNanos() >= end) {
+        return false;
+      }
+      world.runFor(TimeUnit.MILLISECONDS.toNanos(100));
+    }
+    return true;
+  }
+
+  private boolean allServe() {
+    return cluster.hosts().stream().allMatch(cluster::serves);
+  }
+
+  /** Lets the nodes read their files. A flipped bit is found only when its block is read. */
+  private void findDamage() {
+    for (SimulatedHost host : cluster.hosts()) {
+      if (cluster.serves(host)) {
+        for (UUID table : List.of(DeletedRows.TABLE_ID, RegisterRows.TABLE)) {
+          cluster.node(host).engine().maintenance().verify(table, Answer.ended(() -> {}));
+        }
+      }
+    }
   }
 
   private String waiting() {
@@ -208,7 +313,7 @@ public final class DeletesSimulation {
    * complete, and no node lacks data.
    */
   private boolean isCalm() {
-    boolean allServe = cluster.hosts().stream().allMatch(cluster::serves);
+    boolean allServe = allServe();
     if (!allServe || healedAfter < 0) {
       healedAfter = allServe ? rounds().compared() : -1;
       return false;
@@ -222,11 +327,11 @@ public final class DeletesSimulation {
             .allMatch(host -> cluster.node(host).engine().damagedTokens().isEmpty());
   }
 
-  /** Checks with a complete repair that all replicas have the same data. */
-  private void checkEqual() {
+  /** Compares checksums of all bytes of the rows whose first replica is a node. */
+  private void checkEqual(SimulatedHost host) {
     List<TableRepair.Report> reports = new ArrayList<>();
-    SimulatedHost host = cluster.dataHosts().getFirst();
-    TableRepair.Scope all = TableRepair.Scope.ofAll(DeletedRows.TABLE_ID, false, 0);
+
+    TableRepair.Scope all = TableRepair.Scope.ofAll(DeletedRows.TABLE_ID, true, 0);
     cluster
         .shard(host, 0)
         .execute(() ->
@@ -265,8 +370,9 @@ public final class DeletesSimulation {
         TimeUnit.MILLISECONDS.toNanos(200 + world.random().nextInt(3_000)),
         () -> {
           List<SimulatedHost> hosts = cluster.dataHosts();
-          RunningNode node = cluster.process(hosts.get(world.random().nextInt(hosts.size())));
-          if (node != null) {
+          int index = world.random().nextInt(hosts.size());
+          RunningNode node = cluster.process(hosts.get(index));
+          if (node != null && (index > 0 || !hasLazyNode)) {
             node.engine().maintenance().compact(DeletedRows.TABLE_ID, Answer.ended(() -> {}));
           }
           if (!areFaultsOver) {
@@ -277,7 +383,7 @@ public final class DeletesSimulation {
 
   private void fault() {
     world.after(
-        TimeUnit.MILLISECONDS.toNanos(500 + world.random().nextInt(8_000)),
+        TimeUnit.MILLISECONDS.toNanos(500 + world.random().nextInt(faultPauseMillis)),
         () -> {
           if (!areFaultsOver) {
             oneFault();
@@ -289,37 +395,64 @@ public final class DeletesSimulation {
   private void oneFault() {
     List<SimulatedHost> hosts = cluster.dataHosts();
     SimulatedHost victim = hosts.get(world.random().nextInt(hosts.size()));
-    switch (world.random().nextInt(11)) {
-      case 0, 1, 2 -> goAway(victim);
-      case 3 -> {
-        story.tell(victim.name() + " loses hints");
-        victim.disk().fail(Operation.WRITE, "hints");
-        world.after(TimeUnit.SECONDS.toNanos(3), () -> victim.disk().heal());
+    if (!cluster.serves(victim)) {
+      return;
+    }
+    switch (faults.get(world.random().nextInt(faults.size()))) {
+      case ABSENCE -> {
+        cut(victim, 10_000); // so the node often has hints when it goes
+        world.after(TimeUnit.SECONDS.toNanos(4), () -> goAway(victim, true));
       }
-      case 4, 5 -> damage(victim);
-      case 6, 7 -> {
-        if (areRowsMoved) {
-          move(victim);
-        } else {
-          goAway(victim);
-        }
-      }
-      case 8 -> importSnapshot(victim);
-      case 9 -> {
+      case RESTART -> goAway(victim, false);
+      case BAD_HINTS -> failHints(victim);
+      case CUT -> cut(victim, 12_000);
+      case CLOCK_JUMP -> {
         int millis = world.random().nextInt(800) - 400;
         story.tell("the clock of " + victim.name() + " jumps by " + millis + " ms");
         victim.jumpClock(TimeUnit.MILLISECONDS.toMicros(millis));
       }
-      default -> {
-        SimulatedHost other = hosts.get(world.random().nextInt(hosts.size()));
-        if (!other.equals(victim)) {
-          story.tell(victim.name() + " does not reach " + other.name());
-          world.links().cutOneWay(victim.name(), other.name());
-          world.after(
-              TimeUnit.MILLISECONDS.toNanos(world.random().nextInt(12_000)),
-              () -> world.links().heal());
+      case DAMAGED_ROWS -> damage(hasLazyNode ? hosts.getFirst() : victim, DeletedRows.TABLE_ID);
+      // Always the same node: registers cannot be restored if most of their replicas are damaged.
+      case DAMAGED_REGISTERS -> damage(hosts.getFirst(), RegisterRows.TABLE);
+      case IMPORT -> {
+        if (world.random().nextInt(3) == 0) {
+          imports.importOtherRows(victim);
+        } else {
+          imports.importOwnRows(victim);
         }
       }
+      case MOVE -> move(victim);
+      case MEMBERS -> changeMembers();
+    }
+  }
+
+  /** Lets a node create hints that it cannot write, or cannot read for a long time. */
+  private void failHints(SimulatedHost victim) {
+    boolean areLost = world.random().nextInt(2) == 0;
+    story.tell(victim.name() + (areLost ? " loses hints" : " cannot read its hints"));
+    victim.disk().fail(areLost ? Operation.WRITE : Operation.READ, "hints");
+    world.after(TimeUnit.SECONDS.toNanos(areLost ? 3 : 50), () -> victim.disk().heal());
+    cut(victim, 6_000);
+  }
+
+  private void cut(SimulatedHost from, int mostMillis) {
+    List<SimulatedHost> hosts = cluster.dataHosts();
+    SimulatedHost to = hosts.get(world.random().nextInt(hosts.size()));
+    if (!to.equals(from)) {
+      story.tell(from.name() + " does not reach " + to.name());
+      world.links().cutOneWay(from.name(), to.name());
+      world.after(
+          TimeUnit.MILLISECONDS.toNanos(world.random().nextInt(mostMillis)),
+          () -> world.links().heal());
+    }
+  }
+
+  /** Changes the members, but rarely enough that tombstones are purged in between. */
+  private void changeMembers() {
+    if (operator.isIdle() && !isOneAway && rounds().compared() >= comparedAtChange + 3) {
+      comparedAtChange = rounds().compared();
+      operator.planOnce();
+      moves += operator.isIdle() ? 0 : 1;
     }
   }
 
@@ -328,14 +461,14 @@ public final class DeletesSimulation {
    * commit log, the node loses its last writes. Then no other node may fail before the replicas
    * have been compared.
    */
-  private void goAway(SimulatedHost victim) {
+  private void goAway(SimulatedHost victim, boolean isLong) {
     boolean isRestored = isDurable || rounds().compared() >= comparedAtReturn + 2;
-    if (isOneAway || !cluster.serves(victim) || !isRestored) {
+    if (areFaultsOver || isOneAway || !cluster.serves(victim) || !isRestored) {
       return;
     }
     isOneAway = true;
-    boolean isLong = world.random().nextInt(3) > 0;
-    int millis = isLong ? 8_000 + world.random().nextInt(30_000) : world.random().nextInt(4_000);
+
+    int millis = isLong ? 8_000 + world.random().nextInt(60_000) : world.random().nextInt(4_000);
     absences += isLong ? 1 : 0;
     story.tell(victim.name() + " is away for " + millis + " ms");
     if (world.random().nextInt(2) == 0 && isDurable) {
@@ -348,7 +481,10 @@ public final class DeletesSimulation {
         () -> {
           story.tell(victim.name() + " is back");
           comparedAtReturn = rounds().compared();
-          cluster.start(victim);
+          if (operator.isWanted(victim) && !victim.isUp()) {
+            victim.disk().heal(); // a node does not start with hints that it cannot read
+            cluster.start(victim);
+          }
           isOneAway = false;
         });
   }
@@ -356,7 +492,7 @@ public final class DeletesSimulation {
   /** Gives a node more or fewer tokens. Later it may become a replica of the same rows again. */
   private void move(SimulatedHost victim) {
     ClusterMetadata metadata = metadata();
-    if (metadata.isChanging() || !cluster.serves(victim)) {
+    if (metadata.isChanging()) {
       return;
     }
     NodeInfo node = metadata.node(cluster.node(victim).coordinator().localHostId());
@@ -375,68 +511,15 @@ public final class DeletesSimulation {
     }
   }
 
-  /** Imports a snapshot that is up to 4 s old. It has rows that were deleted since. */
-  private void importSnapshot(SimulatedHost host) {
-    if (!cluster.serves(host)) {
-      return;
-    }
-    RunningNode node = cluster.node(host);
-    UUID hostId = node.coordinator().localHostId();
-    Snapshots snapshots = node.engine().snapshots();
-    String name = "snapshot" + world.random().nextInt(1 << 30);
-    Path directory = Path.of("/backups");
-    long delayNanos = TimeUnit.MILLISECONDS.toNanos(world.random().nextInt(4_000));
-    Consumer<IOException> failed =
-        failure -> story.tell(host.name() + " imports nothing: " + failure.getMessage());
-    Runnable load =
-        () -> {
-          if (cluster.process(host) == node) {
-            snapshots.importFrom(
-                new SnapshotImport.Request(
-                    directory,
-                    name,
-                    table -> true,
-                    table ->
-                        new SnapshotImport.Target(
-                            DeletedRows.TABLE_ID,
-                            LAYOUT,
-                            metadata().ownedTokens(hostId, DeletedRows.KEYSPACE))),
-                Answer.of(
-                    imported -> {
-                      node.rowsImported();
-                      imports++;
-                      story.tell(host.name() + " has imported a snapshot");
-                    },
-                    failed));
-          }
-        };
-    snapshots.create(
-        new Snapshots.Request(
-            name,
-            "",
-            0,
-            0,
-            new SnapshotManifest.Origin(hostId, "simulated", 0, List.of(), List.of(hostId), ""),
-            Map.of(DeletedRows.TABLE_ID, new Snapshots.Named("rows", LAYOUT))),
-        Answer.of(
-            made ->
-                snapshots.export(
-                    name,
-                    directory,
-                    null,
-                    Answer.of(exported -> world.after(delayNanos, load), failed)),
-            failed));
-  }
-
   /** Flips a bit in an SSTable. Does nothing if another replica may lack rows. */
-  private void damage(SimulatedHost victim) {
+  private void damage(SimulatedHost victim, UUID table) {
     boolean areOthersWhole =
         cluster.hosts().stream()
             .allMatch(host ->
                 cluster.serves(host) && cluster.node(host).engine().damagedTokens().isEmpty());
     List<Path> files =
         victim.disk().files().stream()
-            .filter(file -> file.toString().contains("/tables/" + DeletedRows.TABLE_ID))
+            .filter(file -> file.toString().contains("/tables/" + table))
             .filter(file -> file.toString().endsWith(".sst"))
             .sorted()
             .toList();

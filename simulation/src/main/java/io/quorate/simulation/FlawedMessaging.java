@@ -78,6 +78,11 @@ final class FlawedMessaging implements Messaging {
     nodes.receive(from, message);
   }
 
+  /** Returns whether a message is a write to a replica. */
+  static boolean isMutation(ByteBuf message) {
+    return message.getByte(0) == REQUEST && message.getByte(1) == MUTATION;
+  }
+
   private @Nullable ClusterMetadata metadata() {
     RunningNode node = cluster.process(host);
     return node == null ? null : node.coordinator().metadata();

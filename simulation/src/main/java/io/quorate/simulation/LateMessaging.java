@@ -11,7 +11,10 @@ import io.quorate.node.RunningNode;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 
-/** Sends all messages, and one message of 50 a second time, up to 100 s later. */
+/**
+ * Sends all messages. Every second write, and one of 50 other messages, is sent again up to 100 s
+ * later.
+ */
 final class LateMessaging implements Messaging {
   private static final int SHARE = 50;
   private static final int MAX_MILLIS = 100_000;
@@ -34,11 +37,12 @@ final class LateMessaging implements Messaging {
   @Override
   public void send(Endpoint to, ByteBuf message) {
     SimulatedWorld world = cluster.world();
-    if (world.random().nextInt(SHARE) == 0) {
+    if (world.random().nextInt(FlawedMessaging.isMutation(message) ? 2 : SHARE) == 0) {
       byte[] copy = ByteBufUtil.getBytes(message);
       RunningNode sender = cluster.process(host);
       world.after(
-          TimeUnit.MILLISECONDS.toNanos(world.random().nextInt(MAX_MILLIS)),
+          TimeUnit.MILLISECONDS.toNanos(
+              world.random().nextInt(MAX_MILLIS >> world.random().nextInt(4))),
           () -> {
             if (sender != null && cluster.process(host) == sender) {
               cluster.shard(host, 0).execute(() -> real.send(to, Unpooled.wrappedBuffer(copy)));

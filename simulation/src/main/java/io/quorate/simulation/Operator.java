@@ -148,6 +148,14 @@ final class Operator {
     look();
   }
 
+  /** Makes one plan, also after {@link #end}. */
+  void planOnce() {
+    SimulatedHost via = upToDateNode();
+    if (via != null) {
+      makePlan(via);
+    }
+  }
+
   /** Makes no new plans. The existing ones are completed. */
   void end() {
     ended = true;

@@ -54,6 +54,10 @@ public final class SimulatedCluster {
   private VoterPolicy voterPolicy = VoterPolicy.DEFAULT;
   private int metadataSnapshotEntries = 10_000;
   private int tokens = 8;
+
+  /** Short, so that flushes happen during the faults of a simulated minute. */
+  private long memtableMaxAgeMillis = 10_000;
+
   private long canaryIntervalMillis;
   private long hintWindowMillis = TimeUnit.HOURS.toMillis(3);
   private long repairIntervalMillis = TimeUnit.HOURS.toMillis(1);
@@ -158,6 +162,11 @@ public final class SimulatedCluster {
     hintWindowMillis = millis;
   }
 
+  /** Sets the age at which memtables are flushed. Call this before a node starts. */
+  void setMemtableMaxAge(long millis) {
+    memtableMaxAgeMillis = millis;
+  }
+
   /** Sets the pause between repair rounds. Call this before a node starts. */
   void setRepairInterval(long millis) {
     repairIntervalMillis = millis;
@@ -237,9 +246,6 @@ public final class SimulatedCluster {
     Objects.requireNonNull(nodes.get(host.name())).stop(done);
   }
 
-  /** Short, so that flushes happen during the faults of a simulated minute. */
-  private static final long MEMTABLE_MAX_AGE_MILLIS = 10_000;
-
   private NodeConfig config(String address) {
     return new NodeConfig(
         "simulated",
@@ -264,7 +270,7 @@ public final class SimulatedCluster {
         COMMIT_LOG_SEGMENT_BYTES,
         null,
         BYTES,
-        MEMTABLE_MAX_AGE_MILLIS,
+        memtableMaxAgeMillis,
         BYTES,
         CompactionOptions.DEFAULT,
         RequestLimits.ofHeap(4 * BYTES),
@@ -320,6 +326,11 @@ public final class SimulatedCluster {
       throw new IllegalStateException(host.name() + " was never started");
     }
     return environment.shards().get(index);
+  }
+
+  /** Returns the time on the wall clock of a host's process. */
+  long wallSeconds(SimulatedHost host) {
+    return Objects.requireNonNull(environments.get(host.name())).clock().wallSeconds();
   }
 
   /** The node on a host in any state; null when there is none, and while it reads its disk. */

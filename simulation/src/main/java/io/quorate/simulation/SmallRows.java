@@ -8,17 +8,23 @@ import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.coordinator.metadata.TableOptions;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
+import io.quorate.environment.Shards;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.node.RunningNode;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.types.CqlType.Scalar;
+import io.quorate.sstable.ReadCommand;
+import io.quorate.sstable.ReadFailure;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -55,13 +61,22 @@ final class SmallRows {
 
   /** Returns the default options, except that tombstones are purged after this time. */
   static TableOptions purgedAfter(int graceSeconds) {
+    return without("only_purge_repaired_tombstones", graceSeconds);
+  }
+
+  /** Returns the default options, except that compactions run only on request. */
+  static TableOptions compactedOnRequest() {
+    return without("enabled", TableOptions.DEFAULT.gcGraceSeconds());
+  }
+
+  private static TableOptions without(String compactionOption, int graceSeconds) {
     TableOptions usual = TableOptions.DEFAULT;
     return new TableOptions(
         usual.comment(),
         usual.bloomFilterFpChance(),
         usual.caching(),
         usual.cdc(),
-        Map.of("class", "UnifiedCompactionStrategy", "only_purge_repaired_tombstones", "false"),
+        Map.of("class", "UnifiedCompactionStrategy", compactionOption, "false"),
         usual.compression(),
         usual.crcCheckChance(),
         usual.defaultTimeToLiveSeconds(),
@@ -110,7 +125,7 @@ final class SmallRows {
     FragmentWriter mutation =
         new FragmentWriter().begin(table.id(), Murmur3.token(partition), partition);
     if (value == 0) {
-      mutation.partitionDeletion(timestampMicros, TimeUnit.MICROSECONDS.toSeconds(timestampMicros));
+      mutation.partitionDeletion(timestampMicros, cluster.wallSeconds(host));
     } else {
       mutation
           .beginRow(ROW_KEY)
@@ -170,5 +185,36 @@ final class SmallRows {
                     once.accept(-1);
                   }
                 }));
+  }
+
+  /**
+   * Reads a row from the storage engine of each replica. Unlike a request, this repairs nothing.
+   *
+   * @return the values by the names of the hosts; 0 for no row, -1 if the read has failed
+   */
+  SortedMap<String, Long> stored(int key) {
+    byte[] partition = key(key);
+    long token = Murmur3.token(partition);
+    ReadCommand read =
+        new ReadCommand(table.id(), token, partition, ReadLimits.all(1_900_000_000L));
+    SortedMap<String, Long> values = new TreeMap<>();
+    for (SimulatedHost host : cluster.dataHosts()) {
+      RunningNode node = cluster.node(host);
+      Coordinator coordinator = node.coordinator();
+      if (coordinator
+          .metadata()
+          .ownsAll(coordinator.localHostId(), table.keyspace(), token, token)) {
+        Answer<ReadResult, ReadFailure> answer =
+            Answer.of(
+                result -> values.put(host.name(), Registers.value(result.fragment())),
+                failure -> values.put(host.name(), -1L));
+        cluster
+            .shard(host, Shards.ownerIndex(token, 2))
+            .execute(() -> node.engine().read(read, answer));
+        world.runUntil(() -> values.containsKey(host.name()), TIMEOUT_NANOS);
+        values.putIfAbsent(host.name(), -1L);
+      }
+    }
+    return values;
   }
 }

@@ -17,7 +17,8 @@
  *   <li>{@link io.quorate.simulation.CausalSimulation}: a run with clients that expect to see
  *       nothing older than before ({@code CausalClients}).
  *   <li>{@link io.quorate.simulation.DeletesSimulation}: a run with nodes that are away for long.
- *       Deleted rows must not come back ({@code DeletedRows}, {@code SmallRows}).
+ *       Deleted rows must not come back ({@code DeletedRows}, {@code SmallRows}), also after
+ *       imports ({@code SnapshotImports}).
  *   <li>{@link io.quorate.simulation.AbsenceLab}: shows this on two tables, one of which purges
  *       tombstones by age.
  *   <li>{@link io.quorate.simulation.Lab}: compares the consistency levels and the metadata ring in

@@ -2,10 +2,13 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.coordinator.Coordinator;
+import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.simulation.DeletesSimulation.Control;
 import io.quorate.simulation.DeletesSimulation.Verdict;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -53,7 +56,26 @@ class DeletesSimulationTest {
     boolean isDetected =
         IntStream.range(1, 200)
             .parallel()
-            .anyMatch(seed -> !DeletesSimulation.run(seed, control).violations().isEmpty());
+            .anyMatch(seed ->
+                DeletesSimulation.run(seed, control)
+                    .violations()
+                    .toString()
+                    .contains(" is back: "));
     assertThat(isDetected).isTrue();
+  }
+
+  /** Otherwise the first rounds would each compare all rows of a bulk load. */
+  @Test
+  void newNodesAreNotTakenForCrashedOnes() {
+    SimulatedWorld world = new SimulatedWorld(1);
+    SimulatedCluster cluster = new SimulatedCluster(world, 3);
+    cluster.startAll();
+    new Registers(cluster, new History()).create(3);
+    Coordinator node = cluster.node(cluster.hosts().getFirst()).coordinator();
+    assertThat(
+            world.runUntil(
+                () -> node.metadata().repairRounds().compared() == 1, TimeUnit.MINUTES.toNanos(1)))
+        .isTrue();
+    assertThat(node.metadata().repairRounds().absences()).isEmpty();
   }
 }

@@ -5,6 +5,7 @@ import ch.qos.logback.classic.Logger;
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.quorate.simulation.ClusterSimulation;
 import io.quorate.simulation.ClusterSimulation.Options;
+import io.quorate.simulation.DeletesSimulation;
 import io.quorate.simulation.ElleHistory;
 import io.quorate.simulation.ShapeSimulation;
 import java.io.IOException;
@@ -50,7 +51,8 @@ public final class SimCommand implements Callable<Integer> {
 
   private enum Scenario {
     CHANGING,
-    STEADY
+    STEADY,
+    DELETES
   }
 
   @Option(
@@ -75,8 +77,8 @@ public final class SimCommand implements Callable<Integer> {
   @Option(
       names = "--scenario",
       description = {
-        "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}): nodes join and leave, or the same"
-            + " three stay"
+        "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}): nodes join and leave; the same"
+            + " three stay; or rows are deleted while nodes are away"
       })
   private Scenario scenario = Scenario.CHANGING;
 
@@ -96,7 +98,7 @@ public final class SimCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  /** The result of a run of either scenario. */
+  /** The result of a run of any scenario. */
   private record Shown(
       long seed, List<String> violations, Map<String, Object> figures, List<String> story) {}
 
@@ -140,7 +142,11 @@ public final class SimCommand implements Callable<Integer> {
   }
 
   private Shown run(long each) {
-    return scenario == Scenario.CHANGING ? changing(each) : steady(each);
+    return switch (scenario) {
+      case CHANGING -> changing(each);
+      case STEADY -> steady(each);
+      case DELETES -> deletes(each);
+    };
   }
 
   private void show(Shown run) throws IOException {
@@ -191,6 +197,19 @@ public final class SimCommand implements Callable<Integer> {
     return new Shown(seed, verdict.violations(), figures, List.of());
   }
 
+  private static Shown deletes(long seed) {
+    DeletesSimulation.Verdict verdict = DeletesSimulation.run(seed, DeletesSimulation.Control.NONE);
+    Map<String, Object> figures = new LinkedHashMap<>();
+    figures.put("deletes", verdict.deletes());
+    figures.put("rounds", verdict.rounds());
+    figures.put("absences", verdict.absences());
+    figures.put("damaged_files", verdict.damages());
+    figures.put("ownership_changes", verdict.moves());
+    figures.put("imports", verdict.imports());
+    figures.put("equal_after_ms", verdict.equalAfterMillis());
+    return new Shown(seed, verdict.violations(), figures, verdict.story());
+  }
+
   private static String hex(long hash) {
     return String.format(Locale.ROOT, "%016x", hash);
   }
@@ -208,7 +227,7 @@ public final class SimCommand implements Callable<Integer> {
     run.violations().forEach(violation -> text.append("\n  ").append(violation));
     if (!holds) {
       text.append("\n  replay: ./quorate sim --seed ").append(run.seed());
-      text.append(scenario == Scenario.CHANGING ? "" : " --scenario STEADY");
+      text.append(scenario == Scenario.CHANGING ? "" : " --scenario " + scenario);
     }
     return text.toString();
   }

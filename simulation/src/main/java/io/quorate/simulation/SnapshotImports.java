@@ -1,0 +1,164 @@
+package io.quorate.simulation;
+
+import io.quorate.coordinator.Coordinator;
+import io.quorate.coordinator.PurgeHorizon;
+import io.quorate.coordinator.metadata.ClusterMetadata;
+import io.quorate.coordinator.metadata.MetadataChange;
+import io.quorate.coordinator.metadata.NodeInfo;
+import io.quorate.coordinator.metadata.TableMetadata;
+import io.quorate.coordinator.metadata.TableOptions;
+import io.quorate.environment.Answer;
+import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.node.RunningNode;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.sstable.SnapshotImport;
+import io.quorate.sstable.SnapshotManifest;
+import io.quorate.sstable.Snapshots;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+
+/** Imports snapshots into the table of {@link DeletedRows}, each at a single node. */
+final class SnapshotImports {
+  private static final String LAYOUT = "k int, v bigint";
+  private static final Path DIRECTORY = Path.of("/backups");
+  private static final UUID OTHER_TABLE = new UUID(0x64656C65746564L, 2);
+
+  private final SimulatedCluster cluster;
+  private final SimulatedWorld world;
+  private final Story story;
+  private final SmallRows otherRows;
+  private final List<Integer> otherKeys = new ArrayList<>();
+  private int snapshots;
+  private int imports;
+  private boolean isEnded;
+
+  SnapshotImports(SimulatedCluster cluster, Story story) {
+    this.cluster = cluster;
+    this.world = cluster.world();
+    this.story = story;
+    this.otherRows =
+        new SmallRows(
+            cluster, OTHER_TABLE, DeletedRows.KEYSPACE, "other_rows", TableOptions.DEFAULT);
+  }
+
+  /** The change that creates the table with other rows. The keyspace must exist. */
+  MetadataChange creation() {
+    return new MetadataChange.CreateTable(otherRows.table(), false);
+  }
+
+  /** The keys of the rows of the other table. */
+  List<Integer> otherKeys() {
+    return otherKeys;
+  }
+
+  /** Begins no further imports. */
+  void end() {
+    isEnded = true;
+  }
+
+  /** The number of imports that have succeeded. */
+  int count() {
+    return imports;
+  }
+
+  /** Imports a snapshot of the same table, up to 80 s old. It has rows that were deleted since. */
+  void importOwnRows(SimulatedHost host) {
+    int millis = world.random().nextInt(world.random().nextInt(2) == 0 ? 4_000 : 80_000);
+    export(host, DeletedRows.TABLE_ID, millis);
+  }
+
+  /** Imports rows of another table, with keys that no client uses. The other replicas lack them. */
+  void importOtherRows(SimulatedHost host) {
+    int key = -1 - otherKeys.size();
+    otherKeys.add(key);
+    long micros = TimeUnit.SECONDS.toMicros(cluster.wallSeconds(host));
+    otherRows.write(
+        host, key, 1, micros, ConsistencyLevel.QUORUM, any -> export(host, OTHER_TABLE, 0));
+  }
+
+  private void export(SimulatedHost host, UUID table, int importAfterMillis) {
+    if (!cluster.serves(host)) {
+      return;
+    }
+    RunningNode node = cluster.node(host);
+    UUID hostId = node.coordinator().localHostId();
+    ClusterMetadata metadata = node.coordinator().metadata();
+    String name = "snapshot" + snapshots++;
+    Snapshots.Request request =
+        new Snapshots.Request(
+            name,
+            "",
+            0,
+            0,
+            new SnapshotManifest.Origin(
+                hostId,
+                "simulated",
+                metadata.epoch(),
+                List.of(),
+                metadata.nodes().stream().map(NodeInfo::hostId).toList(),
+                ""),
+            Map.of(
+                table,
+                new Snapshots.Named(
+                    "rows", LAYOUT, metadata.readTokens(hostId, DeletedRows.KEYSPACE))));
+    Runnable exported =
+        () ->
+            world.after(
+                TimeUnit.MILLISECONDS.toNanos(importAfterMillis),
+                () -> load(host, name, table.equals(OTHER_TABLE)));
+    Snapshots store = node.engine().snapshots();
+    store.create(
+        request, then(host, () -> store.export(name, DIRECTORY, null, then(host, exported))));
+  }
+
+  private void load(SimulatedHost host, String name, boolean merges) {
+    if (isEnded || !cluster.serves(host)) {
+      return;
+    }
+    RunningNode node = cluster.node(host);
+    Coordinator coordinator = node.coordinator();
+    TableMetadata table = coordinator.metadata().table(DeletedRows.TABLE_ID);
+    if (table == null) {
+      return;
+    }
+    SnapshotImport.Target target =
+        new SnapshotImport.Target(
+            table.id(),
+            LAYOUT,
+            LAYOUT::equals,
+            coordinator.metadata().ownedTokens(coordinator.localHostId(), table.keyspace()),
+            merges
+                ? SnapshotImport.PurgedTombstones.IGNORED
+                : (origin, files, isEmpty) ->
+                    PurgeHorizon.purgedSinceSnapshot(
+                        coordinator.metadata(),
+                        table,
+                        origin,
+                        files,
+                        isEmpty,
+                        cluster.wallSeconds(host)));
+    Runnable imported =
+        () -> {
+          node.rowsImported();
+          imports++;
+          story.tell(host.name() + " has imported " + name + (merges ? " of another table" : ""));
+        };
+    node.engine()
+        .snapshots()
+        .importFrom(
+            new SnapshotImport.Request(DIRECTORY, name, any -> true, any -> target),
+            then(host, imported));
+  }
+
+  private <T> Answer<T, IOException> then(SimulatedHost host, Runnable next) {
+    return Answer.of(
+        result -> next.run(),
+        failure -> story.tell(host.name() + " imports nothing: " + failure.getMessage()));
+  }
+}

@@ -1,0 +1,89 @@
+package io.quorate.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.File;
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import javax.tools.ToolProvider;
+
+/**
+ * A copy of the server with a mistake in its source code. The changed classes are compiled, and
+ * loaded in place of the original ones. So the server needs no switches for negative controls.
+ */
+final class Mutant implements AutoCloseable {
+  private static final String CLASS_PATH = System.getProperty("java.class.path");
+
+  private final URLClassLoader loader;
+
+  /**
+   * A change of the source code.
+   *
+   * @param type the name of a class without {@code io.quorate}; it begins with the module
+   * @param right a text that occurs once in the source file
+   * @param wrong its replacement
+   */
+  record Edit(String type, String right, String wrong) {
+    /** Returns the changed source. Fails if the edit does not fit the source any more. */
+    String apply() throws IOException {
+      String module = type.substring(0, type.indexOf('.'));
+      String source =
+          Files.readString(
+              Path.of("..", module, "src/main/java/io/quorate", type.replace('.', '/') + ".java"));
+      assertThat(source).as("the source of " + type).containsOnlyOnce(right);
+      return source.replace(right, wrong);
+    }
+  }
+
+  /**
+   * @param directory an empty directory for the changed classes
+   * @param edits at most one for each class
+   */
+  Mutant(Path directory, List<Edit> edits) throws IOException {
+    List<String> arguments =
+        new ArrayList<>(List.of("-proc:none", "-cp", CLASS_PATH, "-d", directory.toString()));
+    for (Edit edit : edits) {
+      String name = edit.type().substring(edit.type().lastIndexOf('.') + 1);
+      arguments.add(Files.writeString(directory.resolve(name + ".java"), edit.apply()).toString());
+    }
+    int status =
+        ToolProvider.getSystemJavaCompiler()
+            .run(null, null, null, arguments.toArray(String[]::new));
+    assertThat(status).as("the exit code of the compiler").isZero();
+    List<URL> urls = new ArrayList<>(List.of(directory.toUri().toURL()));
+    for (String entry : CLASS_PATH.split(File.pathSeparator)) {
+      urls.add(Path.of(entry).toUri().toURL());
+    }
+    loader = new URLClassLoader(urls.toArray(URL[]::new), new Libraries());
+  }
+
+  /** Creates an object with its public constructor. The object uses the changed classes. */
+  Object create(Class<?> type) throws ReflectiveOperationException {
+    return loader.loadClass(type.getName()).getConstructor().newInstance();
+  }
+
+  @Override
+  public void close() throws IOException {
+    loader.close();
+  }
+
+  /** Shares the classes of all libraries with the test, but none of Quorate. */
+  private static final class Libraries extends ClassLoader {
+    Libraries() {
+      super(Mutant.class.getClassLoader());
+    }
+
+    @Override
+    protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+      if (name.startsWith("io.quorate.")) {
+        throw new ClassNotFoundException(name);
+      }
+      return super.loadClass(name, resolve);
+    }
+  }
+}

@@ -1,0 +1,126 @@
+package io.quorate.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.simulation.Mutant.Edit;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.LongFunction;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * If this breaks, {@link DeletesSimulation} does not notice when a rule of the repair rounds is
+ * removed from the code. {@code -Dquorate.simulation.mistakes=true} tries all mistakes.
+ */
+class RepairMistakesTest {
+  private static final int SEEDS = 2_000;
+
+  /** The violations that clients could see. A mutant that only hangs or fails does not count. */
+  private static final Pattern WRONG_DATA = Pattern.compile(" is back: |the replicas differ: row");
+
+  @TempDir Path directory;
+
+  @SuppressWarnings("ImmutableEnumChecker") // the list is immutable
+  enum Mistake {
+    PURGES_BY_AGE_WITHOUT_ROUNDS(
+        4,
+        new Edit(
+            "coordinator.PurgeHorizon",
+            "return Horizon.of(before(rounds.purgeableBeforeSeconds(List.of())));",
+            "return Horizon.of(before(nowSeconds - 15));"),
+        new Edit("node.repair.RoundMember", "isDue(metadata, now)", "false")),
+    PURGES_BEFORE_THE_NEXT_ROUND(
+        24,
+        new Edit(
+            "coordinator.PurgeHorizon",
+            "rounds.purgeableBeforeSeconds(List.of())",
+            "rounds.equalSeconds()")),
+    DELIVERS_OLD_HINTS(
+        112,
+        new Edit("node.repair.RoundClosing", "!undelivered.isEmpty() && isPatient", "false"),
+        new Edit(
+            "coordinator.PurgeHorizon", "plannedEpoch < metadata.repairRounds().fence()", "false")),
+    PURGES_TIMESTAMPS_OF_THE_FUTURE(
+        1,
+        new Edit(
+            "coordinator.PurgeHorizon",
+            "new Purge(seconds, TimeUnit.SECONDS.toMicros(seconds))",
+            "new Purge(seconds, Long.MAX_VALUE)")),
+    REFILL_KEEPS_OLD_ROWS(
+        111, new Edit("node.repair.DamagedRows", "piece.beforeMicros != Long.MIN_VALUE", "false")),
+    IMPORTS_OLD_SNAPSHOTS(
+        20, new Edit("sstable.SnapshotImport", "oldestMicros(piece) < purgedMicros", "false")),
+    CLOSES_WITHOUT_FLUSH(
+        60, new Edit("node.repair.RoundClosing", ".flushAll(", ".flush(new UUID(0, 0),")),
+    IGNORES_LOST_HINTS(
+        314, new Edit("node.Assembly", "lacking.add(target, ring.metadata().epoch())", "{}")),
+    IGNORES_CRASHES(42, new Edit("node.repair.RoundMember", "!last.isClean()", "false")),
+    IGNORES_IMPORTS(
+        32,
+        new Edit(
+            "node.RunningNode",
+            "parts.lackingNodes().add(parts.self().hostId(), parts.ring().metadata().epoch());",
+            "")),
+    KEEPS_ROWS_THAT_IT_GAVE_UP(
+        59,
+        new Edit("node.ownership.StreamingFactory", "!piece.ofRegisters() && !isOwner", "false"));
+
+    /** The search begins here. The seed showed the mistake when this number was last updated. */
+    private final long firstSeed;
+
+    private final List<Edit> edits;
+
+    Mistake(long firstSeed, Edit... edits) {
+      this.firstSeed = firstSeed;
+      this.edits = List.of(edits);
+    }
+  }
+
+  /** Runs a seed and returns the violations. */
+  public static final class Run implements LongFunction<List<String>> {
+    @Override
+    public List<String> apply(long seed) {
+      return DeletesSimulation.run(seed, DeletesSimulation.Control.NONE).violations();
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void eachMistakeFitsTheSource(Mistake mistake) throws IOException {
+    for (Edit edit : mistake.edits) {
+      assertThat(edit.apply()).contains(edit.wrong());
+    }
+  }
+
+  @Test
+  void anImportOfAnOldSnapshotIsDetected() throws Exception {
+    detect(Mistake.IMPORTS_OLD_SNAPSHOTS);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  @EnabledIfSystemProperty(named = "quorate.simulation.mistakes", matches = "true")
+  void eachMistakeIsDetected(Mistake mistake) throws Exception {
+    detect(mistake);
+  }
+
+  private void detect(Mistake mistake) throws Exception {
+    try (Mutant mutant = new Mutant(directory, mistake.edits)) {
+      LongFunction<?> mutated = (LongFunction<?>) mutant.create(Run.class);
+      for (long seed = mistake.firstSeed; seed < mistake.firstSeed + SEEDS; seed++) {
+        if (WRONG_DATA.matcher(mutated.apply(seed).toString()).find()) {
+          assertThat(new Run().apply(seed)).as("seed %d without the mistake", seed).isEmpty();
+          System.out.printf("%s is detected by seed %d%n", mistake, seed);
+          return;
+        }
+      }
+    }
+    throw new AssertionError(mistake + " was not detected");
+  }
+}
