@@ -137,7 +137,7 @@ class BlockCacheTest {
         put(table, put % BLOCKS);
       }
       assertThat(has(table, BLOCKS - 1)).isEqualTo(regions > 0);
-      assertThat(foundIn(table)).isBetween(3 * regions, 4 * regions);
+      assertThat(foundIn(table)).isBetween(4 * regions, 5 * regions);
       assertThat(cache.memoryBytes()).isEqualTo(regions * 5_000L);
       assertThat(memory.refused).as("attempts to grow").isEqualTo(1);
     }
