@@ -78,4 +78,10 @@ class DeletesSimulationTest {
         .isTrue();
     assertThat(node.metadata().repairRounds().absences()).isEmpty();
   }
+
+  /** An SSTable was quarantined during the refill of another one, and kept its deleted rows. */
+  @Test
+  void twoSSTablesAreDamagedAtOnce() {
+    assertThat(DeletesSimulation.run(8_103_268, Control.NONE).violations()).isEmpty();
+  }
 }

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 
@@ -114,9 +115,33 @@ public final class Maintenance {
    * Removes the old data of some tokens, which is fetched from other replicas afterwards. A damaged
    * SSTable may have had the tombstones of this data.
    *
+   * <p>Quarantined SSTables are salvaged first. Otherwise their old data would return later. For
+   * the same reason, the request fails if another SSTable is quarantined meanwhile.
+   *
    * @param beforeMicros data with a lower timestamp is removed
    */
   public void removeOld(
+      UUID tableId, List<TokenRange> tokens, long beforeMicros, Answer<Done, IOException> answer) {
+    Set<Long> quarantined = engine.quarantinedFiles(tableId);
+    Answer<Done, IOException> removed =
+        Answer.of(
+            done -> {
+              if (quarantined.containsAll(engine.quarantinedFiles(tableId))) {
+                answer.succeeded(done);
+              } else {
+                answer.failed(new IOException("another SSTable is damaged"));
+              }
+            },
+            answer::failed);
+    Runnable rewrite = () -> rewriteWithoutOld(tableId, tokens, beforeMicros, removed);
+    if (quarantined.isEmpty()) {
+      rewrite.run();
+    } else {
+      salvage(tableId, Answer.of(done -> rewrite.run(), answer::failed));
+    }
+  }
+
+  private void rewriteWithoutOld(
       UUID tableId, List<TokenRange> tokens, long beforeMicros, Answer<Done, IOException> answer) {
     if (!engine.hasOld(tableId, tokens, beforeMicros)) {
       answer.succeeded(Done.DONE);
