@@ -351,6 +351,7 @@ public final class Snapshots {
   /** Verifies every block of an SSTable. */
   private void verify(Table table, SSTable sstable) throws IOException {
     try {
+      sstable.verifySections();
       EntryCursor entries = sstable.scanCursor(bytes -> {});
       boolean more = entries.seekAtOrAfter(RowKeys.LOWEST, 0);
       while (more) {

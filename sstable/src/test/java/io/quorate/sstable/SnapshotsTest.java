@@ -615,4 +615,20 @@ class SnapshotsTest {
     bringIn("s", EngineFixture.TABLE, ALL).value();
     assertThat(rows(EngineFixture.TABLE)).isEqualTo(model);
   }
+
+  /** An open SSTable does not read its footer and index again, but a restore needs them. */
+  @Test
+  void aSnapshotFailsIfAFooterIsDamaged() throws IOException {
+    fill(0, 30);
+    Path table =
+        fixture.files("/tables/").stream()
+            .filter(path -> path.toString().endsWith(".sst"))
+            .findFirst()
+            .orElseThrow();
+    fixture.host.disk().flipBit(table, 8L * fixture.host.disk().readAll(table).length - 1);
+    assertThat(
+            this.<SnapshotManifest>ask(to -> snapshots().create(request("s", "", 0, 0), to))
+                .failure())
+        .hasMessageContaining("corrupt");
+  }
 }
