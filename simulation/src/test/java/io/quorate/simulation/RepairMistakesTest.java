@@ -55,7 +55,7 @@ class RepairMistakesTest {
     REFILL_KEEPS_OLD_ROWS(
         111, new Edit("node.repair.DamagedRows", "piece.beforeMicros != Long.MIN_VALUE", "false")),
     IMPORTS_OLD_SNAPSHOTS(
-        20, new Edit("sstable.SnapshotImport", "oldestMicros(piece) < purgedMicros", "false")),
+        67, new Edit("sstable.SnapshotImport", "oldestMicros(piece) < purgedMicros", "false")),
     CLOSES_WITHOUT_FLUSH(
         60, new Edit("node.repair.RoundClosing", ".flushAll(", ".flush(new UUID(0, 0),")),
     IGNORES_LOST_HINTS(

@@ -198,7 +198,7 @@ class ClusterBackupTest {
     node(1).tool(0, "restore", "one", "--merge");
     session.execute("TRUNCATE safe.aged");
     node(1).tool(0, "restore", "one");
-    assertThat(rows("safe.aged")).isEqualTo(1);
+    assertThat(session.execute("SELECT k FROM safe.aged").all()).hasSize(1);
   }
 
   private String hostOf(Path file) {
