@@ -84,4 +84,10 @@ class DeletesSimulationTest {
   void twoSSTablesAreDamagedAtOnce() {
     assertThat(DeletesSimulation.run(8_103_268, Control.NONE).violations()).isEmpty();
   }
+
+  /** A refill had failed six times, and paused for minutes although all replicas were back. */
+  @Test
+  void aRefillContinuesSoonAfterALongAbsence() {
+    assertThat(DeletesSimulation.run(8_107_922, Control.NONE).violations()).isEmpty();
+  }
 }

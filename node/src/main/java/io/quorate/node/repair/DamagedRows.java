@@ -57,7 +57,12 @@ import org.slf4j.LoggerFactory;
 public final class DamagedRows {
   private static final Logger log = LoggerFactory.getLogger(DamagedRows.class);
   private static final long LOOK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(5);
-  private static final long MAX_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+  /** Short enough that the rows are restored within a minute after another replica is back. */
+  private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(40);
+
+  /** The longest pause if no other node has the rows. */
+  private static final long MAX_PAUSE_WITHOUT_SOURCE_NANOS = TimeUnit.MINUTES.toNanos(5);
 
   private final Environment environment;
   private final Shard shard;
@@ -168,7 +173,11 @@ public final class DamagedRows {
 
   private void pause(UUID table) {
     Pause last = pauses.get(table);
-    long length = last == null ? LOOK_EVERY_NANOS : Math.min(MAX_PAUSE_NANOS, 2 * last.lengthNanos);
+    long longest =
+        canFetchSome(ring.metadata(), hostId, engine.damagedTokens())
+            ? MAX_PAUSE_NANOS
+            : MAX_PAUSE_WITHOUT_SOURCE_NANOS;
+    long length = last == null ? LOOK_EVERY_NANOS : Math.min(longest, 2 * last.lengthNanos);
     pauses.put(table, new Pause(environment.clock().nanos() + length, length));
   }
 
