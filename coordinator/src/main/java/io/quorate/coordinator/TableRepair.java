@@ -85,6 +85,9 @@ public final class TableRepair {
      */
     void compared(long bytes, double share);
 
+    /** Called after a piece with rows, if all tokens up to its last one have been repaired. */
+    default void repairedThrough(long token) {}
+
     void ended(Report report);
   }
 
@@ -266,6 +269,9 @@ public final class TableRepair {
     timesBusy = 0;
     comparedBytes += bytes;
     listener.compared(bytes, 0.5 + piece.last() / 0x1p64);
+    if (bytes > 0 && skipped.isEmpty()) {
+      listener.repairedThrough(piece.last());
+    }
     if (piece.last() == Long.MAX_VALUE) {
       end();
     } else {

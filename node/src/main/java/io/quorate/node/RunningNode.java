@@ -26,6 +26,7 @@ import io.quorate.node.metadata.MetadataVoters;
 import io.quorate.node.metadata.RaftMetadataRing;
 import io.quorate.node.ownership.Joining;
 import io.quorate.node.ownership.Transitions;
+import io.quorate.node.repair.RepairCounters;
 import io.quorate.raft.PeerId;
 import io.quorate.raft.RaftNode;
 import io.quorate.raft.RingSuperseded;
@@ -596,6 +597,11 @@ public final class RunningNode {
   /** Returns what this node waits for before it can close a repair round; null if nothing. */
   public @Nullable String waitsForRound() {
     return parts.rounds().waitsFor();
+  }
+
+  /** Returns statistics of this node's comparisons in repair rounds. */
+  public RepairCounters repairCounters() {
+    return parts.rounds().counters();
   }
 
   /** Returns the storage of this node. */

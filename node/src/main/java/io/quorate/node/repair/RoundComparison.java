@@ -26,7 +26,8 @@ import java.util.function.BooleanSupplier;
  * </ul>
  *
  * <p>Ranges that could not be compared are tried again. If a replica stays down, it is left out of
- * the round after a while. Then the comparison begins again without it.
+ * the round after a while. Then the comparison begins again without it. After a restart of this
+ * node, the first part continues where it had stopped ({@link ComparisonLog}).
  *
  * <p>Owned by one shard.
  */
@@ -39,6 +40,7 @@ final class RoundComparison {
   private final Shard shard;
   private final TableRepairs repairs;
   private final RepairCounters counters;
+  private final ComparisonLog progress;
   private final BooleanSupplier isObsolete;
   private final Runnable done;
   private final ArrayDeque<Scope> waiting = new ArrayDeque<>();
@@ -54,12 +56,14 @@ final class RoundComparison {
       ClusterMetadata metadata,
       TableRepairs repairs,
       RepairCounters counters,
+      ComparisonLog progress,
       long bytesPerSecond,
       BooleanSupplier isObsolete,
       Runnable done) {
     this.shard = shard;
     this.repairs = repairs;
     this.counters = counters;
+    this.progress = progress;
     this.isObsolete = isObsolete;
     this.done = done;
     RepairRounds rounds = metadata.repairRounds();
@@ -69,7 +73,7 @@ final class RoundComparison {
         UUID id = table.id();
         if (!rounds.compareSince().isEmpty()) {
           waiting.addFirst(
-              new Scope(id, List.of(TokenRange.ALL), true, true, absent, bytesPerSecond));
+              new Scope(id, progress.remaining(id), true, true, absent, bytesPerSecond));
         }
         List<TokenRange> checked = List.of(rounds.completelyCompared());
         waiting.addLast(new Scope(id, checked, true, false, absent, CHECK_BYTES_PER_SECOND));
@@ -89,7 +93,18 @@ final class RoundComparison {
     if (scope == null) {
       done.run();
     } else {
-      repairs.add(scope, scope.onlyLacking(), isObsolete, report -> ended(scope, report));
+      repairs.add(
+          scope,
+          scope.onlyLacking(),
+          isObsolete,
+          token -> reached(scope, token),
+          report -> ended(scope, report));
+    }
+  }
+
+  private void reached(Scope scope, long token) {
+    if (scope.onlyLacking()) {
+      progress.repairedThrough(scope.table(), token);
     }
   }
 

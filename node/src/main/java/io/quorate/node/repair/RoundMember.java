@@ -271,7 +271,13 @@ public final class RoundMember {
       closing = null;
     }
     if (newest.step() == RepairRound.Step.COMPARING && isAwaited && comparing != stepEpoch) {
-      compare(newest.stepEpoch());
+      comparing = stepEpoch;
+      ClusterMetadata metadata = node.ring().metadata();
+      files.execute(() -> {
+        ComparisonLog progress =
+            ComparisonLog.open(node.environment().files(), files, dataDirectory, newest);
+        node.shard().execute(() -> compare(metadata, progress));
+      });
     }
   }
 
@@ -327,15 +333,16 @@ public final class RoundMember {
     }
   }
 
-  private void compare(long step) {
-    comparing = step;
+  private void compare(ClusterMetadata metadata, ComparisonLog progress) {
+    long step = metadata.repairRounds().newest().stepEpoch();
     BooleanSupplier isObsolete =
         () -> isStopped || node.ring().metadata().repairRounds().newest().stepEpoch() != step;
     new RoundComparison(
             node.shard(),
-            node.ring().metadata(),
+            metadata,
             repairs,
             counters,
+            progress,
             bytesPerSecond,
             isObsolete,
             () ->

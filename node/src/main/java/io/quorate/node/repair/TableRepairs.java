@@ -10,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /**
  * Runs the repairs of this node, one table after the other ({@link TableRepair}). Safe for any
@@ -26,7 +27,11 @@ public final class TableRepairs {
    * @param isObsolete returns whether the repair is no longer needed
    */
   private record Wanted(
-      StorageTask task, Scope scope, BooleanSupplier isObsolete, Consumer<Report> ended) {}
+      StorageTask task,
+      Scope scope,
+      BooleanSupplier isObsolete,
+      LongConsumer progress,
+      Consumer<Report> ended) {}
 
   /**
    * @param shard runs all repairs
@@ -49,7 +54,7 @@ public final class TableRepairs {
   public StorageTask add(
       UUID table, boolean onlyFirstReplica, long bytesPerSecond, Runnable ended) {
     Scope scope = Scope.ofAll(table, onlyFirstReplica, bytesPerSecond);
-    return add(scope, true, () -> false, report -> ended.run());
+    return add(scope, true, () -> false, token -> {}, report -> ended.run());
   }
 
   /**
@@ -57,16 +62,21 @@ public final class TableRepairs {
    *
    * @param isShown whether {@code nodetool tasks} shows the repair
    * @param isObsolete returns whether the repair is no longer needed. Then it is cancelled
+   * @param progress receives the token up to which all rows have been repaired, on the shard
    * @param ended called on the shard when the task is over
    */
   StorageTask add(
-      Scope scope, boolean isShown, BooleanSupplier isObsolete, Consumer<Report> ended) {
+      Scope scope,
+      boolean isShown,
+      BooleanSupplier isObsolete,
+      LongConsumer progress,
+      Consumer<Report> ended) {
     StorageTask task = new StorageTask(StorageTask.Kind.REPAIR, scope.table());
     if (isShown) {
       tasks.accept(task);
     }
     shard.execute(() -> {
-      waiting.add(new Wanted(task, scope, isObsolete, ended));
+      waiting.add(new Wanted(task, scope, isObsolete, progress, ended));
       next();
     });
     return task;
@@ -98,6 +108,11 @@ public final class TableRepairs {
       wanted.task.advance(bytes);
       // Rows are spread evenly over the ring, so the share of the ring gives the total size.
       wanted.task.begin((long) (wanted.task.doneBytes() / share));
+    }
+
+    @Override
+    public void repairedThrough(long token) {
+      wanted.progress.accept(token);
     }
 
     @Override

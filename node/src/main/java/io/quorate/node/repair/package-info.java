@@ -8,7 +8,7 @@
  * <ul>
  *   <li>{@link io.quorate.node.repair.RoundMember}: takes part in the rounds for this node. It uses
  *       {@code RoundClosing} for the first step of a round, and {@code RoundComparison} for the
- *       second.
+ *       second. {@code ComparisonLog} keeps the progress of the second step across a restart.
  *   <li>{@link io.quorate.node.repair.ClosedRound}: the last round that this node has closed, on
  *       disk.
  *   <li>{@link io.quorate.node.repair.LackingNodes}: the nodes that may lack writes that this node
