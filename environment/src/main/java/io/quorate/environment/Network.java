@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Byte streams for clients, which speak the CQL native protocol or HTTP. Safe for concurrent use.
@@ -42,6 +43,11 @@ public interface Network {
     InetSocketAddress remote();
 
     InetSocketAddress local();
+
+    /** Returns the TLS session; null if the connection has none. Known when bytes arrive. */
+    default @Nullable TlsSession tls() {
+      return null;
+    }
 
     /** Queues bytes, which are sent at the end of the shard's current batch. Takes ownership. */
     void write(ByteBuf bytes);

@@ -22,6 +22,18 @@ public interface Randomness {
     return (nextLong() >>> 11) * 0x1.0p-53;
   }
 
+  /**
+   * Returns bytes for keys, salts and passwords. In a real process nobody can predict them, unlike
+   * the other numbers of this interface. In a simulation they follow from the seed.
+   */
+  default byte[] secretBytes(int count) {
+    byte[] bytes = new byte[count];
+    for (int i = 0; i < count; i++) {
+      bytes[i] = (byte) nextLong();
+    }
+    return bytes;
+  }
+
   /** A random (version 4) UUID. */
   default UUID nextUuid() {
     long most = (nextLong() & ~0xF000L) | 0x4000L;

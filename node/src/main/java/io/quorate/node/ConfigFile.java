@@ -5,8 +5,6 @@ import io.quorate.environment.FileSystem;
 import io.quorate.node.metadata.VoterPolicy;
 import io.quorate.sstable.CompactionOptions;
 import io.quorate.sstable.commitlog.SyncMode;
-import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -17,9 +15,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
@@ -79,16 +74,16 @@ public final class ConfigFile {
                   "stream_throughput",
                   "backup_directory",
                   "admin_host_names",
-                  "replace_node")));
+                  "replace_node",
+                  "allow_anonymous",
+                  "superuser_password_file")));
 
-  private static final int MAX_NAME_BYTES = 255;
   private static final long MAX_CANARY_INTERVAL_MILLIS = 60_000;
-  private static final Pattern DURATION = Pattern.compile("([0-9]{1,9})(ms|s|m)");
 
   private final String source;
-  private final Map<String, Object> values;
+  private final ConfigValues values;
 
-  private ConfigFile(String source, Map<String, Object> values) {
+  private ConfigFile(String source, ConfigValues values) {
     this.source = source;
     this.values = values;
   }
@@ -100,7 +95,9 @@ public final class ConfigFile {
    * @throws ConfigException with a message of one line
    */
   public static NodeConfig parse(String source, String yaml, Path directory, Machine machine) {
-    return new ConfigFile(source, load(source, yaml)).read(directory, machine);
+    ConfigValues values =
+        new ConfigValues(source, load(source, yaml), directory, machine.variables());
+    return new ConfigFile(source, values).read(directory, machine);
   }
 
   private static Map<String, Object> load(String source, String yaml) {
@@ -156,13 +153,13 @@ public final class ConfigFile {
   private NodeConfig read(Path directory, Machine machine) {
     long heapBytes = machine.heapBytes();
     int cores = machine.cores();
-    String listen = name("listen_address", "127.0.0.1");
-    String broadcast = name("broadcast_address", listen);
+    String listen = values.name("listen_address", "127.0.0.1");
+    String broadcast = values.name("broadcast_address", listen);
     if (isAnyAddress(broadcast)) {
       throw new ConfigException(
           source + ": broadcast_address must be set when listen_address is " + listen);
     }
-    String broadcastRpc = name("broadcast_rpc_address", broadcast);
+    String broadcastRpc = values.name("broadcast_rpc_address", broadcast);
     if (isAnyAddress(broadcastRpc)) {
       throw new ConfigException(
           source
@@ -170,60 +167,61 @@ public final class ConfigFile {
               + broadcastRpc
               + ", to which no client can connect; set it to the address of this node");
     }
-    int internodePort = (int) number("internode_port", 7000, 1, 65_535);
+    int internodePort = (int) values.number("internode_port", 7000, 1, 65_535);
     List<Endpoint> self = List.of(new Endpoint(broadcast, internodePort));
     boolean isAlone = "none".equals(values.get("seeds"));
     List<Endpoint> seeds = isAlone ? List.of() : endpoints("seeds", internodePort, self);
-    boolean isWitness = oneOf("role", "data", "witness").equals("witness");
+    boolean isWitness = values.oneOf("role", "data", "witness").equals("witness");
     String replaced = replaced();
     if (isWitness && replaced != null) {
       throw new ConfigException(source + ": a witness cannot replace a node: remove replace_node");
     }
-    if (isAlone && (isWitness || replaced != null || values.containsKey("metadata_voters"))) {
+    if (isAlone && (isWitness || replaced != null || values.has("metadata_voters"))) {
       throw new ConfigException(
           source
               + ": 'seeds: none' is for a cluster with a single node: set seeds, or remove role,"
               + " replace_node and metadata_voters");
     }
     return new NodeConfig(
-        name("cluster_name", "quorate"),
-        directory.resolve(text("data_directory", "data")),
+        values.name("cluster_name", "quorate"),
+        directory.resolve(values.text("data_directory", "data")),
         listen,
         broadcast,
         broadcastRpc,
         internodePort,
-        (int) number("native_transport_port", 9042, 1, 65_535),
-        (int) number("admin_port", 7080, 1, 65_535),
-        name("datacenter", "datacenter1"),
-        name("rack", "rack1"),
+        (int) values.number("native_transport_port", 9042, 1, 65_535),
+        (int) values.number("admin_port", 7080, 1, 65_535),
+        values.name("datacenter", "datacenter1"),
+        values.name("rack", "rack1"),
         seeds,
         endpoints("metadata_voters", internodePort, isAlone ? self : seeds),
         voterPolicy(),
-        (int) number("metadata_snapshot_entries", 10_000, 10, 1_000_000),
+        (int) values.number("metadata_snapshot_entries", 10_000, 10, 1_000_000),
         isWitness,
-        (int) number("num_tokens", 16, 1, 1024),
-        (int) number("shards", cores, 1, 256),
+        (int) values.number("num_tokens", 16, 1, 1024),
+        (int) values.number("shards", cores, 1, 256),
         sync(),
-        number("commitlog_sync_period_ms", 1_000, 1, 600_000),
+        values.number("commitlog_sync_period_ms", 1_000, 1, 600_000),
         segmentBytes(),
-        archive(directory),
-        number("memtable_bytes", heapBytes / 4, 1 << 20, Long.MAX_VALUE),
-        number("memtable_max_age_ms", 3_600_000, 1_000, 604_800_000),
-        number("block_cache_bytes", machine.blockCacheBytes(), 1 << 20, Long.MAX_VALUE),
+        values.path("commitlog_archive_directory"),
+        values.number("memtable_bytes", heapBytes / 4, 1 << 20, Long.MAX_VALUE),
+        values.number("memtable_max_age_ms", 3_600_000, 1_000, 604_800_000),
+        values.number("block_cache_bytes", machine.blockCacheBytes(), 1 << 20, Long.MAX_VALUE),
         compaction(cores),
         requestLimits(heapBytes),
-        number("read_request_timeout_ms", 5_000, 10, 3_600_000),
-        number("range_request_timeout_ms", 10_000, 10, 3_600_000),
-        number("write_request_timeout_ms", 2_000, 10, 3_600_000),
-        number("metadata_request_timeout_ms", 10_000, 10, 3_600_000),
-        duration("slow_query_log_timeout", "500ms"),
+        values.number("read_request_timeout_ms", 5_000, 10, 3_600_000),
+        values.number("range_request_timeout_ms", 10_000, 10, 3_600_000),
+        values.number("write_request_timeout_ms", 2_000, 10, 3_600_000),
+        values.number("metadata_request_timeout_ms", 10_000, 10, 3_600_000),
+        values.duration("slow_query_log_timeout", "500ms"),
         canaryInterval(),
-        number("max_hint_window_ms", 3 * 3_600_000L, 0, Long.MAX_VALUE),
+        values.number("max_hint_window_ms", 3 * 3_600_000L, 0, Long.MAX_VALUE),
         repairInterval(),
-        number("stream_throughput", 64, 0, 1 << 30) << 20,
-        directory.resolve(text("backup_directory", "backups")),
+        values.number("stream_throughput", 64, 0, 1 << 30) << 20,
+        directory.resolve(values.text("backup_directory", "backups")),
         adminHostNames(listen, broadcast),
-        replaced);
+        replaced,
+        SecurityConfig.read(values, listen));
   }
 
   /** Returns whether an address stands for all addresses of a machine. */
@@ -234,11 +232,13 @@ public final class ConfigFile {
   private RequestLimits requestLimits(long heapBytes) {
     RequestLimits usual = RequestLimits.ofHeap(heapBytes);
     return new RequestLimits(
-        number("request_memory_bytes", usual.memoryBytes(), 1 << 20, Long.MAX_VALUE),
-        (int) number("native_transport_max_frame_bytes", usual.maxFrameBytes(), 1 << 10, 256 << 20),
-        (int) number("max_statement_length", usual.maxStatementLength(), 1 << 10, 256 << 20),
+        values.number("request_memory_bytes", usual.memoryBytes(), 1 << 20, Long.MAX_VALUE),
         (int)
-            number(
+            values.number(
+                "native_transport_max_frame_bytes", usual.maxFrameBytes(), 1 << 10, 256 << 20),
+        (int) values.number("max_statement_length", usual.maxStatementLength(), 1 << 10, 256 << 20),
+        (int)
+            values.number(
                 "native_transport_max_concurrent_connections",
                 usual.maxConnections(),
                 1,
@@ -267,30 +267,20 @@ public final class ConfigFile {
   }
 
   private VoterPolicy voterPolicy() {
-    String count = oneOf("metadata_voter_count", "auto", "1", "3", "5", "7");
+    String count = values.oneOf("metadata_voter_count", "auto", "1", "3", "5", "7");
     long patienceMillis =
-        number(
+        values.number(
             "metadata_voter_patience_ms", VoterPolicy.DEFAULT.patienceMillis(), 1_000, 604_800_000);
     return new VoterPolicy(count.equals("auto") ? 0 : Integer.parseInt(count), patienceMillis);
   }
 
-  /** Returns one of the allowed values; the first one is the default. */
-  private String oneOf(String key, String... allowed) {
-    String value = text(key, allowed[0]);
-    if (!List.of(allowed).contains(value)) {
-      throw new ConfigException(
-          source + ": " + key + " is '" + value + "'; allowed are " + String.join(", ", allowed));
-    }
-    return value;
-  }
-
   private @Nullable String replaced() {
-    String replaced = text("replace_node", "none");
+    String replaced = values.text("replace_node", "none");
     return replaced.equals("none") ? null : replaced;
   }
 
   private int segmentBytes() {
-    int bytes = (int) number("commitlog_segment_bytes", 32 << 20, 1 << 20, 1 << 30);
+    int bytes = (int) values.number("commitlog_segment_bytes", 32 << 20, 1 << 20, 1 << 30);
     if (bytes % FileSystem.BLOCK_BYTES != 0) {
       throw new ConfigException(
           source + ": commitlog_segment_bytes must be a multiple of " + FileSystem.BLOCK_BYTES);
@@ -298,35 +288,16 @@ public final class ConfigFile {
     return bytes;
   }
 
-  private @Nullable Path archive(Path directory) {
-    String archive = text("commitlog_archive_directory", "none");
-    return archive.equals("none") ? null : directory.resolve(archive);
-  }
-
   private CompactionOptions compaction(int cores) {
     return new CompactionOptions(
-        (int) number("concurrent_compactors", Math.max(2, cores / 2), 1, 256),
-        number("compaction_throughput", 64, 0, 1 << 30) << 20,
-        share("compaction_max_space_share", CompactionOptions.DEFAULT.maxSpaceShare()),
+        (int) values.number("concurrent_compactors", Math.max(2, cores / 2), 1, 256),
+        values.number("compaction_throughput", 64, 0, 1 << 30) << 20,
+        values.share("compaction_max_space_share", CompactionOptions.DEFAULT.maxSpaceShare()),
         CompactionOptions.DEFAULT.stepEntries());
   }
 
-  /** Returns a number above 0 and up to 1. */
-  private double share(String key, double otherwise) {
-    @Nullable Object value = values.get(key);
-    if (value == null) {
-      return otherwise;
-    }
-    double share = value instanceof Number number ? number.doubleValue() : Double.NaN;
-    if (share > 0 && share <= 1) {
-      return share;
-    }
-    throw new ConfigException(
-        source + ": " + key + " is '" + value + "'; a number above 0 and up to 1 is expected");
-  }
-
   private SyncMode sync() {
-    String value = text("commitlog_sync", "group");
+    String value = values.text("commitlog_sync", "group");
     SyncMode mode = SyncMode.named(value);
     if (mode == null || mode == SyncMode.DEFAULT) {
       throw new ConfigException(
@@ -335,81 +306,9 @@ public final class ConfigFile {
     return mode;
   }
 
-  private String text(String key, String otherwise) {
-    Object value = values.get(key);
-    if (value == null) {
-      return otherwise;
-    }
-    if (value instanceof Map || value instanceof List || String.valueOf(value).isBlank()) {
-      throw new ConfigException(source + ": " + key + " must be a text");
-    }
-    String text = String.valueOf(value);
-    if (text.chars().anyMatch(Character::isISOControl)) {
-      throw new ConfigException(source + ": " + key + " must be one line of printable text");
-    }
-    return text;
-  }
-
-  /** Returns a text that fits into messages, which encode its length in one byte. */
-  private String name(String key, String otherwise) {
-    String name = text(key, otherwise);
-    int length = name.getBytes(StandardCharsets.UTF_8).length;
-    if (length > MAX_NAME_BYTES) {
-      throw new ConfigException(
-          source
-              + ": "
-              + key
-              + " is "
-              + length
-              + " bytes long; at most "
-              + MAX_NAME_BYTES
-              + " are allowed");
-    }
-    return name;
-  }
-
-  private long number(String key, long otherwise, long least, long most) {
-    @Nullable Object value = values.get(key);
-    if (value == null) {
-      return otherwise;
-    }
-    if (!(value instanceof Integer || value instanceof Long || value instanceof BigInteger)) {
-      throw new ConfigException(
-          source + ": " + key + " is '" + value + "'; a whole number is expected");
-    }
-    long number = ((Number) value).longValue();
-    // The parser returns a BigInteger for numbers that do not fit into a long.
-    if (value instanceof BigInteger || number < least || number > most) {
-      String range = most == Long.MAX_VALUE ? least + " or more" : least + " to " + most;
-      throw new ConfigException(source + ": " + key + " is " + value + "; allowed are " + range);
-    }
-    return number;
-  }
-
-  /** Returns a duration in milliseconds, written as in cassandra.yaml: {@code 500ms}. */
-  private long duration(String key, String otherwise) {
-    String text = text(key, otherwise);
-    Matcher parts = DURATION.matcher(text);
-    if (!parts.matches()) {
-      throw new ConfigException(
-          source
-              + ": "
-              + key
-              + " is '"
-              + text
-              + "'; a time with its unit is expected, such as 500ms, 2s or 1m; 0ms is none");
-    }
-    long amount = Long.parseLong(parts.group(1));
-    return switch (parts.group(2)) {
-      case "ms" -> amount;
-      case "s" -> TimeUnit.SECONDS.toMillis(amount);
-      default -> TimeUnit.MINUTES.toMillis(amount);
-    };
-  }
-
   /** Returns the interval. With a longer one, canaries would find faults too late. */
   private long canaryInterval() {
-    long millis = duration("canary_interval", "10s");
+    long millis = values.duration("canary_interval", "10s");
     if (millis > MAX_CANARY_INTERVAL_MILLIS) {
       throw new ConfigException(
           source + ": canary_interval must be at most 1m; 0s switches canaries off");
@@ -418,7 +317,7 @@ public final class ConfigFile {
   }
 
   private long repairInterval() {
-    long millis = duration("repair_interval", "60m");
+    long millis = values.duration("repair_interval", "60m");
     if (millis < 60_000) {
       throw new ConfigException(source + ": repair_interval must be at least 1m");
     }

@@ -77,7 +77,8 @@ public record NodeConfig(
     long streamBytesPerSecond,
     Path backupDirectory,
     Set<String> adminHostNames,
-    @Nullable String replaceNode) {
+    @Nullable String replaceNode,
+    SecurityConfig security) {
 
   /** Returns whether this node is a cluster of its own, and opens no port for other nodes. */
   public boolean isAlone() {

@@ -16,7 +16,8 @@
  *
  * <ul>
  *   <li>{@link io.quorate.node.NodeProcess}: the process. It reads {@code quorate.yaml} ({@link
- *       io.quorate.node.ConfigFile}) into a {@link io.quorate.node.NodeConfig}.
+ *       io.quorate.node.ConfigFile}, {@code ConfigValues}) into a {@link
+ *       io.quorate.node.NodeConfig}.
  *   <li>{@link io.quorate.node.Node}: reads the disk, and then becomes a {@link
  *       io.quorate.node.RunningNode}, which joins the cluster, serves clients, and leaves or stops.
  *   <li>{@code Assembly}: creates the parts of a node ({@code NodeParts}), each after those that it

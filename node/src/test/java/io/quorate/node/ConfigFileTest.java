@@ -63,6 +63,8 @@ class ConfigFileTest {
       backup_directory: /backup
       admin_host_names: [node7, DB.example.org]
       replace_node: 10.0.0.5
+      allow_anonymous: true
+      superuser_password_file: /run/password
       """;
 
   private static NodeConfig parse(String yaml) {
@@ -112,7 +114,8 @@ class ConfigFileTest {
             64L << 20,
             Path.of("/etc/quorate/backups"),
             Set.of("localhost", "127.0.0.1"),
-            null);
+            null,
+            SecurityConfig.OPEN);
     assertThat(parse("")).isEqualTo(expected);
     assertThat(parse("# nothing but a comment\n")).isEqualTo(expected);
     assertThat(parse("rack:\n")).as("a key without a value").isEqualTo(expected);
@@ -163,7 +166,9 @@ class ConfigFileTest {
                 9L << 20,
                 Path.of("/backup"),
                 Set.of("localhost", "0.0.0.0", "10.0.0.7", "node7", "db.example.org"),
-                "10.0.0.5"));
+                "10.0.0.5",
+                new SecurityConfig(
+                    new AccessConfig(true, new SecretSource.InFile(Path.of("/run/password"))))));
   }
 
   @Test

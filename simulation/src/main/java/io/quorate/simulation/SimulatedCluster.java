@@ -12,6 +12,7 @@ import io.quorate.node.NodeConfig;
 import io.quorate.node.NodeState;
 import io.quorate.node.RequestLimits;
 import io.quorate.node.RunningNode;
+import io.quorate.node.SecurityConfig;
 import io.quorate.node.metadata.VoterPolicy;
 import io.quorate.sstable.CompactionOptions;
 import io.quorate.sstable.commitlog.SyncMode;
@@ -285,7 +286,8 @@ public final class SimulatedCluster {
         0,
         Path.of("/backups"),
         Set.of(),
-        replaced.get(address));
+        replaced.get(address),
+        SecurityConfig.OPEN);
   }
 
   /** The seeds of a node. For a later node these are all nodes, because the first may be gone. */

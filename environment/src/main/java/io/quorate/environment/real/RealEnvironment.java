@@ -17,6 +17,7 @@ import io.quorate.environment.Invariant;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.Shards;
 import java.net.InetAddress;
+import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -143,6 +144,13 @@ public final class RealEnvironment implements AutoCloseable {
     @Override
     public long nextLong() {
       return ThreadLocalRandom.current().nextLong();
+    }
+
+    @Override
+    public byte[] secretBytes(int count) {
+      byte[] bytes = new byte[count];
+      new SecureRandom().nextBytes(bytes);
+      return bytes;
     }
 
     @Override
