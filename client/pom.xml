@@ -12,11 +12,12 @@
   <name>Quorate :: client</name>
   <description>The Java driver</description>
   <properties><maven.compiler.release>17</maven.compiler.release></properties>
-  <!-- An application gets all of these, so there are few: the network, and epoll, which takes less
-       processor time than Java's own selector. -->
+  <!-- An application gets all of these, so there are few: the network, TLS, and epoll, which takes
+       less processor time than Java's own selector. -->
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>protocol</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport</artifactId></dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-x86_64</classifier><scope>runtime</scope></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-aarch_64</classifier><scope>runtime</scope></dependency>

@@ -49,8 +49,15 @@ public interface Messaging {
    * @param cluster the cluster name; peers with another one are refused
    * @param listen the address on which this node listens
    * @param advertised the address at which peers reach this node; receivers see it as {@code from}
+   * @param tls with TLS, both nodes prove that they belong to the cluster, by the keys that were
+   *     given to {@link Network#tls}
    */
-  record Identity(String cluster, Endpoint listen, Endpoint advertised) {}
+  record Identity(String cluster, Endpoint listen, Endpoint advertised, TlsMode tls) {
+    /** An identity without TLS. */
+    public Identity(String cluster, Endpoint listen, Endpoint advertised) {
+      this(cluster, listen, advertised, TlsMode.OFF);
+    }
+  }
 
   /** Receives messages. */
   interface Receiver {

@@ -21,6 +21,25 @@ public interface Network {
   Listener listen(Endpoint endpoint, Function<Connection, Handler> protocol) throws IOException;
 
   /**
+   * As {@link #listen}, but clients may also begin with a TLS handshake. The handler is created
+   * before the handshake, and receives decrypted bytes. A handler that requires TLS asks {@link
+   * Connection#tls}. The keys must have been given to {@link #tls} before.
+   */
+  default Listener listenWithTls(Endpoint endpoint, Function<Connection, Handler> protocol)
+      throws IOException {
+    throw new IOException("this network has no TLS");
+  }
+
+  /**
+   * Returns the keys of these connections, and of those of {@link Messaging}.
+   *
+   * @throws IOException in a simulation, which has no TLS
+   */
+  default Tls tls() throws IOException {
+    throw new IOException("this network has no TLS");
+  }
+
+  /**
    * Finds the IP address of a host name. Blocks, so it must not be called on a shard.
    *
    * @throws IOException when the name has no address, with a message for the operator

@@ -12,6 +12,7 @@
  *   <li>{@link io.quorate.environment.Background}: threads for blocking work.
  *   <li>{@link io.quorate.environment.Messaging}: messages between nodes.
  *   <li>{@link io.quorate.environment.Network}: byte streams to clients.
+ *   <li>{@link io.quorate.environment.Tls}: the keys that encrypt messages and byte streams.
  *   <li>{@link io.quorate.environment.FileSystem}: files, with an explicit sync.
  *   <li>{@link io.quorate.environment.Randomness}: random numbers and identifiers. {@link
  *       io.quorate.environment.TimeUuid}: the layout of identifiers with a time.

@@ -183,6 +183,9 @@ final class MessageFrames {
     private @Nullable Endpoint readHello(ByteBuf in) {
       int start = in.readerIndex();
       int available = in.readableBytes();
+      if (available >= 1 && in.getByte(start) == TlsHandshake.FIRST_BYTE) {
+        throw new CorruptedFrameException("the peer offers TLS, but internode_tls is off here");
+      }
       if (available >= 4 && in.getInt(start) != MAGIC) {
         throw new CorruptedFrameException("not a Quorate node: wrong magic");
       }

@@ -69,14 +69,23 @@ public final class RealEnvironment implements AutoCloseable {
         Stream.generate(() -> background.serial("dns")).limit(LOOKUP_THREADS).toList();
     HostNames names = new HostNames(lookups, InetAddress::getByName);
     Clock clock = new SystemClock();
+    NettyTls tls = new NettyTls();
     environment =
         new Environment(
             clock,
             all,
             background,
             new TcpMessaging(
-                acceptor, loops, shards, channels, names, clock, TcpMessaging.MAX_PEERS, onFailure),
-            new TcpNetwork(acceptor, loops, shards, channels, onFailure),
+                acceptor,
+                loops,
+                shards,
+                channels,
+                names,
+                tls,
+                clock,
+                TcpMessaging.MAX_PEERS,
+                onFailure),
+            new TcpNetwork(acceptor, loops, shards, channels, tls, clock, onFailure),
             new NioFileSystem(),
             new SystemRandomness());
   }

@@ -5,6 +5,7 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
@@ -17,12 +18,14 @@ import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.SslHandler;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.LogLimit;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.Messaging;
 import io.quorate.environment.Timer;
+import io.quorate.environment.TlsMode;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
@@ -38,6 +41,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,6 +55,13 @@ import org.slf4j.LoggerFactory;
  * local port of a connection tells which shard has opened it: the remainder of the port and {@link
  * #SHARD_PORTS}. ScyllaDB's drivers do the same. If a network in between changes the port, the
  * messages arrive at another shard, and take a little longer.
+ *
+ * <p>With TLS, the stream begins after a handshake in which both nodes pass {@link NodeTrust}. If
+ * TLS is optional, each connection tries it first. A peer without TLS closes that connection
+ * without a word, and only then does the node connect again in plaintext. It does not do so if the
+ * peer has sent a wrong certificate, or has used TLS before and has not connected in plaintext
+ * since. This prevents a downgrade by accident. It does not stop an attacker, who can connect in
+ * plaintext anyway while TLS is optional.
  */
 final class TcpMessaging implements Messaging {
   private static final Logger log = LoggerFactory.getLogger(TcpMessaging.class);
@@ -106,6 +117,7 @@ final class TcpMessaging implements Messaging {
   private final List<NettyShard> shards;
   private final ChannelGroup channels;
   private final HostNames names;
+  private final NettyTls tls;
   private final int maxInbound;
   private final Consumer<Throwable> onFailure;
   private final LogLimit logLimit;
@@ -134,6 +146,7 @@ final class TcpMessaging implements Messaging {
       List<NettyShard> shards,
       ChannelGroup channels,
       HostNames names,
+      NettyTls tls,
       Clock clock,
       int maxInbound,
       Consumer<Throwable> onFailure) {
@@ -142,6 +155,7 @@ final class TcpMessaging implements Messaging {
     this.shards = shards;
     this.channels = channels;
     this.names = names;
+    this.tls = tls;
     this.maxInbound = maxInbound;
     this.onFailure = onFailure;
     this.logLimit = new LogLimit(clock);
@@ -158,7 +172,10 @@ final class TcpMessaging implements Messaging {
           @Override
           protected void initChannel(Channel channel) {
             channels.add(channel);
-            Inbound inbound = new Inbound(channel, identity.cluster(), receiver);
+            Inbound inbound = new Inbound(channel, identity, receiver);
+            if (identity.tls() != TlsMode.OFF) {
+              channel.pipeline().addLast(inbound.offerTls());
+            }
             channel.pipeline().addLast(inbound.decoder, inbound);
           }
         };
@@ -240,20 +257,20 @@ final class TcpMessaging implements Messaging {
    * Ends the backoff for a node that has opened a connection, because it is reachable again. Each
    * shard is told before it sees the first message of the node.
    */
-  private void retry(Endpoint endpoint) {
+  private void retry(Endpoint endpoint, boolean usesTls) {
     for (NettyShard shard : shards) {
       if (shard.isCurrent()) {
-        retry(shard, endpoint);
+        retry(shard, endpoint, usesTls);
       } else {
-        shard.execute(() -> retry(shard, endpoint));
+        shard.execute(() -> retry(shard, endpoint, usesTls));
       }
     }
   }
 
-  private void retry(NettyShard shard, Endpoint endpoint) {
+  private void retry(NettyShard shard, Endpoint endpoint, boolean usesTls) {
     Peer peer = peersByShard.get(shard.index()).get(endpoint);
     if (peer != null) {
-      peer.retry();
+      peer.retry(usesTls);
     }
   }
 
@@ -298,7 +315,9 @@ final class TcpMessaging implements Messaging {
     private final Channel channel;
     private final Set<Inbound> siblings;
     private final MessageFrames.Decoder decoder;
+    private final TlsMode mode;
     private final Receiver receiver;
+    private @Nullable TlsHandshake handshake;
     private boolean heard;
     private boolean refused;
     private long messagesBefore;
@@ -307,11 +326,39 @@ final class TcpMessaging implements Messaging {
     /** The next check of this connection; null before the first is scheduled. */
     private @Nullable Future<?> timer;
 
-    Inbound(Channel channel, String cluster, Receiver receiver) {
+    Inbound(Channel channel, Identity identity, Receiver receiver) {
       this.channel = channel;
       this.siblings = inboundOf(channel);
-      this.decoder = new MessageFrames.Decoder(cluster, unfinished.open(), this::received);
+      this.decoder =
+          new MessageFrames.Decoder(identity.cluster(), unfinished.open(), this::received);
+      this.mode = identity.tls();
       this.receiver = receiver;
+    }
+
+    /** Returns the handlers that come before the decoder. */
+    ChannelHandler[] offerTls() {
+      handshake = new TlsHandshake(tls::fromNodes, this::refuse);
+      return mode == TlsMode.REQUIRED
+          ? new ChannelHandler[] {handshake, new PlaintextRefusal()}
+          : new ChannelHandler[] {handshake};
+    }
+
+    private boolean usesTls() {
+      return handshake != null && handshake.session() != null;
+    }
+
+    /** Keeps the bytes of a connection without TLS away from the decoder. */
+    private final class PlaintextRefusal extends ChannelInboundHandlerAdapter {
+      @Override
+      public void channelRead(ChannelHandlerContext context, Object bytes) {
+        if (usesTls()) {
+          context.fireChannelRead(bytes);
+          context.pipeline().remove(this);
+        } else {
+          ((ByteBuf) bytes).release();
+          refuse("it does not use TLS, and internode_tls is required here");
+        }
+      }
     }
 
     @Override
@@ -390,7 +437,10 @@ final class TcpMessaging implements Messaging {
       try {
         if (!heard) {
           heard = true;
-          retry(from);
+          retry(from, usesTls());
+          if (!usesTls()) {
+            tls.countPlaintext(channel);
+          }
         }
         receiver.receive(from, message);
       } catch (RuntimeException e) {
@@ -442,6 +492,9 @@ final class TcpMessaging implements Messaging {
     private @Nullable Timer lateFlush;
 
     private boolean closed;
+
+    /** True if the last connection to or from the peer had TLS. */
+    private boolean hasShownTls;
 
     /** True if a message was sent since the last call of {@link #closeIfIdle}. */
     private boolean isUsed;
@@ -542,6 +595,10 @@ final class TcpMessaging implements Messaging {
       if (connecting || closed || identity == null || System.nanoTime() - notBeforeNanos < 0) {
         return;
       }
+      connect(identity, identity.tls() != TlsMode.OFF);
+    }
+
+    private void connect(Identity identity, boolean withTls) {
       connecting = true;
       Bootstrap bootstrap =
           new Bootstrap()
@@ -564,7 +621,53 @@ final class TcpMessaging implements Messaging {
       }
       bootstrap
           .connect(endpoint.host(), endpoint.port())
-          .addListener((ChannelFuture future) -> connected(future, identity));
+          .addListener((ChannelFuture future) -> {
+            if (!future.isSuccess() || closed) {
+              failed(future.channel());
+            } else if (withTls) {
+              shakeHands(future.channel(), identity);
+            } else {
+              tls.countPlaintext(future.channel());
+              connected(future.channel(), identity);
+            }
+          });
+    }
+
+    private void shakeHands(Channel open, Identity identity) {
+      channels.add(open);
+      SslHandler encryption = tls.toNodes().newHandler(open.alloc());
+      encryption.setHandshakeTimeoutMillis(TlsHandshake.TIMEOUT_MILLIS);
+      open.pipeline().addFirst(encryption);
+      encryption
+          .handshakeFuture()
+          .addListener(handshake -> {
+            if (closed) {
+              failed(open);
+            } else if (handshake.isSuccess()) {
+              hasShownTls = true;
+              connected(open, identity);
+            } else {
+              handshakeFailed(open, identity, handshake.cause());
+            }
+          });
+    }
+
+    private void handshakeFailed(Channel open, Identity identity, Throwable cause) {
+      boolean hasHungUp = cause instanceof IOException && !(cause instanceof SSLException);
+      if (hasHungUp && identity.tls() == TlsMode.OPTIONAL && !hasShownTls) {
+        open.close();
+        connect(identity, false);
+        return;
+      }
+      if (logLimit.permits()) {
+        log.warn(
+            "cannot connect to {} with TLS: {}",
+            endpoint,
+            hasHungUp
+                ? "it has closed the connection; internode_tls may be off there"
+                : TlsHandshake.reason(cause));
+      }
+      failed(open);
     }
 
     /** Returns a random port that tells the number of this shard. */
@@ -573,21 +676,21 @@ final class TcpMessaging implements Messaging {
       return port - port % SHARD_PORTS + shard.index() % SHARD_PORTS;
     }
 
-    private void connected(ChannelFuture future, Identity identity) {
+    private void failed(Channel attempt) {
       connecting = false;
-      if (!future.isSuccess() || closed) {
-        future.channel().close();
-        if (connectAgain && !closed) {
-          connectAgain = false;
-          connect();
-        } else {
-          lost();
-        }
-        return;
+      attempt.close();
+      if (connectAgain && !closed) {
+        connectAgain = false;
+        connect();
+      } else {
+        lost();
       }
+    }
+
+    private void connected(Channel open, Identity identity) {
+      connecting = false;
       connectAgain = false;
       backoffNanos = FIRST_BACKOFF_NANOS;
-      Channel open = future.channel();
       channels.add(open);
       channel = open;
       open.write(MessageFrames.hello(identity));
@@ -601,7 +704,8 @@ final class TcpMessaging implements Messaging {
     }
 
     /** Ends the backoff, so that the next message, often an answer, is not dropped. */
-    void retry() {
+    void retry(boolean usesTls) {
+      hasShownTls = usesTls;
       backoffNanos = FIRST_BACKOFF_NANOS;
       notBeforeNanos = System.nanoTime();
       connectAgain = connecting;

@@ -18,20 +18,29 @@ import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.quorate.environment.Clock;
 import io.quorate.environment.Endpoint;
+import io.quorate.environment.LogLimit;
 import io.quorate.environment.Network;
 import io.quorate.environment.Shard;
+import io.quorate.environment.Tls;
+import io.quorate.environment.TlsSession;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Byte streams over TCP. Safe for concurrent use. Each connection belongs to its shard. */
 final class TcpNetwork implements Network {
+  private static final Logger log = LoggerFactory.getLogger(TcpNetwork.class);
+
   /** A channel is writable again only when everything has been sent. */
   private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(1, 16 << 10);
 
@@ -42,6 +51,8 @@ final class TcpNetwork implements Network {
   private final MultiThreadIoEventLoopGroup loops;
   private final List<NettyShard> shards;
   private final ChannelGroup channels;
+  private final NettyTls tls;
+  private final LogLimit logLimit;
   private final Consumer<Throwable> onFailure;
 
   /**
@@ -52,16 +63,37 @@ final class TcpNetwork implements Network {
       MultiThreadIoEventLoopGroup loops,
       List<NettyShard> shards,
       ChannelGroup channels,
+      NettyTls tls,
+      Clock clock,
       Consumer<Throwable> onFailure) {
     this.acceptor = acceptor;
     this.loops = loops;
     this.shards = shards;
     this.channels = channels;
+    this.tls = tls;
+    this.logLimit = new LogLimit(clock);
     this.onFailure = onFailure;
   }
 
   @Override
+  public Tls tls() {
+    return tls;
+  }
+
+  @Override
   public Listener listen(Endpoint endpoint, Function<Connection, Handler> protocol)
+      throws IOException {
+    return listen(endpoint, false, protocol);
+  }
+
+  @Override
+  public Listener listenWithTls(Endpoint endpoint, Function<Connection, Handler> protocol)
+      throws IOException {
+    return listen(endpoint, true, protocol);
+  }
+
+  private Listener listen(
+      Endpoint endpoint, boolean offersTls, Function<Connection, Handler> protocol)
       throws IOException {
     ServerBootstrap bootstrap =
         new ServerBootstrap()
@@ -77,7 +109,10 @@ final class TcpNetwork implements Network {
                   @Override
                   protected void initChannel(Channel channel) {
                     channels.add(channel);
-                    channel.pipeline().addLast(new ProtocolAdapter(shardOf(channel), protocol));
+                    TlsHandshake handshake = offersTls ? offerTls(channel) : null;
+                    channel
+                        .pipeline()
+                        .addLast(new ProtocolAdapter(shardOf(channel), handshake, protocol));
                   }
                 });
     Channel channel = bind(bootstrap, endpoint);
@@ -93,6 +128,20 @@ final class TcpNetwork implements Network {
         channel.close();
       }
     };
+  }
+
+  private TlsHandshake offerTls(Channel channel) {
+    SocketAddress client = channel.remoteAddress();
+    TlsHandshake handshake =
+        new TlsHandshake(
+            tls::fromClients,
+            reason -> {
+              if (logLimit.permits()) {
+                log.warn("closing the connection of client {}: {}", client, reason);
+              }
+            });
+    channel.pipeline().addLast(handshake);
+    return handshake;
   }
 
   @Override
@@ -127,14 +176,19 @@ final class TcpNetwork implements Network {
   /** Translates between Netty's channel and a {@link Handler} with its {@link Connection}. */
   private final class ProtocolAdapter extends ChannelInboundHandlerAdapter implements Connection {
     private final NettyShard shard;
+    private final @Nullable TlsHandshake handshake;
     private final Function<Connection, Handler> protocol;
     private @Nullable Handler handler;
     private @Nullable Channel channel;
     private boolean flushScheduled;
     private final Runnable flush = this::flush;
 
-    ProtocolAdapter(NettyShard shard, Function<Connection, Handler> protocol) {
+    ProtocolAdapter(
+        NettyShard shard,
+        @Nullable TlsHandshake handshake,
+        Function<Connection, Handler> protocol) {
       this.shard = shard;
+      this.handshake = handshake;
       this.protocol = protocol;
     }
 
@@ -198,6 +252,11 @@ final class TcpNetwork implements Network {
     }
 
     @Override
+    public @Nullable TlsSession tls() {
+      return handshake == null ? null : handshake.session();
+    }
+
+    @Override
     public void write(ByteBuf bytes) {
       Channel current = open();
       current.write(bytes, current.voidPromise());
@@ -233,6 +292,10 @@ final class TcpNetwork implements Network {
     @Override
     public void close() {
       Channel current = open();
+      if (handshake != null && handshake.isInProgress()) {
+        TlsHandshake.abort(current);
+        return;
+      }
       ChannelFuture sent =
           current.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
       if (!sent.isDone()) {

@@ -7,6 +7,11 @@
  *   <li>{@code ThreadedBackground}: threads for blocking work. {@code SerialThread} is one of them.
  *   <li>{@code TcpMessaging}: messages between nodes. {@code MessageFrames} has their format.
  *   <li>{@code TcpNetwork}: byte streams to clients.
+ *   <li>{@code NettyTls}: the TLS settings of both. {@code TlsHandshake} begins an accepted
+ *       connection, and {@code NodeTrust} decides which peers are nodes of the cluster.
+ *   <li>{@link io.quorate.environment.real.CertificateAuthority}: issues a {@link
+ *       io.quorate.environment.real.CertifiedKey}. {@link io.quorate.environment.real.PemFiles}
+ *       reads and writes them.
  *   <li>{@code NioFileSystem}: files.
  * </ul>
  */

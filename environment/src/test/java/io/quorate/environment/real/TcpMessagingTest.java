@@ -292,6 +292,7 @@ class TcpMessagingTest {
         List.of(shard),
         new DefaultChannelGroup(GlobalEventExecutor.INSTANCE),
         new HostNames(List.of(Runnable::run), InetAddress::getByName),
+        new NettyTls(),
         started.getLast().environment().clock(),
         maxInbound,
         failures::add);
