@@ -8,6 +8,7 @@ x-node: &node
   image: ${QUORATE_IMAGE:-quorate:latest}
   environment: &environment
     QUORATE_SEEDS: "[172.30.0.11, 172.30.0.12, 172.30.0.13]"
+    QUORATE_ALLOW_ANONYMOUS: "true"
     # Names under which other containers, such as Prometheus, may ask the admin port.
     QUORATE_ADMIN_HOST_NAMES: "[node1, node2, node3]"
 

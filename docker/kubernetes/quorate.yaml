@@ -93,6 +93,8 @@ spec:
               value: $(POD_IP)
             - name: QUORATE_SEEDS
               value: "[quorate-0.quorate-nodes, quorate-1.quorate-nodes, quorate-2.quorate-nodes]"
+            - name: QUORATE_ALLOW_ANONYMOUS
+              value: "true"
             - name: QUORATE_HEAP # half of the memory: the rest is for caches and indexes
               value: 2g
           resources:

@@ -100,6 +100,22 @@ groups:
         annotations:
           summary: "The clock of {{ $labels.instance }} differs from the clocks of the other nodes"
           description: Synchronise the clock of the machine, for example with chrony.
+      - alert: QuorateCertificateExpires
+        expr: quorate_problems{problem="QuorateCertificateExpires"} > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The certificate of {{ $labels.instance }} expires soon"
+          description: >-
+            Replace the files of the certificate and its key; the node reads them without a restart.
+      - alert: QuorateCertificateNotLoaded
+        expr: quorate_problems{problem="QuorateCertificateNotLoaded"} > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot use its changed certificates"
+          description: >-
+            Correct the file that 'nodetool info' names: the node would not start with it.
       - alert: QuorateHintsWaiting
         expr: quorate_hints_oldest_seconds > 3600
         for: 5m

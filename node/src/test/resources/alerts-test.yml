@@ -32,6 +32,8 @@ tests:
       - {series: 'quorate_problems{instance="a", problem="QuorateCanaryLate"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateTombstones"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateSchemaDisagreement"}', values: '0x10 1x120'}
+      - {series: 'quorate_problems{instance="a", problem="QuorateCertificateExpires"}', values: '0x10 1x120'}
+      - {series: 'quorate_problems{instance="a", problem="QuorateCertificateNotLoaded"}', values: '0x10 1x120'}
       - {series: 'quorate_disk_errors_total{instance="broken", operation="write"}', values: '0x10 1x120'}
       - {series: 'quorate_archive_waiting_segments{instance="a"}', values: '0x10 1x120'}
       # Syncs take 100 ms each. The idle node has one a minute, so they take less than 5 % of its time.
@@ -65,6 +67,8 @@ tests:
           - {labels: '{alertname="QuorateArchiveWaiting"}', value: 1}
           - {labels: '{alertname="QuorateCanaryLate"}', value: 1}
           - {labels: '{alertname="QuorateCanaryLost"}', value: 1}
+          - {labels: '{alertname="QuorateCertificateExpires"}', value: 1}
+          - {labels: '{alertname="QuorateCertificateNotLoaded"}', value: 1}
           - {labels: '{alertname="QuorateClockWrong"}', value: 1}
           - {labels: '{alertname="QuorateCommitLogFailed"}', value: 1}
           - {labels: '{alertname="QuorateDiskErrors"}', value: 1}

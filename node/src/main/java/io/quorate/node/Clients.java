@@ -54,7 +54,9 @@ final class Clients {
 
   /** Opens the port for clients, if it is closed. */
   void listen() throws IOException {
-    cql.listen(new Endpoint(config.listenAddress(), config.nativeTransportPort()));
+    cql.listen(
+        new Endpoint(config.listenAddress(), config.nativeTransportPort()),
+        config.security().tls().clients());
   }
 
   /** Returns the memory budget that all client requests share. */

@@ -75,6 +75,14 @@ public final class ConfigFile {
                   "backup_directory",
                   "admin_host_names",
                   "replace_node",
+                  "tls_certificate_file",
+                  "tls_key_file",
+                  "tls_ca_file",
+                  "tls_client_ca_file",
+                  "client_tls",
+                  "admin_tls",
+                  "internode_tls",
+                  "cluster_secret_file",
                   "allow_anonymous",
                   "superuser_password_file")));
 

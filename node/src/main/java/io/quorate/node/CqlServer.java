@@ -10,6 +10,7 @@ import io.quorate.environment.Network;
 import io.quorate.environment.Network.Connection;
 import io.quorate.environment.Network.Handler;
 import io.quorate.environment.Shard;
+import io.quorate.environment.TlsMode;
 import io.quorate.node.admin.ConnectedClient;
 import io.quorate.node.admin.ShardStats;
 import io.quorate.protocol.Compression;
@@ -110,12 +111,19 @@ final class CqlServer {
   }
 
   /** Opens the port, if it is closed. */
-  void listen(Endpoint endpoint) throws IOException {
+  void listen(Endpoint endpoint, TlsMode tls) throws IOException {
     if (closings.get() > 0) {
       throw new IOException("the port for clients is being closed; try again in a few seconds");
     }
     if (listener == null) {
-      listener = environment.network().listen(endpoint, this::accept);
+      Network network = environment.network();
+      listener =
+          switch (tls) {
+            case OFF -> network.listen(endpoint, this::accept);
+            case OPTIONAL -> network.listenWithTls(endpoint, this::accept);
+            case REQUIRED ->
+                network.listenWithTls(endpoint, c -> new TlsOnlyConnection(c, accept(c)));
+          };
     }
   }
 

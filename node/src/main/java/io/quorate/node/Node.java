@@ -45,6 +45,7 @@ public final class Node {
   private final Lifecycle life;
   private final Tasks tasks;
   private final StorageWatch watch;
+  private final KeyReloader tlsKeys;
   private volatile @Nullable Closeable directoryLock;
   private volatile @Nullable RunningNode running;
 
@@ -78,6 +79,7 @@ public final class Node {
     this.features = features;
     this.shard = environment.shards().get(0);
     this.life = new Lifecycle(listener);
+    this.tlsKeys = new KeyReloader(environment, config.security().tls());
     this.tasks = new Tasks(environment.clock());
     this.watch = new StorageWatch(files, new StorageReports(tasks), config.dataDirectory());
   }
@@ -89,6 +91,7 @@ public final class Node {
 
   private void readDisk() {
     try {
+      tlsKeys.start();
       Endpoint clientAddress = clientAddress();
       Path data = config.dataDirectory();
       environment.files().createDirectories(data);
@@ -168,7 +171,7 @@ public final class Node {
       NodeParts parts =
           new Assembly(environment, config, features, identity, clientAddress)
               .make(engine, lastRound, tasks);
-      made = new RunningNode(environment, config, life, parts, tasks, watch);
+      made = new RunningNode(environment, config, life, parts, tasks, watch, tlsKeys);
     } catch (RuntimeException e) {
       life.failUnexpectedly(e);
       return;

@@ -19,6 +19,7 @@ import io.quorate.node.admin.ProblemWatch;
 import io.quorate.node.admin.ShardStats;
 import io.quorate.node.admin.StorageWatch;
 import io.quorate.node.admin.Tasks;
+import io.quorate.node.admin.TlsStatus;
 import io.quorate.node.canary.CanaryReport;
 import io.quorate.node.metadata.FeatureSwitch;
 import io.quorate.node.metadata.MetadataRecovery;
@@ -71,6 +72,7 @@ public final class RunningNode {
   private final NodeParts parts;
   private final Tasks tasks;
   private final StorageWatch watch;
+  private final KeyReloader tlsKeys;
   private final Transitions transitions;
   private final ProblemWatch problemWatch;
   private final AdminPort admin;
@@ -84,7 +86,8 @@ public final class RunningNode {
       Lifecycle life,
       NodeParts parts,
       Tasks tasks,
-      StorageWatch watch) {
+      StorageWatch watch,
+      KeyReloader tlsKeys) {
     this.environment = environment;
     this.shard = environment.shards().get(0);
     this.config = config;
@@ -92,6 +95,7 @@ public final class RunningNode {
     this.parts = parts;
     this.tasks = tasks;
     this.watch = watch;
+    this.tlsKeys = tlsKeys;
     this.transitions =
         new Transitions(
             environment,
@@ -144,7 +148,9 @@ public final class RunningNode {
       if (!config.isAlone()) {
         listenToNodes();
       }
-      admin.listen(new Endpoint(config.listenAddress(), config.adminPort()));
+      admin.listen(
+          new Endpoint(config.listenAddress(), config.adminPort()),
+          config.security().tls().admin());
     } catch (IOException e) {
       life.fail(String.valueOf(e.getMessage()));
       return;
@@ -170,7 +176,8 @@ public final class RunningNode {
             new Messaging.Identity(
                 config.clusterName(),
                 new Endpoint(config.listenAddress(), config.internodePort()),
-                config.internode()),
+                config.internode(),
+                config.security().tls().internode()),
             parts.internode().receiver());
   }
 
@@ -485,6 +492,11 @@ public final class RunningNode {
     }
 
     @Override
+    public TlsStatus tls() {
+      return tlsKeys.status();
+    }
+
+    @Override
     public HintStats hints() {
       return parts.hints().stats();
     }
@@ -581,6 +593,7 @@ public final class RunningNode {
     if (wrongClock != null) {
       problems.add(Alert.CLOCK_WRONG.because(wrongClock));
     }
+    problems.addAll(tlsKeys.problems());
     return problems;
   }
 

@@ -24,6 +24,8 @@
  *       uses.
  *   <li>{@code NodeIdentity}: the host ID and the cluster, as stored on disk. {@code IdentityFile}
  *       records that the node has become a member or has left.
+ *   <li>{@code KeyReloader}: reads the certificates and secrets that {@link
+ *       io.quorate.node.TlsConfig} names, and reads them again when they change.
  *   <li>{@code Lifecycle}: the {@link io.quorate.node.NodeState}, and the report of the start.
  *   <li>{@link io.quorate.node.Spelling}: suggests the right name of a misspelt key or command.
  * </ul>
@@ -33,6 +35,7 @@
  * <ul>
  *   <li>{@code CqlServer}: the connections of all shards. A {@code CqlConnection} decodes the
  *       requests of one client and sends the answers in their order.
+ *   <li>{@code TlsOnlyConnection}: refuses a client without TLS, if TLS is required.
  *   <li>{@code Queries}: passes requests to the query processor. Catches up with the metadata
  *       before a request is refused as invalid.
  *   <li>{@code LoadGate}: refuses requests at once when the node is overloaded.

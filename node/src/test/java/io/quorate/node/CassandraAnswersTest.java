@@ -128,6 +128,7 @@ class CassandraAnswersTest {
         data_directory: /data
         seeds: [10.0.0.1]
         shards: 2
+        allow_anonymous: true
         """;
     NodeConfig config =
         ConfigFile.parse("a.yaml", yaml, Path.of("/"), new Machine(256L << 20, 4L << 30, 2));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.environment.Endpoint;
+import io.quorate.environment.TlsMode;
 import io.quorate.node.ConfigFile.ConfigException;
 import io.quorate.node.metadata.VoterPolicy;
 import io.quorate.sstable.CompactionOptions;
@@ -63,6 +64,14 @@ class ConfigFileTest {
       backup_directory: /backup
       admin_host_names: [node7, DB.example.org]
       replace_node: 10.0.0.5
+      tls_certificate_file: node.crt
+      tls_key_file: node.key
+      tls_ca_file: ca.crt
+      tls_client_ca_file: clients.crt
+      client_tls: required
+      admin_tls: off
+      internode_tls: optional
+      cluster_secret_file: /run/secret
       allow_anonymous: true
       superuser_password_file: /run/password
       """;
@@ -168,14 +177,56 @@ class ConfigFileTest {
                 Set.of("localhost", "0.0.0.0", "10.0.0.7", "node7", "db.example.org"),
                 "10.0.0.5",
                 new SecurityConfig(
-                    new AccessConfig(true, new SecretSource.InFile(Path.of("/run/password"))))));
+                    new AccessConfig(true, new SecretSource.InFile(Path.of("/run/password"))),
+                    new TlsConfig(
+                        Path.of("/etc/quorate/node.crt"),
+                        Path.of("/etc/quorate/node.key"),
+                        Path.of("/etc/quorate/ca.crt"),
+                        Path.of("/etc/quorate/clients.crt"),
+                        new SecretSource.InFile(Path.of("/run/secret")),
+                        TlsMode.REQUIRED,
+                        TlsMode.OFF,
+                        TlsMode.OPTIONAL))));
   }
 
   @Test
   void votersDefaultToTheSeeds() {
-    NodeConfig config = parse("seeds: [10.0.0.1, 10.0.0.2, 10.0.0.3]\nlisten_address: 10.0.0.2");
+    NodeConfig config =
+        parse(
+            "seeds: [10.0.0.1, 10.0.0.2, 10.0.0.3]\nlisten_address: 10.0.0.2\ninternode_tls: off");
     assertThat(config.metadataVoters()).isEqualTo(config.seeds()).hasSize(3);
     assertThat(config.internode()).isEqualTo(config.seeds().get(1));
+  }
+
+  @Test
+  void keysSwitchTlsOn() {
+    String certificate = "tls_certificate_file: a\ntls_key_file: b\n";
+    assertThat(tlsModes(certificate)).isEqualTo("optional optional off");
+    assertThat(tlsModes(certificate + "tls_ca_file: c")).isEqualTo("optional optional required");
+    assertThat(tlsModes("cluster_secret_file: s")).isEqualTo("off off required");
+    assertRefused(
+        "tls_key_file: b", "q.yaml: set both tls_certificate_file and tls_key_file, or neither");
+    assertRefused(
+        "client_tls: required",
+        "q.yaml: client_tls is required: set tls_certificate_file and tls_key_file");
+    assertThatThrownBy(() -> parse(certificate + "internode_tls: optional"))
+        .hasMessageStartingWith("q.yaml: internode_tls is optional: set cluster_secret_file");
+  }
+
+  private static String tlsModes(String yaml) {
+    TlsConfig tls = parse(yaml).security().tls();
+    return tls.clients() + " " + tls.admin() + " " + tls.internode();
+  }
+
+  @Test
+  void thePortForOtherNodesIsNoWayAroundTheLogin() {
+    String exposed = "listen_address: 10.0.0.2\n";
+    assertThatThrownBy(() -> parse(exposed))
+        .hasMessageContainingAll("get around the login", "cluster_secret_file");
+    assertThat(tlsModes(exposed + "cluster_secret_file: s")).endsWith("required");
+    for (String way : List.of("internode_tls: off", "allow_anonymous: true", "seeds: none")) {
+      assertThat(tlsModes(exposed + way)).endsWith("off");
+    }
   }
 
   @Test

@@ -12,6 +12,7 @@ import io.quorate.environment.Network;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
 import io.quorate.environment.Timer;
+import io.quorate.environment.TlsMode;
 import io.quorate.environment.simulated.SimulatedNetwork;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.node.admin.ShardStats;
@@ -174,7 +175,7 @@ class CqlConnectionTest {
             limits,
             tracer,
             new SlowQueryLog(new Shards(List.of(new OnlyShard())), 0));
-    server.listen(endpoint);
+    server.listen(endpoint, TlsMode.OFF);
     List<Integer> closed = new ArrayList<>();
     List<SimulatedNetwork.Stream> clients = new ArrayList<>();
     for (int i = 0; i < 5; i++) {

@@ -23,8 +23,8 @@ final class LocalCluster {
   private final List<Endpoint> voters = new ArrayList<>();
   private final TreeMap<Integer, Running> running = new TreeMap<>();
   private final int nodeCount;
-  private final String settings;
   private final UnaryOperator<Environment> change;
+  private String settings;
 
   /** The exceptions of the nodes' tasks. */
   final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
@@ -121,6 +121,11 @@ final class LocalCluster {
     running.put(number, new Running(world, node));
     node.start();
     return ready;
+  }
+
+  /** Replaces the further lines of the configuration, for the nodes that start from now on. */
+  void configure(String settings) {
+    this.settings = settings;
   }
 
   /** Starts a node that was stopped. */

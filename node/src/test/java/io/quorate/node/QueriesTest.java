@@ -42,6 +42,7 @@ class QueriesTest {
           data_directory: /data
           seeds: [10.0.0.1, 10.0.0.2, 10.0.0.3]
           shards: 2
+          allow_anonymous: true
           """
               .formatted(address);
       NodeConfig config =

@@ -81,6 +81,7 @@ class ContainerClusterTest {
     return new GenericContainer<>(IMAGE)
         .withNetwork(network)
         .withCreateContainerCmdModifier(command -> command.withIpv4Address(address))
+        .withEnv("QUORATE_ALLOW_ANONYMOUS", "true")
         .withEnv("QUORATE_SEEDS", "[" + SUBNET + "11, " + SUBNET + "12, " + SUBNET + "13]")
         .waitingFor(Wait.forHealthcheck().withStartupTimeout(Duration.ofMinutes(2)));
   }

@@ -3,6 +3,7 @@ package io.quorate.node.admin;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Network;
+import io.quorate.environment.TlsMode;
 import java.io.IOException;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -44,8 +45,8 @@ public final class AdminPort {
     new BackupApi(environment, node, snapshots, backupTimes).addTo(server);
   }
 
-  public void listen(Endpoint endpoint) throws IOException {
-    listener = server.listen(environment.network(), endpoint);
+  public void listen(Endpoint endpoint, TlsMode tls) throws IOException {
+    listener = server.listen(environment.network(), endpoint, tls);
   }
 
   public void close() {

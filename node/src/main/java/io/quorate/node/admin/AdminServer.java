@@ -22,6 +22,7 @@ import io.quorate.environment.Network;
 import io.quorate.environment.Network.Connection;
 import io.quorate.environment.Network.Handler;
 import io.quorate.environment.Timer;
+import io.quorate.environment.TlsMode;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -34,6 +35,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,8 +63,13 @@ final class AdminServer {
   /** Time after which a connection without a complete request is closed. */
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+  private static final Pattern HEALTH = Pattern.compile("/health/[a-z]+(\\?.*)?");
+  private static final Reply NEEDS_TLS =
+      Reply.error(403, "this node requires TLS: use https, or pass --ssl to nodetool");
+
   private final Map<String, Route> routes = new TreeMap<>();
   private final CrossSiteGuard guard;
+  private volatile boolean requiresTls;
 
   /** The open connections of each shard, oldest first. */
   private final List<Set<HttpConnection>> connectionsByShard = new ArrayList<>();
@@ -142,8 +149,16 @@ final class AdminServer {
     routes.put("POST " + path, route);
   }
 
-  Network.Listener listen(Network network, Endpoint endpoint) throws IOException {
-    return network.listen(endpoint, this::accept);
+  Network.Listener listen(Network network, Endpoint endpoint, TlsMode tls) throws IOException {
+    requiresTls = tls == TlsMode.REQUIRED;
+    return tls == TlsMode.OFF
+        ? network.listen(endpoint, this::accept)
+        : network.listenWithTls(endpoint, this::accept);
+  }
+
+  /** Health checks need no TLS: they show no data, and probes often cannot verify a certificate. */
+  private boolean lacksTls(Connection connection, FullHttpRequest request) {
+    return requiresTls && connection.tls() == null && !HEALTH.matcher(request.uri()).matches();
   }
 
   /**
@@ -276,6 +291,10 @@ final class AdminServer {
         connection.setReading(false);
         boolean keepAlive = HttpUtil.isKeepAlive(request);
         try {
+          if (lacksTls(connection, request)) {
+            send(NEEDS_TLS, false);
+            return;
+          }
           handle(request, connection.remote(), reply -> onShard(() -> send(reply, keepAlive)));
         } finally {
           request.release();

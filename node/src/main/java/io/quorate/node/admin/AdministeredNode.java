@@ -89,6 +89,9 @@ public record AdministeredNode(
     /** Stops accepting requests and flushes. The node keeps running for administration. */
     void drain(Runnable done);
 
+    /** Returns the use of TLS on the ports of the node. */
+    TlsStatus tls();
+
     /** Returns statistics of the hints that this node stores for others. */
     HintStats hints();
 

@@ -36,6 +36,14 @@ public enum Alert {
       "Run 'nodetool status' to see which nodes are down, and start them."),
   CLOCK_WRONG(
       "QuorateClockWrong", false, "Synchronise the clock of the machine, for example with chrony."),
+  CERTIFICATE_EXPIRES(
+      "QuorateCertificateExpires",
+      false,
+      "Replace the files of the certificate and its key; the node reads them without a restart."),
+  CERTIFICATE_NOT_LOADED(
+      "QuorateCertificateNotLoaded",
+      false,
+      "Correct the file that 'nodetool info' names: the node would not start with it."),
   HINTS_WAITING(
       "QuorateHintsWaiting",
       false,

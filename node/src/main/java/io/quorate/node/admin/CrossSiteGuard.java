@@ -42,7 +42,9 @@ record CrossSiteGuard(Set<String> hostNames) {
               + "' is not in admin_host_names; ask by address, or add it to quorate.yaml");
     }
     String origin = headers.get(HttpHeaderNames.ORIGIN);
-    if (origin != null && !origin.equalsIgnoreCase("http://" + host)) {
+    if (origin != null
+        && !origin.equalsIgnoreCase("http://" + host)
+        && !origin.equalsIgnoreCase("https://" + host)) {
       return Optional.of("requests from other web sites are refused (Origin: " + origin + ")");
     }
     String site = headers.get("Sec-Fetch-Site");

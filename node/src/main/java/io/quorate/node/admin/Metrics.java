@@ -120,6 +120,10 @@ final class Metrics {
         "quorate.clock.offset.seconds",
         "Difference of the wall clock from the median of all nodes; positive if it is ahead",
         n -> n.clock().offsetSeconds());
+    gauge(
+        "quorate.certificate.expiry.timestamp.seconds",
+        "Time at which the certificate of the node or of an issuer expires; 0 if there is none",
+        n -> n.server().tls().expiresSeconds());
     gauge("quorate.connections", "Open CQL connections", n -> connections(n));
     gauge(
         "quorate.request.memory.bytes",

@@ -227,6 +227,7 @@ final class StatusApi {
     info.put("digest_mismatches", node.coordinator().digestMismatches());
     info.put("read_repairs", node.coordinator().readRepairs());
     info.put("clock_offset_seconds", node.clock().offsetSeconds());
+    info.put("tls", node.server().tls().describe());
     Map<String, Object> hinted = new LinkedHashMap<>();
     hinted.put("stored", hints.stored());
     hinted.put("delivered", hints.delivered());

@@ -73,7 +73,8 @@ final class Stage implements AutoCloseable {
     this.holdMillis = hold.toMillis();
     this.report = report;
     long begin = System.nanoTime();
-    cluster.startNew(NODES, address, START_LIMIT);
+    // In network namespaces, the addresses are not on loopback.
+    cluster.startNew(NODES, address, Map.of("allow_anonymous", "true"), START_LIMIT);
     report.progress(
         String.format(
             Locale.ROOT, "three nodes are up, in %.1f s", (System.nanoTime() - begin) / 1e9));

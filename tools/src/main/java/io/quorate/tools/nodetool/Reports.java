@@ -3,6 +3,7 @@ package io.quorate.tools.nodetool;
 import io.quorate.tools.Amounts;
 import io.quorate.tools.Json;
 import io.quorate.tools.TextTable;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -96,6 +97,7 @@ final class Reports {
     lines.add("Index and filter", Amounts.bytes(info.number("index_bytes")));
     lines.add("Shards", info.text("shards"));
     lines.add("Clients", info.text("connections"));
+    addTls(lines, info.at("tls"));
     lines.add("Metadata epoch", info.text("epoch"));
     lines.add("Clock", clock(info.real("clock_offset_seconds")));
     lines.add("Replayed mutations", Amounts.count(info.number("replayed_mutations")));
@@ -120,6 +122,27 @@ final class Reports {
     List<Json> problems = info.at("problems").elements();
     lines.add("Health", problems.isEmpty() ? "no problems" : "problems:");
     return lines + problems(problems);
+  }
+
+  /** Adds nothing for a node without TLS, which may also be of an earlier version. */
+  private static void addTls(Lines lines, Json tls) {
+    if (tls.isNull()) {
+      return;
+    }
+    if (tls.number("expires_seconds") > 0) {
+      lines.add("TLS for clients", tls.text("clients") + "; admin port: " + tls.text("admin"));
+      lines.add(
+          "Certificate", "valid until " + Instant.ofEpochSecond(tls.number("expires_seconds")));
+    }
+    long plaintext = tls.number("plaintext_node_connections");
+    if (!tls.text("internode").equals("off")) {
+      lines.add(
+          "TLS between nodes",
+          tls.text("internode")
+              + (plaintext == 0
+                  ? "; all connections use it"
+                  : "; connections without it: " + plaintext));
+    }
   }
 
   static String problems(List<Json> problems) {
