@@ -65,7 +65,7 @@ final class Cluster {
    * Connects to the first contact point that answers, and to all other nodes of its cluster.
    *
    * @throws ConnectionError when no contact point answers; the message has the reason of each
-   * @throws RequestError when the session's keyspace does not exist
+   * @throws RequestError when the session's keyspace does not exist, or its login is refused
    */
   static Cluster connect(SessionConfig config) {
     Cluster cluster = new Cluster(config);

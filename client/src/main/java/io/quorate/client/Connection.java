@@ -11,6 +11,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.ssl.SslHandler;
 import io.quorate.protocol.CausalContext;
 import io.quorate.protocol.Compression;
 import io.quorate.protocol.ConditionalMark;
@@ -36,6 +37,7 @@ import java.util.UUID;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -223,7 +225,7 @@ final class Connection {
   }
 
   /**
-   * Connects, negotiates the version and selects the keyspace, if any.
+   * Connects, negotiates the version, logs in and selects the keyspace, if any.
    *
    * @param latencies belongs to the event loop
    * @param opened called on the event loop if this fails
@@ -265,7 +267,23 @@ final class Connection {
             return;
           }
           channel = future.channel();
-          startup(config, opened, ready);
+          Encryption encryption = config.encryption();
+          if (encryption == null) {
+            startup(config, opened, ready);
+            return;
+          }
+          SslHandler tls = encryption.handler(address, config.connectTimeout());
+          future.channel().pipeline().addFirst(tls);
+          tls.handshakeFuture()
+              .addListener(handshake -> {
+                if (handshake.isSuccess()) {
+                  startup(config, opened, ready);
+                } else {
+                  fail(
+                      opened,
+                      "cannot be reached with TLS: " + Encryption.reason(handshake.cause()));
+                }
+              });
         });
   }
 
@@ -297,8 +315,11 @@ final class Connection {
           @Override
           public void responded(Response response, List<String> warnings) {
             if (response instanceof Response.Ready) {
-              negotiated(config);
-              learnShard(config, opened, ready);
+              switchFraming(config);
+              started(config, opened, ready);
+            } else if (response instanceof Response.Authenticate) {
+              switchFraming(config);
+              logIn(config, opened, ready);
             } else if (response instanceof Response.Failure failure
                 && failure.code() == ErrorCode.PROTOCOL_ERROR
                 && version == ProtocolVersion.V5
@@ -316,6 +337,8 @@ final class Connection {
               opened.failed(error);
             } else if (version == ProtocolVersion.V5 && !downgraded) {
               downgrade(config, opened, ready);
+            } else if (config.encryption() != null) {
+              opened.failed(error); // TLS 1.3 refuses the certificate of a client only now
             } else {
               opened.failed(
                   new ConnectionError(
@@ -326,13 +349,38 @@ final class Connection {
   }
 
   private static String describe(Response response) {
-    if (response instanceof Response.Failure failure) {
-      return failure.message();
+    return response instanceof Response.Failure failure ? failure.message() : response.toString();
+  }
+
+  private void logIn(SessionConfig config, Callback opened, Consumer<Connection> ready) {
+    Login login = config.login();
+    if (login == null) {
+      close();
+      String message = text(address) + " requires a login: give the name and password of a role";
+      opened.responded(new Response.Failure(ErrorCode.BAD_CREDENTIALS, message), List.of());
+      return;
     }
-    if (response instanceof Response.Authenticate) {
-      return "it requires authentication, which this driver does not support yet";
-    }
-    return response.toString();
+    sendOnLoop(
+        login.request(),
+        new Callback() {
+          @Override
+          public void responded(Response response, List<String> warnings) {
+            if (response instanceof Response.AuthSuccess) {
+              started(config, opened, ready);
+            } else if (response instanceof Response.Failure) {
+              close();
+              opened.responded(response, warnings);
+            } else {
+              fail(opened, "requires another kind of login than by a password");
+            }
+          }
+
+          @Override
+          public void failed(ConnectionError error) {
+            close();
+            opened.failed(error);
+          }
+        });
   }
 
   private void fail(Callback opened, String why) {
@@ -350,7 +398,8 @@ final class Connection {
     older.connect(config, opened, ready);
   }
 
-  private void negotiated(SessionConfig config) {
+  /** Framing and compression apply right after the answer to STARTUP, so also to the login. */
+  private void switchFraming(SessionConfig config) {
     if (version == ProtocolVersion.V5) {
       decoder.expectSegments();
       encoder.useSegments();
@@ -360,8 +409,12 @@ final class Connection {
       decoder.expectCompression(lz4);
       encoder.useCompression(lz4);
     }
+  }
+
+  private void started(SessionConfig config, Callback opened, Consumer<Connection> ready) {
     isNegotiated = true;
     scheduleHeartbeat();
+    learnShard(config, opened, ready);
   }
 
   /** Checks the deadlines of all requests together, which is cheaper than a timer per request. */
@@ -737,7 +790,7 @@ final class Connection {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-      closeReason = ": " + reason(cause);
+      closeReason = ": " + reason(cause.getCause() instanceof SSLException tls ? tls : cause);
       context.close();
     }
   }

@@ -2,6 +2,7 @@ package io.quorate.client;
 
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.Response;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -210,6 +211,10 @@ final class NodePool {
 
           private void failed(RuntimeException error) {
             connectFailure = error.getMessage();
+            if (error instanceof RequestError refusal
+                && refusal.code() == ErrorCode.BAD_CREDENTIALS) {
+              pauseMillis = LAST_PAUSE_MILLIS; // the node slows down a client whose logins fail
+            }
             opening.decrementAndGet();
             if (done != null) {
               done.accept(error);

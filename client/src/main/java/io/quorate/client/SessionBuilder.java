@@ -2,9 +2,11 @@ package io.quorate.client;
 
 import io.quorate.protocol.ConsistencyLevel;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +37,8 @@ public final class SessionBuilder {
   private int connectionsPerNode = 1;
   private boolean onlyContactPoints;
   private boolean compression;
+  private @Nullable Login login;
+  private @Nullable Encryption encryption;
 
   SessionBuilder() {}
 
@@ -141,11 +145,60 @@ public final class SessionBuilder {
   }
 
   /**
+   * Logs in as a role, on nodes that demand a login. Without {@link #tls(Path)}, anyone on the
+   * network can read the password.
+   */
+  public SessionBuilder credentials(String user, String password) {
+    login = new Login(user, password);
+    return this;
+  }
+
+  /**
+   * Encrypts all connections. The certificate of a node must name the host of its contact point, or
+   * its IP address if the session has learnt of it from another node.
+   *
+   * @param authorities a PEM file with the certificates of the authorities that the session trusts
+   * @throws IllegalArgumentException when the file cannot be read, or has no certificate
+   */
+  public SessionBuilder tls(Path authorities) {
+    encryption = Encryption.trusting(authorities);
+    return this;
+  }
+
+  /**
+   * Like {@link #tls(Path)}, with a context of your own: for example one with a client certificate,
+   * or {@link SSLContext#getDefault} for the authorities of the JDK.
+   */
+  public SessionBuilder tls(SSLContext context) {
+    encryption = new Encryption(context);
+    return this;
+  }
+
+  /** Returns a builder with the same settings, which then change independently. */
+  public SessionBuilder copy() {
+    SessionBuilder copy = new SessionBuilder();
+    copy.contactPoints.addAll(contactPoints);
+    copy.localDatacenter = localDatacenter;
+    copy.keyspace = keyspace;
+    copy.consistency = consistency;
+    copy.serialConsistency = serialConsistency;
+    copy.requestTimeout = requestTimeout;
+    copy.connectTimeout = connectTimeout;
+    copy.pageSize = pageSize;
+    copy.connectionsPerNode = connectionsPerNode;
+    copy.onlyContactPoints = onlyContactPoints;
+    copy.compression = compression;
+    copy.login = login;
+    copy.encryption = encryption;
+    return copy;
+  }
+
+  /**
    * Opens the session: connects to the first contact point that answers, and to all other nodes of
    * its cluster.
    *
    * @throws ConnectionError when no contact point answers; the message has the reason of each
-   * @throws RequestError when the keyspace does not exist
+   * @throws RequestError when the keyspace does not exist, or the login is refused
    */
   public Session build() {
     return Session.connect(config());
@@ -167,6 +220,8 @@ public final class SessionBuilder {
         pageSize,
         connectionsPerNode,
         onlyContactPoints,
-        compression);
+        compression,
+        login,
+        encryption);
   }
 }

@@ -18,7 +18,9 @@ record SessionConfig(
     int pageSize,
     int connectionsPerNode,
     boolean onlyContactPoints,
-    boolean compression) {
+    boolean compression,
+    @Nullable Login login,
+    @Nullable Encryption encryption) {
 
   SessionConfig {
     contactPoints = List.copyOf(contactPoints);

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.Envelope;
+import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.FrameDecoder;
 import io.quorate.protocol.FrameEncoder;
 import io.quorate.protocol.ProtocolVersion;
@@ -24,7 +25,9 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -84,6 +87,9 @@ final class ScriptedCluster implements AutoCloseable {
     private final List<Request> ownRequests = new CopyOnWriteArrayList<>();
     private volatile Function<Request, @Nullable Response> script =
         request -> Response.VoidResult.INSTANCE;
+
+    /** The only login that this node accepts; null if it demands none. */
+    private volatile @Nullable String login;
 
     /** The shard of each connection, in the order in which they are opened; null without shards. */
     private volatile @Nullable IntFunction<ServerShard> shards;
@@ -152,6 +158,11 @@ final class ScriptedCluster implements AutoCloseable {
           request -> {
             throw new UncheckedIOException(new IOException("on purpose"));
           };
+    }
+
+    /** Demands this token of SASL PLAIN on new connections. */
+    void demandsLogin(String token) {
+      login = token;
     }
 
     /** The requests that this node's script has answered. */
@@ -232,6 +243,14 @@ final class ScriptedCluster implements AutoCloseable {
     private @Nullable Response answer(Request request, @Nullable ServerShard shard) {
       if (!isOfTest(request)) {
         ownRequests.add(request);
+      }
+      if (request instanceof Request.Startup && login != null) {
+        return new Response.Authenticate("PasswordAuthenticator");
+      }
+      if (request instanceof Request.AuthResponse auth) {
+        return Arrays.equals(auth.token(), String.valueOf(login).getBytes(StandardCharsets.UTF_8))
+            ? new Response.AuthSuccess(null)
+            : new Response.Failure(ErrorCode.BAD_CREDENTIALS, "wrong password");
       }
       if (request instanceof Request.Startup || request instanceof Request.Register) {
         return new Response.Ready();

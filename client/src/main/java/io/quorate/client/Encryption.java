@@ -1,0 +1,72 @@
+package io.quorate.client;
+
+import io.netty.handler.ssl.NotSslRecordException;
+import io.netty.handler.ssl.SslHandler;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.nio.channels.ClosedChannelException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.time.Duration;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.TrustManagerFactory;
+
+/** The TLS of a session's connections. Immutable. */
+record Encryption(SSLContext context) {
+
+  /** Trusts the authorities in a PEM file, and no others. */
+  static Encryption trusting(Path authorities) {
+    try (InputStream pem = Files.newInputStream(authorities)) {
+      KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+      store.load(null, null);
+      for (Certificate each : CertificateFactory.getInstance("X.509").generateCertificates(pem)) {
+        store.setCertificateEntry("authority" + store.size(), each);
+      }
+      if (store.size() == 0) {
+        throw new CertificateException("the file is empty");
+      }
+      TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+      trust.init(store);
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(null, trust.getTrustManagers(), null);
+      return new Encryption(context);
+    } catch (IOException | GeneralSecurityException e) {
+      throw new IllegalArgumentException(
+          "cannot read certificates from " + authorities + ": " + e, e);
+    }
+  }
+
+  /** Returns the handler of a new connection. It demands a certificate for that very node. */
+  SslHandler handler(InetSocketAddress node, Duration timeout) {
+    SSLEngine engine = context.createSSLEngine(node.getHostString(), node.getPort());
+    engine.setUseClientMode(true);
+    SSLParameters parameters = engine.getSSLParameters();
+    parameters.setEndpointIdentificationAlgorithm("HTTPS");
+    engine.setSSLParameters(parameters);
+    SslHandler handler = new SslHandler(engine);
+    handler.setHandshakeTimeoutMillis(timeout.toMillis());
+    return handler;
+  }
+
+  /** Describes a failed handshake. */
+  static String reason(Throwable failure) {
+    if (failure instanceof NotSslRecordException || failure instanceof ClosedChannelException) {
+      return "the node does not offer TLS on this port";
+    }
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof CertPathBuilderException) {
+        return "its certificate is not from a trusted authority";
+      }
+    }
+    return String.valueOf(failure.getMessage());
+  }
+}
