@@ -4,12 +4,21 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
+import java.net.InetAddress;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
+import java.security.cert.CertPathBuilderException;
+import java.util.Arrays;
+import java.util.Base64;
 import java.util.Map;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSocketFactory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * HTTP client for the admin interface of one node. Uses {@link HttpURLConnection} because {@code
@@ -21,20 +30,46 @@ public final class AdminClient {
   private final String host;
   private final int port;
   private final int readMillis;
+  private final Credentials credentials;
+
+  /** The JDK reuses a connection only for requests with the same factory. */
+  private final @Nullable SSLSocketFactory tlsSockets;
+
+  /** A client without a login and without TLS. */
+  public AdminClient(String host, int port, int readMillis) {
+    this(host, port, readMillis, Credentials.NONE);
+  }
 
   /**
    * @param readMillis read timeout; requests that run a long compaction need a long one
    */
-  public AdminClient(String host, int port, int readMillis) {
+  public AdminClient(String host, int port, int readMillis, Credentials credentials) {
     this.host = host;
     this.port = port;
     this.readMillis = readMillis;
+    this.credentials = credentials;
+    SSLContext tls = credentials.tls();
+    this.tlsSockets = tls == null ? null : tls.getSocketFactory();
+  }
+
+  /** Returns a client for another node of the cluster, with the same port and credentials. */
+  public AdminClient at(String otherHost, int otherReadMillis) {
+    return new AdminClient(otherHost, port, otherReadMillis, credentials);
+  }
+
+  public Credentials credentials() {
+    return credentials;
   }
 
   /** The response of a node. */
   public record Answer(int status, String body) {
     public boolean isOk() {
       return status == 200;
+    }
+
+    /** Returns whether the login has failed, is being slowed down, or lacks a permission. */
+    public boolean isDenied() {
+      return status == 401 || status == 403 || status == 429;
     }
   }
 
@@ -65,7 +100,8 @@ public final class AdminClient {
     }
   }
 
-  private String ok(Answer answer) {
+  /** Returns the body of a response. Fails with its first line if it reports an error. */
+  public String ok(Answer answer) {
     if (!answer.isOk()) {
       String reason = answer.body().lines().findFirst().orElse("HTTP status " + answer.status());
       throw new CommandFailed(host + ":" + port + ": " + reason);
@@ -86,6 +122,9 @@ public final class AdminClient {
           "no node answers at " + host + ":" + port + " (" + reason(e) + ")", e);
     } catch (SocketTimeoutException e) {
       throw new CommandFailed("the node at " + host + ":" + port + " did not answer in time", e);
+    } catch (SSLException e) {
+      throw new CommandFailed(
+          host + ":" + port + " cannot be reached with TLS: " + tlsReason(e), e);
     } catch (IOException e) {
       throw new CommandFailed(
           "the node at " + host + ":" + port + " did not answer: " + reason(e), e);
@@ -94,6 +133,36 @@ public final class AdminClient {
 
   private static String reason(IOException e) {
     return e instanceof UnknownHostException ? "unknown host" : String.valueOf(e.getMessage());
+  }
+
+  private static String tlsReason(SSLException failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof CertPathBuilderException) {
+        return "its certificate is not from a trusted authority; name that with --ca";
+      }
+    }
+    return String.valueOf(failure.getMessage());
+  }
+
+  /** Returns the value of the header {@code Authorization}; null for none. */
+  private @Nullable String authorization() throws UnknownHostException {
+    if (credentials.user() != null) {
+      String login = credentials.user() + ":" + credentials.password();
+      return "Basic " + Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8));
+    }
+    String token = credentials.token();
+    if (token == null) {
+      return null;
+    }
+    if (credentials.tls() == null
+        && !Arrays.stream(InetAddress.getAllByName(host))
+            .allMatch(InetAddress::isLoopbackAddress)) {
+      throw new CommandFailed("a token is sent to " + host + " only with TLS: add --ssl");
+    }
+    if (!token.strip().matches("\\p{Graph}+")) { // the JDK's exception would show it
+      throw new CommandFailed("QUORATE_TOKEN has a character that no token has");
+    }
+    return "Bearer " + token.strip();
   }
 
   private Answer askOnce(String method, String path, Map<String, String> parameters)
@@ -106,9 +175,17 @@ public final class AdminClient {
             .append('=')
             .append(URLEncoder.encode(value, StandardCharsets.UTF_8)));
     String authority = host.indexOf(':') >= 0 ? "[" + host + "]" : host;
-    HttpURLConnection connection =
-        (HttpURLConnection)
-            URI.create("http://" + authority + ":" + port + path + query).toURL().openConnection();
+    String url =
+        (tlsSockets == null ? "http://" : "https://") + authority + ":" + port + path + query;
+    HttpURLConnection connection = (HttpURLConnection) URI.create(url).toURL().openConnection();
+    if (connection instanceof HttpsURLConnection encrypted) {
+      encrypted.setSSLSocketFactory(tlsSockets);
+    }
+    String authorization = authorization();
+    if (authorization != null) {
+      connection.setRequestProperty("Authorization", authorization);
+    }
+    connection.setInstanceFollowRedirects(false);
     connection.setRequestMethod(method);
     connection.setConnectTimeout(CONNECT_MILLIS);
     connection.setReadTimeout(readMillis);

@@ -37,6 +37,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       DownCommand.class,
       Quorate.NodeUsage.class,
       Quorate.StartupCacheUsage.class,
+      CertificatesCommand.class,
       ShellCommand.class,
       NodeTool.class,
       BenchCommand.class,

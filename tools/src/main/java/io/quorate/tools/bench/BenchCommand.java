@@ -6,6 +6,8 @@ import io.quorate.client.SessionBuilder;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.tools.Amounts;
 import io.quorate.tools.CommandFailed;
+import io.quorate.tools.CredentialOptions;
+import io.quorate.tools.Credentials;
 import io.quorate.tools.HostPort;
 import io.quorate.tools.cluster.Contact;
 import io.quorate.tools.cluster.Suspension;
@@ -28,6 +30,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -194,6 +197,8 @@ public final class BenchCommand implements Callable<Integer> {
   @Option(names = "--seed", description = "seed of the random keys (default: ${DEFAULT-VALUE})")
   private long seed = 1;
 
+  @Mixin private CredentialOptions login = new CredentialOptions();
+
   @Spec private CommandSpec spec = CommandSpec.create();
 
   /** Returns the given hosts, or by default a node of the local cluster. */
@@ -205,6 +210,10 @@ public final class BenchCommand implements Callable<Integer> {
     return List.of(contact.host() + ":" + contact.nativePort());
   }
 
+  Credentials credentials(InetSocketAddress server) {
+    return login.resolve(Contact.loginAt(null, server.getHostString(), server.getPort()));
+  }
+
   @Override
   public Integer call() {
     check();
@@ -214,8 +223,15 @@ public final class BenchCommand implements Callable<Integer> {
     }
     List<InetSocketAddress> servers =
         contacts(hosts).stream().map(host -> HostPort.parse(host, DEFAULT_PORT)).toList();
+    Credentials credentials = credentials(servers.getFirst());
+    if (stalled > 0 && !credentials.equals(Credentials.NONE)) {
+      throw new CommandFailed("--stalled works only without a login and without TLS");
+    }
     SessionBuilder builder =
-        Session.builder().connectionsPerNode(connections).requestTimeout(Duration.ofSeconds(20));
+        credentials
+            .session()
+            .connectionsPerNode(connections)
+            .requestTimeout(Duration.ofSeconds(20));
     servers.forEach(builder::contactPoint);
     try (Session session = builder.build()) {
       if (!noSetup) {

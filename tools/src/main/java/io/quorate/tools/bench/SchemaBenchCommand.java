@@ -5,6 +5,7 @@ import io.quorate.client.Row;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
 import io.quorate.tools.CommandFailed;
+import io.quorate.tools.Credentials;
 import io.quorate.tools.HostPort;
 import io.quorate.tools.cluster.Contact;
 import java.io.IOException;
@@ -27,6 +28,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 
 /** {@code quorate bench schema}. */
@@ -76,6 +78,8 @@ final class SchemaBenchCommand implements Callable<Integer> {
       description = "also write the results to this file")
   private @Nullable Path json;
 
+  @ParentCommand private BenchCommand bench = new BenchCommand();
+
   @Spec private CommandSpec spec = CommandSpec.create();
 
   private final Histogram answered = new Histogram(3);
@@ -92,9 +96,13 @@ final class SchemaBenchCommand implements Callable<Integer> {
     }
     List<Session> nodes = new ArrayList<>();
     try {
-      for (String host : BenchCommand.contacts(hosts)) {
+      List<String> contacts = BenchCommand.contacts(hosts);
+      Credentials credentials =
+          bench.credentials(HostPort.parse(contacts.getFirst(), DEFAULT_PORT));
+      for (String host : contacts) {
         nodes.add(
-            Session.builder()
+            credentials
+                .session()
                 .contactPoint(HostPort.parse(host, DEFAULT_PORT))
                 .onlyContactPoints()
                 .requestTimeout(TIMEOUT)

@@ -2,6 +2,7 @@ package io.quorate.tools.cluster;
 
 import io.quorate.node.NodeConfig;
 import io.quorate.tools.CommandFailed;
+import io.quorate.tools.LocalLogin;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,22 @@ public record Contact(String host, int nativePort, int adminPort) {
 
   /** Directory of a cluster, relative to the working directory. */
   static final Path DEFAULT_DIRECTORY = Path.of(".quorate");
+
+  /**
+   * Returns the login for a port. Only a running node of the cluster in the directory gets that
+   * cluster's password.
+   *
+   * @param directory of the cluster; null for the default one
+   */
+  public static LocalLogin loginAt(@Nullable Path directory, String host, int port) {
+    Path wanted = directory == null ? DEFAULT_DIRECTORY : directory;
+    return LocalCluster.nodes(wanted.toAbsolutePath().normalize()).stream()
+        .filter(NodeDirectory::isMember)
+        .map(node -> node.loginAt(host, port))
+        .filter(login -> !login.equals(LocalLogin.NONE))
+        .findFirst()
+        .orElse(LocalLogin.NONE);
+  }
 
   /**
    * Finds the default node. Fails if there is a cluster that is not running, since a node at

@@ -24,10 +24,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The node processes of one cluster on this machine, described by the files in its directory. Holds
- * no state of its own.
- */
+/** The node processes of one cluster on this machine, described by the files in its directory. */
 public final class LocalCluster {
   static final int DEFAULT_CQL_PORT = 9042;
   static final int DEFAULT_ADMIN_PORT = 7080;
@@ -46,6 +43,9 @@ public final class LocalCluster {
   private final String heap;
   private final PrintWriter out;
   private final Function<NodeDirectory, List<String>> commandPrefix;
+
+  /** True once a node has refused the password in the directory, which may have been changed. */
+  private volatile boolean isDenied;
 
   /**
    * @param directory has a subdirectory for each node
@@ -298,7 +298,7 @@ public final class LocalCluster {
     }
   }
 
-  private static Path relative(Path path) {
+  static Path relative(Path path) {
     Path here = Path.of("").toAbsolutePath();
     return path.startsWith(here) ? here.relativize(path) : path;
   }
@@ -314,7 +314,7 @@ public final class LocalCluster {
     List<String> incomplete = new ArrayList<>();
     for (NodeDirectory node : running) {
       long up = upCount(node);
-      if (up < running.size()) {
+      if (up < running.size() && !isDenied) {
         incomplete.add(node.name() + " sees " + up + " of " + running.size() + " up");
       }
     }
@@ -325,15 +325,34 @@ public final class LocalCluster {
   private String joining() {
     return nodes().stream()
         .filter(NodeDirectory::isMember)
-        .map(LocalCluster::fetching)
+        .map(this::fetching)
         .filter(text -> !text.isEmpty())
         .findFirst()
         .orElse("");
   }
 
-  private static String fetching(NodeDirectory node) {
+  /**
+   * Returns the answer of a node; null as JSON if it refuses the login. The start then relies on
+   * the health checks alone, because further attempts would slow down the logins of the user.
+   */
+  private Json ask(NodeDirectory node, String path) {
+    if (!isDenied) {
+      AdminClient admin = node.admin();
+      AdminClient.Answer answer = admin.ask("GET", path, Map.of());
+      if (!answer.isDenied()) {
+        return admin.parsed(admin.ok(answer));
+      }
+      isDenied = true;
+    }
+    return new Json(null);
+  }
+
+  private String fetching(NodeDirectory node) {
     try {
-      Json fetching = node.admin().json("/v1/transition").at("fetching");
+      if (!node.config().security().access().allowsAnonymous() && !node.readiness().isOk()) {
+        return ""; // a node that is not ready may not know the roles yet
+      }
+      Json fetching = ask(node, "/v1/transition").at("fetching");
       return fetching.isNull() ? "" : " (" + OwnershipReports.pieces(fetching) + ")";
     } catch (CommandFailed notYet) {
       return "";
@@ -341,11 +360,13 @@ public final class LocalCluster {
   }
 
   /** Returns whether the node is ready, and not another node answers at its address. */
-  private static boolean isReady(NodeDirectory node) {
+  private boolean isReady(NodeDirectory node) {
     try {
-      AdminClient admin = node.admin();
-      return admin.ask("GET", "/health/ready", Map.of()).isOk()
-          && node.isHostId(admin.json("/v1/info").text("host_id"));
+      if (!node.readiness().isOk()) {
+        return false;
+      }
+      Json info = ask(node, "/v1/info");
+      return info.isNull() || node.isHostId(info.text("host_id"));
     } catch (CommandFailed notYet) {
       return false;
     }
@@ -383,16 +404,15 @@ public final class LocalCluster {
 
   private static String readiness(NodeDirectory node) {
     try {
-      return node.admin().ask("GET", "/health/ready", Map.of()).body();
+      return node.readiness().body();
     } catch (CommandFailed notYet) {
       return "";
     }
   }
 
-  private static long upCount(NodeDirectory node) {
+  private long upCount(NodeDirectory node) {
     try {
-      AdminClient admin = node.admin();
-      return admin.json("/v1/status").at("nodes").elements().stream()
+      return ask(node, "/v1/status").at("nodes").elements().stream()
           .filter(seen -> seen.text("status").equals("UP"))
           .count();
     } catch (CommandFailed notYet) {

@@ -1,11 +1,16 @@
 package io.quorate.tools.cluster;
 
+import io.quorate.environment.TlsMode;
+import io.quorate.node.AccessConfig;
 import io.quorate.node.ConfigFile;
 import io.quorate.node.ConfigFile.ConfigException;
 import io.quorate.node.Machine;
 import io.quorate.node.NodeConfig;
+import io.quorate.node.SecretSource;
+import io.quorate.node.TlsConfig;
 import io.quorate.tools.AdminClient;
 import io.quorate.tools.CommandFailed;
+import io.quorate.tools.LocalLogin;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -142,7 +147,36 @@ public final class NodeDirectory {
   public AdminClient admin(Duration answerLimit) {
     NodeConfig config = config();
     return new AdminClient(
-        config.listenAddress(), config.adminPort(), Math.toIntExact(answerLimit.toMillis()));
+        config.listenAddress(),
+        config.adminPort(),
+        Math.toIntExact(answerLimit.toMillis()),
+        loginAt(config.listenAddress(), config.adminPort()).credentials());
+  }
+
+  /** Asks whether the node is ready. That needs neither a login nor TLS. */
+  AdminClient.Answer readiness() {
+    NodeConfig config = config();
+    return new AdminClient(config.listenAddress(), config.adminPort(), (int) ADMIN_LIMIT.toMillis())
+        .ask("GET", "/health/ready", Map.of());
+  }
+
+  /** Returns the files that the configuration names for a port; none if it is not this node's. */
+  LocalLogin loginAt(String host, int port) {
+    NodeConfig config = config();
+    boolean isAdmin = port == config.adminPort();
+    if (!host.equals(config.listenAddress())
+        || !(isAdmin || port == config.nativeTransportPort())) {
+      return LocalLogin.NONE;
+    }
+    AccessConfig access = config.security().access();
+    TlsConfig tls = config.security().tls();
+    Path issuer = tls.caFile() == null ? tls.certificateFile() : tls.caFile();
+    return new LocalLogin(
+        !access.allowsAnonymous()
+                && access.superuserPassword() instanceof SecretSource.InFile password
+            ? password.file()
+            : null,
+        (isAdmin ? tls.admin() : tls.clients()) == TlsMode.REQUIRED ? issuer : null);
   }
 
   /**

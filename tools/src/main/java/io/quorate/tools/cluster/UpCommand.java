@@ -1,6 +1,11 @@
 package io.quorate.tools.cluster;
 
+import io.quorate.environment.TlsMode;
+import io.quorate.node.AccessConfig;
 import io.quorate.node.NodeConfig;
+import io.quorate.node.SecretSource;
+import io.quorate.tools.CommandFailed;
+import io.quorate.tools.LocalLogin;
 import io.quorate.tools.TextTable;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -44,6 +49,11 @@ public final class UpCommand implements Callable<Integer> {
 
   @Option(names = "--node", paramLabel = "N", description = "start only this node")
   private @Nullable Integer node;
+
+  @Option(
+      names = "--secure",
+      description = "demand passwords and TLS; makes the certificates and the password of 'admin'")
+  private boolean secure;
 
   @Option(
       names = "--dcs",
@@ -110,9 +120,17 @@ public final class UpCommand implements Callable<Integer> {
   }
 
   private int start(LocalCluster cluster, PrintWriter out, long begin) {
-    List<NodeDirectory> wanted = wanted(cluster);
+    ClusterSecrets secrets = new ClusterSecrets(cluster.directory());
+    if (secure && !secrets.exist()) {
+      secureExisting(cluster.nodes());
+    }
+    boolean isSecure = secure || secrets.exist();
+    List<NodeDirectory> wanted = wanted(cluster, isSecure ? ClusterSecrets.SETTINGS : Map.of());
     List<NodeDirectory> down = wanted.stream().filter(n -> n.process().isEmpty()).toList();
     down.forEach(n -> n.reconfigure(overrides));
+    if (isSecure) {
+      secrets.provide(down);
+    }
     out.println(down.isEmpty() ? "already running: " + names(wanted) : "starting " + names(down));
     out.print(withoutEffect(wanted.stream().filter(n -> !down.contains(n)).toList()));
     out.flush();
@@ -121,6 +139,17 @@ public final class UpCommand implements Callable<Integer> {
     out.print(summary(cluster.nodes(), dir, seconds));
     out.flush();
     return 0;
+  }
+
+  /** Configures the nodes of an open cluster for passwords and TLS, all at once. */
+  private void secureExisting(List<NodeDirectory> nodes) {
+    if (nodes.stream().anyMatch(one -> one.process().isPresent())) {
+      throw new CommandFailed(
+          "--secure changes all nodes at once: ./quorate down"
+              + dirOption(dir)
+              + ", then repeat this command");
+    }
+    nodes.forEach(one -> one.reconfigure(ClusterSecrets.SETTINGS));
   }
 
   /** Names the options that running nodes ignore, and the way to apply them; empty if none. */
@@ -148,7 +177,10 @@ public final class UpCommand implements Callable<Integer> {
     return String.join(", ", nodes.stream().map(NodeDirectory::name).toList());
   }
 
-  private List<NodeDirectory> wanted(LocalCluster cluster) {
+  /**
+   * @param defaults settings of new nodes, unless {@code --set} has the same key
+   */
+  private List<NodeDirectory> wanted(LocalCluster cluster, Map<String, String> defaults) {
     int there = cluster.nodes().size();
     if (node != null) {
       if (node < 1 || node > there) {
@@ -162,10 +194,12 @@ public final class UpCommand implements Callable<Integer> {
     } else if (nodes != null) {
       throw misuse("--nodes and --dcs exclude each other");
     }
+    Map<String, String> settings = new LinkedHashMap<>(defaults);
+    settings.putAll(overrides);
     ClusterLayout layout;
     try {
       layout =
-          new ClusterLayout(datacenters, "127.0.0.1", cqlPort, adminPort, internodePort, overrides);
+          new ClusterLayout(datacenters, "127.0.0.1", cqlPort, adminPort, internodePort, settings);
       if (address != null) {
         layout = layout.withFirstAddress(address);
       } else if (there == 0) {
@@ -194,7 +228,10 @@ public final class UpCommand implements Callable<Integer> {
       table.row(
           node.name(),
           config.nativeTransport(),
-          "http://" + config.listenAddress() + ":" + config.adminPort(),
+          (config.security().tls().admin() == TlsMode.REQUIRED ? "https://" : "http://")
+              + config.listenAddress()
+              + ":"
+              + config.adminPort(),
           node.hasLeft()
               ? "has left"
               : node.process().map(process -> Long.toString(process.pid())).orElse("down"));
@@ -210,7 +247,18 @@ public final class UpCommand implements Callable<Integer> {
             members.size(),
             datacenters.size() == 1 ? "" : "s",
             String.join(", ", datacenters))
+        + access(nodes.getFirst().config().security().access())
         + next(directory);
+  }
+
+  private static String access(AccessConfig access) {
+    if (access.allowsAnonymous()) {
+      return "open to anyone on this machine, without a login (--secure demands one)\n";
+    }
+    return access.superuserPassword() instanceof SecretSource.InFile password
+        ? "login: %s, with the password in %s\n"
+            .formatted(LocalLogin.SUPERUSER, LocalCluster.relative(password.file().normalize()))
+        : "";
   }
 
   /** Suggests the next commands, ready to copy, with {@code --dir} where they need it. */

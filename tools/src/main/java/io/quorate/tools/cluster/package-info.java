@@ -5,6 +5,7 @@
  *   <li>{@link io.quorate.tools.cluster.ClusterLayout}: assigns addresses, data centres and
  *       configuration; pure.
  *   <li>{@link io.quorate.tools.cluster.NodeDirectory}: the files and the process of one node.
+ *   <li>{@code ClusterSecrets}: the password and the certificates of {@code up --secure}.
  *   <li>{@link io.quorate.tools.cluster.Suspension}: suspends and resumes a process.
  *   <li>{@link io.quorate.tools.cluster.LocalCluster}: starts all nodes, waits until they are
  *       healthy, and stops them.

@@ -5,6 +5,8 @@ import io.quorate.node.NodeConfig;
 import io.quorate.tools.AdminClient;
 import io.quorate.tools.Amounts;
 import io.quorate.tools.CommandFailed;
+import io.quorate.tools.CredentialOptions;
+import io.quorate.tools.Credentials;
 import io.quorate.tools.HostPort;
 import io.quorate.tools.Json;
 import io.quorate.tools.TextTable;
@@ -29,6 +31,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -91,6 +94,8 @@ final class RestoreDrillCommand implements Callable<Integer> {
       description = "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE})")
   private Output output = Output.TABLE;
 
+  @Mixin private CredentialOptions login = new CredentialOptions();
+
   @Spec private CommandSpec spec = CommandSpec.create();
 
   /**
@@ -103,7 +108,10 @@ final class RestoreDrillCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     Contact contact = host == null ? Contact.of(null) : new Contact(host, CQL_PORT, ADMIN_PORT);
-    AdminClient live = new AdminClient(contact.host(), contact.adminPort(), ANSWER_MILLIS);
+    Credentials credentials =
+        login.resolve(Contact.loginAt(null, contact.host(), contact.adminPort()));
+    AdminClient live =
+        new AdminClient(contact.host(), contact.adminPort(), ANSWER_MILLIS, credentials);
     Backup backup = choose(live);
     PrintWriter progress = spec.commandLine().getErr();
     progress.printf(
@@ -124,13 +132,12 @@ final class RestoreDrillCommand implements Callable<Integer> {
               "datacenter", yaml(datacenter(live))),
           START_LIMIT);
       NodeDirectory node = cluster.nodes().getFirst();
-      new ClusterBackup(node.admin(), node.config().adminPort(), false, false, progress)
+      new ClusterBackup(node.admin(), false, false, progress)
           .restore(backup.name(), Map.of(), "", false);
       double seconds = (System.nanoTime() - begun) / 1e9;
       int code = report(backup, seconds, compare(live, node.config(), backup, progress));
       List<String> failures =
-          new ClusterBackup(live, contact.adminPort(), false, true, progress)
-              .recordDrill(backup.name());
+          new ClusterBackup(live, false, true, progress).recordDrill(backup.name());
       if (!failures.isEmpty()) {
         progress.println(
             "the time of this drill is not in the metrics of all nodes: "
@@ -198,7 +205,10 @@ final class RestoreDrillCommand implements Callable<Integer> {
     long backupMicros = TimeUnit.MILLISECONDS.toMicros(backup.createdMillis()) - CLOCK_MICROS;
     Map<String, RowComparison.Counts> counts = new LinkedHashMap<>();
     try (Session here =
-            Session.builder().contactPoint(HostPort.parse(nativeAddress, CQL_PORT)).build();
+            live.credentials()
+                .session()
+                .contactPoint(HostPort.parse(nativeAddress, CQL_PORT))
+                .build();
         Session there =
             Session.builder()
                 .contactPoint(restored.listenAddress(), restored.nativeTransportPort())

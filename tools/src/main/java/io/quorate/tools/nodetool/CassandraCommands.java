@@ -186,8 +186,9 @@ public final class CassandraCommands {
             + " invalidatejmxpermissionscache invalidatenetworkpermissionscache"
             + " invalidatepermissionscache invalidaterolescache invalidatecidrpermissionscache"
             + " reloadcidrgroupscache cidrfilteringstats listcidrgroups getcidrgroupsofip"
-            + " updatecidrgroup dropcidrgroup reloadssl",
-        "there is no authentication and no encryption yet: bind all ports to a private network");
+            + " updatecidrgroup dropcidrgroup",
+        "a change of a role applies on all nodes at once, and networks are named in the role");
+    add(all, "reloadssl", "a node reads its certificates again when their files change");
     add(all, "gcstats sjk", "the tools of the JDK show this, such as jcmd and jstat");
   }
 }

@@ -71,7 +71,7 @@ public final class ClusterBackup {
    * @throws CommandFailed when a node does not answer and {@code partial} is false
    */
   public ClusterBackup(
-      AdminClient asked, int adminPort, boolean onlyAsked, boolean partial, PrintWriter progress) {
+      AdminClient asked, boolean onlyAsked, boolean partial, PrintWriter progress) {
     this.asked = asked;
     this.partial = partial;
     this.progress = progress;
@@ -88,10 +88,7 @@ public final class ClusterBackup {
       if (node.text("role").equals("witness") || (onlyAsked && !isAsked)) {
         continue;
       }
-      AdminClient admin =
-          isAsked
-              ? asked
-              : new AdminClient(Reports.host(address), adminPort, NodeTool.ANSWER_MILLIS);
+      AdminClient admin = isAsked ? asked : asked.at(Reports.host(address), NodeTool.ANSWER_MILLIS);
       String problem = problem(admin, hostId);
       if (problem == null) {
         members.add(new Member(hostId, address, admin));
@@ -421,7 +418,9 @@ public final class ClusterBackup {
    */
   private void createMissing(String schema, Map<String, String> wanted) {
     try (Session session =
-        Session.builder()
+        asked
+            .credentials()
+            .session()
             .contactPoint(HostPort.parse(nativeAddress, 9042))
             .onlyContactPoints()
             .requestTimeout(Duration.ofSeconds(30))

@@ -39,7 +39,7 @@ final class ClusterStatus {
    * {@code answers}. If the contacted node was drained, it no longer follows the state of the
    * others, so another node describes them.
    */
-  static Json ask(AdminClient contacted, int adminPort) {
+  static Json ask(AdminClient contacted) {
     Json own = contacted.json("/v1/status");
     String self = own.text("host_id");
     List<Answer> answers = new ArrayList<>();
@@ -53,7 +53,7 @@ final class ClusterStatus {
       }
     }
     answers.add(new Answer(self, address, own, null));
-    answers.addAll(askAll(others, adminPort));
+    answers.addAll(askAll(others, contacted));
     Json seen =
         answers.stream().filter(Answer::isNormal).map(Answer::status).findFirst().orElse(own);
     Map<String, @Nullable Object> whole = new LinkedHashMap<>();
@@ -65,9 +65,9 @@ final class ClusterStatus {
     return new Json(whole);
   }
 
-  private static List<Answer> askAll(List<Json> nodes, int adminPort) {
+  private static List<Answer> askAll(List<Json> nodes, AdminClient contacted) {
     List<Callable<Answer>> questions = new ArrayList<>();
-    nodes.forEach(node -> questions.add(() -> ask(node, adminPort)));
+    nodes.forEach(node -> questions.add(() -> ask(node, contacted)));
     List<Answer> answers = new ArrayList<>();
     ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     try {
@@ -88,11 +88,10 @@ final class ClusterStatus {
     return answers;
   }
 
-  private static Answer ask(Json node, int adminPort) {
+  private static Answer ask(Json node, AdminClient contacted) {
     String address = node.text("address");
     try {
-      Json status =
-          new AdminClient(Reports.host(address), adminPort, OTHERS_MILLIS).json("/v1/status");
+      Json status = contacted.at(Reports.host(address), OTHERS_MILLIS).json("/v1/status");
       return status.text("host_id").equals(node.text("host_id"))
           ? new Answer(node.text("host_id"), address, status, null)
           : none(node, "another node answers at this address");

@@ -2,6 +2,8 @@ package io.quorate.tools.nodetool;
 
 import io.quorate.tools.AdminClient;
 import io.quorate.tools.CommandFailed;
+import io.quorate.tools.CredentialOptions;
+import io.quorate.tools.Credentials;
 import io.quorate.tools.Json;
 import io.quorate.tools.cluster.Contact;
 import java.io.PrintWriter;
@@ -20,6 +22,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -80,7 +83,12 @@ public final class NodeTool implements Callable<Integer> {
       description = "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE})")
   private Output output = Output.TABLE;
 
+  @Mixin private CredentialOptions login = new CredentialOptions();
+
   @Spec private CommandSpec spec = CommandSpec.create();
+
+  /** Null until the first request, so that the password is asked for once. */
+  private @Nullable Credentials credentials;
 
   @Override
   public Integer call() {
@@ -94,8 +102,12 @@ public final class NodeTool implements Callable<Integer> {
 
   AdminClient node(int answerMillis) {
     resolveAddress();
-    return new AdminClient(
-        Objects.requireNonNull(host), Objects.requireNonNull(port), answerMillis);
+    String address = Objects.requireNonNull(host);
+    int adminPort = Objects.requireNonNull(port);
+    if (credentials == null) {
+      credentials = login.resolve(Contact.loginAt(dir, address, adminPort));
+    }
+    return new AdminClient(address, adminPort, answerMillis, credentials);
   }
 
   /** Fills in the parts of the address that were not given. */
@@ -215,7 +227,7 @@ public final class NodeTool implements Callable<Integer> {
   /** Shows the state of the cluster, as all nodes see it. */
   int showCluster(Function<Json, String> report) {
     AdminClient node = node(ClusterStatus.ANSWER_MILLIS);
-    return print(ClusterStatus.ask(node, Objects.requireNonNull(port)), report);
+    return print(ClusterStatus.ask(node), report);
   }
 
   @Command(description = "Shows the token ring; with a keyspace, the replicas of each range.")
@@ -553,14 +565,11 @@ public final class NodeTool implements Callable<Integer> {
 
   /** Returns the backup client for all nodes of the cluster, or for the contacted node only. */
   ClusterBackup backups(boolean onlyThisNode, boolean partial) {
-    AdminClient node = node();
-    return new ClusterBackup(
-        node, Objects.requireNonNull(port), onlyThisNode, partial, spec.commandLine().getErr());
+    return new ClusterBackup(node(), onlyThisNode, partial, spec.commandLine().getErr());
   }
 
   TransitionWatch watch() {
-    AdminClient node = node();
-    return new TransitionWatch(node, Objects.requireNonNull(port), spec.commandLine().getErr());
+    return new TransitionWatch(node(), spec.commandLine().getErr());
   }
 
   int print(Json answer, Function<Json, String> report) {

@@ -19,12 +19,10 @@ final class TransitionWatch {
   private static final int ANSWER_MILLIS = 2_000;
 
   private final AdminClient node;
-  private final int adminPort;
   private final PrintWriter progress;
 
-  TransitionWatch(AdminClient node, int adminPort, PrintWriter progress) {
+  TransitionWatch(AdminClient node, PrintWriter progress) {
     this.node = node;
-    this.adminPort = adminPort;
     this.progress = progress;
   }
 
@@ -58,8 +56,7 @@ final class TransitionWatch {
   /** Returns the progress of a new owner; null when it does not answer. */
   private @Nullable Object fetching(String host, long number) {
     try {
-      Json theirs =
-          of(new AdminClient(host, adminPort, ANSWER_MILLIS).json("/v1/transition"), number);
+      Json theirs = of(node.at(host, ANSWER_MILLIS).json("/v1/transition"), number);
       return theirs == null ? null : theirs.at("fetching").value();
     } catch (CommandFailed unknown) {
       return null;

@@ -17,6 +17,7 @@ final class HelpText {
       Commands of the shell end with the line:
         DESCRIBE ...            keyspaces, tables and types, as CQL
         USE keyspace            the keyspace of names without one
+        LOGIN role              continues as another role
         CONSISTENCY [level]     the number of replicas that have to answer
         EXPAND ON|OFF|AUTO      one value per line; AUTO does this for wide rows
         PAGING ON|OFF|rows      the rows per page
@@ -82,6 +83,12 @@ final class HelpText {
         USE keyspace
       Example:
         USE shop;
+
+      LOGIN
+        LOGIN role ['password']
+        Without the password, the shell asks for it.
+      Example:
+        LOGIN anna
 
       CREATE KEYSPACE
         CREATE KEYSPACE [IF NOT EXISTS] name WITH replication = {...}

@@ -23,6 +23,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -33,13 +35,21 @@ final class Interpreter implements AutoCloseable {
   private static final Pattern SCHEMA_CHANGE =
       Pattern.compile("(CREATE|ALTER|DROP)\\b.*", Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
 
+  /** The arguments of LOGIN: a name and perhaps a password, each with or without quotes. */
+  private static final Pattern LOGIN =
+      Pattern.compile("('[^']+'|\"[^\"]+\"|[^\\s'\"]+)(?:\\s+('.*'|\\S+))?", Pattern.DOTALL);
+
   private final Screen screen;
   private final PrintWriter out;
   private final Settings settings;
   private final Capture capture;
   private final SchemaCache schemaCache = new SchemaCache();
-  private final SessionBuilder builder;
+  private SessionBuilder builder;
   private Session session;
+
+  /** Asks the user for a password; null in a script. */
+  private @Nullable Supplier<String> passwordPrompt;
+
   private @Nullable String keyspace;
   private int sourceDepth;
 
@@ -70,6 +80,10 @@ final class Interpreter implements AutoCloseable {
     this.isInputFree = !screen.isInteractive();
     this.capture = new Capture(screen);
     refreshSchema();
+  }
+
+  void askPasswordsWith(Supplier<String> prompt) {
+    passwordPrompt = prompt;
   }
 
   /** Returns whether EXIT was given. */
@@ -173,6 +187,7 @@ final class Interpreter implements AutoCloseable {
       case "CAPTURE" -> out.println(capture.run(argument));
       case "SHOW" -> show(argument);
       case "USE" -> use(words);
+      case "LOGIN" -> logIn(argument);
       case "COPY" -> copy(plain);
       default -> {
         // The place of a syntax error is that in the text of the user, with its comments.
@@ -273,10 +288,38 @@ final class Interpreter implements AutoCloseable {
       throw new CommandFailed("USE takes the name of a keyspace");
     }
     String name = TableName.unquoted(words[1]);
-    Session opened = builder.keyspace(name).build();
+    reconnect(builder.copy().keyspace(name));
+  }
+
+  private void logIn(String arguments) {
+    Matcher login = LOGIN.matcher(arguments);
+    if (!login.matches()) {
+      throw new CommandFailed("LOGIN takes the name of a role, and its password in quotes");
+    }
+    String password;
+    if (login.group(2) != null) {
+      password = withoutQuotes(login.group(2));
+    } else if (passwordPrompt != null) {
+      password = passwordPrompt.get();
+    } else {
+      throw new CommandFailed("in a script, LOGIN also takes the password: LOGIN anna 'password'");
+    }
+    reconnect(builder.copy().credentials(withoutQuotes(login.group(1)), password));
+  }
+
+  private static String withoutQuotes(String text) {
+    return text.matches("(?s)'.*'|\".*\"")
+        ? text.substring(1, text.length() - 1).replace("''", "'")
+        : text;
+  }
+
+  /** Replaces the session. If the new one cannot be opened, the old one stays as it is. */
+  private void reconnect(SessionBuilder changed) {
+    Session opened = changed.build();
     session.close();
     session = opened;
-    keyspace = name;
+    builder = changed;
+    keyspace = opened.keyspace();
     refreshSchema();
   }
 

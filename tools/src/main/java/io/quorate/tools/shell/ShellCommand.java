@@ -1,15 +1,15 @@
 package io.quorate.tools.shell;
 
-import io.quorate.client.Session;
 import io.quorate.client.SessionBuilder;
 import io.quorate.protocol.ConsistencyLevel;
-import io.quorate.tools.CommandFailed;
+import io.quorate.tools.CredentialOptions;
 import io.quorate.tools.HostPort;
 import io.quorate.tools.Quorate;
 import io.quorate.tools.cluster.Contact;
 import java.io.Console;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -28,6 +28,7 @@ import org.jline.terminal.TerminalBuilder;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -97,32 +98,28 @@ public final class ShellCommand implements Callable<Integer> {
       description = "time limit of a statement (default: ${DEFAULT-VALUE})")
   private int timeoutSeconds = 20;
 
-  @Option(
-      names = {"-u", "--username"},
-      paramLabel = "USER",
-      description = "no effect: the cluster has no authentication yet")
-  private @Nullable String user;
+  @Mixin private CredentialOptions login = new CredentialOptions();
 
-  @Option(
-      names = {"-p", "--password"},
-      description = "no effect")
+  @Option(names = "-p", paramLabel = "PASSWORD", description = "as --password, for users of cqlsh")
   private @Nullable String password;
-
-  @Option(names = "--ssl", description = "refused: connections are not encrypted yet")
-  private boolean isEncrypted;
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Override
   public Integer call() throws IOException {
-    checkSecurity();
+    if (password != null) {
+      login.password(password);
+    }
     if (node == null) {
       Contact contact = Contact.of(dir);
       node = contact.host() + ":" + contact.nativePort();
     }
+    InetSocketAddress address = HostPort.parse(node, port);
     SessionBuilder builder =
-        Session.builder()
-            .contactPoint(HostPort.parse(node, port))
+        login
+            .resolve(Contact.loginAt(dir, address.getHostString(), address.getPort()))
+            .session()
+            .contactPoint(address)
             .onlyContactPoints()
             .requestTimeout(Duration.ofSeconds(timeoutSeconds));
     if (keyspace != null) {
@@ -150,19 +147,6 @@ public final class ShellCommand implements Callable<Integer> {
     return ExitCode.OK;
   }
 
-  /** A name does no harm, but nobody should believe that a connection is encrypted. */
-  private void checkSecurity() {
-    if (isEncrypted) {
-      throw new CommandFailed(
-          "connections are not encrypted yet: leave --ssl out, and use a private network");
-    }
-    if (user != null || password != null) {
-      spec.commandLine()
-          .getErr()
-          .println("the cluster has no authentication yet, so -u and -p have no effect");
-    }
-  }
-
   private static boolean isTerminal() {
     return Optional.ofNullable(System.console()).map(Console::isTerminal).orElse(false);
   }
@@ -175,6 +159,7 @@ public final class ShellCommand implements Callable<Integer> {
       Thread shell = Thread.currentThread();
       terminal.handle(Terminal.Signal.INT, signal -> shell.interrupt());
       try (Interpreter interpreter = new Interpreter(builder, consistency, format, screen)) {
+        interpreter.askPasswordsWith(() -> reader.readLine("Password: ", '\0'));
         LineReader typed = reader(terminal, interpreter);
         out.println("Quorate shell at " + node + ". HELP lists commands; EXIT quits.");
         while (!interpreter.hasEnded()) {
@@ -217,6 +202,7 @@ public final class ShellCommand implements Callable<Integer> {
     LineReaderBuilder builder = LineReaderBuilder.builder().terminal(terminal).appName("quorate");
     if (interpreter != null) {
       builder
+          .history(new DiscreetHistory())
           .parser(new StatementParser())
           .completer(new Completions(interpreter))
           .variable(LineReader.SECONDARY_PROMPT_PATTERN, "%P ...> ")

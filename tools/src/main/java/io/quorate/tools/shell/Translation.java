@@ -49,7 +49,6 @@ final class Translation {
           "\\TIMING", "the time is always printed after the result",
           "COMMIT", "there are no transactions; see HELP BATCH, and IF in HELP UPDATE",
           "EXPLAIN", "there is no EXPLAIN; TRACING ON shows the steps of each statement",
-          "LOGIN", "the cluster has no authentication yet: all clients have the same rights",
           "ROLLBACK", "there are no transactions; see HELP BATCH, and IF in HELP UPDATE",
           "SERIAL", "conditional updates use SERIAL; another level cannot be chosen yet");
 

@@ -3,7 +3,7 @@
  *
  * <ul>
  *   <li>{@link io.quorate.tools.shell.ShellCommand}: the command; reads statements from a terminal,
- *       a file, an option or a pipe.
+ *       a file, an option or a pipe. {@code DiscreetHistory} keeps passwords out of its history.
  *   <li>{@link io.quorate.tools.shell.Interpreter}: runs statements and the shell's own commands.
  *       {@link io.quorate.tools.shell.Translation} understands commands of psql and MySQL.
  *   <li>{@link io.quorate.tools.shell.Screen}: the terminal, or the output of a script.

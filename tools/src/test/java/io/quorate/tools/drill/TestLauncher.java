@@ -6,11 +6,11 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 
 /** Starts nodes from the class path of the tests, because the jars are packaged only afterwards. */
-final class TestLauncher {
+public final class TestLauncher {
   private TestLauncher() {}
 
   /** Replaces the launcher of Quorate by one in the given directory. */
-  static void install(Path directory) throws IOException {
+  public static void install(Path directory) throws IOException {
     Path launcher = directory.resolve("quorate");
     Files.writeString(
         launcher,
@@ -24,7 +24,7 @@ final class TestLauncher {
     System.setProperty("quorate.home", directory.toString());
   }
 
-  static void uninstall() {
+  public static void uninstall() {
     System.clearProperty("quorate.home");
   }
 }

@@ -147,7 +147,8 @@ class InterpreterTest {
   void theShellTellsWhereItIsConnected() {
     assertThat(run("SHOW HOST")).startsWith("connected to ").endsWith(" at " + ADDRESS + ":9042\n");
     assertThat(run("show version;")).contains(", CQL 3.", ", native protocol 5\n");
-    assertThatThrownBy(() -> run("LOGIN anna")).hasMessageContaining("no authentication yet");
+    assertThatThrownBy(() -> run("LOGIN anna"))
+        .hasMessageContaining("in a script, LOGIN also takes the password");
   }
 
   @Test

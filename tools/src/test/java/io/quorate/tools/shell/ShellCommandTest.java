@@ -88,10 +88,8 @@ class ShellCommandTest {
     String query = "SELECT keyspace_name FROM tables WHERE table_name = 'local' ALLOW FILTERING";
     assertThat(run("9042", "-u", "anna", "-p", "x", "-k", "system_schema", "-e", query)).isZero();
     assertThat(out.toString()).contains("system");
-    assertThat(err)
-        .hasToString("the cluster has no authentication yet, so -u and -p have no effect\n");
     assertThat(run("--ssl", "-e", query)).isEqualTo(1);
-    assertThat(err.toString()).contains("not encrypted yet");
+    assertThat(err.toString()).contains("the node does not offer TLS on this port");
   }
 
   @Test

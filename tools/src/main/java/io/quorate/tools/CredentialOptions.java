@@ -1,0 +1,162 @@
+package io.quorate.tools;
+
+import io.quorate.environment.FileFailure;
+import io.quorate.environment.real.CertifiedKey;
+import io.quorate.environment.real.PemFiles;
+import java.io.Console;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ScopeType;
+
+/**
+ * The options for the login and for TLS, which all commands that connect to nodes share. An option
+ * takes precedence over its environment variable.
+ */
+public final class CredentialOptions {
+  @Option(
+      names = {"-u", "--username"},
+      paramLabel = "ROLE",
+      scope = ScopeType.INHERIT,
+      description = "log in as this role (or QUORATE_USERNAME); asks for the password")
+  private @Nullable String user;
+
+  @Option(
+      names = {"-pw", "--password"},
+      paramLabel = "PASSWORD",
+      scope = ScopeType.INHERIT,
+      description = "the password; other users of this machine can see it, unlike QUORATE_PASSWORD")
+  private @Nullable String password;
+
+  @Option(
+      names = {"-pwf", "--password-file"},
+      paramLabel = "FILE",
+      scope = ScopeType.INHERIT,
+      description = "a file with the password")
+  private @Nullable Path passwordFile;
+
+  @Option(
+      names = "--ssl",
+      scope = ScopeType.INHERIT,
+      description = "connect with TLS; the next three options imply this")
+  private boolean wantsTls;
+
+  @Option(
+      names = "--ca",
+      paramLabel = "FILE",
+      scope = ScopeType.INHERIT,
+      description = "the authority of the nodes' certificates (or QUORATE_CA_FILE)")
+  private @Nullable Path ca;
+
+  @Option(
+      names = "--certificate",
+      paramLabel = "FILE",
+      scope = ScopeType.INHERIT,
+      description = "your own certificate (or QUORATE_CERTIFICATE_FILE)")
+  private @Nullable Path certificate;
+
+  @Option(
+      names = "--key",
+      paramLabel = "FILE",
+      scope = ScopeType.INHERIT,
+      description = "its private key (or QUORATE_KEY_FILE)")
+  private @Nullable Path key;
+
+  private final Map<String, String> variables;
+
+  public CredentialOptions() {
+    this(System.getenv());
+  }
+
+  CredentialOptions(Map<String, String> variables) {
+    this.variables = variables;
+  }
+
+  /** Sets the password from an option with another name. */
+  public void password(String given) {
+    password = given;
+  }
+
+  /**
+   * Reads the files, and may ask for the password.
+   *
+   * @param local the login and the authority of a cluster on this machine, which apply unless the
+   *     user names others; or else {@link LocalLogin#NONE}
+   */
+  public Credentials resolve(LocalLogin local) {
+    String name = user == null ? variable("QUORATE_USERNAME") : user;
+    String token = user == null ? variable("QUORATE_TOKEN") : null;
+    Path ownCertificate = path(certificate, "QUORATE_CERTIFICATE_FILE");
+    try {
+      SSLContext tls = tls(ownCertificate, local.ca());
+      if (name != null) {
+        if (name.isEmpty()) {
+          throw new CommandFailed("-u takes the name of a role");
+        }
+        return new Credentials(name, password(name, passwordFile), token, tls);
+      }
+      if (password != null || passwordFile != null) {
+        throw new CommandFailed("a password needs the name of its role: add -u ROLE");
+      }
+      return token == null && ownCertificate == null
+          ? local.with(tls)
+          : new Credentials(null, "", token, tls);
+    } catch (IOException e) {
+      throw new CommandFailed(FileFailure.describe(e), e);
+    }
+  }
+
+  private @Nullable SSLContext tls(@Nullable Path ownCertificate, @Nullable Path localCa)
+      throws IOException {
+    Path ownKey = path(key, "QUORATE_KEY_FILE");
+    Path namedCa = path(ca, "QUORATE_CA_FILE");
+    Path issuers = namedCa == null ? localCa : namedCa;
+    if (ownCertificate != null && ownKey != null) {
+      return PemFiles.clientContext(issuers, CertifiedKey.read(ownCertificate, ownKey));
+    }
+    if (ownCertificate != null || ownKey != null) {
+      throw new CommandFailed("give both --certificate and --key, or neither");
+    }
+    return wantsTls || issuers != null ? PemFiles.clientContext(issuers, null) : null;
+  }
+
+  private String password(String name, @Nullable Path file) throws IOException {
+    if (password != null) {
+      return password;
+    }
+    if (file != null) {
+      // The files for Cassandra's nodetool have a line with name and password for each role.
+      String text = Files.readString(file).strip();
+      return text.lines()
+          .filter(line -> line.startsWith(name + " "))
+          .map(line -> line.substring(name.length()).strip())
+          .findFirst()
+          .orElse(text);
+    }
+    String inVariable = variable("QUORATE_PASSWORD");
+    if (inVariable != null) {
+      return inVariable;
+    }
+    String missing = "the password of " + name + " is missing: set QUORATE_PASSWORD, or use -pwf";
+    return Optional.ofNullable(System.console())
+        .filter(Console::isTerminal)
+        .map(console -> console.readPassword("Password: "))
+        .map(String::new)
+        .orElseThrow(() -> new CommandFailed(missing));
+  }
+
+  private @Nullable Path path(@Nullable Path option, String variable) {
+    String value = variable(variable);
+    return option != null || value == null ? option : Path.of(value);
+  }
+
+  private @Nullable String variable(String name) {
+    String value = variables.get(name);
+    return value == null || value.isEmpty() ? null : value;
+  }
+}

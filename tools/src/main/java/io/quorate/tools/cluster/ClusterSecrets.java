@@ -1,0 +1,66 @@
+package io.quorate.tools.cluster;
+
+import io.quorate.environment.FileFailure;
+import io.quorate.environment.real.CertificateAuthority;
+import io.quorate.tools.CommandFailed;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The files of a cluster that was started with {@code up --secure}.
+ *
+ * <pre>
+ *   password                 of the first superuser
+ *   certificates/ca.crt      the authority, with its key beside it
+ *   node1/node.crt           the certificate of a node, with its key beside it
+ * </pre>
+ */
+record ClusterSecrets(Path directory) {
+  /** The configuration of each node. Paths are relative to the directory of the node. */
+  static final Map<String, String> SETTINGS =
+      Map.of(
+          "allow_anonymous", "false",
+          "superuser_password_file", "../password",
+          "tls_certificate_file", "node.crt",
+          "tls_key_file", "node.key",
+          "tls_ca_file", "../certificates/ca.crt",
+          "client_tls", "required",
+          "admin_tls", "required",
+          "internode_tls", "required");
+
+  private static final Duration VALIDITY = Duration.ofDays(365);
+  private static final int PASSWORD_BYTES = 16;
+
+  boolean exist() {
+    return Files.exists(password()) && Files.exists(directory.resolve("certificates/ca.key"));
+  }
+
+  private Path password() {
+    return directory.resolve("password");
+  }
+
+  /** Creates the files that are missing, and gives each of the nodes a new certificate. */
+  void provide(List<NodeDirectory> nodes) {
+    try {
+      CertificateAuthority authority = CertificateAuthority.in(directory.resolve("certificates"));
+      if (!Files.exists(password())) {
+        byte[] random = new byte[PASSWORD_BYTES];
+        new SecureRandom().nextBytes(random);
+        Path part = Files.createTempFile(directory, ".", ".part"); // only its owner may read it
+        Files.move(Files.writeString(part, HexFormat.of().formatHex(random) + "\n"), password());
+      }
+      for (NodeDirectory node : nodes) {
+        List<String> hosts = List.of(node.config().listenAddress(), "localhost");
+        authority.node(hosts, VALIDITY).write(directory.resolve(node.name()), "node");
+      }
+    } catch (IOException e) {
+      throw new CommandFailed(FileFailure.describe(e), e);
+    }
+  }
+}
