@@ -1,6 +1,8 @@
 package io.quorate.environment;
 
 import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
 
@@ -40,6 +42,16 @@ public interface Background {
   /** Returns the present work of all threads, by name; nothing if it is not measured. */
   default List<Load> load() {
     return List.of();
+  }
+
+  /**
+   * Runs a shell command in a directory, and returns its standard output. Blocks.
+   *
+   * @throws IOException when the command fails or exceeds a limit, and always in a simulation
+   */
+  default byte[] outputOf(String command, Path directory, Duration limit, int maxBytes)
+      throws IOException {
+    throw new IOException("this environment runs no commands");
   }
 
   /** A part of a larger piece of blocking work. */

@@ -40,6 +40,7 @@ public record CheckedFile(String content, int magic, int oldestVersion, int vers
    * Reads a file.
    *
    * @throws CorruptFileException when it is damaged, or has another content
+   * @throws MissingKeyException when it is encrypted, and the file system lacks its key
    * @throws IOException also when its version cannot be read, such as that of a later release
    */
   public Stored read(FileSystem files, Path path) throws IOException {
@@ -48,6 +49,9 @@ public record CheckedFile(String content, int magic, int oldestVersion, int vers
       throw new CorruptFileException(path, "it has only " + bytes.length + " bytes");
     }
     ByteBuffer file = ByteBuffer.wrap(bytes);
+    if (file.getLong(0) == FileSystem.ENCRYPTED_MAGIC) {
+      throw new MissingKeyException(path);
+    }
     if (file.getInt(bytes.length - CHECKSUM_BYTES) != checksum(bytes)) {
       throw new CorruptFileException(path, "its checksum is wrong");
     }

@@ -48,7 +48,44 @@ public interface FileSystem {
   /** The block size of files that are opened as {@link Mode#DIRECT}. */
   int BLOCK_BYTES = 4096;
 
+  /** The first bytes of an encrypted file: "QRTCRYPT". */
+  long ENCRYPTED_MAGIC = 0x5152_5443_5259_5054L;
+
   StoredFile open(Path path, Mode mode) throws IOException;
+
+  /** Creates a file that is only appended to, and that is synced while it grows. */
+  default StoredFile createLog(Path path) throws IOException {
+    return open(path, Mode.CREATE);
+  }
+
+  /**
+   * Begins a new log in a file of {@link #createLog} whose space is reserved. The file is opened as
+   * {@link Mode#DIRECT}, and is written with {@link StoredFile#writeLogBlocks}. Its earlier content
+   * is undefined from now on.
+   *
+   * @param sizeBytes the size that was given to {@link StoredFile#preallocate}
+   */
+  default StoredFile overwriteLog(Path path, long sizeBytes) throws IOException {
+    return open(path, Mode.DIRECT);
+  }
+
+  /** Removes the end of a file that is not open, durably. */
+  default void shorten(Path path, long sizeBytes) throws IOException {
+    try (StoredFile file = open(path, Mode.READ_WRITE)) {
+      file.truncate(sizeBytes);
+      file.sync();
+    }
+  }
+
+  /** Returns this file system without encryption, for files that people read. */
+  default FileSystem unencrypted() {
+    return this;
+  }
+
+  /** Returns whether a file is unencrypted although this file system encrypts new files. */
+  default boolean lacksEncryption(Path path) throws IOException {
+    return false;
+  }
 
   /** Allocates memory with the alignment that {@link Mode#DIRECT} needs. */
   default ByteBuffer blocks(int bytes) {
@@ -59,6 +96,8 @@ public interface FileSystem {
   List<String> list(Path directory) throws IOException;
 
   boolean exists(Path path);
+
+  boolean isDirectory(Path path);
 
   /** The size of a file in bytes. */
   long size(Path path) throws IOException;
@@ -146,6 +185,18 @@ public interface FileSystem {
 
     /** Writes all remaining bytes of {@code source}. */
     void write(ByteBuffer source, long position) throws IOException;
+
+    /**
+     * Appends to a log of {@link #overwriteLog}, in whole blocks. The first block may begin with
+     * bytes that were written before; they must be unchanged.
+     *
+     * @param usedBytes the number of bytes in {@code blocks} before the zeros that fill the last
+     *     one
+     */
+    default void writeLogBlocks(ByteBuffer blocks, long position, int usedBytes)
+        throws IOException {
+      write(blocks, position);
+    }
 
     /**
      * Starts to write changes to disk, so that the next {@link #sync} has less to wait for. This

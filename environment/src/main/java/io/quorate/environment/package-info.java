@@ -13,7 +13,8 @@
  *   <li>{@link io.quorate.environment.Messaging}: messages between nodes.
  *   <li>{@link io.quorate.environment.Network}: byte streams to clients.
  *   <li>{@link io.quorate.environment.Tls}: the keys that encrypt messages and byte streams.
- *   <li>{@link io.quorate.environment.FileSystem}: files, with an explicit sync.
+ *   <li>{@link io.quorate.environment.FileSystem}: files, with an explicit sync. {@code
+ *       environment.encrypted} encrypts them.
  *   <li>{@link io.quorate.environment.Randomness}: random numbers and identifiers. {@link
  *       io.quorate.environment.TimeUuid}: the layout of identifiers with a time.
  * </ul>

@@ -49,6 +49,11 @@ public class ForwardingFileSystem implements FileSystem {
   }
 
   @Override
+  public boolean isDirectory(Path path) {
+    return files.isDirectory(path);
+  }
+
+  @Override
   public long size(Path path) throws IOException {
     return files.size(path);
   }

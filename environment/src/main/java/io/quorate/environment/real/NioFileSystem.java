@@ -87,6 +87,11 @@ final class NioFileSystem implements FileSystem {
   }
 
   @Override
+  public boolean isDirectory(Path path) {
+    return Files.isDirectory(path);
+  }
+
+  @Override
   public long size(Path path) throws IOException {
     return Files.size(path);
   }

@@ -3,6 +3,8 @@ package io.quorate.environment.real;
 import io.quorate.environment.Background;
 import io.quorate.environment.Invariant;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +49,12 @@ final class ThreadedBackground implements Background {
     SerialThread thread = new SerialThread(daemon(() -> name));
     serialThreads.add(thread);
     return task -> thread.execute(() -> run(task));
+  }
+
+  @Override
+  public byte[] outputOf(String command, Path directory, Duration limit, int maxBytes)
+      throws IOException {
+    return ShellCommand.output(command, directory, limit, maxBytes);
   }
 
   @Override

@@ -304,6 +304,11 @@ public final class SimulatedFileSystem implements FileSystem {
   }
 
   @Override
+  public boolean isDirectory(Path path) {
+    return directories.contains(normal(path));
+  }
+
+  @Override
   public long size(Path path) throws IOException {
     return inode(path).current.size();
   }

@@ -113,6 +113,11 @@ public final class WatchedFiles implements FileSystem {
   }
 
   @Override
+  public boolean isDirectory(Path path) {
+    return files.isDirectory(path);
+  }
+
+  @Override
   public long size(Path path) throws IOException {
     return ask(Operation.OPEN, () -> files.size(path));
   }

@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.environment.encrypted;
+
+import org.jspecify.annotations.NullMarked;
