@@ -76,7 +76,7 @@ final class HintFile {
       throws IOException {
     HintFile file = new HintFile(files, directory.resolve(name(target, number)), number);
     Path staged = directory.resolve(name(target, number) + STAGED);
-    StoredFile created = files.open(staged, Mode.CREATE);
+    StoredFile created = files.createLog(staged);
     file.open = created;
     ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
     header.putInt(MAGIC).putShort((short) VERSION).putShort((short) 0);

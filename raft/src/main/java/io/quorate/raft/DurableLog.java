@@ -5,7 +5,6 @@ import io.netty.buffer.Unpooled;
 import io.quorate.environment.CheckedFile;
 import io.quorate.environment.DiskFullException;
 import io.quorate.environment.FileSystem;
-import io.quorate.environment.FileSystem.Mode;
 import io.quorate.environment.FileSystem.StoredFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -215,7 +214,7 @@ final class DurableLog {
 
   private void startSegment(boolean restartsBehindSnapshot) throws IOException {
     Path path = segmentPath(directory, number + 1);
-    StoredFile file = files.open(path, Mode.CREATE);
+    StoredFile file = files.createLog(path);
     ByteBuf header = Unpooled.buffer(HEADER_BYTES);
     header.writeInt(SEGMENT_MAGIC).writeShort(VERSION).writeShort(0).writeLong(number + 1);
     header.writeInt(crc(header, 0, header.writerIndex()));

@@ -12,8 +12,6 @@ import static io.quorate.raft.DurableLog.VOTERS;
 
 import io.quorate.environment.CheckedFile;
 import io.quorate.environment.FileSystem;
-import io.quorate.environment.FileSystem.Mode;
-import io.quorate.environment.FileSystem.StoredFile;
 import io.quorate.raft.DurableLog.Segment;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
@@ -34,6 +32,12 @@ final class LogRecovery {
    * A good frame with a sequence number in this range proves that a bad one before it is corrupt.
    */
   private static final long SEARCH_SEQUENCES = 1L << 32;
+
+  /**
+   * A longer segment was complete once. If it is encrypted and has lost its header, only its size
+   * shows that.
+   */
+  private static final int MAX_NEW_SEGMENT_BYTES = 2 * FileSystem.BLOCK_BYTES;
 
   private final FileSystem files;
   private final Path directory;
@@ -178,7 +182,7 @@ final class LogRecovery {
     ByteBuffer bytes = ByteBuffer.wrap(files.readAll(path));
     if (bytes.limit() < HEADER_BYTES
         || bytes.getInt(HEADER_BYTES - 4) != DurableLog.crc(bytes.slice(0, HEADER_BYTES - 4))) {
-      if (isLast && !hasLaterFrame(bytes, 0)) {
+      if (isLast && bytes.limit() <= MAX_NEW_SEGMENT_BYTES && !hasLaterFrame(bytes, 0)) {
         // A crash interrupted the creation of the segment. Nothing in it was acknowledged.
         files.delete(path);
         files.syncDirectory(directory);
@@ -200,7 +204,7 @@ final class LogRecovery {
         if (!isLast || hasLaterFrame(bytes, at)) {
           throw new LogCorruption(path + " is corrupt at byte " + at);
         }
-        truncate(path, at);
+        files.shorten(path, at);
         break;
       }
       lastSequence = bytes.getLong(at + 8);
@@ -242,13 +246,6 @@ final class LogRecovery {
       }
     }
     return false;
-  }
-
-  private void truncate(Path path, int sizeBytes) throws IOException {
-    try (StoredFile file = files.open(path, Mode.READ_WRITE)) {
-      file.truncate(sizeBytes);
-      file.sync();
-    }
   }
 
   private void readItems(Path path, ByteBuffer payload) throws IOException {

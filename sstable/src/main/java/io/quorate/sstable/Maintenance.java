@@ -111,6 +111,16 @@ public final class Maintenance {
         List.of(TokenRange.ALL));
   }
 
+  /** Rewrites SSTables from the time before encryption was switched on. */
+  public StorageTask encrypt(UUID tableId, Answer<Done, IOException> answer) {
+    return rewriteEach(
+        StorageTask.Kind.ENCRYPTION,
+        tableId,
+        answer,
+        (table, sstable) -> sstable.lacksEncryption(),
+        List.of(TokenRange.ALL));
+  }
+
   /**
    * Removes the old data of some tokens, which is fetched from other replicas afterwards. A damaged
    * SSTable may have had the tombstones of this data.

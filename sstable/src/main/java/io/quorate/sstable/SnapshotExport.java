@@ -74,9 +74,11 @@ public final class SnapshotExport {
           files.readAll(source.resolve(table.id().toString()).resolve(TableManifest.FILE_NAME)));
     }
     files.createDirectories(exported);
-    files.replace(
-        exported.resolve("schema.cql"),
-        manifest.origin().schema().getBytes(StandardCharsets.UTF_8));
+    files
+        .unencrypted()
+        .replace(
+            exported.resolve("schema.cql"),
+            manifest.origin().schema().getBytes(StandardCharsets.UTF_8));
     files.replace(exported.resolve(SnapshotManifest.FILE_NAME), manifest.encode());
     return new Exported(
         manifest.name(), manifest.fileCount(), manifest.bytes(), copiedFiles, copiedBytes);
@@ -94,7 +96,7 @@ public final class SnapshotExport {
       TableFiles table, DataFile file, @Nullable SnapshotManifest known, CheckedCopy copy)
       throws IOException {
     Path there = file(target, table, file);
-    if (!files.exists(there)) {
+    if (!files.exists(there) || files.lacksEncryption(there)) {
       return false;
     }
     if (known != null && known.has(table.id(), file)) {

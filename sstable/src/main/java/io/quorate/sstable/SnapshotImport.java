@@ -2,6 +2,7 @@ package io.quorate.sstable;
 
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.FileSystem;
+import io.quorate.environment.MissingKeyException;
 import io.quorate.sstable.SnapshotManifest.DataFile;
 import io.quorate.sstable.SnapshotManifest.TableFiles;
 import io.quorate.sstable.file.SSTable;
@@ -277,7 +278,7 @@ public final class SnapshotImport {
           try {
             SnapshotManifest manifest = SnapshotManifest.load(files, snapshot);
             sources.computeIfAbsent(name, n -> new ArrayList<>()).add(manifest);
-          } catch (CorruptFileException e) {
+          } catch (CorruptFileException | MissingKeyException e) {
             StorageEvents.LOG.warn("an export is left out: {}", e.getMessage());
           }
         }

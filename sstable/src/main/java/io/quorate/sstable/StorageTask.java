@@ -25,6 +25,10 @@ public final class StorageTask {
     VERIFY,
     /** Rewriting SSTables that have an old format or old settings. */
     UPGRADE,
+    /** Rewriting SSTables that are not encrypted. */
+    ENCRYPTION,
+    /** Putting all files under a new master key. The task belongs to the node's encryption. */
+    KEY_ROTATION,
     /** Making a snapshot of tables and verifying every block of it. */
     SNAPSHOT,
     /** Copying a snapshot to another directory. */
@@ -145,7 +149,7 @@ public final class StorageTask {
   /**
    * @throws IOException when the task was cancelled
    */
-  void failIfCancelled() throws IOException {
+  public void failIfCancelled() throws IOException {
     if (cancelled) {
       throw new IOException("it was cancelled");
     }

@@ -3,10 +3,15 @@ package io.quorate.sstable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.FileSystem;
+import io.quorate.environment.Randomness;
+import io.quorate.environment.encrypted.EncryptedFiles;
+import io.quorate.environment.encrypted.MasterKeys;
 import io.quorate.environment.simulated.SimulatedWorld;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
+import java.util.Random;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -69,6 +74,32 @@ class StorageEngineModelTest {
       failedReads += hold(seed).failedReads();
     }
     assertThat(failedReads).as("damage was met").isGreaterThan(100);
+  }
+
+  @Test
+  void encryptedFilesKeepAllGuarantees() throws IOException {
+    int failedReads = 0;
+    for (long seed = 0; seed < Long.getLong("engine.encrypted", 30); seed++) {
+      EngineModel model = new EngineModel(seed, setting(seed).on(encrypted(seed)));
+      model.run(STEPS);
+      failedReads += model.failedReads();
+    }
+    assertThat(failedReads).as("damage was met").isPositive();
+  }
+
+  /** Negative control: the disk does not sync the encrypted commit log. */
+  @Test
+  void theModelDetectsAnUnsyncedEncryptedLog() throws IOException {
+    UnaryOperator<FileSystem> encrypted = encrypted(0);
+    assertThat(foundOutOn(files -> encrypted.apply(new ForgetfulFileSystem(files, "/commitlog/"))))
+        .isGreaterThan(5);
+  }
+
+  private static UnaryOperator<FileSystem> encrypted(long seed) throws IOException {
+    Randomness random = new Random(seed)::nextLong;
+    MasterKeys keys =
+        MasterKeys.parse("test", Base64.getEncoder().encodeToString(random.secretBytes(32)));
+    return files -> new EncryptedFiles(files, random, keys);
   }
 
   /** Runs many seeds, or one that has failed: {@code -Dengine.seeds=3000-9000}. */

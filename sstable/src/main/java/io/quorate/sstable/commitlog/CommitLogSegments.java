@@ -117,11 +117,12 @@ final class CommitLogSegments {
     Path path = directory.resolve(CommitLogFormat.fileName(id));
     Path spare = spares.poll();
     Path staged = spare == null ? newFile(path) : spare;
-    StoredFile file = files.open(staged, FileSystem.Mode.DIRECT);
+    StoredFile file = files.overwriteLog(staged, options.segmentBytes());
     try {
       ByteBuffer first = files.blocks(FileSystem.BLOCK_BYTES);
       // Zeros after the header mean that no record was written yet.
-      file.write(first.put(CommitLogFormat.header(id)).rewind(), 0);
+      first.put(CommitLogFormat.header(id)).rewind();
+      file.writeLogBlocks(first, 0, CommitLogFormat.HEADER_BYTES);
       file.sync();
       // Only a complete file gets the name of a segment. An incomplete one was damaged later.
       files.rename(staged, path);
@@ -143,7 +144,7 @@ final class CommitLogSegments {
     if (files.exists(staged)) {
       files.delete(staged);
     }
-    StoredFile file = files.open(staged, FileSystem.Mode.CREATE);
+    StoredFile file = files.createLog(staged);
     try {
       file.preallocate(options.segmentBytes());
       file.sync();

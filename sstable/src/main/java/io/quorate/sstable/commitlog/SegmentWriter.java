@@ -130,7 +130,7 @@ final class SegmentWriter {
     int padded = Math.min((used + BLOCK_BYTES - 1) & -BLOCK_BYTES, segmentBytes - bufferStart);
     buffer.put(used, ZEROS, 0, padded - used);
     unsynced = true;
-    into.file.write(buffer.position(0).limit(padded), bufferStart);
+    into.file.writeLogBlocks(buffer.position(0).limit(padded), bufferStart, used);
     buffer.clear();
     buffer.put(0, buffer, whole, used - whole);
     buffer.position(used - whole);

@@ -77,7 +77,9 @@ public record Timelines(List<Beginning> beginnings) {
   public void store(FileSystem files, Path archive) throws IOException {
     StringBuilder lines = new StringBuilder();
     beginnings.forEach(one -> lines.append(one.line()));
-    files.replace(archive.resolve(FILE_NAME), lines.toString().getBytes(StandardCharsets.UTF_8));
+    files
+        .unencrypted()
+        .replace(archive.resolve(FILE_NAME), lines.toString().getBytes(StandardCharsets.UTF_8));
   }
 
   /**

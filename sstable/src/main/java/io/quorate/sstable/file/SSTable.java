@@ -41,6 +41,7 @@ public final class SSTable {
   private final long number;
   private final StoredFile file;
   private final long fileBytes;
+  private final boolean lacksEncryption;
 
   /** Holds the index and the filter. */
   private final NativeMemory memory;
@@ -81,6 +82,7 @@ public final class SSTable {
     this.number = number;
     this.file = file;
     this.fileBytes = file.size();
+    this.lacksEncryption = files.lacksEncryption(path);
     this.memory = memory;
     this.index = index;
     this.filter = filter;
@@ -232,6 +234,11 @@ public final class SSTable {
   /** Returns whether a new file would have the same format and settings. */
   public boolean isWrittenAs(SSTableSettings settings) {
     return version == SSTableFormat.VERSION && settings.equals(statistics.written());
+  }
+
+  /** Returns whether the file is unencrypted although new files are encrypted. */
+  public boolean lacksEncryption() {
+    return lacksEncryption;
   }
 
   boolean coversToken(long token) {
