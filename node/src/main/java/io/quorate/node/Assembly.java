@@ -26,6 +26,7 @@ import io.quorate.gossip.GossipConfig;
 import io.quorate.gossip.Member;
 import io.quorate.gossip.Membership;
 import io.quorate.hintedhandoff.HintConfig;
+import io.quorate.node.admin.Encryption;
 import io.quorate.node.admin.Tasks;
 import io.quorate.node.canary.Canaries;
 import io.quorate.node.metadata.MetadataRecovery;
@@ -55,6 +56,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -75,6 +77,7 @@ final class Assembly {
   private final Shard shard;
   private final NodeConfig config;
   private final NodeIdentity identity;
+  private final @Nullable Encryption encryption;
 
   /** This node without its tokens, which the metadata know. */
   private final NodeInfo self;
@@ -82,13 +85,16 @@ final class Assembly {
   /**
    * @param features features that this build supports
    * @param clientAddress address under which clients reach this node
+   * @param encryption null if it is off
    */
   Assembly(
       Environment environment,
       NodeConfig config,
       SortedSet<String> features,
       NodeIdentity identity,
-      Endpoint clientAddress) {
+      Endpoint clientAddress,
+      @Nullable Encryption encryption) {
+    this.encryption = encryption;
     this.environment = environment;
     this.shard = environment.shards().get(0);
     this.config = config;
@@ -251,6 +257,7 @@ final class Assembly {
         identity,
         identityFile,
         self,
+        encryption,
         engine,
         ring,
         raft,
@@ -341,7 +348,7 @@ final class Assembly {
             HintConfig.DEFAULT.ttlSeconds());
     HintedHandoff hints =
         new HintedHandoff(
-            environment,
+            Encryption.forData(environment, encryption),
             shard,
             config.dataDirectory().resolve("hints"),
             hintConfig,
@@ -359,7 +366,7 @@ final class Assembly {
             .withSnapshots(snapshotEntries, snapshotEntries / 10);
     RaftNode raft =
         new RaftNode(
-            environment,
+            Encryption.forData(environment, encryption),
             shard,
             config.dataDirectory().resolve("metadata"),
             raftConfig,

@@ -83,6 +83,8 @@ public final class ConfigFile {
                   "admin_tls",
                   "internode_tls",
                   "cluster_secret_file",
+                  "encryption_key_file",
+                  "encryption_key_command",
                   "allow_anonymous",
                   "superuser_password_file")));
 

@@ -37,6 +37,11 @@ final class ConfigValues {
     this.variables = variables;
   }
 
+  /** The base of relative paths. */
+  Path directory() {
+    return directory;
+  }
+
   boolean has(String key) {
     return values.containsKey(key);
   }

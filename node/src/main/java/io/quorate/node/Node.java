@@ -9,6 +9,7 @@ import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.Shard;
+import io.quorate.node.admin.Encryption;
 import io.quorate.node.admin.StorageReports;
 import io.quorate.node.admin.StorageWatch;
 import io.quorate.node.admin.Tasks;
@@ -103,9 +104,15 @@ public final class Node {
               data,
               List.of(data.resolve("storage"), data.resolve("metadata")),
               config.clusterName());
+      Encryption encryption =
+          Encryption.open(
+              environment,
+              config.security().encryptionKeys(),
+              data,
+              config.commitLogArchiveDirectory());
       StorageEngine engine =
           StorageEngine.open(
-              environment,
+              Encryption.forData(environment, encryption),
               data.resolve("storage"),
               Murmur3::token,
               Assembly.engineOptions(config),
@@ -117,8 +124,9 @@ public final class Node {
       createInternalTables(
           engine,
           List.of(BatchLog.TABLE, RegisterRows.TABLE, CanaryTable.ID).iterator(),
-          () -> shard.execute(() -> run(identity, clientAddress, engine, lastRound)));
+          () -> shard.execute(() -> run(identity, clientAddress, encryption, engine, lastRound)));
     } catch (IOException e) {
+      releaseDirectory();
       life.fail(FileFailure.describe(e));
     } catch (StartupException e) {
       life.fail(String.valueOf(e.getMessage()));
@@ -165,11 +173,15 @@ public final class Node {
   }
 
   private void run(
-      NodeIdentity identity, Endpoint clientAddress, StorageEngine engine, ClosedRound lastRound) {
+      NodeIdentity identity,
+      Endpoint clientAddress,
+      @Nullable Encryption encryption,
+      StorageEngine engine,
+      ClosedRound lastRound) {
     RunningNode made;
     try {
       NodeParts parts =
-          new Assembly(environment, config, features, identity, clientAddress)
+          new Assembly(environment, config, features, identity, clientAddress, encryption)
               .make(engine, lastRound, tasks);
       made = new RunningNode(environment, config, life, parts, tasks, watch, tlsKeys);
     } catch (RuntimeException e) {

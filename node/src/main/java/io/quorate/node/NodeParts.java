@@ -5,6 +5,7 @@ import io.quorate.coordinator.Internode;
 import io.quorate.coordinator.RingCoordinator;
 import io.quorate.coordinator.metadata.NodeInfo;
 import io.quorate.gossip.Membership;
+import io.quorate.node.admin.Encryption;
 import io.quorate.node.canary.Canaries;
 import io.quorate.node.metadata.MetadataRecovery;
 import io.quorate.node.metadata.RaftMetadataRing;
@@ -19,6 +20,7 @@ import io.quorate.node.repair.RoundMember;
 import io.quorate.node.repair.TableRepairs;
 import io.quorate.raft.RaftNode;
 import io.quorate.sstable.StorageEngine;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The parts of a node, created by {@link Assembly}. Immutable.
@@ -29,6 +31,7 @@ record NodeParts(
     NodeIdentity identity,
     IdentityFile identityFile,
     NodeInfo self,
+    @Nullable Encryption encryption,
     StorageEngine engine,
     RaftMetadataRing ring,
     RaftNode raft,

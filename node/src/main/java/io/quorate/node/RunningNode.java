@@ -14,6 +14,7 @@ import io.quorate.node.admin.AdminPort;
 import io.quorate.node.admin.AdministeredNode;
 import io.quorate.node.admin.Alert;
 import io.quorate.node.admin.ConnectedClient;
+import io.quorate.node.admin.Encryption;
 import io.quorate.node.admin.Problem;
 import io.quorate.node.admin.ProblemWatch;
 import io.quorate.node.admin.ShardStats;
@@ -136,6 +137,7 @@ public final class RunningNode {
         parts.rounds(),
         tasks,
         watch,
+        parts.encryption(),
         parts.canaries().report());
   }
 
@@ -620,6 +622,11 @@ public final class RunningNode {
   /** Returns the storage of this node. */
   public StorageEngine engine() {
     return parts.engine();
+  }
+
+  /** Returns the encryption of this node's files; null if it is off. */
+  public @Nullable Encryption encryption() {
+    return parts.encryption();
   }
 
   /** Returns this node's member of the metadata ring. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.TlsMode;
+import io.quorate.environment.encrypted.KeySource;
 import io.quorate.node.ConfigFile.ConfigException;
 import io.quorate.node.metadata.VoterPolicy;
 import io.quorate.sstable.CompactionOptions;
@@ -74,6 +75,8 @@ class ConfigFileTest {
       cluster_secret_file: /run/secret
       allow_anonymous: true
       superuser_password_file: /run/password
+      encryption_key_file: /run/keys
+      encryption_key_command: none
       """;
 
   private static NodeConfig parse(String yaml) {
@@ -186,7 +189,16 @@ class ConfigFileTest {
                         new SecretSource.InFile(Path.of("/run/secret")),
                         TlsMode.REQUIRED,
                         TlsMode.OFF,
-                        TlsMode.OPTIONAL))));
+                        TlsMode.OPTIONAL),
+                    new KeySource.InFile(Path.of("/run/keys")))));
+  }
+
+  @Test
+  void encryptionKeysHaveOneSource() {
+    assertRefused(
+        "encryption_key_file: keys\nencryption_key_command: cat keys",
+        "q.yaml: set either encryption_key_file or encryption_key_command, not both");
+    assertThat(parse("encryption_key_command: fetch token").toString()).doesNotContain("fetch");
   }
 
   @Test

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * A simulation of three nodes. Clients write and read registers at one consistency level while
@@ -68,6 +69,13 @@ public final class ClusterSimulation {
   /** Runs the simulation with one seed. */
   public static Verdict run(long seed, Options options) {
     return new ClusterSimulation(seed, options).run();
+  }
+
+  /** Runs the simulation after a test has changed the cluster, whose nodes are not started yet. */
+  static Verdict run(long seed, Options options, Consumer<SimulatedCluster> prepare) {
+    ClusterSimulation simulation = new ClusterSimulation(seed, options);
+    prepare.accept(simulation.cluster);
+    return simulation.run();
   }
 
   private Verdict run() {

@@ -5,6 +5,7 @@ import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Messaging;
 import io.quorate.environment.Shard;
+import io.quorate.environment.encrypted.KeySource;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.node.Node;
@@ -60,6 +61,7 @@ public final class SimulatedCluster {
   private long memtableMaxAgeMillis = 10_000;
 
   private long canaryIntervalMillis;
+  private @Nullable KeySource encryptionKeys;
   private long hintWindowMillis = TimeUnit.HOURS.toMillis(3);
   private long repairIntervalMillis = TimeUnit.HOURS.toMillis(1);
   private final TreeMap<String, String> failures = new TreeMap<>();
@@ -171,6 +173,11 @@ public final class SimulatedCluster {
   /** Sets the pause between repair rounds. Call this before a node starts. */
   void setRepairInterval(long millis) {
     repairIntervalMillis = millis;
+  }
+
+  /** Sets the keys of nodes that are started from now on; null for no encryption. */
+  void setEncryptionKeys(@Nullable KeySource keys) {
+    encryptionKeys = keys;
   }
 
   /** Permits the node of a host to fail. Its process then ends. */
@@ -287,7 +294,7 @@ public final class SimulatedCluster {
         Path.of("/backups"),
         Set.of(),
         replaced.get(address),
-        SecurityConfig.OPEN);
+        SecurityConfig.OPEN.withEncryptionKeys(encryptionKeys));
   }
 
   /** The seeds of a node. For a later node these are all nodes, because the first may be gone. */

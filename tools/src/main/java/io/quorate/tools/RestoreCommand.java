@@ -1,18 +1,24 @@
 package io.quorate.tools;
 
+import io.quorate.environment.Environment;
+import io.quorate.environment.encrypted.KeySource;
 import io.quorate.environment.real.RealEnvironment;
+import io.quorate.node.admin.Encryption;
 import io.quorate.protocol.Murmur3;
 import io.quorate.sstable.EngineOptions;
 import io.quorate.sstable.Restore;
 import io.quorate.sstable.StorageEvents;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -50,9 +56,22 @@ public final class RestoreCommand implements Callable<Integer> {
       description = "restores writes up to then: 2026-11-21T13:00:00Z, or microseconds since 1970")
   private String to = "";
 
+  @Option(
+      names = "--key-file",
+      paramLabel = "FILE",
+      description = "encryption_key_file of the node")
+  private @Nullable Path keyFile;
+
+  @Option(
+      names = "--key-command",
+      paramLabel = "COMMAND",
+      description = "encryption_key_command of the node")
+  private @Nullable String keyCommand;
+
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Override
+  @SuppressWarnings("try") // the lock is only held
   public Integer call() throws IOException {
     PrintWriter out = spec.commandLine().getOut();
     long toMicros = micros(to);
@@ -62,10 +81,11 @@ public final class RestoreCommand implements Callable<Integer> {
           data + " is not the data directory of a node: it has no directory 'storage'");
     }
     Restore restored;
-    try (RealEnvironment real = new RealEnvironment(1, failure -> {})) {
+    try (RealEnvironment real = new RealEnvironment(1, failure -> {});
+        Closeable lock = real.environment().files().lock(data.resolve("lock"))) {
       restored =
           Restore.to(
-              real.environment(),
+              withKeys(real.environment()),
               storage,
               archive,
               toMicros,
@@ -84,6 +104,25 @@ public final class RestoreCommand implements Callable<Integer> {
     }
     out.flush();
     return restored.setAside() > 0 ? 1 : 0;
+  }
+
+  /** Returns an environment that can read the data and the archive. */
+  private Environment withKeys(Environment environment) throws IOException {
+    if (keyFile != null && keyCommand != null) {
+      throw new CommandFailed("give either --key-file or --key-command, not both");
+    }
+    if (keyFile != null || keyCommand != null) {
+      KeySource keys =
+          keyFile != null
+              ? new KeySource.InFile(keyFile)
+              : new KeySource.FromCommand(Objects.requireNonNull(keyCommand), Path.of(""));
+      return Encryption.forData(environment, Encryption.open(environment, keys, data, archive));
+    }
+    Path encrypted = Encryption.findEncrypted(environment.files(), data, archive);
+    if (encrypted != null) {
+      throw new CommandFailed(encrypted + " is encrypted: give --key-file or --key-command");
+    }
+    return environment;
   }
 
   static long micros(String time) {

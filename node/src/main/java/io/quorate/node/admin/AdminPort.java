@@ -38,6 +38,7 @@ public final class AdminPort {
     new PartitionsApi(node).addTo(server);
     new HistogramsApi(node).addTo(server);
     new MaintenanceApi(environment, node).addTo(server);
+    EncryptionApi.addTo(server, environment, node);
     new OwnershipApi(environment, node).addTo(server);
     new MetadataRingApi(node).addTo(server);
     SnapshotApi snapshots = new SnapshotApi(environment, node);

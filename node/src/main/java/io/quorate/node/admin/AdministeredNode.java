@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * that commands use. Immutable.
  *
  * @param self this node as configured, without tokens
+ * @param encryption null if it is off
  */
 public record AdministeredNode(
     Settings settings,
@@ -48,6 +49,7 @@ public record AdministeredNode(
     RoundMember rounds,
     Tasks tasks,
     StorageWatch watch,
+    @Nullable Encryption encryption,
     CanaryReport canaries) {
 
   /**

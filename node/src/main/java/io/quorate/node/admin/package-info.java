@@ -31,6 +31,8 @@
  *   <li>{@code PartitionsApi}: the most used partitions. {@code KeyText} shows their keys.
  *   <li>{@code HistogramsApi}: the distribution of latencies, and of the sizes of partitions.
  *   <li>{@code MaintenanceApi}: compaction and other work on SSTables.
+ *   <li>{@code EncryptionApi}: encryption at rest. {@link io.quorate.node.admin.Encryption} checks
+ *       and rotates the keys of the {@code DataFiles}.
  *   <li>{@code OwnershipApi}: nodes that join, leave or move.
  *   <li>{@code MetadataRingApi}: the metadata ring and its recovery.
  *   <li>{@code SnapshotApi}, {@code BackupApi}: snapshots of this node, and its part in backups of

@@ -42,6 +42,7 @@ import picocli.CommandLine.Spec;
       TaskCommands.class,
       ClusterCommands.class,
       MetadataCommands.class,
+      EncryptionCommands.class,
       TopCommand.class
     })
 public final class NodeTool implements Callable<Integer> {

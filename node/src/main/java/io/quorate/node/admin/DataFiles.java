@@ -1,0 +1,132 @@
+package io.quorate.node.admin;
+
+import io.quorate.environment.FileSystem;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The files that a node encrypts: those of the storage engine, the hints and the metadata log. The
+ * methods block. Immutable.
+ *
+ * @param archive the archive of the commit log; null if there is none
+ */
+record DataFiles(FileSystem disk, Path data, @Nullable Path archive) {
+  /** Names in these directories that are never encrypted. */
+  private static final Set<String> IGNORED =
+      Set.of("lock", "schema.cql", "TIMELINES", "lost+found");
+
+  /** The limit of a search, which symbolic links may lead in a circle. */
+  private static final int MAX_DEPTH = 16;
+
+  private static final Pattern HOST_ID =
+      Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
+
+  /** The purpose of a file. */
+  enum Area {
+    TABLES,
+    COMMITLOG,
+    HINTS,
+    METADATA,
+    SNAPSHOTS,
+    QUARANTINE,
+    ARCHIVE,
+    EXPORTS,
+    /** Exports in a backup directory that nodes share. This node never changes them. */
+    EXPORTS_OF_OTHER_NODES
+  }
+
+  /** A file or a directory. */
+  record Entry(Path path, Area area, boolean isDirectory) {
+    boolean hasSuffix(String suffix) {
+      return path.toString().endsWith(suffix);
+    }
+
+    /** Returns whether the file is incomplete. No start reads such a file. */
+    boolean isStaged() {
+      return hasSuffix(".new") || hasSuffix(".tmp");
+    }
+  }
+
+  /** Returns the entries that the node needs to run. A directory comes after its files. */
+  List<Entry> ofNode() throws IOException {
+    List<Entry> found = new ArrayList<>();
+    Path storage = data.resolve("storage");
+    for (String name : disk.list(storage)) {
+      Area area =
+          switch (name) {
+            case "commitlog" -> Area.COMMITLOG;
+            case "snapshots" -> Area.SNAPSHOTS;
+            case "quarantine" -> Area.QUARANTINE;
+            default -> Area.TABLES;
+          };
+      add(storage.resolve(name), area, 0, found);
+    }
+    found.add(new Entry(storage, Area.TABLES, true));
+    add(data.resolve("hints"), Area.HINTS, 0, found);
+    add(data.resolve("metadata"), Area.METADATA, 0, found);
+    if (archive != null) {
+      add(archive, Area.ARCHIVE, 0, found);
+    }
+    return found;
+  }
+
+  /** Returns the entries of all exports. They are in directories that are named by a host id. */
+  List<Entry> exports(Path backups, UUID self) throws IOException {
+    List<Entry> found = new ArrayList<>();
+    addExports(backups, self, 0, found);
+    return found;
+  }
+
+  private void addExports(Path directory, UUID self, int depth, List<Entry> found)
+      throws IOException {
+    for (String name : disk.list(directory)) {
+      Path path = directory.resolve(name);
+      if (!HOST_ID.matcher(name).matches()) {
+        if (depth < MAX_DEPTH && !IGNORED.contains(name)) {
+          addExports(path, self, depth + 1, found);
+        }
+      } else if (name.equals(self.toString())) {
+        add(path, Area.EXPORTS, 0, found);
+      } else if (disk.exists(path.resolve("files"))) {
+        add(path, Area.EXPORTS_OF_OTHER_NODES, 0, found);
+      }
+    }
+  }
+
+  private void add(Path path, Area area, int depth, List<Entry> found) throws IOException {
+    if (depth > MAX_DEPTH || IGNORED.contains(String.valueOf(path.getFileName()))) {
+      return;
+    }
+    if (disk.isDirectory(path)) {
+      for (String name : disk.list(path)) {
+        add(path.resolve(name), area, depth + 1, found);
+      }
+      found.add(new Entry(path, area, true));
+    } else if (disk.exists(path)) {
+      found.add(new Entry(path, area, false));
+    }
+  }
+
+  /** Work on an entry. */
+  interface Visitor {
+    void visit(Entry entry) throws IOException;
+  }
+
+  /** Visits entries, but not those that the running node has deleted or renamed meanwhile. */
+  static void visit(List<Entry> entries, Visitor visitor) throws IOException {
+    for (Entry entry : entries) {
+      try {
+        visitor.visit(entry);
+      } catch (NoSuchFileException gone) {
+        // Compaction, for example, deletes files all the time.
+      }
+    }
+  }
+}

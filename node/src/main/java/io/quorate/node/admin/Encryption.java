@@ -1,0 +1,226 @@
+package io.quorate.node.admin;
+
+import io.quorate.environment.DiskFullException;
+import io.quorate.environment.Environment;
+import io.quorate.environment.FileSystem;
+import io.quorate.environment.MissingKeyException;
+import io.quorate.environment.encrypted.EncryptedFiles;
+import io.quorate.environment.encrypted.KeySource;
+import io.quorate.environment.encrypted.MasterKeys;
+import io.quorate.node.admin.DataFiles.Area;
+import io.quorate.node.admin.DataFiles.Entry;
+import io.quorate.sstable.StorageTask;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The encryption of a node's files: the check of its keys at the start, and their rotation. Its
+ * methods block. Safe for concurrent use, with one rotation at a time.
+ *
+ * <p>The empty file {@code ENCRYPTED} marks a data directory that may have encrypted files. Without
+ * it, a node that has no keys would take them for damaged ones.
+ */
+public final class Encryption {
+  private static final Logger log = LoggerFactory.getLogger(Encryption.class);
+
+  private static final String MARK = "ENCRYPTED";
+
+  /** The areas whose unencrypted files a start replaces, except for SSTables. */
+  private static final Set<Area> ENCRYPTED_AT_START =
+      EnumSet.of(Area.TABLES, Area.COMMITLOG, Area.HINTS, Area.METADATA);
+
+  private final Environment environment;
+  private final KeySource source;
+  private final DataFiles dataFiles;
+  private final EncryptedFiles files;
+
+  /**
+   * The files of an area that are under the same key.
+   *
+   * @param keyId null for unencrypted files
+   */
+  record Group(@Nullable String keyId, Area area) {}
+
+  /** The number of files and their size on the disk. Each hard link counts as a file. */
+  record Amount(long files, long bytes) {
+    Amount plus(Amount other) {
+      return new Amount(files + other.files, bytes + other.bytes);
+    }
+  }
+
+  private Encryption(Environment environment, KeySource source, DataFiles dataFiles)
+      throws IOException {
+    this.environment = environment;
+    this.source = source;
+    this.dataFiles = dataFiles;
+    this.files =
+        new EncryptedFiles(environment.files(), environment.random(), source.load(environment));
+  }
+
+  /**
+   * Prepares a locked data directory whose files are not in use yet.
+   *
+   * @param source null if encryption is off
+   * @param archive the archive of the commit log; null if there is none
+   * @return null if encryption is off
+   * @throws MissingKeyException when a file needs a key that the source lacks; nothing is changed
+   */
+  public static @Nullable Encryption open(
+      Environment environment, @Nullable KeySource source, Path data, @Nullable Path archive)
+      throws IOException {
+    FileSystem disk = environment.files();
+    boolean isMarked = disk.exists(data.resolve(MARK));
+    if (source == null) {
+      if (isMarked) {
+        throw new MissingKeyException(data);
+      }
+      return null;
+    }
+    Encryption encryption = new Encryption(environment, source, new DataFiles(disk, data, archive));
+    encryption.checkKeys(encryption.keys());
+    if (!isMarked) {
+      disk.replace(data.resolve(MARK), new byte[0]);
+    }
+    encryption.encryptLogsAndManifests();
+    log.info("files are encrypted with key {}", encryption.keys().currentId());
+    return encryption;
+  }
+
+  /** Returns the environment for the storage engine, the hints and the metadata log. */
+  public static Environment forData(Environment environment, @Nullable Encryption encryption) {
+    return encryption == null ? environment : environment.withFiles(encryption.files);
+  }
+
+  /** Returns an encrypted file of a stopped node or of an archive; null if there is none. */
+  public static @Nullable Path findEncrypted(FileSystem disk, Path data, Path archive)
+      throws IOException {
+    for (Entry entry : new DataFiles(disk, data, archive).ofNode()) {
+      if (!entry.isDirectory() && EncryptedFiles.isEncrypted(disk, entry.path())) {
+        return entry.path();
+      }
+    }
+    return null;
+  }
+
+  MasterKeys keys() {
+    return files.keys();
+  }
+
+  /** Fails unless the keys can decrypt all files that the node needs. */
+  private void checkKeys(MasterKeys keys) throws IOException {
+    EncryptedFiles withKeys = new EncryptedFiles(environment.files(), environment.random(), keys);
+    DataFiles.visit(
+        dataFiles.ofNode(),
+        entry -> {
+          String id = entry.isDirectory() || entry.isStaged() ? null : withKeys.keyId(entry.path());
+          if (id != null && !keys.ids().contains(id)) {
+            throw new MissingKeyException(entry.path(), id, keys.source());
+          }
+        });
+  }
+
+  /** Encrypts the old files that cannot be replaced while the node runs. */
+  private void encryptLogsAndManifests() throws IOException {
+    try {
+      DataFiles.visit(
+          dataFiles.ofNode(),
+          entry -> {
+            if (entry.isDirectory() || !ENCRYPTED_AT_START.contains(entry.area())) {
+              return;
+            }
+            if (entry.isStaged()) {
+              files.delete(entry.path());
+            } else if (!entry.hasSuffix(".sst") && files.lacksEncryption(entry.path())) {
+              files.encrypt(entry.path());
+            }
+          });
+    } catch (DiskFullException e) {
+      log.warn("some old files stay unencrypted until the next start: {}", e.getMessage());
+    }
+  }
+
+  /** Counts the files of the node and all exports in its backup directory. */
+  Map<Group, Amount> count(Path backups, UUID self) throws IOException {
+    List<Entry> entries = new ArrayList<>(dataFiles.ofNode());
+    entries.addAll(dataFiles.exports(backups, self));
+    entries.removeIf(Entry::isDirectory);
+    Map<Group, Amount> counted = new HashMap<>();
+    DataFiles.visit(
+        entries,
+        entry -> {
+          Group group = new Group(files.keyId(entry.path()), entry.area());
+          Amount amount = new Amount(1, environment.files().size(entry.path()));
+          // A file that is being created has no header yet.
+          if (amount.bytes() > 0) {
+            counted.merge(group, amount, Amount::plus);
+          }
+        });
+    return counted;
+  }
+
+  /**
+   * Reads the keys again, and puts the files of the node and its own exports under the current one.
+   * It may be interrupted and repeated.
+   *
+   * @return the number of files that have changed
+   * @throws IOException also if a key was removed too early; then the node keeps its keys
+   */
+  public int rotate(Path backups, UUID self, StorageTask task) throws IOException {
+    MasterKeys next = source.load(environment);
+    if (!next.ids().contains(keys().currentId())) {
+      throw new MissingKeyException(dataFiles.data(), keys().currentId(), next.source());
+    }
+    checkKeys(next);
+    files.useKeys(next);
+    log.info("new files are encrypted with key {}", next.currentId());
+
+    List<Entry> first = own(backups, self);
+    Map<Path, Long> sizes = new HashMap<>();
+    DataFiles.visit(
+        first.stream().filter(entry -> !entry.isDirectory()).toList(),
+        entry -> sizes.put(entry.path(), environment.files().size(entry.path())));
+    task.begin(sizes.values().stream().mapToLong(size -> size).sum());
+    int changed = rotate(first, sizes, task);
+    // A pass misses files that are renamed or linked meanwhile.
+    for (int more = -1; more != 0; changed += more) {
+      more = rotate(own(backups, self), Map.of(), task);
+    }
+    return changed;
+  }
+
+  private List<Entry> own(Path backups, UUID self) throws IOException {
+    List<Entry> entries = new ArrayList<>(dataFiles.ofNode());
+    entries.addAll(dataFiles.exports(backups, self));
+    entries.removeIf(entry -> entry.area() == Area.EXPORTS_OF_OTHER_NODES);
+    return entries;
+  }
+
+  private int rotate(List<Entry> entries, Map<Path, Long> sizes, StorageTask task)
+      throws IOException {
+    AtomicInteger changed = new AtomicInteger();
+    DataFiles.visit(
+        entries,
+        entry -> {
+          task.failIfCancelled();
+          task.advance(sizes.getOrDefault(entry.path(), 0L));
+          if (entry.isDirectory()) {
+            // Otherwise a power loss could bring back a deleted file that needs the old key.
+            files.syncDirectory(entry.path());
+          } else if (files.rotate(entry.path())) {
+            changed.incrementAndGet();
+          }
+        });
+    return changed.get();
+  }
+}

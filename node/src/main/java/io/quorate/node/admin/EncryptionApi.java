@@ -1,0 +1,168 @@
+package io.quorate.node.admin;
+
+import io.quorate.environment.Answer;
+import io.quorate.environment.Environment;
+import io.quorate.environment.FileFailure;
+import io.quorate.environment.encrypted.MasterKeys;
+import io.quorate.node.admin.AdminServer.Reply;
+import io.quorate.node.admin.DataFiles.Area;
+import io.quorate.node.admin.Encryption.Amount;
+import io.quorate.node.admin.Encryption.Group;
+import io.quorate.sstable.StorageTask;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encryption at rest. The POST requests answer at once, with the IDs of their tasks.
+ *
+ * <pre>
+ *   GET  /v1/encryption           the keys, and the files under each of them
+ *   POST /v1/encryption/rotate    reads the keys again, and puts all files under the last one
+ *   POST /v1/encryption/rewrite   rewrites the SSTables that are not encrypted
+ * </pre>
+ */
+final class EncryptionApi {
+  private final AdministeredNode node;
+  private final Encryption encryption;
+  private final Executor rotations;
+  private final Executor counts;
+
+  /** True while files are counted. That reads each header, so requests must not pile up. */
+  private final AtomicBoolean isCounting = new AtomicBoolean();
+
+  private EncryptionApi(Environment environment, AdministeredNode node, Encryption encryption) {
+    this.node = node;
+    this.encryption = encryption;
+    this.rotations = environment.background().serial("encryption");
+    this.counts = environment.background().serial("encryption");
+  }
+
+  static void addTo(AdminServer server, Environment environment, AdministeredNode node) {
+    Encryption encryption = node.encryption();
+    if (encryption == null) {
+      AdminServer.Route off =
+          (request, reply) ->
+              reply.accept(
+                  Reply.error(
+                      400,
+                      "encryption is off: set encryption_key_file or encryption_key_command in"
+                          + " quorate.yaml, and restart the node"));
+      server.get("/v1/encryption", AdminServer.json(request -> Map.of("enabled", false)));
+      server.post("/v1/encryption/rotate", off);
+      server.post("/v1/encryption/rewrite", off);
+      return;
+    }
+    EncryptionApi api = new EncryptionApi(environment, node, encryption);
+    server.get("/v1/encryption", (request, reply) -> api.status(reply));
+    server.post("/v1/encryption/rotate", AdminServer.json(request -> api.rotate()));
+    server.post("/v1/encryption/rewrite", AdminServer.json(request -> api.rewrite()));
+  }
+
+  private void status(Consumer<Reply> reply) {
+    if (isCounting.getAndSet(true)) {
+      reply.accept(Reply.error(503, "another request counts the files; try again"));
+      return;
+    }
+    counts.execute(() -> {
+      Reply answer;
+      try {
+        answer =
+            Reply.json(
+                describe(encryption.count(node.settings().backupDirectory(), node.hostId())));
+      } catch (IOException e) {
+        answer = Reply.error(500, FileFailure.describe(e));
+      } finally {
+        isCounting.set(false);
+      }
+      reply.accept(answer);
+    });
+  }
+
+  private Map<String, Object> describe(Map<Group, Amount> counted) {
+    MasterKeys keys = encryption.keys();
+    Set<String> ids = new LinkedHashSet<>(keys.ids());
+    counted.keySet().stream().map(Group::keyId).filter(Objects::nonNull).sorted().forEach(ids::add);
+    List<Object> described = new ArrayList<>();
+    for (String id : ids) {
+      Map<String, Object> areas = areas(counted, id);
+      String state;
+      if (id.equals(keys.currentId())) {
+        state = "current";
+      } else if (!keys.ids().contains(id)) {
+        state = "missing";
+      } else {
+        state = areas.isEmpty() ? "unused" : "needed";
+      }
+      Map<String, Object> key = new LinkedHashMap<>();
+      key.put("id", id);
+      key.put("state", state);
+      key.put("areas", areas);
+      described.add(key);
+    }
+    Map<String, Object> answer = new LinkedHashMap<>();
+    answer.put("enabled", true);
+    answer.put("keys", described);
+    answer.put("unencrypted", areas(counted, null));
+    return answer;
+  }
+
+  private static Map<String, Object> areas(Map<Group, Amount> counted, @Nullable String keyId) {
+    Map<String, Object> areas = new LinkedHashMap<>();
+    for (Area area : Area.values()) {
+      Amount amount = counted.get(new Group(keyId, area));
+      if (amount != null) {
+        Map<String, Long> entry = new LinkedHashMap<>();
+        entry.put("files", amount.files());
+        entry.put("bytes", amount.bytes());
+        areas.put(area.name().toLowerCase(Locale.ROOT), entry);
+      }
+    }
+    return areas;
+  }
+
+  private Object rotate() {
+    StorageTask task = new StorageTask(StorageTask.Kind.KEY_ROTATION, "encryption keys");
+    node.tasks().add(task);
+    Object begun = Map.of("tasks", ids(List.of(task)));
+    rotations.execute(() -> {
+      try {
+        int changed = encryption.rotate(node.settings().backupDirectory(), node.hostId(), task);
+        String current = encryption.keys().currentId();
+        task.end(StorageTask.State.DONE, "moved " + changed + " files to key " + current);
+      } catch (IOException e) {
+        task.end(
+            task.isCancelled() ? StorageTask.State.CANCELLED : StorageTask.State.FAILED,
+            FileFailure.describe(e));
+      }
+    });
+    return begun;
+  }
+
+  /** Includes the internal tables, such as the log of batches. */
+  private Object rewrite() {
+    List<StorageTask> tasks =
+        node.engine().tableIds().stream()
+            .map(id -> node.engine().maintenance().encrypt(id, Answer.ended(() -> {})))
+            .toList();
+    return Map.of("tables", tasks.size(), "tasks", ids(tasks));
+  }
+
+  private List<Long> ids(List<StorageTask> tasks) {
+    return tasks.stream()
+        .map(node.tasks()::of)
+        .filter(Objects::nonNull)
+        .map(Tasks.Task::id)
+        .toList();
+  }
+}

@@ -1,0 +1,195 @@
+package io.quorate.simulation;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.environment.encrypted.KeySource;
+import io.quorate.environment.simulated.PowerLoss;
+import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.node.RunningNode;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.simulation.ClusterSimulation.Options;
+import io.quorate.simulation.ClusterSimulation.Verdict;
+import io.quorate.sstable.StorageTask;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/**
+ * If this breaks, encrypted nodes lose writes when they crash while encryption is switched on or a
+ * key is rotated.
+ */
+class EncryptedClusterTest {
+  private static final Path KEYS = Path.of("/keys");
+
+  @Test
+  void noWriteIsLostWhileKeysAreRotatedUnderFaults() throws IOException {
+    int completed = 0;
+    int interrupted = 0;
+    for (long seed = 0; seed < Long.getLong("quorate.simulation.encrypted", 4); seed++) {
+      List<Rotations> all = new ArrayList<>();
+      Verdict verdict =
+          ClusterSimulation.run(
+              seed,
+              Options.QUORUM,
+              cluster -> {
+                cluster.hosts().forEach(host -> all.add(new Rotations(cluster, host)));
+                cluster.setEncryptionKeys(new KeySource.InFile(KEYS));
+              });
+      assertThat(verdict.violations()).as("seed %d", seed).isEmpty();
+      for (Rotations one : all) {
+        completed += one.completed;
+        interrupted += one.interrupted;
+        assertThat(one.host.disk().list(Path.of("/data/storage/quarantine"))).isEmpty();
+        assertThat(unencrypted(one.host)).isEmpty();
+      }
+    }
+    assertThat(completed).isGreaterThan(5);
+    assertThat(interrupted).isGreaterThan(2);
+  }
+
+  /** The nodes start without encryption, and get it at their next start, which may fail too. */
+  @Test
+  void noWriteIsLostWhileEncryptionIsSwitchedOn() throws IOException {
+    int switchedOn = 0;
+    for (long seed = 0; seed < Long.getLong("quorate.simulation.encrypted", 4); seed++) {
+      List<SimulatedHost> hosts = new ArrayList<>();
+      Verdict verdict =
+          ClusterSimulation.run(
+              seed,
+              Options.QUORUM,
+              cluster -> {
+                hosts.addAll(cluster.hosts());
+                hosts.forEach(host -> store(host, List.of(newKey(cluster.world()))));
+                cluster
+                    .world()
+                    .after(
+                        SECONDS.toNanos(5),
+                        () -> cluster.setEncryptionKeys(new KeySource.InFile(KEYS)));
+              });
+      assertThat(verdict.violations()).as("seed %d", seed).isEmpty();
+      for (SimulatedHost host : hosts) {
+        if (host.disk().exists(Path.of("/data/ENCRYPTED"))) {
+          switchedOn++;
+          assertThat(unencrypted(host)).allMatch(file -> file.toString().endsWith(".sst"));
+        } else {
+          assertThat(unencrypted(host)).as("negative control").isNotEmpty();
+        }
+      }
+    }
+    assertThat(switchedOn).isGreaterThan(2);
+  }
+
+  @Test
+  void damageInTheCommitLogIsReportedAndLosesOnlyItsWrite() throws IOException {
+    SimulatedWorld world = new SimulatedWorld(1);
+    SimulatedCluster cluster = new SimulatedCluster(world, 1);
+    SimulatedHost host = cluster.hosts().getFirst();
+    store(host, List.of(newKey(world)));
+    cluster.setEncryptionKeys(new KeySource.InFile(KEYS));
+    cluster.startAll();
+    Registers registers = new Registers(cluster, new History());
+    registers.create(1);
+    for (int register = 0; register < 10; register++) {
+      registers.write(0, host, register, 7, ConsistencyLevel.ONE, written -> {});
+      world.runFor(MILLISECONDS.toNanos(100));
+    }
+    host.crash();
+    Path log = Path.of("/data/storage/commitlog");
+    host.disk().flipBit(log.resolve(host.disk().list(log).getLast()), 8 * (8192 + 500));
+    cluster.startAll();
+
+    assertThat(host.disk().list(Path.of("/data/storage/quarantine")))
+        .singleElement()
+        .asString()
+        .endsWith(".damaged");
+    assertThat(unencrypted(host)).isEmpty();
+    List<Long> values = new ArrayList<>();
+    for (int register = 0; register < 10; register++) {
+      registers.read(0, host, register, ConsistencyLevel.ONE, read -> values.add(read.value()));
+    }
+    world.runFor(SECONDS.toNanos(1));
+    assertThat(values).filteredOn(value -> value == 7).hasSize(9);
+  }
+
+  private static List<Path> unencrypted(SimulatedHost host) throws IOException {
+    List<Path> found = new ArrayList<>();
+    for (Path file : host.disk().files()) {
+      if (file.toString().matches("/data/(storage|hints|metadata)/.*")
+          && !new String(host.disk().readAll(file), ISO_8859_1).startsWith("QRTCRYPT")) {
+        found.add(file);
+      }
+    }
+    return found;
+  }
+
+  private static String newKey(SimulatedWorld world) {
+    return Base64.getEncoder().encodeToString(world.random().secretBytes(32));
+  }
+
+  private static void store(SimulatedHost host, List<String> keys) {
+    try {
+      host.disk().createDirectories(Path.of("/"));
+      host.disk().replace(KEYS, String.join("\n", keys).getBytes(ISO_8859_1));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** An operator who rotates the key of a node again and again, and then drops the old keys. */
+  private static final class Rotations {
+    final SimulatedHost host;
+    int completed;
+    int interrupted;
+
+    private final SimulatedCluster cluster;
+    private final SimulatedWorld world;
+    private final List<String> keys = new ArrayList<>();
+
+    Rotations(SimulatedCluster cluster, SimulatedHost host) {
+      this.cluster = cluster;
+      this.host = host;
+      this.world = cluster.world();
+      keys.add(newKey(world));
+      store(host, keys);
+      for (int i = 0; i < 8; i++) {
+        world.after(MILLISECONDS.toNanos(4_000 + world.random().nextInt(8_000)), this::rotate);
+      }
+    }
+
+    private void rotate() {
+      RunningNode node = cluster.process(host);
+      if (node == null) {
+        return;
+      }
+      host.disk().cancelPowerLoss();
+      keys.add(newKey(world));
+      store(host, keys);
+      if (world.random().nextInt(4) == 0) {
+        host.disk().losePowerAt(1 + world.random().nextInt(60));
+      }
+      try {
+        StorageTask task = new StorageTask(StorageTask.Kind.KEY_ROTATION, "keys");
+        Objects.requireNonNull(node.encryption()).rotate(Path.of("/backups"), new UUID(0, 0), task);
+        host.disk().cancelPowerLoss();
+        keys.subList(0, keys.size() - 1).clear();
+        store(host, keys);
+        completed++;
+      } catch (PowerLoss e) {
+        interrupted++;
+        cluster.start(host);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+  }
+}
