@@ -54,7 +54,7 @@ public final class FrameEncoder {
   }
 
   /**
-   * Adds a response. Only changes of the schema have warnings.
+   * Adds a response with its warnings.
    *
    * @param traceId the id of the tracing session, or null
    * @param payload the custom payload, or null
@@ -65,9 +65,7 @@ public final class FrameEncoder {
       Response response,
       @Nullable UUID traceId,
       @Nullable CustomPayload payload) {
-    List<String> warnings =
-        response instanceof Response.SchemaChanged changed ? changed.warnings() : List.of();
-    add(version, stream, response, traceId, warnings, payload);
+    add(version, stream, response, traceId, response.warnings(), payload);
   }
 
   /**

@@ -12,6 +12,11 @@ public sealed interface Response {
 
   Opcode opcode();
 
+  /** Returns the warnings for the user. They are a part of the envelope, not of the message. */
+  default List<String> warnings() {
+    return List.of();
+  }
+
   /** The request failed, or was not executed completely. */
   record Failure(ErrorCode code, String message, ErrorDetails details) implements Response {
     public Failure(ErrorCode code, String message) {
@@ -76,8 +81,12 @@ public sealed interface Response {
   }
 
   /** Success without a result. */
-  record VoidResult() implements Result {
-    public static final VoidResult INSTANCE = new VoidResult();
+  record VoidResult(List<String> warnings) implements Result {
+    public static final VoidResult INSTANCE = new VoidResult(List.of());
+
+    public VoidResult {
+      warnings = List.copyOf(warnings);
+    }
   }
 
   /**
@@ -125,9 +134,7 @@ public sealed interface Response {
     }
   }
 
-  /**
-   * @param warnings for the user of the client; they are a part of the envelope, not of the message
-   */
+  /** The schema was changed. */
   record SchemaChanged(SchemaChange change, List<String> warnings) implements Result {
     public SchemaChanged {
       warnings = List.copyOf(warnings);

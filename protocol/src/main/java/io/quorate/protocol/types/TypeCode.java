@@ -237,6 +237,9 @@ public final class TypeCode {
           }
         }
       }
+      if (className.equals("org.apache.cassandra.db.marshal.DurationType")) {
+        return Scalar.DURATION; // as Cassandra sends it in version 4 of the protocol
+      }
       throw new InvalidTypeException("Unknown custom type " + className);
     }
 
