@@ -3,6 +3,7 @@ package io.quorate.coordinator;
 import io.quorate.coordinator.metadata.ChangeOutcome;
 import io.quorate.coordinator.metadata.ClusterMetadata;
 import io.quorate.coordinator.metadata.MetadataChange;
+import io.quorate.coordinator.metadata.NodeInfo;
 import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.coordinator.tracing.Trace;
 import io.quorate.coordinator.tracing.TraceRecord;
@@ -131,6 +132,13 @@ public interface Coordinator {
   /** Changes the metadata. The answer arrives when this node has applied the change. */
   void change(
       MetadataChange change, long deadlineNanos, Answer<ChangeOutcome, RequestFailure> answer);
+
+  /**
+   * Waits until all live nodes use the present metadata of this node, also after a restart.
+   *
+   * @param answer receives the nodes that are down. It fails if a live node does not confirm
+   */
+  void awaitAdoption(long deadlineNanos, Answer<List<NodeInfo>, RequestFailure> answer);
 
   /** Returns a coordinator for one request that is traced. It adds what it does to the trace. */
   Coordinator traced(Trace trace);

@@ -3,6 +3,7 @@ package io.quorate.coordinator;
 import io.quorate.coordinator.metadata.ChangeOutcome;
 import io.quorate.coordinator.metadata.ClusterMetadata;
 import io.quorate.coordinator.metadata.MetadataChange;
+import io.quorate.coordinator.metadata.NodeInfo;
 import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.coordinator.tracing.Trace;
 import io.quorate.coordinator.tracing.TraceRecord;
@@ -11,6 +12,7 @@ import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.MemoryBudget;
+import io.quorate.environment.Shard;
 import io.quorate.protocol.CausalContext;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorDetails;
@@ -598,6 +600,12 @@ public final class RingCoordinator implements Coordinator {
   public void change(
       MetadataChange change, long deadlineNanos, Answer<ChangeOutcome, RequestFailure> answer) {
     ring.change(change, deadlineNanos, answer);
+  }
+
+  @Override
+  public void awaitAdoption(long deadlineNanos, Answer<List<NodeInfo>, RequestFailure> answer) {
+    Shard shard = environment.shards().currentOrFirst();
+    new Adoption(environment.clock(), shard, replicas, deadlineNanos, answer).start(ring);
   }
 
   @Override

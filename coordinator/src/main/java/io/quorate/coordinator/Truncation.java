@@ -102,7 +102,7 @@ final class Truncation extends TimeoutWheel.Entry {
         internode.send(
             node.internode(),
             internode.request(
-                node.internode(), Verb.ADOPTED, 0, new Adoption(node), deadlineNanos));
+                node.internode(), Verb.ADOPTED, 0, new Confirmation(node), deadlineNanos));
       }
     }
   }
@@ -128,10 +128,10 @@ final class Truncation extends TimeoutWheel.Entry {
   }
 
   /** The answer of another node once it has adopted the metadata. */
-  private final class Adoption extends Internode.Pending {
+  private final class Confirmation extends Internode.Pending {
     private final NodeInfo node;
 
-    Adoption(NodeInfo node) {
+    Confirmation(NodeInfo node) {
       this.node = node;
     }
 

@@ -9,6 +9,7 @@ import io.quorate.coordinator.metadata.ChangeOutcome;
 import io.quorate.coordinator.metadata.ClusterMetadata;
 import io.quorate.coordinator.metadata.Feature;
 import io.quorate.coordinator.metadata.MetadataChange;
+import io.quorate.coordinator.metadata.NodeInfo;
 import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.coordinator.tracing.Trace;
 import io.quorate.coordinator.tracing.TraceRecord;
@@ -418,6 +419,11 @@ final class FakeCoordinator implements Coordinator {
       metadata = applied.metadata();
     }
     answer.succeeded(outcome);
+  }
+
+  @Override
+  public void awaitAdoption(long deadlineNanos, Answer<List<NodeInfo>, RequestFailure> answer) {
+    answer.succeeded(List.of());
   }
 
   @Override

@@ -1,5 +1,8 @@
 package io.quorate.coordinator.metadata;
 
+import io.quorate.coordinator.roles.Resource;
+import io.quorate.coordinator.roles.Role;
+import io.quorate.coordinator.roles.Roles;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.CqlType.UserType;
 import io.quorate.sstable.row.TokenRange;
@@ -21,14 +24,21 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Schema, nodes and ownership at one epoch. Immutable: a change returns a new value, so readers see
- * either the old or the new one. The epoch grows by one with each change that takes effect.
+ * Schema, roles, nodes and ownership at one epoch. Immutable: a change returns a new value, so
+ * readers see either the old or the new one. The epoch grows by one with each change that takes
+ * effect.
  */
 public final class ClusterMetadata {
   /** The metadata of a node that has not contacted any other yet. */
   public static final ClusterMetadata EMPTY =
       new ClusterMetadata(
-          0, 0, new TreeMap<>(), Topology.EMPTY, Collections.emptySortedSet(), RepairRounds.NONE);
+          0,
+          0,
+          new TreeMap<>(),
+          Topology.EMPTY,
+          Collections.emptySortedSet(),
+          RepairRounds.NONE,
+          Roles.NONE);
 
   private final long epoch;
   private final long schemaEpoch;
@@ -36,6 +46,7 @@ public final class ClusterMetadata {
   private final Topology topology;
   private final SortedSet<String> features;
   private final RepairRounds repairRounds;
+  private final Roles roles;
   private final UUID schemaVersion;
   private final Map<UUID, TableMetadata> tablesById = new HashMap<>();
   private final List<NodeInfo> owners;
@@ -59,8 +70,9 @@ public final class ClusterMetadata {
       SortedMap<String, KeyspaceMetadata> keyspaces,
       Topology topology,
       SortedSet<String> features,
-      RepairRounds repairRounds) {
-    this(null, epoch, schemaEpoch, keyspaces, topology, features, repairRounds);
+      RepairRounds repairRounds,
+      Roles roles) {
+    this(null, epoch, schemaEpoch, keyspaces, topology, features, repairRounds, roles);
   }
 
   /**
@@ -73,8 +85,10 @@ public final class ClusterMetadata {
       SortedMap<String, KeyspaceMetadata> keyspaces,
       Topology topology,
       SortedSet<String> features,
-      RepairRounds repairRounds) {
+      RepairRounds repairRounds,
+      Roles roles) {
     this.repairRounds = repairRounds;
+    this.roles = roles;
     this.features = Collections.unmodifiableSortedSet(features);
     this.epoch = epoch;
     this.schemaEpoch = schemaEpoch;
@@ -224,7 +238,7 @@ public final class ClusterMetadata {
         new Topology(
             topology.nodesAfter(), List.of(), topology.ownershipEpoch(), topology.removed());
     return new ClusterMetadata(
-        epoch, schemaEpoch, new TreeMap<>(keyspaces), ended, features, repairRounds);
+        epoch, schemaEpoch, new TreeMap<>(keyspaces), ended, features, repairRounds, roles);
   }
 
   /**
@@ -233,6 +247,11 @@ public final class ClusterMetadata {
    */
   public long ownershipEpoch() {
     return topology.ownershipEpoch();
+  }
+
+  /** Returns the roles. The object stays the same until the roles change. */
+  public Roles roles() {
+    return roles;
   }
 
   /** Returns the repair rounds, which decide when tombstones are purged. */
@@ -490,7 +509,49 @@ public final class ClusterMetadata {
           topology(topology.streamed(done.transition(), done.hostId(), epoch + 1));
       case MetadataChange.CancelTransition cancel -> cancel(cancel.transition());
       case MetadataChange.RoundChange round -> change(round);
+      case MetadataChange.CreateAs create -> createAs(create);
+      case MetadataChange.ChangeRoles ofRoles -> changeRoles(ofRoles);
     };
+  }
+
+  private ChangeOutcome createAs(MetadataChange.CreateAs create) {
+    ChangeOutcome outcome = apply(create.creation());
+    return outcome instanceof ChangeOutcome.Applied applied
+        ? applied
+            .metadata()
+            .with(roles.withCreator(create.creator(), create.created(), epoch + 1), epoch + 1)
+        : outcome;
+  }
+
+  private ChangeOutcome changeRoles(MetadataChange.ChangeRoles change) {
+    if (!features.contains(Feature.ROLES)
+        || change.plannedEpoch() < Math.max(roles.epoch(), schemaEpoch)) {
+      return new ChangeOutcome.Conflict();
+    }
+    if (change.stored().isEmpty() && change.dropped().isEmpty()) {
+      return new ChangeOutcome.Unchanged();
+    }
+    Roles changed = roles;
+    for (Role role : change.stored()) {
+      changed = changed.with(role, epoch + 1);
+    }
+    for (String name : change.dropped()) {
+      changed = changed.without(name, epoch + 1);
+    }
+    return with(changed, epoch + 1);
+  }
+
+  private ChangeOutcome with(Roles changed, long newEpoch) {
+    return new ChangeOutcome.Applied(
+        new ClusterMetadata(
+            this,
+            newEpoch,
+            schemaEpoch,
+            new TreeMap<>(keyspaces),
+            topology,
+            features,
+            repairRounds,
+            changed));
   }
 
   private @Nullable String lacking(NodeInfo node) {
@@ -520,7 +581,14 @@ public final class ClusterMetadata {
     more.add(feature);
     return new ChangeOutcome.Applied(
         new ClusterMetadata(
-            this, epoch + 1, schemaEpoch, new TreeMap<>(keyspaces), topology, more, repairRounds));
+            this,
+            epoch + 1,
+            schemaEpoch,
+            new TreeMap<>(keyspaces),
+            topology,
+            more,
+            repairRounds,
+            roles));
   }
 
   /** Returns the repair rounds after a change of the topology. */
@@ -548,7 +616,14 @@ public final class ClusterMetadata {
         ? new ChangeOutcome.Conflict()
         : new ChangeOutcome.Applied(
             new ClusterMetadata(
-                this, epoch + 1, schemaEpoch, new TreeMap<>(keyspaces), topology, features, next));
+                this,
+                epoch + 1,
+                schemaEpoch,
+                new TreeMap<>(keyspaces),
+                topology,
+                features,
+                next,
+                roles));
   }
 
   /** Returns the repair rounds after a change; null if the change comes too late. */
@@ -627,7 +702,8 @@ public final class ClusterMetadata {
                   new TreeMap<>(keyspaces),
                   changed.topology(),
                   features,
-                  roundsWith(changed.topology())));
+                  roundsWith(changed.topology()),
+                  roles));
       case Topology.Outcome.Unchanged unchanged -> new ChangeOutcome.Unchanged();
       case Topology.Outcome.Conflict conflict -> new ChangeOutcome.Conflict();
       case Topology.Outcome.Refused refused -> new ChangeOutcome.Invalid(refused.why());
@@ -697,7 +773,7 @@ public final class ClusterMetadata {
     changed.put(keyspace.name(), keyspace.truncated(id, epoch + 1));
     return new ChangeOutcome.Applied(
         new ClusterMetadata(
-            this, epoch + 1, schemaEpoch, changed, topology, features, repairRounds));
+            this, epoch + 1, schemaEpoch, changed, topology, features, repairRounds, roles));
   }
 
   private ChangeOutcome createType(MetadataChange.CreateType create) {
@@ -856,6 +932,12 @@ public final class ClusterMetadata {
     return schema(changed, cancelled.topology());
   }
 
+  private static boolean contains(Map<String, KeyspaceMetadata> schema, Resource resource) {
+    KeyspaceMetadata keyspace = schema.get(resource.keyspace());
+    return keyspace != null
+        && (resource.kind() != Resource.Kind.TABLE || keyspace.table(resource.name()) != null);
+  }
+
   private ChangeOutcome schemaWith(KeyspaceMetadata keyspace) {
     SortedMap<String, KeyspaceMetadata> changed = new TreeMap<>(keyspaces);
     changed.put(keyspace.name(), keyspace);
@@ -867,8 +949,11 @@ public final class ClusterMetadata {
   }
 
   private ChangeOutcome schema(SortedMap<String, KeyspaceMetadata> changed, Topology owned) {
+    Roles kept =
+        roles.withoutPermissionsOn(
+            resource -> contains(keyspaces, resource) && !contains(changed, resource), epoch + 1);
     return new ChangeOutcome.Applied(
         new ClusterMetadata(
-            this, epoch + 1, epoch + 1, changed, owned, features, roundsWith(owned)));
+            this, epoch + 1, epoch + 1, changed, owned, features, roundsWith(owned), kept));
   }
 }

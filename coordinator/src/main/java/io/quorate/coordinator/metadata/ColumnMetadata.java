@@ -13,9 +13,22 @@ import org.jspecify.annotations.Nullable;
  * @param position of key columns among those of the same kind, from 0; -1 for other columns
  * @param descending for clustering columns, true if the greatest value comes first
  * @param id identifies the column in stored rows; unique in its table and never reused
+ * @param mask null if all readers see the values
  */
 public record ColumnMetadata(
-    String name, CqlType type, Kind kind, int position, boolean descending, int id) {
+    String name,
+    CqlType type,
+    Kind kind,
+    int position,
+    boolean descending,
+    int id,
+    @Nullable ColumnMask mask) {
+
+  /** Creates a column without a mask. */
+  public ColumnMetadata(
+      String name, CqlType type, Kind kind, int position, boolean descending, int id) {
+    this(name, type, kind, position, descending, id, null);
+  }
 
   /** The role of a column. Texts as in {@code system_schema.columns}. */
   public enum Kind {
@@ -70,10 +83,14 @@ public record ColumnMetadata(
   }
 
   public ColumnMetadata withName(String newName) {
-    return new ColumnMetadata(newName, type, kind, position, descending, id);
+    return new ColumnMetadata(newName, type, kind, position, descending, id, mask);
   }
 
   public ColumnMetadata withType(CqlType newType) {
-    return new ColumnMetadata(name, newType, kind, position, descending, id);
+    return new ColumnMetadata(name, newType, kind, position, descending, id, mask);
+  }
+
+  public ColumnMetadata withMask(@Nullable ColumnMask newMask) {
+    return new ColumnMetadata(name, type, kind, position, descending, id, newMask);
   }
 }

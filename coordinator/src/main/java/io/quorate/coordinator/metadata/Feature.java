@@ -65,6 +65,9 @@ public final class Feature {
   /** Tombstones are purged only when all replicas have them; see {@link RepairRounds}. */
   public static final String REPAIR_ROUNDS = "repair-rounds";
 
+  /** The metadata contain roles with their permissions, and the masks of columns. */
+  public static final String ROLES = "roles";
+
   /** The features that this build supports. */
   public static final SortedSet<String> KNOWN =
       Collections.unmodifiableSortedSet(
@@ -83,7 +86,8 @@ public final class Feature {
                   REPLICATION_IN_STEPS,
                   CANARIES,
                   REPAIRS,
-                  REPAIR_ROUNDS)));
+                  REPAIR_ROUNDS,
+                  ROLES)));
 
   private Feature() {}
 }

@@ -1,9 +1,12 @@
 package io.quorate.coordinator.metadata;
 
+import io.quorate.coordinator.roles.Resource;
+import io.quorate.coordinator.roles.Role;
 import io.quorate.environment.Invariant;
 import io.quorate.protocol.types.CqlType.UserType;
 import io.quorate.sstable.commitlog.SyncMode;
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -153,6 +156,39 @@ public sealed interface MetadataChange {
    * join.
    */
   record EnableFeature(String name) implements MetadataChange {}
+
+  /**
+   * Creates a keyspace or a table, and gives a role all permissions on it. Requires {@link
+   * Feature#ROLES}.
+   *
+   * @param creation a {@link CreateKeyspace} or a {@link CreateTable}
+   */
+  record CreateAs(String creator, MetadataChange creation) implements MetadataChange {
+    public CreateAs {
+      Invariant.check(
+          creation instanceof CreateKeyspace || creation instanceof CreateTable, "no creation");
+    }
+
+    Resource created() {
+      return creation instanceof CreateTable create
+          ? Resource.table(create.table().keyspace(), create.table().name())
+          : Resource.keyspace(creation.keyspaceName());
+    }
+  }
+
+  /**
+   * Adds, replaces and drops roles. Requires {@link Feature#ROLES}.
+   *
+   * @param plannedEpoch epoch of the metadata with which the change was computed and authorized. It
+   *     ends in a conflict if roles or schema have changed since
+   */
+  record ChangeRoles(long plannedEpoch, List<Role> stored, SortedSet<String> dropped)
+      implements MetadataChange {
+    public ChangeRoles {
+      stored = List.copyOf(stored);
+      dropped = Collections.unmodifiableSortedSet(new TreeSet<>(dropped));
+    }
+  }
 
   /** A change of {@link RepairRounds}. Requires {@link Feature#REPAIR_ROUNDS}. */
   sealed interface RoundChange extends MetadataChange {}

@@ -1,7 +1,11 @@
 package io.quorate.coordinator.metadata;
 
 import io.quorate.coordinator.metadata.TableMetadata.DroppedColumn;
+import io.quorate.coordinator.roles.Role;
+import io.quorate.coordinator.roles.Roles;
+import io.quorate.coordinator.roles.RolesCodec;
 import io.quorate.environment.Endpoint;
+import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.CqlType.UserType;
 import io.quorate.sstable.commitlog.SyncMode;
 import java.io.ByteArrayInputStream;
@@ -29,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *   change   := version u8 (2 or 3) | kind u8 | fields of the record, in order
  *               (3 is the start of a transition with other dead nodes, or that accepts a loss: to
  *               its fields of version 2 it adds: host ids of the others | accepts loss u8)
- *   snapshot := version u8 (3 to 8) | epoch i64 | schema epoch i64 | keyspaces | nodes
+ *   snapshot := version u8 (3 to 9) | epoch i64 | schema epoch i64 | keyspaces | nodes
  *             | ownership epoch i64 | removed host ids | 0 u8, or 1 u8 | transition
  *             | features, a list of texts
  *               (4 has a transition that removes other nodes, too, whose host ids are its last
@@ -41,6 +45,10 @@ import org.jspecify.annotations.Nullable;
  *               keyspace and its previous replication in place of the node)
  *             | repair rounds: their fields in order
  *               (only from version 8 on, which is otherwise the same as 7; used after the first round)
+ *             | roles, as in {@link RolesCodec}
+ *               (only from version 9 on, which is otherwise the same as 8; used after the first role)
+ *   column   := name | type | kind | position i32 | flags u8 (1: descending, 2: masked) | id i32
+ *             | if it is masked: function | list of: is not null u8 | hexadecimal text
  *   node     := fields of the record, in order; a node's features are missing in changes of version 1
  *               and in snapshots before version 3
  *   text     := length u16 | modified UTF-8;   list := count i32 | elements
@@ -59,6 +67,10 @@ public final class MetadataCodec {
   private static final int SNAPSHOTS_WITH_TRUNCATIONS = 6;
   private static final int SNAPSHOTS_WITH_ALTERATIONS = 7;
   private static final int SNAPSHOTS_WITH_ROUNDS = 8;
+  private static final int SNAPSHOTS_WITH_ROLES = 9;
+
+  private static final int DESCENDING = 1;
+  private static final int MASKED = 2;
 
   private MetadataCodec() {}
 
@@ -87,6 +99,8 @@ public final class MetadataCodec {
       case MetadataChange.LeaveOutOfRound c -> 20;
       case MetadataChange.EndComparison c -> 21;
       case MetadataChange.ResetRounds c -> 22;
+      case MetadataChange.CreateAs c -> 23;
+      case MetadataChange.ChangeRoles c -> 24;
     };
   }
 
@@ -181,6 +195,18 @@ public final class MetadataCodec {
           writeUuid(out, c.hostId());
         }
         case MetadataChange.ResetRounds c -> {}
+        case MetadataChange.CreateAs c -> {
+          out.writeUTF(c.creator());
+          out.write(encode(c.creation()));
+        }
+        case MetadataChange.ChangeRoles c -> {
+          out.writeLong(c.plannedEpoch());
+          out.writeInt(c.stored().size());
+          for (Role role : c.stored()) {
+            RolesCodec.write(out, role);
+          }
+          writeTexts(out, c.dropped());
+        }
       }
     });
   }
@@ -223,9 +249,30 @@ public final class MetadataCodec {
             case 20 -> new MetadataChange.LeaveOutOfRound(in.readLong(), readUuids(in));
             case 21 -> new MetadataChange.EndComparison(in.readLong(), readUuid(in));
             case 22 -> new MetadataChange.ResetRounds();
+            case 23 -> new MetadataChange.CreateAs(in.readUTF(), readCreation(in));
+            case 24 -> readChangeRoles(in);
             default -> throw new IOException("metadata change of unknown kind " + code);
           };
         });
+  }
+
+  private static MetadataChange readCreation(DataInputStream in) throws IOException {
+    in.readByte(); // the version: creations are the same in all of them
+    int code = in.readByte();
+    return switch (code) {
+      case 1 -> new MetadataChange.CreateKeyspace(readKeyspace(in), in.readBoolean());
+      case 4 -> new MetadataChange.CreateTable(readTable(in), in.readBoolean());
+      default -> throw new IOException("creation of unknown kind " + code);
+    };
+  }
+
+  private static MetadataChange readChangeRoles(DataInputStream in) throws IOException {
+    long plannedEpoch = in.readLong();
+    List<Role> stored = new ArrayList<>();
+    for (int left = in.readInt(); left > 0; left--) {
+      stored.add(RolesCodec.readRole(in));
+    }
+    return new MetadataChange.ChangeRoles(plannedEpoch, stored, readTexts(in));
   }
 
   private static MetadataChange readBegin(
@@ -273,11 +320,17 @@ public final class MetadataCodec {
       if (version >= SNAPSHOTS_WITH_ROUNDS) {
         RoundsCodec.write(out, metadata.repairRounds());
       }
+      if (version >= SNAPSHOTS_WITH_ROLES) {
+        RolesCodec.write(out, metadata.roles());
+      }
     });
   }
 
   /** Returns the lowest version that can represent the metadata. */
   private static int version(ClusterMetadata metadata) {
+    if (metadata.roles().epoch() > 0) {
+      return SNAPSHOTS_WITH_ROLES;
+    }
     if (!metadata.repairRounds().equals(RepairRounds.NONE)) {
       return SNAPSHOTS_WITH_ROUNDS;
     }
@@ -409,7 +462,7 @@ public final class MetadataCodec {
   public static ClusterMetadata decode(byte[] bytes) {
     return read(
         bytes,
-        SNAPSHOTS_WITH_ROUNDS,
+        SNAPSHOTS_WITH_ROLES,
         (version, in) -> {
           boolean hasFeatures = version >= SNAPSHOTS_WITH_FEATURES;
           long epoch = in.readLong();
@@ -431,7 +484,8 @@ public final class MetadataCodec {
                 keyspaces,
                 new Topology(nodes, List.of(), 0, new TreeSet<>()),
                 new TreeSet<>(),
-                RepairRounds.NONE);
+                RepairRounds.NONE,
+                Roles.NONE);
           }
           long ownershipEpoch = in.readLong();
           SortedSet<UUID> removed = readUuids(in);
@@ -451,7 +505,8 @@ public final class MetadataCodec {
               keyspaces,
               new Topology(nodes, transitions, ownershipEpoch, removed),
               features,
-              version >= SNAPSHOTS_WITH_ROUNDS ? RoundsCodec.read(in) : RepairRounds.NONE);
+              version >= SNAPSHOTS_WITH_ROUNDS ? RoundsCodec.read(in) : RepairRounds.NONE,
+              version >= SNAPSHOTS_WITH_ROLES ? RolesCodec.readRoles(in) : Roles.NONE);
         });
   }
 
@@ -638,18 +693,39 @@ public final class MetadataCodec {
     TypeCodec.write(out, column.type());
     out.writeUTF(column.kind().text());
     out.writeInt(column.position());
-    out.writeBoolean(column.descending());
+    ColumnMask mask = column.mask();
+    out.writeByte((column.descending() ? DESCENDING : 0) | (mask == null ? 0 : MASKED));
     out.writeInt(column.id());
+    if (mask != null) {
+      out.writeUTF(mask.function());
+      out.writeInt(mask.arguments().size());
+      for (ColumnMask.Argument argument : mask.arguments()) {
+        out.writeBoolean(argument.hex() != null);
+        out.writeUTF(Objects.requireNonNullElse(argument.hex(), ""));
+      }
+    }
   }
 
   private static ColumnMetadata readColumn(DataInputStream in) throws IOException {
-    return new ColumnMetadata(
-        in.readUTF(),
-        TypeCodec.read(in),
-        columnKind(in.readUTF()),
-        in.readInt(),
-        in.readBoolean(),
-        in.readInt());
+    String name = in.readUTF();
+    CqlType type = TypeCodec.read(in);
+    ColumnMetadata.Kind kind = columnKind(in.readUTF());
+    int position = in.readInt();
+    int flags = in.readByte();
+    int id = in.readInt();
+    ColumnMask mask = (flags & MASKED) == 0 ? null : readMask(in);
+    return new ColumnMetadata(name, type, kind, position, (flags & DESCENDING) != 0, id, mask);
+  }
+
+  private static ColumnMask readMask(DataInputStream in) throws IOException {
+    String function = in.readUTF();
+    List<ColumnMask.Argument> arguments = new ArrayList<>();
+    for (int left = in.readInt(); left > 0; left--) {
+      boolean hasValue = in.readBoolean();
+      String hex = in.readUTF();
+      arguments.add(new ColumnMask.Argument(hasValue ? hex : null));
+    }
+    return new ColumnMask(function, arguments);
   }
 
   private static ColumnMetadata.Kind columnKind(String text) throws IOException {

@@ -29,6 +29,7 @@ public final class TableMetadata {
   private final Map<String, ColumnMetadata> byName = new HashMap<>();
   private final @Nullable ColumnMetadata[] byId;
   private final boolean isCounter;
+  private final boolean hasMasks;
 
   /**
    * The last drop of a column. Cells that were written up to {@code droppedAtMicros} are never
@@ -73,6 +74,7 @@ public final class TableMetadata {
     this.isCounter =
         inOrder.stream().anyMatch(column -> column.type() == Scalar.COUNTER)
             || dropped.stream().anyMatch(column -> column.column().type() == Scalar.COUNTER);
+    this.hasMasks = inOrder.stream().anyMatch(column -> column.mask() != null);
     if (partitionKey.isEmpty()) {
       throw new IllegalArgumentException("table " + name + " has no partition key");
     }
@@ -134,6 +136,10 @@ public final class TableMetadata {
   /** Returns whether all static and regular columns are counters. */
   public boolean isCounter() {
     return isCounter;
+  }
+
+  public boolean hasMasks() {
+    return hasMasks;
   }
 
   public boolean hasStatics() {
@@ -205,7 +211,7 @@ public final class TableMetadata {
     List<DroppedColumn> gone = new ArrayList<>(dropped);
     gone.removeIf(earlier -> earlier.column().name().equals(column.name()));
     long hiddenUpToMicros = Math.max(droppedAtMicros, hiddenUpToMicros(column.id()));
-    gone.add(new DroppedColumn(column, hiddenUpToMicros));
+    gone.add(new DroppedColumn(column.withMask(null), hiddenUpToMicros));
     return new TableMetadata(id, keyspace, name, kept, gone, nextColumnId, options);
   }
 

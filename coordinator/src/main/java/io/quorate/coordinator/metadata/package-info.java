@@ -1,5 +1,5 @@
 /**
- * Cluster metadata: schema, nodes and token ownership, as one immutable value with an epoch.
+ * Cluster metadata: schema, roles, nodes and token ownership, as one immutable value with an epoch.
  *
  * <ul>
  *   <li>{@link io.quorate.coordinator.metadata.ClusterMetadata}: the value; {@code apply} returns
@@ -17,7 +17,8 @@
  *   <li>{@link io.quorate.coordinator.metadata.KeyspaceMetadata}, {@link
  *       io.quorate.coordinator.metadata.TableMetadata}, {@link
  *       io.quorate.coordinator.metadata.ColumnMetadata}, {@link
- *       io.quorate.coordinator.metadata.TableOptions}: keyspaces, tables, columns and options.
+ *       io.quorate.coordinator.metadata.TableOptions}: keyspaces, tables, columns and options. A
+ *       column may have a {@link io.quorate.coordinator.metadata.ColumnMask}.
  *   <li>{@code UserTypes}: finds and replaces user types inside other types.
  * </ul>
  *

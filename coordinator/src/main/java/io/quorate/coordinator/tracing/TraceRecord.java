@@ -37,6 +37,9 @@ public record TraceRecord(
     List<Event> events) {
   public static final int RUNNING = -1;
 
+  /** The parameter with the name of the client's role. */
+  public static final String ROLE = "role";
+
   /** Longer texts are cut, so that each fits into a message and a line. */
   private static final int MAX_TEXT_LENGTH = 4_000;
 
@@ -117,5 +120,10 @@ public record TraceRecord(
     byte[] bytes = new byte[length];
     in.readBytes(bytes);
     return bytes;
+  }
+
+  /** Returns the role of the client; empty if the client has not logged in. */
+  public String role() {
+    return parameters.getOrDefault(ROLE, "");
   }
 }

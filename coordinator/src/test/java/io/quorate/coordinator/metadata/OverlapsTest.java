@@ -420,7 +420,8 @@ class OverlapsTest {
           keyspaces,
           new Topology(topology.nodes(), transitions, epoch, topology.removed()),
           now.features(),
-          now.repairRounds());
+          now.repairRounds(),
+          now.roles());
     }
 
     /**
