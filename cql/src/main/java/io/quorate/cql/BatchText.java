@@ -2,7 +2,9 @@ package io.quorate.cql;
 
 import io.quorate.coordinator.metadata.TableMetadata;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Describes a batch that a client has sent as several statements. */
 record BatchText(List<PreparedStatement> statements) implements ExecutedStatement {
@@ -11,6 +13,21 @@ record BatchText(List<PreparedStatement> statements) implements ExecutedStatemen
 
   /** A short batch can name a long prepared statement many times. */
   private static final int SHOWN_LENGTH = 500;
+
+  @Override
+  public Subject subject() {
+    return Subject.ROWS;
+  }
+
+  @Override
+  public @Nullable String keyspace() {
+    return statements.isEmpty() ? null : statements.getFirst().keyspace();
+  }
+
+  @Override
+  public boolean usesAny(Set<String> keyspaces) {
+    return statements.stream().anyMatch(statement -> statement.usesAny(keyspaces));
+  }
 
   @Override
   public String text() {

@@ -1,5 +1,7 @@
 package io.quorate.cql;
 
+import io.quorate.coordinator.metadata.TableMetadata;
+import io.quorate.coordinator.roles.Permission;
 import io.quorate.protocol.types.BigEndian;
 import io.quorate.protocol.types.ByteComparable;
 import io.quorate.protocol.types.ByteSink;
@@ -106,6 +108,20 @@ sealed interface ColumnValue {
         values[i] = arguments.get(i).bytes(row);
       }
       return function.apply(row.context(), values);
+    }
+  }
+
+  /** A value of a table with masks, which depends on the permission {@code UNMASK}. */
+  record Masked(TableMetadata table, ColumnValue clear, ColumnValue masked) implements ColumnValue {
+    @Override
+    public CqlType type() {
+      return clear.type();
+    }
+
+    @Override
+    public byte @Nullable [] bytes(RowBuffer row) {
+      boolean isClear = Authorization.has(row.context().access(), Permission.UNMASK, table);
+      return (isClear ? clear : masked).bytes(row);
     }
   }
 

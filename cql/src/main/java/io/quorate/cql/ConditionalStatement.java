@@ -305,7 +305,8 @@ final class ConditionalStatement implements SerialStatement {
       List<ColumnValue> columns = new ArrayList<>();
       columns.add(new ColumnValue.Fixed(Scalar.BOOLEAN, applied));
       for (int slot = 0; slot < shown.size(); slot++) {
-        columns.add(new ColumnValue.Plain(shown.get(slot).type(), slot));
+        ColumnMetadata column = shown.get(slot);
+        columns.add(Masks.visible(table, column, new ColumnValue.Plain(column.type(), slot)));
       }
       while (source.next()) {
         rows.add(columns, buffer);

@@ -279,6 +279,9 @@ final class Descriptions {
       if (column.kind() == ColumnMetadata.Kind.STATIC) {
         out.append(" static");
       }
+      if (column.mask() != null) {
+        out.append(' ').append(Masks.clause(column.mask(), column.type()));
+      }
       if (simpleKey && column.isPrimaryKey()) {
         out.append(" PRIMARY KEY");
       }

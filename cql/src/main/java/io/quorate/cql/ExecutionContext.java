@@ -1,6 +1,7 @@
 package io.quorate.cql;
 
 import io.quorate.coordinator.Coordinator;
+import io.quorate.coordinator.roles.Access;
 import io.quorate.coordinator.tracing.Trace;
 import io.quorate.environment.Clock;
 import io.quorate.environment.MemoryBudget;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class ExecutionContext {
   private final NodeServices node;
   private final MemoryBudget.Account memory;
+  private final Access access;
   private final QueryParameters parameters;
   private final BoundValues values;
   private final long nowSeconds;
@@ -51,16 +53,19 @@ final class ExecutionContext {
    * Creates the context of a request.
    *
    * @param memory the memory account for the rows of the result
+   * @param access the permissions of the client
    * @param receiver the receiver of the response
    */
   ExecutionContext(
       NodeServices node,
       MemoryBudget.Account memory,
+      Access access,
       QueryParameters parameters,
       ResponseReceiver receiver) {
     this(
         node.of(receiver, parameters.causalContext()),
         memory,
+        access,
         parameters,
         parameters.values(),
         QueryParameters.NO_TIMESTAMP,
@@ -75,6 +80,7 @@ final class ExecutionContext {
   private ExecutionContext(
       NodeServices node,
       MemoryBudget.Account memory,
+      Access access,
       QueryParameters parameters,
       BoundValues values,
       long timestampMicros,
@@ -84,6 +90,7 @@ final class ExecutionContext {
       ResponseReceiver receiver) {
     this.node = node;
     this.memory = memory;
+    this.access = access;
     this.parameters = parameters;
     this.values = values;
     this.timestampMicros = timestampMicros;
@@ -96,17 +103,30 @@ final class ExecutionContext {
   /** Returns a context with the same time for another statement of a batch. */
   ExecutionContext withValues(BoundValues others) {
     return new ExecutionContext(
-        node, memory, parameters, others, stamp(), nowSeconds, elementIds, changeSize, receiver);
+        node,
+        memory,
+        access,
+        parameters,
+        others,
+        stamp(),
+        nowSeconds,
+        elementIds,
+        changeSize,
+        receiver);
   }
 
   /** Returns a context for the evaluation of a conditional update at a given time. */
   ExecutionContext at(long micros, long seconds, ElementIds ids, ChangeSize size) {
     return new ExecutionContext(
-        node, memory, parameters, values, micros, seconds, ids, size, receiver);
+        node, memory, access, parameters, values, micros, seconds, ids, size, receiver);
   }
 
   MemoryBudget.Account memory() {
     return memory;
+  }
+
+  Access access() {
+    return access;
   }
 
   QueryParameters parameters() {

@@ -56,8 +56,12 @@ sealed interface Plan {
     }
   }
 
-  /** A statement without a plan, which is checked when it is executed. */
-  record Direct(Statement statement) implements Plan {
+  /**
+   * A statement without a plan, which is checked when it is executed.
+   *
+   * @param text the statement for logs, without its password
+   */
+  record Direct(Statement statement, String text) implements Plan {
     @Override
     public List<TableMetadata> tables() {
       return List.of();

@@ -21,7 +21,10 @@ final class Planner {
   static PreparedStatement prepare(String query, Schema schema) {
     CqlText.Parsed parsed = CqlText.parse(query);
     Markers markers = new Markers(parsed.markerCount());
-    Plan plan = plan(parsed.statement(), schema, markers);
+    if (parsed.statement() instanceof Statement.SchemaStatement && parsed.markerCount() > 0) {
+      throw RequestException.invalid("A change of the schema cannot have bind markers");
+    }
+    Plan plan = plan(parsed.statement(), query, schema, markers);
     return new PreparedStatement(
         schema.metadata().schemaVersion(),
         PreparedStatement.id(query, schema.currentKeyspace()),
@@ -50,17 +53,20 @@ final class Planner {
         table.partitionKey().stream().map(ColumnMetadata::name).toList());
   }
 
-  private static Plan plan(Statement statement, Schema schema, Markers markers) {
+  private static Plan plan(Statement statement, String query, Schema schema, Markers markers) {
     return switch (statement) {
       case Statement.Select select -> select(select, schema, markers);
       case Statement.Modification modification ->
           new Plan.Write(modification(modification, schema, markers));
       case Statement.Batch batch -> batch(batch, schema, markers);
       case Statement.Unsupported unsupported -> throw RequestException.notYet(unsupported.what());
-      case Statement.Truncate truncate -> new Plan.Direct(truncate);
-      case Statement.Use use -> new Plan.Direct(use);
-      case Statement.Describe describe -> new Plan.Direct(describe);
-      case Statement.SchemaStatement change -> new Plan.Direct(change);
+      case Statement.Truncate _,
+          Statement.Use _,
+          Statement.Describe _,
+          Statement.SchemaStatement _,
+          Statement.RoleChange _,
+          Statement.RoleListing _ ->
+          new Plan.Direct(statement, CqlText.withoutSecrets(query));
     };
   }
 

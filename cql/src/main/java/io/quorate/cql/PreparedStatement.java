@@ -2,10 +2,12 @@ package io.quorate.cql;
 
 import io.quorate.coordinator.metadata.ClusterMetadata;
 import io.quorate.coordinator.metadata.TableMetadata;
+import io.quorate.cql.parser.Statement;
 import io.quorate.protocol.Md5;
 import io.quorate.protocol.ResultMetadata;
 import io.quorate.protocol.types.ByteSink;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -42,8 +44,27 @@ record PreparedStatement(
   }
 
   @Override
+  public Subject subject() {
+    return switch (plan) {
+      case Plan.Read _, Plan.Write _, Plan.WriteBatch _ -> Subject.ROWS;
+      case Plan.ReadVirtual _ -> Subject.OTHER;
+      case Plan.Direct direct ->
+          switch (direct.statement()) {
+            case Statement.SchemaStatement _, Statement.Truncate _ -> Subject.SCHEMA;
+            case Statement.RoleChange _ -> Subject.ROLES;
+            default -> Subject.OTHER;
+          };
+    };
+  }
+
+  @Override
+  public boolean usesAny(Set<String> keyspaces) {
+    return plan.tables().stream().anyMatch(table -> keyspaces.contains(table.keyspace()));
+  }
+
+  @Override
   public String text() {
-    return query;
+    return plan instanceof Plan.Direct direct ? direct.text() : query;
   }
 
   @Override

@@ -5,6 +5,8 @@ import io.quorate.coordinator.Coordinator.TableMutation;
 import io.quorate.coordinator.RequestFailure;
 import io.quorate.coordinator.SerialStatement;
 import io.quorate.coordinator.metadata.TableMetadata;
+import io.quorate.coordinator.roles.Access;
+import io.quorate.coordinator.roles.Permission;
 import io.quorate.coordinator.tracing.Trace;
 import io.quorate.cql.parser.Statement;
 import io.quorate.cql.parser.SyntaxException;
@@ -59,6 +61,7 @@ public final class QueryProcessor {
   private final Timeouts timeouts;
   private final ExecutionContext.NodeServices services;
   private final SchemaChanges schemaChanges;
+  private final RoleChanges roleChanges;
   private final PreparedStatements prepared;
   private final ConditionalUpdates conditionalUpdates;
 
@@ -80,6 +83,7 @@ public final class QueryProcessor {
       SystemTables system,
       Shards shards,
       Executor largeRequests,
+      Passwords passwords,
       Clock clock,
       Randomness random,
       int maxStatementLength,
@@ -94,6 +98,7 @@ public final class QueryProcessor {
     this.services =
         new ExecutionContext.NodeServices(coordinator, clock, random, new TimeUuids(clock, random));
     this.schemaChanges = new SchemaChanges(coordinator, system, random);
+    this.roleChanges = new RoleChanges(coordinator, passwords, clock, random);
     this.prepared = new PreparedStatements(coordinator, system);
     this.conditionalUpdates = new ConditionalUpdates(services);
   }
@@ -104,6 +109,11 @@ public final class QueryProcessor {
    * @param answer takes the first answer; a request that meets a bug may give a second one
    */
   public void process(Request request, ClientState client, ResponseReceiver answer) {
+    Response refusal = client.admit(coordinator.metadata().roles(), services.clock());
+    if (refusal != null) {
+      answer.accept(refusal);
+      return;
+    }
     switch (request) {
       case Request.Query query -> query(query, client, answer);
       case Request.Prepare prepare -> prepare(prepare, client, answer);
@@ -194,14 +204,14 @@ public final class QueryProcessor {
       ClientState client,
       ResponseReceiver answer) {
     answer.executes(statements.size() == 1 ? statements.getFirst() : new BatchText(statements));
-    ExecutionContext context =
-        new ExecutionContext(services, client.memory(), request.parameters(), answer);
+    ExecutionContext context = context(request.parameters(), client, answer);
     List<ModificationPlan> modifications = new ArrayList<>(statements.size());
     for (PreparedStatement statement : statements) {
       if (!(statement.plan() instanceof Plan.Write write)) {
         throw RequestException.invalid(
             "Invalid statement in batch: only UPDATE, INSERT and DELETE statements are allowed.");
       }
+      Authorization.check(write, context.access());
       modifications.add(write.modification());
     }
     Planner.checkCounters(
@@ -338,6 +348,12 @@ public final class QueryProcessor {
     return request.startNanos(services.clock()) + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
   }
 
+  private ExecutionContext context(
+      QueryParameters parameters, ClientState client, ResponseReceiver answer) {
+    Access access = client.access(coordinator.metadata().roles());
+    return new ExecutionContext(services, client.memory(), access, parameters, answer);
+  }
+
   private void run(
       PreparedStatement statement,
       QueryParameters given,
@@ -347,14 +363,15 @@ public final class QueryProcessor {
     answer.executes(statement);
     BoundValues values = checked(statement, given.values());
     QueryParameters parameters = values == given.values() ? given : given.withValues(values);
-    ExecutionContext context = new ExecutionContext(services, client.memory(), parameters, answer);
+    ExecutionContext context = context(parameters, client, answer);
+    Authorization.check(statement.plan(), context.access());
     if (isConditional(statement)) {
       boolean isBatch = statement.plan() instanceof Plan.WriteBatch;
       decide(List.of(statement), List.of(values), isBatch, context, answer);
       return;
     }
     switch (statement.plan()) {
-      case Plan.Read read -> read(read.select(), context, knownMetadata, answer);
+      case Plan.Read read -> read(read.select(), context, knownMetadata, client, answer);
       case Plan.ReadVirtual virtual ->
           VirtualExecution.start(
               virtual.select(),
@@ -385,6 +402,7 @@ public final class QueryProcessor {
       SelectPlan plan,
       ExecutionContext context,
       @Nullable Md5 knownMetadata,
+      ClientState client,
       ResponseReceiver answer) {
     ConsistencyLevel level = context.parameters().consistency();
     answer.begins(plan.isByKey() ? RequestKind.READ : RequestKind.RANGE, level);
@@ -394,7 +412,7 @@ public final class QueryProcessor {
       checkSerialRead(context, plan.isByKey() && keys.size() <= 1);
     }
     if (!plan.isByKey()) {
-      scan(plan, context, knownMetadata, answer);
+      scan(plan, context, knownMetadata, client, answer);
       return;
     }
     long deadlineNanos = deadlineNanos(answer, timeouts.readMillis());
@@ -428,6 +446,7 @@ public final class QueryProcessor {
       SelectPlan plan,
       ExecutionContext context,
       @Nullable Md5 knownMetadata,
+      ClientState client,
       ResponseReceiver answer) {
     refuseCausality(context, "A read without a partition key");
     long deadlineNanos = deadlineNanos(timeouts.rangeMillis());
@@ -441,7 +460,7 @@ public final class QueryProcessor {
               }
               SelectExecution.start(plan, List.of(), context, deadlineNanos, knownMetadata, last);
             },
-            answer);
+            client.admitScan(answer));
   }
 
   /** Passes a result to another shard. Its size is counted while it waits there. */
@@ -529,8 +548,10 @@ public final class QueryProcessor {
           for (int i = 0; i < statements.size(); i++) {
             values.add(checked(statements.get(i), received.batch().statements().get(i).values()));
           }
+          // The node that has forwarded the statement has checked the permissions.
           ExecutionContext context =
-              new ExecutionContext(services, forwarded, parameters, response -> {});
+              new ExecutionContext(
+                  services, forwarded, Access.ANONYMOUS, parameters, response -> {});
           answer.succeeded(new ConditionalStatement(statements, values, context, received.key()));
         });
   }
@@ -629,13 +650,18 @@ public final class QueryProcessor {
       }
       case Statement.Truncate truncate -> {
         TableMetadata table = schema.table(truncate.table());
+        Authorization.require(context.access(), Permission.MODIFY, table);
         coordinator.truncate(
             table, deadlineNanos(timeouts.truncateMillis()), new WriteAnswer(answer));
       }
       case Statement.Describe describe ->
           answer.accept(Descriptions.describe(describe, schema, context));
       case Statement.SchemaStatement change ->
-          schemaChanges.run(change, schema, deadlineNanos(timeouts.schemaMillis()), answer);
+          schemaChanges.run(change, schema, client, deadlineNanos(timeouts.schemaMillis()), answer);
+      case Statement.RoleChange change ->
+          roleChanges.run(change, schema, client, deadlineNanos(timeouts.schemaMillis()), answer);
+      case Statement.RoleListing listing ->
+          answer.accept(new RoleListings(schema, context.access()).list(listing));
       case Statement.Select select -> throw planned();
       case Statement.Modification modification -> throw planned();
       case Statement.Batch batch -> throw planned();

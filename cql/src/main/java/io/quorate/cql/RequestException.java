@@ -28,6 +28,18 @@ final class RequestException extends RuntimeException {
     return new RequestException(ErrorCode.CONFIG_ERROR, message, new ErrorDetails.None());
   }
 
+  static RequestException unauthorized(String message) {
+    return new RequestException(ErrorCode.UNAUTHORIZED, message, new ErrorDetails.None());
+  }
+
+  /** Refuses a request because its role has reached a limit. */
+  static RequestException overLimit(String role, int limit, String what) {
+    return new RequestException(
+        ErrorCode.OVERLOADED,
+        "The role " + role + " may have at most " + limit + " " + what + " on this node",
+        new ErrorDetails.None());
+  }
+
   static RequestException notYet(String what) {
     return invalid(what + " is not supported yet");
   }

@@ -1,12 +1,15 @@
 package io.quorate.cql;
 
 import io.quorate.coordinator.metadata.ColumnMetadata;
+import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.cql.parser.Relation;
 import io.quorate.protocol.types.CqlType;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +57,19 @@ record Restrictions(
         upperToken,
         clustering.stream().map(each -> each.evaluated(context)).toList(),
         filters);
+  }
+
+  /** Returns the restricted columns. A range of tokens restricts the whole partition key. */
+  List<ColumnMetadata> columns(TableMetadata table) {
+    Set<ColumnMetadata> columns = new LinkedHashSet<>();
+    for (ColumnMetadata column : table.partitionKey()) {
+      if (hasTokenRange() || partitionKey.containsKey(column.position())) {
+        columns.add(column);
+      }
+    }
+    clustering.forEach(restriction -> columns.addAll(restriction.columns()));
+    filters.forEach(filter -> columns.add(filter.column()));
+    return List.copyOf(columns);
   }
 
   boolean hasTokenRange() {

@@ -3,6 +3,7 @@ package io.quorate.cql;
 import io.quorate.coordinator.metadata.ClusterMetadata;
 import io.quorate.coordinator.metadata.KeyspaceMetadata;
 import io.quorate.coordinator.metadata.TableMetadata;
+import io.quorate.coordinator.roles.Resource;
 import io.quorate.cql.parser.QualifiedName;
 import io.quorate.cql.system.SystemTables;
 import io.quorate.cql.system.VirtualTable;
@@ -55,6 +56,24 @@ record Schema(ClusterMetadata metadata, SystemTables system, @Nullable String cu
       throw RequestException.invalid("table " + name.name() + " does not exist");
     }
     return table;
+  }
+
+  /** Adds the current keyspace to a table that was named without a keyspace. */
+  Resource qualified(Resource resource) {
+    return resource.kind() == Resource.Kind.TABLE && resource.keyspace().isEmpty()
+        ? Resource.table(keyspaceOf(new QualifiedName(null, resource.name())), resource.name())
+        : resource;
+  }
+
+  boolean has(Resource resource) {
+    return switch (resource.kind()) {
+      case ALL_KEYSPACES, ALL_ROLES, ALL_NODES -> true;
+      case KEYSPACE, ALL_TABLES -> hasKeyspace(resource.keyspace());
+      case TABLE ->
+          metadata.table(resource.keyspace(), resource.name()) != null
+              || system.table(resource.keyspace(), resource.name()) != null;
+      case ROLE -> metadata.roles().named(resource.name()) != null;
+    };
   }
 
   /** The user types that can be used in {@code keyspace}. */

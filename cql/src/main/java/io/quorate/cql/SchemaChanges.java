@@ -12,6 +12,7 @@ import io.quorate.coordinator.metadata.NodeInfo;
 import io.quorate.coordinator.metadata.Replication;
 import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.coordinator.metadata.TableOptions;
+import io.quorate.coordinator.roles.Access;
 import io.quorate.cql.parser.QualifiedName;
 import io.quorate.cql.parser.Statement;
 import io.quorate.cql.system.SystemTables;
@@ -61,24 +62,28 @@ final class SchemaChanges {
   void run(
       Statement.SchemaStatement statement,
       Schema schema,
+      ClientState client,
       long deadlineNanos,
       Consumer<Response> answer) {
-    attempt(statement, schema, deadlineNanos, answer, 1);
+    attempt(statement, schema, client, deadlineNanos, answer, 1);
   }
 
   private void attempt(
       Statement.SchemaStatement statement,
       Schema schema,
+      ClientState client,
       long deadlineNanos,
       Consumer<Response> answer,
       int attempt) {
+    Access access = client.access(schema.metadata().roles());
+    Authorization.check(statement, schema, access);
     Planned planned = plan(statement, schema);
     if (planned == null) {
       answer.accept(Response.VoidResult.INSTANCE);
       return;
     }
     coordinator.change(
-        planned.change(),
+        withCreator(planned.change(), access),
         deadlineNanos,
         new Answer<ChangeOutcome, RequestFailure>() {
           @Override
@@ -112,7 +117,8 @@ final class SchemaChanges {
             }
             try {
               Schema newer = new Schema(coordinator.metadata(), system, schema.currentKeyspace());
-              SchemaChanges.this.attempt(statement, newer, deadlineNanos, answer, attempt + 1);
+              SchemaChanges.this.attempt(
+                  statement, newer, client, deadlineNanos, answer, attempt + 1);
             } catch (RequestException e) {
               answer.accept(e.response());
             }
@@ -123,6 +129,16 @@ final class SchemaChanges {
             answer.accept(failure.response());
           }
         });
+  }
+
+  /** The role that creates a keyspace or a table gets all permissions on it. */
+  private static MetadataChange withCreator(MetadataChange change, Access access) {
+    boolean creates =
+        change instanceof MetadataChange.CreateKeyspace
+            || change instanceof MetadataChange.CreateTable;
+    return creates && !access.name().isEmpty()
+        ? new MetadataChange.CreateAs(access.name(), change)
+        : change;
   }
 
   private static List<String> warnings(MetadataChange change, ClusterMetadata now) {
@@ -282,6 +298,7 @@ final class SchemaChanges {
           "A table with counters can be created once all nodes run a version that supports them");
     }
     checkTimeToLive(table);
+    checkMasks(table, schema);
     return new Planned(
         new MetadataChange.CreateTable(table, create.ifNotExists()),
         new SchemaChange(Change.CREATED, Target.TABLE, keyspace, table.name()));
@@ -310,15 +327,25 @@ final class SchemaChanges {
           case Statement.RenameColumns rename -> TableColumns.renamed(before, rename);
           case Statement.AlterColumnType type ->
               throw RequestException.invalid("Altering column types is no longer supported");
+          case Statement.MaskColumn mask ->
+              TableColumns.masked(before, mask, schema.userTypes(keyspace));
           case Statement.SetOptions set ->
               before.withOptions(TableProperties.apply(set.properties(), before.options()));
         };
     checkTimeToLive(after);
+    checkMasks(after, schema);
     return after.equals(before)
         ? null
         : new Planned(
             new MetadataChange.AlterTable(before, after),
             new SchemaChange(Change.UPDATED, Target.TABLE, keyspace, before.name()));
+  }
+
+  private static void checkMasks(TableMetadata table, Schema schema) {
+    if (table.hasMasks() && !schema.metadata().isKnownToAll(Feature.ROLES)) {
+      throw RequestException.invalid(
+          "Columns can be masked when all nodes run this version; upgrade the others first");
+    }
   }
 
   private static void checkTimeToLive(TableMetadata table) {

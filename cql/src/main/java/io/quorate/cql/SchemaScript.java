@@ -114,7 +114,9 @@ public final class SchemaScript {
         + Identifiers.quoteIfNeeded(column.name())
         + " "
         + column.type()
-        + (column.kind() == ColumnMetadata.Kind.STATIC ? " static;" : ";");
+        + (column.kind() == ColumnMetadata.Kind.STATIC ? " static" : "")
+        + (column.mask() == null ? "" : " " + Masks.clause(column.mask(), column.type()))
+        + ";";
   }
 
   private static String alter(TableMetadata table) {

@@ -116,7 +116,12 @@ record Selection(
 
     private ColumnValue plain(ColumnMetadata column) {
       selected.add(column);
-      return new ColumnValue.Plain(column.type(), layout.slot(column));
+      return visible(column);
+    }
+
+    private ColumnValue visible(ColumnMetadata column) {
+      return Masks.visible(
+          table, column, new ColumnValue.Plain(column.type(), layout.slot(column)));
     }
 
     private static boolean hasAggregate(Selector selector) {
@@ -210,6 +215,9 @@ record Selection(
       if (isAggregateName(call.function())) {
         return aggregate(call);
       }
+      if (Masks.isMask(call.function()) && !call.arguments().isEmpty()) {
+        return mask(call);
+      }
       List<ColumnValue> arguments = call.arguments().stream().map(this::value).toList();
       if (call.function().replace("_", "").equals("tojson") && arguments.size() == 1) {
         return new ColumnValue.Applied(Functions.toJson(arguments.get(0).type()), arguments);
@@ -224,6 +232,20 @@ record Selection(
         throw noSuchSignature(call);
       }
       return new ColumnValue.Applied(function, arguments);
+    }
+
+    private ColumnValue mask(Selector.Call call) {
+      Selector first = call.arguments().getFirst();
+      List<Term> arguments = new ArrayList<>();
+      for (Selector argument : call.arguments().subList(1, call.arguments().size())) {
+        if (!(argument instanceof Selector.Literal literal)) {
+          throw RequestException.notYet("An argument of a mask that is not a literal");
+        }
+        arguments.add(literal.literal());
+      }
+      ColumnValue value = value(first);
+      return Masks.applied(
+          Masks.plan(call.function(), first.toString(), value.type(), arguments, userTypes), value);
     }
 
     private int cellSlot(Selector.Call call, String shownName) {
@@ -256,7 +278,14 @@ record Selection(
             "The token function arguments must be in the partition key order: "
                 + String.join(", ", keyNames));
       }
-      return new ColumnValue.Token();
+      List<ColumnMetadata> key = table.partitionKey();
+      if (key.stream().allMatch(column -> column.mask() == null)) {
+        return new ColumnValue.Token();
+      }
+      // With the true token, a client could check its guesses of a masked key.
+      return new ColumnValue.Applied(
+          Functions.token(key.stream().map(ColumnMetadata::type).toList()),
+          key.stream().map(this::visible).toList());
     }
 
     private ColumnValue cast(Selector.Cast cast) {

@@ -4,15 +4,18 @@ import io.quorate.coordinator.metadata.ColumnMetadata;
 import io.quorate.coordinator.metadata.ColumnMetadata.Kind;
 import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.cql.parser.Statement;
+import io.quorate.cql.parser.Term;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.StoredValues;
 import io.quorate.protocol.types.TypeParser;
 import io.quorate.protocol.types.TypeSize;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Computes the columns for CREATE TABLE and ALTER TABLE. Stateless. */
 final class TableColumns {
@@ -72,6 +75,10 @@ final class TableColumns {
           new ColumnMetadata(
               name, type, isStatic ? Kind.STATIC : Kind.REGULAR, -1, false, columns.size()));
     });
+    Map<String, Term.@Nullable Call> masks = new HashMap<>();
+    create.columns().forEach(column -> masks.put(column.name(), column.mask()));
+    columns.replaceAll(
+        column -> column.withMask(Masks.ofColumn(masks.get(column.name()), column, userTypes)));
     return columns;
   }
 
@@ -199,8 +206,30 @@ final class TableColumns {
           dropped != null && keepsRows
               ? after.withColumnAgain(dropped, type)
               : after.withColumn(column.name(), type, kind);
+      if (column.mask() != null) {
+        after =
+            masked(after, new Statement.MaskColumn(false, column.name(), column.mask()), userTypes);
+      }
     }
     return after;
+  }
+
+  /** Sets or removes the mask of a column. */
+  static TableMetadata masked(
+      TableMetadata before, Statement.MaskColumn change, TypeParser.UserTypes userTypes) {
+    ColumnMetadata column = before.column(change.column());
+    if (column == null) {
+      if (change.ifExists()) {
+        return before;
+      }
+      throw RequestException.invalid(
+          "Column with name '%s' doesn't exist on table '%s'"
+              .formatted(change.column(), before.name()));
+    }
+    List<ColumnMetadata> columns = new ArrayList<>(before.columns());
+    columns.set(
+        columns.indexOf(column), column.withMask(Masks.ofColumn(change.mask(), column, userTypes)));
+    return before.withColumns(columns);
   }
 
   private static void checkCompatible(ColumnMetadata dropped, CqlType type, Kind kind) {

@@ -1,6 +1,8 @@
 package io.quorate.cql;
 
 import io.quorate.coordinator.metadata.ColumnMetadata;
+import io.quorate.coordinator.roles.Access;
+import io.quorate.coordinator.roles.Permission;
 import io.quorate.cql.parser.Relation.Operator;
 import io.quorate.cql.system.VirtualTable;
 import io.quorate.environment.Answer;
@@ -66,7 +68,12 @@ final class VirtualExecution {
         selection.aggregates().stream().map(Aggregate::begin).toList();
     long limit = SelectPlan.limit(plan.limit(), "LIMIT", context);
     ResultRows rows = new ResultRows();
+    Access access = context.access();
+    boolean seesAll = Authorization.has(access, Permission.SELECT, table.metadata());
     for (VirtualTable.Row virtual : virtualRows) {
+      if (!seesAll && !virtual.isOpenTo(access.name())) {
+        continue;
+      }
       for (int slot = 0; slot < positions.length; slot++) {
         row.set(slot, virtual.value(positions[slot]));
       }

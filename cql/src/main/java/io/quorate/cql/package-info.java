@@ -22,6 +22,10 @@
  *       filters them, and {@code SelectedRows} collects, aggregates or sorts them.
  *   <li>{@code SchemaChanges}, {@code TableColumns}, {@code TableProperties}, {@code
  *       KeyspaceOptions}: schema changes. {@code Descriptions}: DESCRIBE.
+ *   <li>{@code Authorization}: the permissions that statements need. {@code Masks}: hides the
+ *       values of masked columns.
+ *   <li>{@code RoleChanges}, {@code RolePlanner}, {@code RoleSettings}: CREATE ROLE, GRANT and the
+ *       like. {@code RoleListings}: LIST. {@link io.quorate.cql.Passwords}: hashes passwords.
  * </ul>
  *
  * <p>Invariant: plans are immutable and contain no bound values. The state of an execution is in

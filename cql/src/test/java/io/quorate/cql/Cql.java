@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /** A client of a query processor, with a coordinator in memory. Statements and results are text. */
 final class Cql {
   final FakeCoordinator coordinator = new FakeCoordinator();
-  final ClientState client = new ClientState(new MemoryBudget(64 << 20).open());
+  final ClientState client = new ClientState(new MemoryBudget(64 << 20).open(), null);
   final TestShards shards = new TestShards(2);
   final QueryProcessor processor;
   long wallSeconds = 1_000_000;
@@ -65,6 +65,7 @@ final class Cql {
         new SystemTables(coordinator, "test cluster"),
         shards.shards(),
         Runnable::run,
+        new Passwords(shards.shards(), Runnable::run, randomness),
         clock,
         randomness,
         1 << 20,

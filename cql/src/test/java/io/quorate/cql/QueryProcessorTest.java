@@ -617,7 +617,7 @@ class QueryProcessorTest {
   void anAnswerWithinTheMemoryOfItsConnectionIsAccepted() {
     cql.run("CREATE TABLE large (k int PRIMARY KEY, v text)");
     MemoryBudget budget = new MemoryBudget(300_000); // a connection may use half of it
-    ClientState client = new ClientState(budget.open());
+    ClientState client = new ClientState(budget.open(), null);
     client.use("ks");
     for (int k = 0; k < 10; k++) {
       cql.execute("INSERT INTO large (k, v) VALUES (?, ?)", k, "x".repeat(100_000));

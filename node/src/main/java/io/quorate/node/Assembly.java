@@ -15,6 +15,7 @@ import io.quorate.coordinator.metadata.KeyspaceMetadata;
 import io.quorate.coordinator.metadata.NodeInfo;
 import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.coordinator.tracing.Tracing;
+import io.quorate.cql.Passwords;
 import io.quorate.cql.QueryProcessor;
 import io.quorate.cql.Timeouts;
 import io.quorate.cql.system.SystemTables;
@@ -26,6 +27,9 @@ import io.quorate.gossip.GossipConfig;
 import io.quorate.gossip.Member;
 import io.quorate.gossip.Membership;
 import io.quorate.hintedhandoff.HintConfig;
+import io.quorate.node.access.AuditLog;
+import io.quorate.node.access.Authenticator;
+import io.quorate.node.access.LoginStart;
 import io.quorate.node.admin.Encryption;
 import io.quorate.node.admin.Tasks;
 import io.quorate.node.canary.Canaries;
@@ -128,9 +132,14 @@ final class Assembly {
 
   /**
    * @param lastRound the last repair round that this node has closed
+   * @param superuserPassword the configured password for the first superuser; null for none
    * @param tasks receives long-running tasks
    */
-  NodeParts make(StorageEngine engine, ClosedRound lastRound, Tasks tasks) {
+  NodeParts make(
+      StorageEngine engine,
+      ClosedRound lastRound,
+      @Nullable String superuserPassword,
+      Tasks tasks) {
     RaftMetadataRing ring = new RaftMetadataRing(environment, shard, preparation(engine));
     Internode internode = new Internode(environment, () -> ring.metadata().epoch());
     KnownAddresses known = new KnownAddresses(config);
@@ -193,7 +202,20 @@ final class Assembly {
             requestMemory.open(),
             new Tracing(
                 self.hostId(), identity.generation(), environment.clock(), environment.random()));
-    Queries queries = new Queries(environment, ring, queryProcessor(coordinator));
+    Passwords passwords =
+        new Passwords(
+            environment.shards(),
+            environment.background().serial("passwords"),
+            environment.random());
+    AccessConfig access = config.security().access();
+    AuditLog audit = new AuditLog(environment, access.audit());
+    Authenticator authenticator =
+        access.allowsAnonymous()
+            ? null
+            : new Authenticator(environment, ring, config.datacenter(), passwords, audit);
+    Queries queries =
+        new Queries(
+            environment, ring, queryProcessor(coordinator, passwords), authenticator, audit);
     Clients clients =
         new Clients(
             environment,
@@ -282,6 +304,10 @@ final class Assembly {
         coordinator,
         new LoggedBatches(
             batchLog, shard, coordinator, environment.clock(), config.writeTimeoutMillis()),
+        authenticator == null
+            ? null
+            : new LoginStart(environment, ring, passwords, authenticator, superuserPassword),
+        audit,
         queries,
         clients,
         streamings,
@@ -310,18 +336,19 @@ final class Assembly {
         : new SchemaFollower(engine, shard)::prepare;
   }
 
-  private QueryProcessor queryProcessor(RingCoordinator coordinator) {
-    QueryProcessor queries = newQueryProcessor(coordinator);
+  private QueryProcessor queryProcessor(RingCoordinator coordinator, Passwords passwords) {
+    QueryProcessor queries = newQueryProcessor(coordinator, passwords);
     coordinator.decodeWith(queries::decode);
     return queries;
   }
 
-  private QueryProcessor newQueryProcessor(RingCoordinator coordinator) {
+  private QueryProcessor newQueryProcessor(RingCoordinator coordinator, Passwords passwords) {
     return new QueryProcessor(
         coordinator,
         new SystemTables(coordinator, config.clusterName()),
         environment.shards(),
         environment.background().serial("large-requests"),
+        passwords,
         environment.clock(),
         environment.random(),
         config.requestLimits().maxStatementLength(),

@@ -44,7 +44,7 @@ final class Clients {
     this.cql =
         new CqlServer(
             environment,
-            queries::newSession,
+            queries::newAdmission,
             requestMemory,
             config.requestLimits(),
             new RequestTracer(tracing),
@@ -84,6 +84,9 @@ final class Clients {
 
   void metadataChanged(ClusterMetadata metadata) {
     MetadataEvents.between(lastMetadata, metadata).forEach(events::send);
+    if (metadata.roles().epoch() != lastMetadata.roles().epoch()) {
+      cql.rolesChanged();
+    }
     lastMetadata = metadata;
   }
 

@@ -86,7 +86,12 @@ public final class ConfigFile {
                   "encryption_key_file",
                   "encryption_key_command",
                   "allow_anonymous",
-                  "superuser_password_file")));
+                  "superuser_password_file",
+                  "audit_log",
+                  "audit_directory",
+                  "audit_max_bytes",
+                  "audit_keyspaces",
+                  "audit_roles")));
 
   private static final long MAX_CANARY_INTERVAL_MILLIS = 60_000;
 
@@ -107,7 +112,7 @@ public final class ConfigFile {
   public static NodeConfig parse(String source, String yaml, Path directory, Machine machine) {
     ConfigValues values =
         new ConfigValues(source, load(source, yaml), directory, machine.variables());
-    return new ConfigFile(source, values).read(directory, machine);
+    return new ConfigFile(source, values).read(machine);
   }
 
   private static Map<String, Object> load(String source, String yaml) {
@@ -160,7 +165,7 @@ public final class ConfigFile {
         : "; did you mean '" + nearest + "'?";
   }
 
-  private NodeConfig read(Path directory, Machine machine) {
+  private NodeConfig read(Machine machine) {
     long heapBytes = machine.heapBytes();
     int cores = machine.cores();
     String listen = values.name("listen_address", "127.0.0.1");
@@ -194,7 +199,7 @@ public final class ConfigFile {
     }
     return new NodeConfig(
         values.name("cluster_name", "quorate"),
-        directory.resolve(values.text("data_directory", "data")),
+        values.path("data_directory", "data"),
         listen,
         broadcast,
         broadcastRpc,
@@ -228,7 +233,7 @@ public final class ConfigFile {
         values.number("max_hint_window_ms", 3 * 3_600_000L, 0, Long.MAX_VALUE),
         repairInterval(),
         values.number("stream_throughput", 64, 0, 1 << 30) << 20,
-        directory.resolve(values.text("backup_directory", "backups")),
+        values.path("backup_directory", "backups"),
         adminHostNames(listen, broadcast),
         replaced,
         SecurityConfig.read(values, listen));

@@ -4,8 +4,11 @@ import io.quorate.node.ConfigFile.ConfigException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -64,6 +67,19 @@ final class ConfigValues {
   @Nullable Path path(String key) {
     String path = text(key, "none");
     return path.equals("none") ? null : directory.resolve(path);
+  }
+
+  Path path(String key, String otherwise) {
+    return directory.resolve(text(key, otherwise));
+  }
+
+  /** Returns the names in a list, or in a text with commas. */
+  Set<String> names(String key) {
+    List<?> given = get(key) instanceof List<?> list ? list : List.of(text(key, "").split(","));
+    Set<String> names = new TreeSet<>();
+    given.forEach(name -> names.add(String.valueOf(name).strip()));
+    names.remove("");
+    return Collections.unmodifiableSet(names);
   }
 
   /**

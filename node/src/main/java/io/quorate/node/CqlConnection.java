@@ -3,6 +3,7 @@ package io.quorate.node;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.quorate.coordinator.tracing.Trace;
+import io.quorate.coordinator.tracing.TraceRecord;
 import io.quorate.cql.ExecutedStatement;
 import io.quorate.cql.RequestKind;
 import io.quorate.cql.ResponseReceiver;
@@ -42,8 +43,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The connection of one client. Negotiates version and compression, passes requests to the
- * processor, and writes the responses of a batch of requests together. Owned by its shard.
+ * The connection of one client. Negotiates version and compression, lets the client log in ({@link
+ * Admission}), passes requests to the processor, and writes the responses of a batch of requests
+ * together. Owned by its shard.
  *
  * <p>The memory of a connection is limited by its {@link MemoryBudget.Account}. It includes the
  * bytes of requests in progress, and of responses that the client has not read. At the limit the
@@ -74,7 +76,7 @@ final class CqlConnection implements Handler {
    */
   static final int SMALL_BYTES = 8 << 10;
 
-  /** The time in which a client must send STARTUP. */
+  /** The time in which a client must send STARTUP and log in. */
   private static final long STARTUP_SECONDS = 10;
 
   /** Greatest length of the name of a driver. The rest of it is dropped. */
@@ -114,7 +116,7 @@ final class CqlConnection implements Handler {
   private final ShardStats stats;
   private final RequestTracer tracer;
   private final SlowQueryLog slowQueries;
-  private final CqlServer.Processor.Session session;
+  private final Admission admission;
   private final MemoryBudget.Account memory;
   private final Response.Supported supported;
   private final Consumer<CqlConnection> onClosed;
@@ -134,6 +136,9 @@ final class CqlConnection implements Handler {
 
   private @Nullable ProtocolVersion version;
   private boolean started;
+
+  /** Null until the client has been admitted. */
+  private CqlServer.@Nullable Session session;
 
   /** True if the driver knows the mark of conditional statements. */
   private boolean wantsMarks;
@@ -196,7 +201,7 @@ final class CqlConnection implements Handler {
       ShardStats stats,
       RequestTracer tracer,
       SlowQueryLog slowQueries,
-      CqlServer.Processor.Session session,
+      Admission admission,
       MemoryBudget.Account memory,
       int maxFrameBytes,
       Response.Supported supported,
@@ -207,7 +212,7 @@ final class CqlConnection implements Handler {
     this.stats = stats;
     this.tracer = tracer;
     this.slowQueries = slowQueries;
-    this.session = session;
+    this.admission = admission;
     this.memory = memory;
     this.decoder = new FrameDecoder(FrameDecoder.Receives.REQUESTS, maxFrameBytes);
     this.supported = supported;
@@ -218,13 +223,17 @@ final class CqlConnection implements Handler {
             .schedule(TimeUnit.SECONDS.toNanos(STARTUP_SECONDS), this::startupTimedOut);
   }
 
-  /** Returns whether the client has sent STARTUP. */
-  boolean hasStarted() {
-    return started;
+  /** Returns whether the client has sent STARTUP, and has logged in if it must. */
+  boolean isAdmitted() {
+    return session != null;
+  }
+
+  void rolesChanged() {
+    admission.rolesChanged();
   }
 
   private void startupTimedOut() {
-    log.debug("closing {}: no STARTUP within {} s", connection.remote(), STARTUP_SECONDS);
+    log.debug("closing {}: no STARTUP and login within {} s", connection.remote(), STARTUP_SECONDS);
     end();
   }
 
@@ -272,7 +281,7 @@ final class CqlConnection implements Handler {
 
     @Override
     public boolean mayHold(int bytes) {
-      return bytes <= SMALL_BYTES || heldBytes() + bytes <= limitBytes;
+      return bytes <= SMALL_BYTES || (isAdmitted() && heldBytes() + bytes <= limitBytes);
     }
 
     @Override
@@ -348,11 +357,18 @@ final class CqlConnection implements Handler {
           envelope.stream(),
           protocolError(
               "Unexpected message " + envelope.opcode() + ", expecting STARTUP or OPTIONS"));
+    } else if (request instanceof Request.AuthResponse proof) {
+      admission.logIn(proof.token(), answer -> answerLogin(envelope, answer));
+    } else if (session == null) {
+      respond(
+          envelope.version(),
+          envelope.stream(),
+          protocolError("Unexpected message " + envelope.opcode() + ", expecting SASL_RESPONSE"));
     } else if (request instanceof Request.Register register) {
       registered.addAll(register.types());
       respond(envelope.version(), envelope.stream(), new Response.Ready());
     } else {
-      process(envelope, request);
+      process(envelope, request, session);
     }
   }
 
@@ -372,12 +388,21 @@ final class CqlConnection implements Handler {
           protocolError("Unknown compression algorithm: " + compression));
       return;
     }
-    respond(envelope.version(), envelope.stream(), new Response.Ready());
     if (started) {
+      respond(
+          envelope.version(),
+          envelope.stream(),
+          isAdmitted()
+              ? new Response.Ready()
+              : protocolError("Unexpected message STARTUP, expecting SASL_RESPONSE"));
+      return;
+    }
+    Response answer = admission.start(this::end);
+    answerLogin(envelope, answer);
+    if (answer instanceof Response.Failure) {
       return;
     }
     started = true;
-    startupTimer.cancel();
     wantsMarks = startup.options().containsKey(ConditionalMark.OPTION);
     driver = label(startup.options().get(Request.Startup.DRIVER_NAME));
     driverVersion = label(startup.options().get(Request.Startup.DRIVER_VERSION));
@@ -390,6 +415,15 @@ final class CqlConnection implements Handler {
       Compression lz4 = Compression.lz4();
       encoder.useCompression(lz4);
       decoder.expectCompression(lz4);
+    }
+  }
+
+  /** Answers a step of the login. After the last step, the client may send statements. */
+  private void answerLogin(Envelope request, Response answer) {
+    respond(request.version(), request.stream(), answer);
+    session = admission.session();
+    if (session != null) {
+      startupTimer.cancel();
     }
   }
 
@@ -406,7 +440,7 @@ final class CqlConnection implements Handler {
         && heldBytes() + (inFlight + 1) * answerBytes <= limitBytes;
   }
 
-  private void process(Envelope envelope, Request request) {
+  private void process(Envelope envelope, Request request, CqlServer.Session admitted) {
     requests++;
     if (gate.isClosed()) {
       refuse(envelope.version(), envelope.stream(), TOO_BUSY);
@@ -415,11 +449,14 @@ final class CqlConnection implements Handler {
     }
     gate.started();
     inFlight++;
-    UnderWay underWay =
-        new UnderWay(envelope, tracer.begin(envelope, request, connection.remote(), receivedNanos));
+    Trace trace = tracer.begin(envelope, request, connection.remote(), receivedNanos);
+    if (trace != null && !admission.role().isEmpty()) {
+      trace.parameter(TraceRecord.ROLE, admission.role());
+    }
+    UnderWay underWay = new UnderWay(envelope, trace);
     requestBytes += underWay.bytes;
     try {
-      session.process(request, underWay);
+      admitted.process(request, underWay);
       underWay.isInTurn = false;
     } catch (RuntimeException bug) {
       underWay.accept(FAILED);
@@ -690,6 +727,7 @@ final class CqlConnection implements Handler {
   ConnectedClient describe() {
     return new ConnectedClient(
         new Endpoint(connection.remote().getHostString(), connection.remote().getPort()),
+        admission.role(),
         connection.shard().index(),
         driver,
         driverVersion,
@@ -727,6 +765,7 @@ final class CqlConnection implements Handler {
       startupTimer.cancel();
       waiting.forEach(envelope -> requestBytes -= heldBytes(envelope));
       waiting.clear();
+      admission.closed();
       onClosed.accept(this);
     }
   }

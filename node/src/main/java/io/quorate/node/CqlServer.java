@@ -67,23 +67,23 @@ final class CqlServer {
   /** Number of times that the port was closed and some of its connections have not ended. */
   private final AtomicInteger closings = new AtomicInteger();
 
-  /** Processes the requests. */
+  /** Admits the clients, and processes their requests. */
   interface Processor {
     /**
-     * Creates a session for a new connection.
+     * Returns the admission for a new connection.
      *
      * @param memory account of the connection, which includes the rows of its responses
      */
-    Session newSession(MemoryBudget.Account memory);
+    Admission newAdmission(Connection connection, MemoryBudget.Account memory);
+  }
 
-    /** The processor's state of one connection. Used on the connection's shard only. */
-    interface Session {
-      /**
-       * @param answer called on the calling shard, possibly before the call returns. Only the first
-       *     answer counts; a request that causes an exception may give a second one
-       */
-      void process(Request request, ResponseReceiver answer);
-    }
+  /** The processor's state of one connection. Used on the connection's shard only. */
+  interface Session {
+    /**
+     * @param answer called on the calling shard, possibly before the call returns. Only the first
+     *     answer counts; a request that causes an exception may give a second one
+     */
+    void process(Request request, ResponseReceiver answer);
   }
 
   /**
@@ -146,7 +146,7 @@ final class CqlServer {
             stats.get(connection.shard().index()),
             tracer,
             slowQueries,
-            processor.newSession(account),
+            processor.newAdmission(connection, account),
             account,
             limits.maxFrameBytes(),
             supported(connection.shard()),
@@ -158,10 +158,12 @@ final class CqlServer {
     return opened;
   }
 
-  /** Ends the oldest connection without STARTUP, if there is one, to make room for another. */
+  /**
+   * Ends the oldest connection that is not admitted yet, if there is one, to make room for another.
+   */
   private static boolean endUnused(Set<CqlConnection> connections) {
     Optional<CqlConnection> unused =
-        connections.stream().filter(each -> !each.hasStarted()).findFirst();
+        connections.stream().filter(each -> !each.isAdmitted()).findFirst();
     unused.ifPresent(CqlConnection::end);
     return unused.isPresent();
   }
@@ -224,9 +226,17 @@ final class CqlServer {
 
   /** Sends an event to all clients that have registered for its type. */
   void broadcast(Response.Event event) {
+    forEachConnection(connection -> connection.tell(event));
+  }
+
+  /** Closes the connections whose roles may no longer log in. */
+  void rolesChanged() {
+    forEachConnection(CqlConnection::rolesChanged);
+  }
+
+  private void forEachConnection(Consumer<CqlConnection> action) {
     for (Shard shard : environment.shards().all()) {
-      shard.execute(
-          () -> List.copyOf(connectionsByShard.get(shard.index())).forEach(c -> c.tell(event)));
+      shard.execute(() -> List.copyOf(connectionsByShard.get(shard.index())).forEach(action));
     }
   }
 

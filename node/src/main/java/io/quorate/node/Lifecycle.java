@@ -57,4 +57,8 @@ final class Lifecycle {
     log.error("the start failed", failure);
     fail("this node cannot start: " + failure);
   }
+
+  void passwordGenerated(String role, String password) {
+    listener.passwordGenerated(role, password);
+  }
 }

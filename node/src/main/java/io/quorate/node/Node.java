@@ -47,6 +47,7 @@ public final class Node {
   private final Tasks tasks;
   private final StorageWatch watch;
   private final KeyReloader tlsKeys;
+  private volatile @Nullable String superuserPassword;
   private volatile @Nullable Closeable directoryLock;
   private volatile @Nullable RunningNode running;
 
@@ -61,6 +62,9 @@ public final class Node {
      * @param why one line for the operator
      */
     void failed(String why);
+
+    /** This node has created the first superuser. Nobody can learn the password later. */
+    default void passwordGenerated(String role, String password) {}
   }
 
   public Node(Environment environment, NodeConfig config, Listener listener) {
@@ -93,6 +97,7 @@ public final class Node {
   private void readDisk() {
     try {
       tlsKeys.start();
+      superuserPassword = config.security().access().readSuperuserPassword(environment.files());
       Endpoint clientAddress = clientAddress();
       Path data = config.dataDirectory();
       environment.files().createDirectories(data);
@@ -182,7 +187,7 @@ public final class Node {
     try {
       NodeParts parts =
           new Assembly(environment, config, features, identity, clientAddress, encryption)
-              .make(engine, lastRound, tasks);
+              .make(engine, lastRound, superuserPassword, tasks);
       made = new RunningNode(environment, config, life, parts, tasks, watch, tlsKeys);
     } catch (RuntimeException e) {
       life.failUnexpectedly(e);

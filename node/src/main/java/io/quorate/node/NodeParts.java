@@ -5,6 +5,8 @@ import io.quorate.coordinator.Internode;
 import io.quorate.coordinator.RingCoordinator;
 import io.quorate.coordinator.metadata.NodeInfo;
 import io.quorate.gossip.Membership;
+import io.quorate.node.access.AuditLog;
+import io.quorate.node.access.LoginStart;
 import io.quorate.node.admin.Encryption;
 import io.quorate.node.canary.Canaries;
 import io.quorate.node.metadata.MetadataRecovery;
@@ -26,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * The parts of a node, created by {@link Assembly}. Immutable.
  *
  * @param self this node as configured, without tokens
+ * @param logins null if the node needs no login
  */
 record NodeParts(
     NodeIdentity identity,
@@ -44,6 +47,8 @@ record NodeParts(
     HintedHandoff hints,
     RingCoordinator coordinator,
     LoggedBatches batches,
+    @Nullable LoginStart logins,
+    AuditLog audit,
     Queries queries,
     Clients clients,
     StreamingFactory streamings,

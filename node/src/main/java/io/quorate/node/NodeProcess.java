@@ -72,6 +72,12 @@ public final class NodeProcess {
               }
 
               @Override
+              public void passwordGenerated(String role, String password) {
+                System.out.println("the superuser is " + role + ", with the password " + password);
+                System.out.println("keep this password: it is not shown again");
+              }
+
+              @Override
               public void failed(String why) {
                 System.err.println(why);
                 Runtime.getRuntime().halt(1);

@@ -1,5 +1,6 @@
 package io.quorate.node;
 
+import io.quorate.coordinator.roles.Login;
 import io.quorate.coordinator.tracing.Trace;
 import io.quorate.cql.ClientState;
 import io.quorate.cql.ExecutedStatement;
@@ -9,13 +10,19 @@ import io.quorate.cql.ResponseReceiver;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Environment;
 import io.quorate.environment.MemoryBudget;
+import io.quorate.environment.Network.Connection;
 import io.quorate.environment.Shard;
+import io.quorate.node.access.AuditEvent;
+import io.quorate.node.access.AuditLog;
+import io.quorate.node.access.Authenticator;
 import io.quorate.node.metadata.RaftMetadataRing;
 import io.quorate.protocol.CausalContext;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.Request;
 import io.quorate.protocol.Response;
+import java.net.InetSocketAddress;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * Passes the requests of connections to the query processor. A request may be invalid with the
  * metadata of this node, but valid with newer metadata, for example if it uses a table that was
  * just created through another node. Before such a request is refused, this node therefore catches
- * up with the metadata ring, and retries the request if there was a change.
+ * up with the metadata ring, and retries the request if there was a change. Answered statements go
+ * to the audit log.
  *
  * <p>Safe for concurrent use; a session is not.
  */
@@ -33,41 +41,75 @@ final class Queries {
   private final Environment environment;
   private final RaftMetadataRing ring;
   private final QueryProcessor processor;
+  private final AuditLog audit;
 
-  Queries(Environment environment, RaftMetadataRing ring, QueryProcessor processor) {
+  /** Null if the node needs no login. */
+  private final @Nullable Authenticator authenticator;
+
+  Queries(
+      Environment environment,
+      RaftMetadataRing ring,
+      QueryProcessor processor,
+      @Nullable Authenticator authenticator,
+      AuditLog audit) {
     this.environment = environment;
     this.ring = ring;
     this.processor = processor;
+    this.authenticator = authenticator;
+    this.audit = audit;
   }
 
   /**
-   * Creates a session for a new connection.
+   * Returns the admission for a new connection.
    *
    * @param memory account of the connection, which includes the rows of its responses
    */
-  CqlServer.Processor.Session newSession(MemoryBudget.Account memory) {
-    return new ClientSession(new ClientState(memory));
+  Admission newAdmission(Connection connection, MemoryBudget.Account memory) {
+    InetSocketAddress from = connection.remote();
+    return authenticator == null
+        ? new Admission.Anonymous(newSession(memory, from, null))
+        : new ClientLogin(
+            connection,
+            environment.clock(),
+            authenticator,
+            audit,
+            login -> newSession(memory, from, login));
   }
 
-  private final class ClientSession implements CqlServer.Processor.Session {
-    private final ClientState client;
+  /**
+   * @param login null if the node needs no login
+   */
+  CqlServer.Session newSession(
+      MemoryBudget.Account memory, InetSocketAddress from, @Nullable Login login) {
+    return new ClientSession(
+        new ClientState(memory, login), from, login == null ? "" : login.role().name());
+  }
 
-    ClientSession(ClientState client) {
+  private final class ClientSession implements CqlServer.Session {
+    private final ClientState client;
+    private final InetSocketAddress from;
+    private final String role;
+
+    ClientSession(ClientState client, InetSocketAddress from, String role) {
       this.client = client;
+      this.from = from;
+      this.role = role;
     }
 
     @Override
     public void process(Request request, ResponseReceiver answer) {
-      processor.process(
-          request, client, new FirstAttempt(ring.metadata().epoch(), request, answer));
+      processor.process(request, client, new Attempts(ring.metadata().epoch(), request, answer));
     }
 
-    private final class FirstAttempt implements ResponseReceiver {
+    /** The first attempt to execute a request, and the retry. */
+    private final class Attempts implements ResponseReceiver {
       private final long epoch;
       private final Request request;
       private final ResponseReceiver answer;
+      private @Nullable ExecutedStatement statement;
+      private boolean isRetry;
 
-      FirstAttempt(long epoch, Request request, ResponseReceiver answer) {
+      Attempts(long epoch, Request request, ResponseReceiver answer) {
         this.epoch = epoch;
         this.request = request;
         this.answer = answer;
@@ -79,8 +121,9 @@ final class Queries {
       }
 
       @Override
-      public void executes(ExecutedStatement statement) {
-        answer.executes(statement);
+      public void executes(ExecutedStatement planned) {
+        statement = planned;
+        answer.executes(planned);
       }
 
       @Override
@@ -105,38 +148,52 @@ final class Queries {
 
       @Override
       public void accept(Response response) {
-        if (response instanceof Response.Failure failure && failure.code() == ErrorCode.INVALID) {
-          tryAgainWhenNewer(epoch, request, response, answer);
-        } else {
-          answer.accept(response);
+        if (response instanceof Response.Failure failure
+            && failure.code() == ErrorCode.INVALID
+            && !isRetry) {
+          isRetry = true;
+          tryAgainWhenNewer(response);
+          return;
+        }
+        if (statement != null) {
+          record(statement, response);
+        }
+        answer.accept(response);
+      }
+
+      private void record(ExecutedStatement executed, Response response) {
+        AuditEvent.Kind kind = audit.kindOf(executed, role, response);
+        if (kind != null) {
+          String failure = response instanceof Response.Failure failed ? failed.message() : "";
+          String keyspace = Objects.requireNonNullElse(executed.keyspace(), "");
+          audit.add(new AuditEvent(kind, role, from, keyspace, executed.text(), failure));
         }
       }
-    }
 
-    private void tryAgainWhenNewer(
-        long epoch, Request request, Response refusal, ResponseReceiver answer) {
-      Shard shard = environment.shards().currentOrFirst();
-      Runnable tryAgain =
-          () ->
-              ring.whenPublished(() ->
-                  shard.execute(() -> {
-                    if (ring.metadata().epoch() > epoch) {
-                      processAgain(request, answer);
-                    } else {
-                      answer.accept(refusal);
-                    }
-                  }));
-      ring.catchUp(
-          environment.clock().nanos() + CATCH_UP_NANOS, tryAgain, unreachable -> tryAgain.run());
-    }
+      private void tryAgainWhenNewer(Response refusal) {
+        Shard shard = environment.shards().currentOrFirst();
+        Runnable tryAgain =
+            () ->
+                ring.whenPublished(() ->
+                    shard.execute(() -> {
+                      if (ring.metadata().epoch() > epoch) {
+                        processAgain();
+                      } else {
+                        accept(refusal);
+                      }
+                    }));
+        ring.catchUp(
+            environment.clock().nanos() + CATCH_UP_NANOS, tryAgain, unreachable -> tryAgain.run());
+      }
 
-    /** Handles exceptions of the retry, which the connection does not see. */
-    private void processAgain(Request request, ResponseReceiver answer) {
-      try {
-        processor.process(request, client, answer);
-      } catch (RuntimeException bug) {
-        answer.accept(CqlConnection.FAILED);
-        throw bug;
+      /** Handles exceptions of the retry, which the connection does not see. */
+      private void processAgain() {
+        try {
+          processor.process(request, client, this);
+        } catch (RuntimeException bug) {
+          accept(CqlConnection.FAILED);
+          throw bug;
+        }
       }
     }
   }

@@ -4,10 +4,13 @@ import io.quorate.coordinator.tracing.Trace;
 import io.quorate.coordinator.tracing.Tracing;
 import io.quorate.cql.ExecutedStatement;
 import io.quorate.protocol.Envelope;
+import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Request;
 import io.quorate.protocol.Response;
 import java.net.InetSocketAddress;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +19,12 @@ import org.jspecify.annotations.Nullable;
  * bound to markers are not recorded. Safe for concurrent use.
  */
 final class RequestTracer {
+  private static final Pattern BEFORE_SECRET =
+      Pattern.compile("(?i)\\b((CREATE|ALTER)\\s+(ROLE|USER)|PASSWORD(?=\\s*=?\\s*['$]))");
+
+  /** A trace keeps less of a text than this. */
+  private static final int SEARCHED_LENGTH = 8 << 10;
+
   private final Tracing tracing;
 
   /**
@@ -39,15 +48,22 @@ final class RequestTracer {
         tracing.begin(envelope.isTraced(), client.getAddress(), kind(request), receivedNanos);
     switch (request) {
       case Request.Query query -> {
-        trace.parameter("query", query.query());
+        trace.parameter("query", unparsed(query.query()));
         parameters(query.parameters(), trace);
       }
       case Request.Execute execute -> parameters(execute.parameters(), trace);
       case Request.Batch batch -> parameters(batch.parameters(), trace);
-      case Request.Prepare prepare -> trace.parameter("query", prepare.query());
+      case Request.Prepare prepare -> trace.parameter("query", unparsed(prepare.query()));
       case Request other -> {}
     }
     return trace;
+  }
+
+  /** Cuts off a text where a password may follow. A planned statement replaces the text. */
+  private static String unparsed(String text) {
+    Matcher secret =
+        BEFORE_SECRET.matcher(text).region(0, Math.min(text.length(), SEARCHED_LENGTH));
+    return secret.find() ? text.substring(0, secret.end()) + " …" : text;
   }
 
   private static String kind(Request request) {
@@ -84,6 +100,9 @@ final class RequestTracer {
     tracing.end(
         trace,
         switch (response) {
+          // The message quotes the statement, which may have a password.
+          case Response.Failure failure when failure.code() == ErrorCode.SYNTAX_ERROR ->
+              "the request has failed: its syntax is wrong";
           case Response.Failure failure -> "the request has failed: " + failure.message();
           case Response.Rows rows ->
               "the response has "

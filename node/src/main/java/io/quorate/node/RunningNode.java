@@ -138,7 +138,9 @@ public final class RunningNode {
         tasks,
         watch,
         parts.encryption(),
-        parts.canaries().report());
+        parts.canaries().report(),
+        parts.logins() == null ? null : parts.logins().authenticator(),
+        parts.audit());
   }
 
   // ---------------------------------------------------------------------------------------------
@@ -215,6 +217,9 @@ public final class RunningNode {
   private void join() {
     RaftMetadataRing ring = parts.ring();
     parts.votingRight().logLoaded();
+    if (parts.logins() != null) {
+      parts.logins().catchUp();
+    }
     transitions.start();
     new MetadataVoters(environment, shard, ring, parts.raft(), config.voterPolicy()).start();
     new FeatureSwitch(environment, shard, ring, parts.raft(), parts.self().features()).start();
@@ -244,7 +249,12 @@ public final class RunningNode {
   private final class JoinListener implements Joining.Listener {
     @Override
     public void joined() {
-      parts.clock().whenSynchronised(RunningNode.this::serve);
+      Runnable serve = () -> parts.clock().whenSynchronised(RunningNode.this::serve);
+      if (parts.logins() == null || config.isWitness()) {
+        serve.run();
+      } else {
+        parts.logins().ensureSuperuser(life::passwordGenerated, serve);
+      }
     }
 
     @Override
@@ -282,6 +292,9 @@ public final class RunningNode {
     }
     life.started();
     log.info("node {} serves clients at {}", hostId, parts.self().nativeTransport());
+    if (parts.logins() == null && !AccessConfig.isLoopback(config.listenAddress())) {
+      log.warn("no login is needed: everyone who can reach this node may do everything");
+    }
     BooleanSupplier isServing = () -> life.state() == NodeState.NORMAL;
     parts.rounds().start(isServing, this::refused);
     parts.damagedRows().start(isServing);
@@ -379,7 +392,7 @@ public final class RunningNode {
           environment.messaging().stop();
           admin.close();
           life.enter(NodeState.STOPPED);
-          parts.rounds().stop(() -> parts.engine().close(done));
+          parts.rounds().stop(() -> parts.engine().close(() -> parts.audit().close(done)));
         });
   }
 

@@ -6,6 +6,7 @@
  * <pre>
  * node             the node, its assembly, its configuration, the server for CQL clients
  * node.admin       the admin port, long-running tasks, the state of the disk
+ * node.access      logins, and the audit log
  * node.repair      compares this node's rows with the other replicas
  * node.canary      rows with which the node tests the cluster
  * node.ownership   changes of ownership: joining, leaving, streaming
@@ -36,6 +37,8 @@
  *   <li>{@code CqlServer}: the connections of all shards. A {@code CqlConnection} decodes the
  *       requests of one client and sends the answers in their order.
  *   <li>{@code TlsOnlyConnection}: refuses a client without TLS, if TLS is required.
+ *   <li>{@code Admission}: decides whether a client may send statements. {@code ClientLogin}: the
+ *       admission by password or certificate.
  *   <li>{@code Queries}: passes requests to the query processor. Catches up with the metadata
  *       before a request is refused as invalid.
  *   <li>{@code LoadGate}: refuses requests at once when the node is overloaded.

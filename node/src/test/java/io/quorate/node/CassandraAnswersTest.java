@@ -11,19 +11,13 @@ import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.node.Transcript.Step;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.ConsistencyLevel;
-import io.quorate.protocol.Envelope;
-import io.quorate.protocol.Opcode;
-import io.quorate.protocol.ProtocolVersion;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Request;
-import io.quorate.protocol.RequestCodec;
 import io.quorate.protocol.Response;
-import io.quorate.protocol.ResponseCodec;
-import io.quorate.protocol.types.ByteSink;
 import io.quorate.raft.Role;
 import io.quorate.sstable.StorageEngine;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -52,7 +46,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class CassandraAnswersTest {
   private static final Path TRANSCRIPTS = Path.of("src/test/resources/answers");
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
-  private static final String KEYSPACE =
+  static final String KEYSPACE =
       "CREATE KEYSPACE answers WITH replication = {'class': 'SimpleStrategy',"
           + " 'replication_factor': 1}";
 
@@ -68,7 +62,7 @@ class CassandraAnswersTest {
   private final SimulatedHost host = world.addHost("10.0.0.1", 2);
   private @Nullable Environment environment;
   private @Nullable Node node;
-  private CqlServer.Processor.@Nullable Session session;
+  private CqlServer.@Nullable Session session;
 
   static List<Arguments> transcriptsAndDisturbances() throws IOException {
     List<Arguments> runs = new ArrayList<>();
@@ -86,6 +80,7 @@ class CassandraAnswersTest {
     try (Stream<Path> files = Files.walk(TRANSCRIPTS)) {
       return files
           .filter(Files::isRegularFile)
+          .filter(file -> !file.startsWith(SecuredAnswersTest.TRANSCRIPTS))
           .map(file -> TRANSCRIPTS.relativize(file).toString())
           .sorted()
           .toList();
@@ -141,7 +136,12 @@ class CassandraAnswersTest {
             new Node.Listener() {
               @Override
               public void ready() {
-                session = running().parts().queries().newSession(new MemoryBudget(1 << 20).open());
+                session =
+                    running()
+                        .parts()
+                        .queries()
+                        .newSession(
+                            new MemoryBudget(1 << 20).open(), new InetSocketAddress(0), null);
               }
 
               @Override
@@ -161,7 +161,7 @@ class CassandraAnswersTest {
 
   private Response ask(Request request) {
     List<Response> answers = new ArrayList<>();
-    CqlServer.Processor.Session open = Objects.requireNonNull(session);
+    CqlServer.Session open = Objects.requireNonNull(session);
     Objects.requireNonNull(environment)
         .shards()
         .get(1)
@@ -234,31 +234,15 @@ class CassandraAnswersTest {
     try (RawClient client = new RawClient(System.getProperty("cassandra"), 9042).startUp()) {
       for (String name : transcripts()) {
         for (String cql : List.of("DROP KEYSPACE IF EXISTS answers", KEYSPACE, "USE answers")) {
-          ask(client, new Request.Query(cql, parameters(BoundValues.NONE)));
+          client.ask(new Request.Query(cql, parameters(BoundValues.NONE)));
         }
         List<Step> answered = new ArrayList<>();
         for (Step step : Transcript.parse(Files.readAllLines(TRANSCRIPTS.resolve(name)))) {
           answered.add(
-              step.isRemark()
-                  ? step
-                  : step.answering(Transcript.answer(step, request -> ask(client, request))));
+              step.isRemark() ? step : step.answering(Transcript.answer(step, client::ask)));
         }
         Files.write(TRANSCRIPTS.resolve(name), Transcript.lines(answered));
       }
-    }
-  }
-
-  private static Response ask(RawClient client, Request request) {
-    ByteSink body = new ByteSink();
-    RequestCodec.encode(request, ProtocolVersion.V4, body);
-    try {
-      RawClient.Answer answer = client.ask(request.opcode().code(), body.toByteArray());
-      Opcode opcode = answer.opcode() == RawClient.ERROR ? Opcode.ERROR : Opcode.RESULT;
-      return ResponseCodec.decode(
-          new Envelope(ProtocolVersion.V4, answer.flags(), answer.stream(), opcode, answer.body()),
-          null);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 }

@@ -7,6 +7,7 @@ import io.quorate.environment.Endpoint;
 import io.quorate.environment.TlsMode;
 import io.quorate.environment.encrypted.KeySource;
 import io.quorate.node.ConfigFile.ConfigException;
+import io.quorate.node.access.AuditSettings;
 import io.quorate.node.metadata.VoterPolicy;
 import io.quorate.sstable.CompactionOptions;
 import io.quorate.sstable.commitlog.SyncMode;
@@ -77,6 +78,11 @@ class ConfigFileTest {
       superuser_password_file: /run/password
       encryption_key_file: /run/keys
       encryption_key_command: none
+      audit_log: true
+      audit_directory: /var/audit
+      audit_max_bytes: 8388608
+      audit_keyspaces: shop, bank
+      audit_roles: ['*']
       """;
 
   private static NodeConfig parse(String yaml) {
@@ -180,7 +186,15 @@ class ConfigFileTest {
                 Set.of("localhost", "0.0.0.0", "10.0.0.7", "node7", "db.example.org"),
                 "10.0.0.5",
                 new SecurityConfig(
-                    new AccessConfig(true, new SecretSource.InFile(Path.of("/run/password"))),
+                    new AccessConfig(
+                        true,
+                        new SecretSource.InFile(Path.of("/run/password")),
+                        new AuditSettings(
+                            true,
+                            Path.of("/var/audit"),
+                            8 << 20,
+                            Set.of("shop", "bank"),
+                            Set.of("*"))),
                     new TlsConfig(
                         Path.of("/etc/quorate/node.crt"),
                         Path.of("/etc/quorate/node.key"),

@@ -62,7 +62,7 @@ class CqlConnectionTest {
   private final List<Runnable> scheduled = new ArrayList<>();
   private boolean reading = true;
 
-  private CqlConnection open(CqlServer.Processor.Session session) {
+  private CqlConnection open(CqlServer.Session session) {
     Shard shard = new OnlyShard();
     return new CqlConnection(
         new OpenConnection(shard),
@@ -71,7 +71,7 @@ class CqlConnectionTest {
         stats,
         tracer,
         new SlowQueryLog(new Shards(List.of(shard)), 0),
-        session,
+        new Admission.Anonymous(session),
         budget.open(),
         1 << 20,
         new Response.Supported(Map.of()),
@@ -170,7 +170,8 @@ class CqlConnectionTest {
     CqlServer server =
         new CqlServer(
             world.addHost("10.0.0.1", 1).boot(),
-            memory -> (request, answer) -> unanswered.add(answer),
+            (connection, memory) ->
+                new Admission.Anonymous((request, answer) -> unanswered.add(answer)),
             budget,
             limits,
             tracer,

@@ -10,6 +10,7 @@ import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Request;
 import io.quorate.protocol.Response;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +33,7 @@ class QueriesTest {
   private final class Client {
     private final Environment environment;
     private final Node node;
-    private CqlServer.Processor.@Nullable Session session;
+    private CqlServer.@Nullable Session session;
 
     Client(String address) {
       environment = world.addHost(address, 2).boot();
@@ -55,7 +56,11 @@ class QueriesTest {
                 @Override
                 public void ready() {
                   session =
-                      running().parts().queries().newSession(new MemoryBudget(1 << 20).open());
+                      running()
+                          .parts()
+                          .queries()
+                          .newSession(
+                              new MemoryBudget(1 << 20).open(), new InetSocketAddress(0), null);
                 }
 
                 @Override
@@ -69,7 +74,7 @@ class QueriesTest {
     List<Response> send(String statement) {
       List<Response> answers = new ArrayList<>();
       Request request = new Request.Query(statement, QueryParameters.of(ConsistencyLevel.QUORUM));
-      CqlServer.Processor.Session open = Objects.requireNonNull(session, "the node serves");
+      CqlServer.Session open = Objects.requireNonNull(session, "the node serves");
       environment.shards().get(1).execute(() -> open.process(request, answers::add));
       return answers;
     }

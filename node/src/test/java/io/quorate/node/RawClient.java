@@ -1,9 +1,18 @@
 package io.quorate.node;
 
+import io.quorate.protocol.Envelope;
+import io.quorate.protocol.Opcode;
+import io.quorate.protocol.ProtocolVersion;
+import io.quorate.protocol.Request;
+import io.quorate.protocol.RequestCodec;
+import io.quorate.protocol.Response;
+import io.quorate.protocol.ResponseCodec;
+import io.quorate.protocol.types.ByteSink;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
@@ -14,6 +23,7 @@ final class RawClient implements AutoCloseable {
   static final int ERROR = 0x00;
   static final int STARTUP = 0x01;
   static final int READY = 0x02;
+  static final int AUTHENTICATE = 0x03;
   static final int OPTIONS = 0x05;
   static final int SUPPORTED = 0x06;
   static final int QUERY = 0x07;
@@ -21,9 +31,14 @@ final class RawClient implements AutoCloseable {
   static final int PREPARE = 0x09;
   static final int EXECUTE = 0x0A;
   static final int BATCH = 0x0D;
+  static final int AUTH_RESPONSE = 0x0F;
+  static final int AUTH_SUCCESS = 0x10;
 
   static final int PROTOCOL_ERROR = 0x000A;
+  static final int BAD_CREDENTIALS = 0x0100;
+  static final int OVERLOADED = 0x1001;
   static final int SYNTAX_ERROR = 0x2000;
+  static final int UNAUTHORIZED = 0x2100;
   static final int INVALID = 0x2200;
   static final int UNPREPARED = 0x2500;
 
@@ -160,6 +175,35 @@ final class RawClient implements AutoCloseable {
       throw new IOException("not READY but " + answer);
     }
     return this;
+  }
+
+  /** Sends STARTUP and the password. Returns the answer to the password. */
+  Answer logIn(String role, String password) throws IOException {
+    Answer answer = ask(STARTUP, startupBody());
+    if (answer.opcode() != AUTHENTICATE) {
+      throw new IOException("not AUTHENTICATE but " + answer);
+    }
+    return ask(AUTH_RESPONSE, passwordBody(role, password));
+  }
+
+  static byte[] passwordBody(String role, String password) throws IOException {
+    byte[] token = ("\0" + role + "\0" + password).getBytes(StandardCharsets.UTF_8);
+    return bytes(out -> longString(out, token));
+  }
+
+  /** Sends a request, and decodes the answer. */
+  Response ask(Request request) {
+    ByteSink body = new ByteSink();
+    RequestCodec.encode(request, ProtocolVersion.V4, body);
+    try {
+      Answer answer = ask(request.opcode().code(), body.toByteArray());
+      Opcode opcode = answer.opcode() == ERROR ? Opcode.ERROR : Opcode.RESULT;
+      return ResponseCodec.decode(
+          new Envelope(ProtocolVersion.V4, answer.flags(), answer.stream(), opcode, answer.body()),
+          null);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   Answer ask(int opcode, byte[] body) throws IOException {

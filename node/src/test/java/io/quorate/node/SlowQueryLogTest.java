@@ -14,6 +14,7 @@ import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.protocol.Response;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -45,6 +46,21 @@ class SlowQueryLogTest {
   }
 
   private record Named(String text) implements ExecutedStatement {
+    @Override
+    public Subject subject() {
+      return Subject.ROWS;
+    }
+
+    @Override
+    public String keyspace() {
+      return "shop";
+    }
+
+    @Override
+    public boolean usesAny(Set<String> keyspaces) {
+      return false;
+    }
+
     @Override
     public String tables() {
       return "shop.orders";

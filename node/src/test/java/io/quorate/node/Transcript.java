@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * -- with 1, {3, 2}                  the values of the markers, in the order of the request
  * SELECT * FROM t
  * -- at QUORUM                       the consistency level; ONE otherwise
+ * -- as anna                         the role that logs in for this statement
  * -> k int | s set&lt;int&gt;              the columns
  * -> 1 | {2, 3}                      a row
  * SELECT k FROM t WHERE k = ?
@@ -50,6 +51,7 @@ import org.jspecify.annotations.Nullable;
 final class Transcript {
   private static final String WITH = "-- with ";
   private static final String AT = "-- at ";
+  private static final String AS = "-- as ";
   private static final String PREPARE = "-- prepare";
   private static final String ANSWER = "-> ";
   private static final String OWN_ANSWER = "=> ";
@@ -61,6 +63,7 @@ final class Transcript {
    * A statement with its answers, which have one line per row.
    *
    * @param values the values of its markers as text
+   * @param role the role that sends it; null for the usual client, which may do everything
    * @param answer the answer of Cassandra
    * @param ownAnswer the answer of Quorate if it differs; otherwise empty
    */
@@ -68,11 +71,12 @@ final class Transcript {
       String statement,
       @Nullable String values,
       ConsistencyLevel level,
+      @Nullable String role,
       boolean onlyPrepares,
       List<String> answer,
       List<String> ownAnswer) {
     Step answering(List<String> other) {
-      return new Step(statement, values, level, onlyPrepares, other, ownAnswer);
+      return new Step(statement, values, level, role, onlyPrepares, other, ownAnswer);
     }
 
     boolean isRemark() {
@@ -91,6 +95,7 @@ final class Transcript {
       String statement = lines.get(i++);
       String values = null;
       ConsistencyLevel level = ConsistencyLevel.ONE;
+      String role = null;
       boolean onlyPrepares = false;
       List<String> answer = new ArrayList<>();
       List<String> ownAnswer = new ArrayList<>();
@@ -100,6 +105,8 @@ final class Transcript {
           values = line.substring(WITH.length());
         } else if (line.startsWith(AT)) {
           level = ConsistencyLevel.valueOf(line.substring(AT.length()));
+        } else if (line.startsWith(AS)) {
+          role = line.substring(AS.length());
         } else if (line.equals(PREPARE)) {
           onlyPrepares = true;
         } else if (line.startsWith(ANSWER)) {
@@ -110,7 +117,7 @@ final class Transcript {
           break;
         }
       }
-      steps.add(new Step(statement, values, level, onlyPrepares, answer, ownAnswer));
+      steps.add(new Step(statement, values, level, role, onlyPrepares, answer, ownAnswer));
     }
     return steps;
   }
@@ -124,6 +131,9 @@ final class Transcript {
       }
       if (step.level() != ConsistencyLevel.ONE) {
         lines.add(AT + step.level());
+      }
+      if (step.role() != null) {
+        lines.add(AS + step.role());
       }
       if (step.onlyPrepares()) {
         lines.add(PREPARE);
@@ -158,7 +168,7 @@ final class Transcript {
   }
 
   /** Formats a response for a transcript. */
-  private static List<String> text(Response response) {
+  static List<String> text(Response response) {
     return switch (response) {
       case Response.Failure failure when failure.code() == ErrorCode.SYNTAX_ERROR ->
           List.of("SYNTAX_ERROR"); // the message depends on the grammar

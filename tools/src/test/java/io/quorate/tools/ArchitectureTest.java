@@ -88,6 +88,7 @@ class ArchitectureTest {
           "io.quorate.node.ownership",
           "io.quorate.node.canary",
           "io.quorate.node.repair",
+          "io.quorate.node.access",
           "io.quorate.node.admin",
           "io.quorate.node");
 

@@ -26,6 +26,7 @@ statement
     | alterTypeStatement
     | dropTypeStatement
     | describeStatement
+    | roleStatement
     | unsupportedStatement
     ;
 
@@ -148,7 +149,7 @@ createTableStatement
     ;
 
 tableElement
-    : identifier type STATIC? (PRIMARY KEY)?                     # columnElement
+    : identifier type STATIC? mask? (PRIMARY KEY)?               # columnElement
     | PRIMARY KEY '(' partitionKey (',' identifier)* ')'         # primaryKeyElement
     ;
 
@@ -167,12 +168,14 @@ alterTableStatement
       | DROP ifExists? ( drop+=identifier | '(' drop+=identifier (',' drop+=identifier)* ')' )
         (USING TIMESTAMP INTEGER)?
       | RENAME ifExists? renaming (AND renaming)*
-      | ALTER ifExists? altered=identifier TYPE type
+      | ALTER ifExists? altered=identifier (TYPE type | mask | DROP MASKED)
       | WITH properties
       )
     ;
 
-columnToAdd : identifier type STATIC? ;
+columnToAdd : identifier type STATIC? mask? ;
+
+mask : MASKED WITH (DEFAULT | functionName '(' (term (',' term)*)? ')') ;
 
 renaming : from=identifier TO to=identifier ;
 
@@ -231,6 +234,64 @@ describeStatement
       (WITH INTERNALS)?
     ;
 
+// ---- roles and permissions
+
+roleStatement
+    : CREATE ROLE ifNotExists? roleName (WITH roleOption (AND roleOption)*)?     # createRole
+    | ALTER ROLE ifExists? roleName (WITH roleOption (AND roleOption)*)?         # alterRole
+    | DROP ROLE ifExists? roleName                                               # dropRole
+    | CREATE USER ifNotExists? userName userOptions                              # createUser
+    | ALTER USER ifExists? userName userOptions                                  # alterUser
+    | DROP USER ifExists? userName                                               # dropUser
+    | GRANT permissions ON resource TO roleName                                  # grantPermissions
+    | REVOKE permissions ON resource FROM roleName                               # grantPermissions
+    | GRANT role=roleName TO grantee=roleName                                    # grantRole
+    | REVOKE role=roleName FROM grantee=roleName                                 # grantRole
+    | ADD IDENTITY ifNotExists? STRING TO ROLE roleName                          # addIdentity
+    | DROP IDENTITY ifExists? STRING                                             # dropIdentity
+    | LIST ROLES (OF roleName)? NORECURSIVE?                                     # listRoles
+    | LIST USERS                                                                 # listUsers
+    | LIST permissions (ON resource)? (OF roleName)? NORECURSIVE?                # listPermissions
+    ;
+
+roleName : identifier | STRING ;
+
+userName : identifier | STRING ;
+
+roleOption
+    : HASHED? PASSWORD '=' STRING
+    | GENERATED (PASSWORD | TOKEN)
+    | TOKEN '=' NULL
+    | (LOGIN | SUPERUSER) '=' BOOLEAN
+    | OPTIONS '=' mapLiteral
+    | ACCESS TO (ALL DATACENTERS | DATACENTERS strings)
+    | ACCESS FROM (ALL CIDRS | CIDRS strings)
+    ;
+
+strings : '{' STRING (',' STRING)* '}' ;
+
+userOptions
+    : (WITH (HASHED? PASSWORD STRING | GENERATED PASSWORD))? status=(SUPERUSER | NOSUPERUSER)?
+    ;
+
+permissions : ALL PERMISSIONS? | permission PERMISSION? (',' permission PERMISSION?)* ;
+
+permission
+    : CREATE | ALTER | DROP | SELECT | MODIFY | AUTHORIZE | DESCRIBE | EXECUTE | UNMASK
+    | SELECT_MASKED
+    ;
+
+resource
+    : ALL (KEYSPACES | ROLES | NODES)
+    | (ALL TABLES IN)? KEYSPACE identifier
+    | ROLE roleName
+    | (TABLE | COLUMNFAMILY)? tableName
+    | ALL FUNCTIONS (IN KEYSPACE identifier)?
+    | FUNCTION functionName '(' (type (',' type)*)? ')'
+    | ALL MBEANS
+    | (MBEAN | MBEANS) STRING
+    ;
+
 // ---- known statements that are not supported
 
 unsupportedStatement
@@ -244,12 +305,6 @@ unsupportedStatement
     | CREATE (OR REPLACE)? what=AGGREGATE anything
     | DROP what=AGGREGATE anything
     | (CREATE | DROP) what=TRIGGER anything
-    | (CREATE | ALTER | DROP) what=ROLE anything
-    | (CREATE | ALTER | DROP) what=USER anything
-    | LIST what=(ROLES | USERS) anything
-    | LIST anything
-    | what=GRANT anything
-    | what=REVOKE anything
     ;
 
 anything : ~';'* ;
@@ -302,15 +357,19 @@ typeArgument : type | INTEGER ;
 identifier : IDENTIFIER | QUOTED | unreserved ;
 
 unreserved
-    : AGGREGATE | AGGREGATES | ALL | ANN | AS | CAST | CLUSTER | CLUSTERING | COMPACT | CONTAINS
-    | COUNT | COUNTER | CUSTOM | DEFAULT | DISTINCT | EXISTS | FILTERING | FROZEN | FUNCTION
-    | FUNCTIONS | GROUP | INTERNALS | JSON | KEY | KEYSPACES | LIKE | LIST | ONLY | OPTIONS
-    | PARTITION | PER | REPLACE | ROLE | ROLES | STATIC | STORAGE | TABLES | TIMEOUT | TIMESTAMP
-    | TRIGGER | TTL | TYPE | TYPES | UNSET | USER | USERS | VALUES
+    : ACCESS | AGGREGATE | AGGREGATES | ALL | ANN | AS | AUTHORIZE | CAST | CIDRS | CLUSTER
+    | CLUSTERING | COMPACT | CONTAINS | COUNT | COUNTER | CUSTOM | DATACENTERS | DEFAULT
+    | DISTINCT | EXECUTE | EXISTS | FILTERING | FROZEN | FUNCTION | FUNCTIONS | GENERATED
+    | GROUP | HASHED | IDENTITY | INTERNALS | JSON | KEY | KEYSPACES | LIKE | LIST | LOGIN
+    | MASKED | MBEAN | MBEANS | MODIFY | NODES | NORECURSIVE | NOSUPERUSER | ON | ONLY | OPTIONS
+    | PARTITION | PASSWORD | PER | PERMISSION | PERMISSIONS | REPLACE | ROLE | ROLES
+    | SELECT_MASKED | STATIC | STORAGE | SUPERUSER | TABLES | TIMEOUT | TIMESTAMP | TRIGGER
+    | TTL | TYPE | TYPES | UNMASK | UNSET | USER | USERS | VALUES
     ;
 
 // ---- identifiers and keywords
 
+ACCESS : 'ACCESS' ;
 ADD : 'ADD' ;
 AGGREGATE : 'AGGREGATE' ;
 AGGREGATES : 'AGGREGATES' ;
@@ -322,10 +381,12 @@ ANN : 'ANN' ;
 APPLY : 'APPLY' ;
 AS : 'AS' ;
 ASC : 'ASC' ;
+AUTHORIZE : 'AUTHORIZE' ;
 BATCH : 'BATCH' ;
 BEGIN : 'BEGIN' ;
 BY : 'BY' ;
 CAST : 'CAST' ;
+CIDRS : 'CIDRS' ;
 CLUSTER : 'CLUSTER' ;
 CLUSTERING : 'CLUSTERING' ;
 COLUMNFAMILY : 'COLUMNFAMILY' ;
@@ -335,12 +396,14 @@ COUNT : 'COUNT' ;
 COUNTER : 'COUNTER' ;
 CREATE : 'CREATE' ;
 CUSTOM : 'CUSTOM' ;
+DATACENTERS : 'DATACENTERS' ;
 DEFAULT : 'DEFAULT' ;
 DELETE : 'DELETE' ;
 DESC : 'DESC' ;
 DESCRIBE : 'DESCRIBE' ;
 DISTINCT : 'DISTINCT' ;
 DROP : 'DROP' ;
+EXECUTE : 'EXECUTE' ;
 EXISTS : 'EXISTS' ;
 FILTERING : 'FILTERING' ;
 FROM : 'FROM' ;
@@ -348,8 +411,11 @@ FROZEN : 'FROZEN' ;
 FULL : 'FULL' ;
 FUNCTION : 'FUNCTION' ;
 FUNCTIONS : 'FUNCTIONS' ;
+GENERATED : 'GENERATED' ;
 GRANT : 'GRANT' ;
 GROUP : 'GROUP' ;
+HASHED : 'HASHED' ;
+IDENTITY : 'IDENTITY' ;
 IF : 'IF' ;
 IN : 'IN' ;
 INDEX : 'INDEX' ;
@@ -365,17 +431,29 @@ KEYSPACES : 'KEYSPACES' ;
 LIKE : 'LIKE' ;
 LIMIT : 'LIMIT' ;
 LIST : 'LIST' ;
+LOGIN : 'LOGIN' ;
+MASKED : 'MASKED' ;
 MATERIALIZED : 'MATERIALIZED' ;
+MBEAN : 'MBEAN' ;
+MBEANS : 'MBEANS' ;
+MODIFY : 'MODIFY' ;
 NAN : 'NAN' ;
+NODES : 'NODES' ;
+NORECURSIVE : 'NORECURSIVE' ;
+NOSUPERUSER : 'NOSUPERUSER' ;
 NOT : 'NOT' ;
 NULL : 'NULL' ;
 OF : 'OF' ;
+ON : 'ON' ;
 ONLY : 'ONLY' ;
 OPTIONS : 'OPTIONS' ;
 OR : 'OR' ;
 ORDER : 'ORDER' ;
 PARTITION : 'PARTITION' ;
+PASSWORD : 'PASSWORD' ;
 PER : 'PER' ;
+PERMISSION : 'PERMISSION' ;
+PERMISSIONS : 'PERMISSIONS' ;
 PRIMARY : 'PRIMARY' ;
 RENAME : 'RENAME' ;
 REPLACE : 'REPLACE' ;
@@ -384,9 +462,11 @@ ROLE : 'ROLE' ;
 ROLES : 'ROLES' ;
 SCHEMA : 'SCHEMA' ;
 SELECT : 'SELECT' ;
+SELECT_MASKED : 'SELECT_MASKED' ;
 SET : 'SET' ;
 STATIC : 'STATIC' ;
 STORAGE : 'STORAGE' ;
+SUPERUSER : 'SUPERUSER' ;
 TABLE : 'TABLE' ;
 TABLES : 'TABLES' ;
 TIMEOUT : 'TIMEOUT' ;
@@ -399,6 +479,7 @@ TTL : 'TTL' ;
 TYPE : 'TYPE' ;
 TYPES : 'TYPES' ;
 UNLOGGED : 'UNLOGGED' ;
+UNMASK : 'UNMASK' ;
 UNSET : 'UNSET' ;
 UPDATE : 'UPDATE' ;
 USE : 'USE' ;

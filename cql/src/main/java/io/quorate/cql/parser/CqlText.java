@@ -62,6 +62,27 @@ public final class CqlText {
   }
 
   /**
+   * Returns a valid statement for logs: on one line, without comments, and with asterisks in place
+   * of a password.
+   */
+  public static String withoutSecrets(String statement) {
+    CqlLexer lexer = new CqlLexer(CharStreams.fromString(statement));
+    lexer.removeErrorListeners();
+    StringBuilder shown = new StringBuilder();
+    boolean followsPassword = false;
+    int end = 0;
+    for (Token token = lexer.nextToken(); token.getType() != Token.EOF; token = lexer.nextToken()) {
+      shown.append(shown.isEmpty() || token.getStartIndex() == end ? "" : " ");
+      boolean isSecret = followsPassword && token.getType() == CqlLexer.STRING;
+      shown.append(isSecret ? "'*******'" : token.getText());
+      followsPassword =
+          token.getType() == CqlLexer.PASSWORD || (followsPassword && token.getText().equals("="));
+      end = token.getStopIndex() + 1;
+    }
+    return shown.toString();
+  }
+
+  /**
    * Parses in two stages, as recommended in ANTLR's manual. The fast prediction mode is sufficient
    * for nearly every statement. If it fails, the full mode parses the statement or reports the
    * error.

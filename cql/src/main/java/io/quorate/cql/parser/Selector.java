@@ -61,7 +61,7 @@ public sealed interface Selector {
   record Literal(Term.Literal literal) implements Selector {
     @Override
     public String toString() {
-      return literal.toString();
+      return literal.kind() == Term.LiteralKind.NULL ? "NULL" : literal.toString();
     }
   }
 

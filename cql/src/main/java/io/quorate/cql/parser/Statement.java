@@ -1,7 +1,10 @@
 package io.quorate.cql.parser;
 
+import io.quorate.coordinator.roles.Permission;
+import io.quorate.coordinator.roles.Resource;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A parsed statement. */
@@ -154,8 +157,13 @@ public sealed interface Statement {
       Map<String, Object> properties)
       implements SchemaStatement {}
 
-  /** The definition of a column or field. {@code type} is CQL text. */
-  record ColumnDefinition(String name, String type, boolean isStatic) {}
+  /**
+   * The definition of a column or field.
+   *
+   * @param type as CQL text
+   * @param mask the call after MASKED WITH; null if there is none
+   */
+  record ColumnDefinition(String name, String type, boolean isStatic, Term.@Nullable Call mask) {}
 
   record AlterTable(QualifiedName table, boolean ifExists, TableChange change)
       implements SchemaStatement {}
@@ -176,6 +184,10 @@ public sealed interface Statement {
   record RenameColumns(boolean ifExists, List<Renaming> renamings) implements TableChange {}
 
   record AlterColumnType(String column) implements TableChange {}
+
+  /** Sets the mask of a column. A mask of null removes it. */
+  record MaskColumn(boolean ifExists, String column, Term.@Nullable Call mask)
+      implements TableChange {}
 
   record SetOptions(Map<String, Object> properties) implements TableChange {}
 
@@ -228,6 +240,88 @@ public sealed interface Statement {
       ANY
     }
   }
+
+  /** A change of roles or permissions. */
+  sealed interface RoleChange extends Statement {}
+
+  /** A statement that sets the options of a role. */
+  sealed interface RoleDefinition extends RoleChange {
+    RoleOptions options();
+  }
+
+  record CreateRole(String name, boolean ifNotExists, RoleOptions options)
+      implements RoleDefinition {}
+
+  record AlterRole(String name, boolean ifExists, RoleOptions options) implements RoleDefinition {}
+
+  /**
+   * The options of a role. An option that the statement does not name is null.
+   *
+   * @param hasToken true to generate a token, false to remove the token
+   * @param limits the map after OPTIONS
+   * @param datacenters empty for all
+   * @param networks empty for all
+   */
+  record RoleOptions(
+      @Nullable Password password,
+      @Nullable Boolean hasToken,
+      @Nullable Boolean login,
+      @Nullable Boolean superuser,
+      @Nullable Map<String, String> limits,
+      @Nullable List<String> datacenters,
+      @Nullable List<String> networks) {
+    public static final RoleOptions NONE =
+        new RoleOptions(null, null, null, null, null, null, null);
+  }
+
+  /** A new password. {@code toString} does not show it. */
+  record Password(Password.Form form, String text) {
+
+    /** The way in which the statement gives the password. */
+    public enum Form {
+      PLAIN,
+      HASHED,
+      GENERATED
+    }
+
+    @Override
+    public String toString() {
+      return form + " password";
+    }
+  }
+
+  record DropRole(String name, boolean ifExists) implements RoleChange {}
+
+  /** GRANT or REVOKE of a role. */
+  record GrantRole(boolean grants, String role, String grantee) implements RoleChange {}
+
+  /**
+   * GRANT or REVOKE of permissions.
+   *
+   * @param isAll whether the statement says ALL
+   * @param resource if it is a table, its keyspace may be empty
+   */
+  record GrantPermissions(
+      boolean grants, Set<Permission> permissions, boolean isAll, Resource resource, String grantee)
+      implements RoleChange {}
+
+  record AddIdentity(String identity, String role, boolean ifNotExists) implements RoleChange {}
+
+  record DropIdentity(String identity, boolean ifExists) implements RoleChange {}
+
+  /** A LIST statement. */
+  sealed interface RoleListing extends Statement {}
+
+  record ListRoles(@Nullable String of, boolean isRecursive) implements RoleListing {}
+
+  record ListUsers() implements RoleListing {}
+
+  record ListPermissions(
+      Set<Permission> permissions,
+      @Nullable Resource resource,
+      @Nullable String of,
+      boolean isRecursive)
+      implements RoleListing {}
 
   /** A known statement that is not supported yet. */
   record Unsupported(String what) implements Statement {}

@@ -53,13 +53,14 @@ final class StatementBuilder {
               table(tree.dropTypeStatement().tableName()),
               tree.dropTypeStatement().ifExists() != null);
       case CqlParser.RULE_describeStatement -> describe(tree.describeStatement());
+      case CqlParser.RULE_roleStatement -> RoleStatementBuilder.statement(tree.roleStatement());
       case CqlParser.RULE_unsupportedStatement -> unsupported(tree.unsupportedStatement());
       default ->
           throw new IllegalStateException("the grammar has a statement that is not implemented");
     };
   }
 
-  private static QualifiedName table(CqlParser.TableNameContext tree) {
+  static QualifiedName table(CqlParser.TableNameContext tree) {
     return new QualifiedName(
         tree.keyspace == null ? null : TermBuilder.name(tree.keyspace),
         TermBuilder.name(tree.name));
@@ -294,16 +295,10 @@ final class StatementBuilder {
     Map<String, Object> properties = new LinkedHashMap<>();
     for (CqlParser.PropertyContext tree : trees) {
       String name = TermBuilder.name(tree.identifier());
-      Object value;
-      if (tree.mapLiteral() != null) {
-        Map<String, String> map = new LinkedHashMap<>();
-        for (CqlParser.MapEntryContext entry : tree.mapLiteral().mapEntry()) {
-          map.put(TermBuilder.plain(entry.key), TermBuilder.plain(entry.value));
-        }
-        value = map;
-      } else {
-        value = TermBuilder.plain(tree.propertyValue());
-      }
+      Object value =
+          tree.mapLiteral() != null
+              ? map(tree.mapLiteral())
+              : TermBuilder.plain(tree.propertyValue());
       if (properties.put(name, value) != null) {
         throw new SyntaxException("Multiple definition for property '" + name + "'");
       }
@@ -311,7 +306,15 @@ final class StatementBuilder {
     return properties;
   }
 
-  private static Statement createTable(CqlParser.CreateTableStatementContext tree) {
+  static Map<String, String> map(CqlParser.MapLiteralContext tree) {
+    Map<String, String> map = new LinkedHashMap<>();
+    for (CqlParser.MapEntryContext entry : tree.mapEntry()) {
+      map.put(TermBuilder.plain(entry.key), TermBuilder.plain(entry.value));
+    }
+    return map;
+  }
+
+  private Statement createTable(CqlParser.CreateTableStatementContext tree) {
     List<ColumnDefinition> columns = new ArrayList<>();
     List<String> partitionKey = new ArrayList<>();
     List<String> clustering = new ArrayList<>();
@@ -320,7 +323,11 @@ final class StatementBuilder {
       if (element instanceof CqlParser.ColumnElementContext column) {
         String name = TermBuilder.name(column.identifier());
         columns.add(
-            new ColumnDefinition(name, TermBuilder.text(column.type()), column.STATIC() != null));
+            new ColumnDefinition(
+                name,
+                TermBuilder.text(column.type()),
+                column.STATIC() != null,
+                terms.mask(column.mask())));
         if (column.PRIMARY() != null) {
           hasKey = oneKey(hasKey);
           partitionKey.add(name);
@@ -361,7 +368,7 @@ final class StatementBuilder {
     return true;
   }
 
-  private static Statement alterTable(CqlParser.AlterTableStatementContext tree) {
+  private Statement alterTable(CqlParser.AlterTableStatementContext tree) {
     boolean ifColumnExists =
         tree.ifExists().size() > 1
             || (tree.ifExists().size() == 1
@@ -376,17 +383,22 @@ final class StatementBuilder {
             new ColumnDefinition(
                 TermBuilder.name(column.identifier()),
                 TermBuilder.text(column.type()),
-                column.STATIC() != null));
+                column.STATIC() != null,
+                terms.mask(column.mask())));
       }
       change = new Statement.AddColumns(tree.ifNotExists() != null, List.copyOf(columns));
+    } else if (tree.altered != null) {
+      String column = TermBuilder.name(tree.altered);
+      change =
+          tree.TYPE() != null
+              ? new Statement.AlterColumnType(column)
+              : new Statement.MaskColumn(ifColumnExists, column, terms.mask(tree.mask()));
     } else if (tree.DROP() != null) {
       Long timestampMicros =
           tree.INTEGER() == null ? null : timestampMicros(tree.INTEGER().getText());
       change = new Statement.DropColumns(ifColumnExists, names(tree.drop), timestampMicros);
     } else if (tree.RENAME() != null) {
       change = new Statement.RenameColumns(ifColumnExists, renamings(tree.renaming()));
-    } else if (tree.altered != null) {
-      change = new Statement.AlterColumnType(TermBuilder.name(tree.altered));
     } else {
       change = new Statement.SetOptions(properties(tree.properties().property()));
     }
@@ -409,7 +421,7 @@ final class StatementBuilder {
 
   private static ColumnDefinition field(CqlParser.FieldDefinitionContext tree) {
     return new ColumnDefinition(
-        TermBuilder.name(tree.identifier()), TermBuilder.text(tree.type()), false);
+        TermBuilder.name(tree.identifier()), TermBuilder.text(tree.type()), false, null);
   }
 
   private static Statement createType(CqlParser.CreateTypeStatementContext tree) {

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.antlr.v4.runtime.ParserRuleContext;
 import org.antlr.v4.runtime.tree.ParseTree;
+import org.jspecify.annotations.Nullable;
 
 /** Converts parse trees to terms, selectors and relations. Used for one statement. */
 final class TermBuilder {
@@ -53,7 +54,7 @@ final class TermBuilder {
     return tree.identifier() != null ? name(tree.identifier()) : tree.getText();
   }
 
-  private static String unquoted(String string) {
+  static String unquoted(String string) {
     return string.startsWith("$$")
         ? string.substring(2, string.length() - 2)
         : string.substring(1, string.length() - 1).replace("''", "'");
@@ -90,6 +91,15 @@ final class TermBuilder {
       case CqlParser.TupleTermContext tuple -> new Term.TupleOf(terms(tuple.term()));
       default -> throw new IllegalStateException("unknown form of term");
     };
+  }
+
+  /** Returns the call after MASKED WITH; null for no clause. */
+  Term.@Nullable Call mask(CqlParser.@Nullable MaskContext tree) {
+    if (tree == null) {
+      return null;
+    }
+    String function = tree.DEFAULT() != null ? "mask_default" : function(tree.functionName());
+    return new Term.Call(function, terms(tree.term()));
   }
 
   private List<Term> terms(List<CqlParser.TermContext> trees) {

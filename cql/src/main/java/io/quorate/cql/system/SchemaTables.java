@@ -1,6 +1,7 @@
 package io.quorate.cql.system;
 
 import io.quorate.coordinator.Coordinator;
+import io.quorate.coordinator.metadata.ColumnMask;
 import io.quorate.coordinator.metadata.ColumnMetadata;
 import io.quorate.coordinator.metadata.ColumnMetadata.Kind;
 import io.quorate.coordinator.metadata.KeyspaceMetadata;
@@ -8,6 +9,8 @@ import io.quorate.coordinator.metadata.Replication;
 import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.coordinator.metadata.TableOptions;
 import io.quorate.protocol.types.CqlType;
+import io.quorate.protocol.types.JavaValues;
+import io.quorate.protocol.types.ValueFormat;
 import io.quorate.sstable.commitlog.SyncMode;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -80,12 +83,14 @@ final class SchemaTables {
             "view_name text CK, base_table_id uuid, base_table_name text, include_all_columns"
                 + " boolean, where_clause text, "
                 + OPTIONS),
-        empty(
+        VirtualTable.of(
+            SCHEMA,
             "column_masks",
-            "table_name text CK, column_name text CK, function_argument_nulls"
+            "keyspace_name text PK, table_name text CK, column_name text CK, function_argument_nulls"
                 + " frozen<list<boolean>>, function_argument_types frozen<list<text>>,"
                 + " function_argument_values frozen<list<text>>, function_keyspace text,"
-                + " function_name text"),
+                + " function_name text",
+            rows -> tables().forEach(table -> masks(table, rows))),
         empty(
             "indexes",
             "table_name text CK, index_name text CK, kind text, options frozen<map<text, text>>"),
@@ -144,7 +149,7 @@ final class SchemaTables {
       keyspace(rows, keyspace.name(), keyspace.durableWrites(), keyspace.replication())
           .set("commitlog_sync", keyspace.commitLogSync().text());
     }
-    for (String name : List.of("system", SCHEMA, "system_traces")) {
+    for (String name : List.of("system", SystemTables.AUTH, SCHEMA, "system_traces")) {
       keyspace(rows, name, true, new Replication.Local())
           .set("commitlog_sync", SyncMode.DEFAULT.text());
     }
@@ -201,6 +206,41 @@ final class SchemaTables {
           .set("position", column.position())
           .set("type", column.type().toString());
     }
+  }
+
+  private static void masks(TableMetadata table, VirtualTable.Rows rows) {
+    List<ColumnMetadata> byName = new ArrayList<>(table.columns());
+    byName.sort(Comparator.comparing(ColumnMetadata::name));
+    for (ColumnMetadata column : byName) {
+      if (column.mask() != null) {
+        mask(column.mask(), column.type(), rows.begin())
+            .set("keyspace_name", table.keyspace())
+            .set("table_name", table.name())
+            .set("column_name", column.name());
+      }
+    }
+  }
+
+  private static VirtualTable.Row mask(ColumnMask mask, CqlType masked, VirtualTable.Row row) {
+    List<Boolean> nulls = new ArrayList<>();
+    List<String> types = new ArrayList<>();
+    List<String> values = new ArrayList<>();
+    for (int i = 0; i < mask.arguments().size(); i++) {
+      CqlType type = ColumnMask.argumentType(mask.function(), i, masked);
+      Object value = JavaValues.decode(type, mask.argument(i));
+      nulls.add(value == null);
+      types.add(type.toString());
+      if (value != null && type instanceof CqlType.Scalar scalar) {
+        values.add(ValueFormat.plain(scalar, value));
+      } else {
+        values.add(value == null ? "" : ValueFormat.toCql(type, mask.argument(i)));
+      }
+    }
+    return row.set("function_keyspace", "system")
+        .set("function_name", mask.function())
+        .set("function_argument_nulls", nulls)
+        .set("function_argument_types", types)
+        .set("function_argument_values", values);
   }
 
   private static void droppedColumns(TableMetadata table, VirtualTable.Rows rows) {

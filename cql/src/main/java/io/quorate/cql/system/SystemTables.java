@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /** All virtual tables, by name. Immutable, safe for concurrent use. */
 public final class SystemTables {
+  /** The keyspace with the roles. It is the only system keyspace that needs a permission. */
+  public static final String AUTH = "system_auth";
+
   private final Map<String, Map<String, VirtualTable>> byKeyspace = new TreeMap<>();
   private final Collection<VirtualTable> all;
   private final String clusterName;
@@ -21,6 +24,9 @@ public final class SystemTables {
     }
     this.all = Collections.unmodifiableCollection(sorted.values());
     for (VirtualTable table : new TraceTables(coordinator).all()) {
+      sorted.put(table.metadata().toString(), table);
+    }
+    for (VirtualTable table : new AuthTables(coordinator).all()) {
       sorted.put(table.metadata().toString(), table);
     }
     for (VirtualTable table : new SchemaTables(coordinator, () -> all).all()) {

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The tables system_traces.sessions and system_traces.events, from which drivers and cqlsh read
  * traces. Every node finds the trace with a given id. Without an id, a node shows only traces of
- * requests that it has coordinated itself.
+ * requests that it has coordinated itself. A role sees its own traces. For the traces of other
+ * roles it needs SELECT on these tables, because statements may contain values.
  */
 final class TraceTables {
   private static final String TRACES = "system_traces";
@@ -81,6 +82,7 @@ final class TraceTables {
     boolean hasEnded = trace.durationMicros() != TraceRecord.RUNNING;
     VirtualTable.Row row =
         rows.begin()
+            .ownedBy(trace.role())
             .set("session_id", trace.id())
             .set("command", "QUERY")
             .set("duration", hasEnded ? trace.durationMicros() : null)
@@ -108,6 +110,7 @@ final class TraceTables {
       lastSteps = Math.max(lastSteps + 1, steps);
       VirtualTable.Row row =
           rows.begin()
+              .ownedBy(trace.role())
               .set("session_id", trace.id())
               .set("event_id", TimeUuid.of(lastSteps, trace.id().getLeastSignificantBits()))
               .set("activity", event.activity())

@@ -42,6 +42,9 @@ public final class VirtualTable {
     private final TableMetadata table;
     private final byte[] @Nullable [] values;
 
+    /** The role that may read this row without a permission; null if all roles may. */
+    private @Nullable String owner;
+
     private Row(TableMetadata table) {
       this.table = table;
       this.values = new byte[table.columns().size()][];
@@ -50,6 +53,16 @@ public final class VirtualTable {
     /** The value of the column at a position, or null. */
     public byte @Nullable [] value(int position) {
       return values[position];
+    }
+
+    /** Returns whether a role that has no permission on the table may read this row. */
+    public boolean isOpenTo(String role) {
+      return owner == null || owner.equals(role);
+    }
+
+    Row ownedBy(String role) {
+      owner = role;
+      return this;
     }
 
     /** Sets a column. Null has no effect. */

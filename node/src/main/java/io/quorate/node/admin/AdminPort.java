@@ -26,7 +26,8 @@ public final class AdminPort {
       AdministeredNode node,
       ProblemWatch problems) {
     this.environment = environment;
-    this.server = new AdminServer(environment.shards().count(), hostNames);
+    AdminAccess access = new AdminAccess(node.authenticator(), node.audit());
+    this.server = new AdminServer(environment.shards().count(), hostNames, access);
     BackupTimes backupTimes = new BackupTimes(environment, node.settings().backupDirectory());
     new StatusApi(environment, node, problems, backupTimes).addTo(server);
     new OverviewApi(environment, node, problems).addTo(server);

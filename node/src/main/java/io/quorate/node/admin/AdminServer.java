@@ -17,6 +17,7 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
+import io.quorate.coordinator.roles.Permission;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Network;
 import io.quorate.environment.Network.Connection;
@@ -69,6 +70,7 @@ final class AdminServer {
 
   private final Map<String, Route> routes = new TreeMap<>();
   private final CrossSiteGuard guard;
+  private final AdminAccess access;
   private volatile boolean requiresTls;
 
   /** The open connections of each shard, oldest first. */
@@ -77,7 +79,8 @@ final class AdminServer {
   /**
    * @param hostNames accepted host names, in lower case; addresses are always accepted
    */
-  AdminServer(int shards, Set<String> hostNames) {
+  AdminServer(int shards, Set<String> hostNames, AdminAccess access) {
+    this.access = access;
     this.guard = new CrossSiteGuard(hostNames);
     for (int shard = 0; shard < shards; shard++) {
       connectionsByShard.add(new LinkedHashSet<>());
@@ -181,7 +184,7 @@ final class AdminServer {
     return opened;
   }
 
-  private void handle(FullHttpRequest request, InetSocketAddress remote, Consumer<Reply> reply) {
+  private void handle(FullHttpRequest request, Connection connection, Consumer<Reply> reply) {
     if (!request.decoderResult().isSuccess()) {
       reply.accept(Reply.error(400, "not an HTTP request"));
       return;
@@ -191,28 +194,49 @@ final class AdminServer {
       reply.accept(Reply.error(403, refusal.get()));
       return;
     }
-    if (!request.method().equals(HttpMethod.GET)) {
-      log.info("{} asks for {} {}", remote, request.method(), request.uri());
+    HttpMethod method = request.method();
+    String uri = request.uri();
+    boolean reads = method.equals(HttpMethod.GET);
+    if (reads && HEALTH.matcher(uri).matches()) {
+      route(method, uri, reply);
+      return;
     }
-    QueryStringDecoder query = new QueryStringDecoder(request.uri());
+    InetSocketAddress remote = connection.remote();
+    String action = method + " " + uri;
+    access.check(
+        connection,
+        request.headers().get(HttpHeaderNames.AUTHORIZATION),
+        reads ? Permission.SELECT : Permission.MODIFY,
+        action,
+        role -> {
+          if (!reads) {
+            log.info("{} asks for {}", remote, action);
+            access.recordCommand(role, remote, action);
+          }
+          route(method, uri, reply);
+        },
+        reply);
+  }
+
+  private void route(HttpMethod method, String uri, Consumer<Reply> reply) {
     try {
-      handle(request, query, reply);
+      route(method, new QueryStringDecoder(uri), reply);
     } catch (IllegalArgumentException e) {
       // Includes URLs with an invalid %-escape, which are decoded only when a parameter is read.
       reply.accept(Reply.error(400, String.valueOf(e.getMessage())));
     }
   }
 
-  private void handle(FullHttpRequest request, QueryStringDecoder query, Consumer<Reply> reply) {
-    Route route = routes.get(request.method() + " " + query.path());
+  private void route(HttpMethod method, QueryStringDecoder query, Consumer<Reply> reply) {
+    Route route = routes.get(method + " " + query.path());
     if (route == null) {
       int parent = query.path().lastIndexOf('/') + 1;
-      Route one = routes.get(request.method() + " " + query.path().substring(0, parent) + "*");
+      Route one = routes.get(method + " " + query.path().substring(0, parent) + "*");
       if (one != null) {
         one.handle(new Request(Map.of("id", List.of(query.path().substring(parent)))), reply);
         return;
       }
-      HttpMethod other = request.method().equals(HttpMethod.GET) ? HttpMethod.POST : HttpMethod.GET;
+      HttpMethod other = method.equals(HttpMethod.GET) ? HttpMethod.POST : HttpMethod.GET;
       boolean exists = routes.containsKey(other + " " + query.path());
       reply.accept(
           exists
@@ -295,7 +319,7 @@ final class AdminServer {
             send(NEEDS_TLS, false);
             return;
           }
-          handle(request, connection.remote(), reply -> onShard(() -> send(reply, keepAlive)));
+          handle(request, connection, reply -> onShard(() -> send(reply, keepAlive)));
         } finally {
           request.release();
         }

@@ -7,6 +7,8 @@ import io.quorate.coordinator.metadata.ClusterMetadata;
 import io.quorate.coordinator.metadata.NodeInfo;
 import io.quorate.gossip.Membership;
 import io.quorate.hintedhandoff.HintStats;
+import io.quorate.node.access.AuditLog;
+import io.quorate.node.access.Authenticator;
 import io.quorate.node.canary.CanaryReport;
 import io.quorate.node.metadata.MetadataRecovery;
 import io.quorate.node.metadata.RaftMetadataRing;
@@ -30,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param self this node as configured, without tokens
  * @param encryption null if it is off
+ * @param authenticator null if the node needs no login
  */
 public record AdministeredNode(
     Settings settings,
@@ -50,7 +53,9 @@ public record AdministeredNode(
     Tasks tasks,
     StorageWatch watch,
     @Nullable Encryption encryption,
-    CanaryReport canaries) {
+    CanaryReport canaries,
+    @Nullable Authenticator authenticator,
+    AuditLog audit) {
 
   /**
    * The settings that commands use.

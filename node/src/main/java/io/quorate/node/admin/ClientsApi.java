@@ -51,6 +51,7 @@ final class ClientsApi {
   private static Map<String, Object> describe(ConnectedClient client) {
     Map<String, Object> entry = new LinkedHashMap<>();
     entry.put("address", client.address().toString());
+    entry.put("role", client.role());
     entry.put("shard", client.shard());
     entry.put("driver_name", client.driver());
     entry.put("driver_version", client.driverVersion());

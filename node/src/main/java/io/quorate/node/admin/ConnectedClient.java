@@ -5,6 +5,7 @@ import io.quorate.environment.Endpoint;
 /**
  * A connection of a CQL client.
  *
+ * @param role the role that has logged in; empty if none has
  * @param shard index of the shard that owns the connection
  * @param driver name of the driver, as the client states it; empty if it does not
  * @param driverVersion version of the driver, likewise
@@ -15,6 +16,7 @@ import io.quorate.environment.Endpoint;
  */
 public record ConnectedClient(
     Endpoint address,
+    String role,
     int shard,
     String driver,
     String driverVersion,

@@ -124,6 +124,14 @@ final class Metrics {
         "quorate.certificate.expiry.timestamp.seconds",
         "Time at which the certificate of the node or of an issuer expires; 0 if there is none",
         n -> n.server().tls().expiresSeconds());
+    counter(
+        "quorate.logins.failed",
+        "Logins that were refused",
+        n -> n.authenticator() == null ? 0 : n.authenticator().failures());
+    counter(
+        "quorate.audit.dropped",
+        "Events that are missing in the audit log, because its disk was too slow or has failed",
+        n -> n.audit().dropped());
     gauge("quorate.connections", "Open CQL connections", n -> connections(n));
     gauge(
         "quorate.request.memory.bytes",

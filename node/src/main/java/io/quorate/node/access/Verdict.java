@@ -1,0 +1,15 @@
+package io.quorate.node.access;
+
+import io.quorate.coordinator.roles.Login;
+
+/** The result of an attempt to log in. */
+public sealed interface Verdict {
+
+  record Accepted(Login login) implements Verdict {}
+
+  /** The proof is wrong, or the role may not log in. The message is for the client. */
+  record Refused(String message) implements Verdict {}
+
+  /** The proof was not checked. The client may try again later. */
+  record Busy(String message) implements Verdict {}
+}

@@ -1,0 +1,25 @@
+/**
+ * Logins and the audit log. The port for CQL and the admin port both use them.
+ *
+ * <ul>
+ *   <li>{@link io.quorate.node.access.Authenticator}: checks a password, a client certificate or a
+ *       token, and gives a {@link io.quorate.node.access.Verdict}.
+ *   <li>{@code LoginQueues}: slows down clients that guess passwords.
+ *   <li>{@link io.quorate.node.access.LoginStart}: prepares the logins when the node starts, and
+ *       creates the first superuser.
+ *   <li>{@link io.quorate.node.access.AuditLog}: chooses the {@link
+ *       io.quorate.node.access.AuditEvent}s to record, by the {@link
+ *       io.quorate.node.access.AuditSettings}. {@code AuditFile} writes them.
+ * </ul>
+ *
+ * <p>The roles are in {@code coordinator.roles}. The module {@code cql} checks the permissions.
+ *
+ * <p>Invariant: no password, hash or token appears in a log or in an error message.
+ *
+ * <p>Threads: passwords wait on the first shard, and are hashed on the thread {@code passwords}.
+ * Any shard adds audit events, and the thread {@code audit} writes them.
+ */
+@NullMarked
+package io.quorate.node.access;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,153 @@
+package io.quorate.node.admin;
+
+import io.quorate.coordinator.roles.Access;
+import io.quorate.coordinator.roles.Login;
+import io.quorate.coordinator.roles.Permission;
+import io.quorate.coordinator.roles.Resource;
+import io.quorate.coordinator.roles.Roles;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Network.Connection;
+import io.quorate.node.access.AuditEvent;
+import io.quorate.node.access.AuditLog;
+import io.quorate.node.access.Authenticator;
+import io.quorate.node.access.Verdict;
+import io.quorate.node.admin.AdminServer.Reply;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides who may use the admin port, and records the commands in the audit log. Each request
+ * proves its role with one of these:
+ *
+ * <ul>
+ *   <li>a password: {@code Authorization: Basic …} (RFC 7617);
+ *   <li>a token: {@code Authorization: Bearer …} (RFC 6750), over TLS or from this machine;
+ *   <li>a client certificate.
+ * </ul>
+ *
+ * <p>Safe for concurrent use.
+ */
+final class AdminAccess {
+  private static final String HOW = "log in with nodetool -u ROLE, or send an Authorization header";
+
+  /** Null if the node needs no login. */
+  private final @Nullable Authenticator authenticator;
+
+  private final AuditLog audit;
+
+  AdminAccess(@Nullable Authenticator authenticator, AuditLog audit) {
+    this.authenticator = authenticator;
+    this.audit = audit;
+  }
+
+  /**
+   * Checks a request.
+   *
+   * @param authorization the header of this name; null if there is none
+   * @param needed the permission on {@link Resource#ALL_NODES}
+   * @param action the method and the URL, for the audit log
+   * @param permitted receives the name of the role, on the shard of the connection
+   * @param refused receives the reply instead, if the request is refused
+   */
+  void check(
+      Connection connection,
+      @Nullable String authorization,
+      Permission needed,
+      String action,
+      Consumer<String> permitted,
+      Consumer<Reply> refused) {
+    Answer<String, Reply> answer = Answer.of(permitted, refused);
+    if (authenticator == null) {
+      answer.succeeded("");
+      return;
+    }
+    InetSocketAddress from = connection.remote();
+    authenticate(
+        authenticator,
+        connection,
+        authorization,
+        verdict -> {
+          switch (verdict) {
+            case Verdict.Accepted accepted ->
+                authorize(accepted.login(), authenticator.roles(), needed, from, action, answer);
+            case Verdict.Refused no -> answer.failed(unauthenticated(no.message()));
+            case Verdict.Busy busy -> answer.failed(Reply.error(429, busy.message()));
+          }
+        });
+  }
+
+  private static void authenticate(
+      Authenticator authenticator,
+      Connection connection,
+      @Nullable String authorization,
+      Consumer<Verdict> answer) {
+    InetSocketAddress from = connection.remote();
+    if (authorization == null) {
+      Verdict verdict = authenticator.byCertificate(connection.tls(), from);
+      answer.accept(
+          verdict != null ? verdict : new Verdict.Refused("this node needs a login: " + HOW));
+      return;
+    }
+    String[] words = authorization.strip().split(" +", 2);
+    String scheme = words.length == 2 ? words[0].toLowerCase(Locale.ROOT) : "";
+    String[] basic = scheme.equals("basic") ? decoded(words[1]).split(":", 2) : new String[0];
+    if (basic.length == 2) {
+      authenticator.byPassword(basic[0], basic[1], from, answer);
+    } else if (!scheme.equals("bearer")) {
+      answer.accept(new Verdict.Refused("the Authorization header is neither Basic nor Bearer"));
+    } else if (connection.tls() == null && !from.getAddress().isLoopbackAddress()) {
+      answer.accept(new Verdict.Refused("a token is accepted only over TLS"));
+    } else {
+      answer.accept(authenticator.byToken(words[1], from));
+    }
+  }
+
+  private static String decoded(String base64) {
+    try {
+      return new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8);
+    } catch (IllegalArgumentException e) {
+      return ""; // refused like any other malformed header
+    }
+  }
+
+  /** Returns a reply at which a browser asks for a password. */
+  private static Reply unauthenticated(String why) {
+    return new Reply(
+        401,
+        "text/plain; charset=utf-8",
+        why + "\n",
+        Map.of("WWW-Authenticate", "Basic realm=\"Quorate\", charset=\"UTF-8\""));
+  }
+
+  private void authorize(
+      Login login,
+      Roles roles,
+      Permission needed,
+      InetSocketAddress from,
+      String action,
+      Answer<String, Reply> answer) {
+    String refusal = login.refusal(roles);
+    if (refusal == null) {
+      Access access = login.access(roles);
+      refusal =
+          access.has(needed, Resource.ALL_NODES) ? null : access.lacks(needed, Resource.ALL_NODES);
+    }
+    String role = login.role().name();
+    if (refusal == null) {
+      answer.succeeded(role);
+    } else {
+      audit.add(new AuditEvent(AuditEvent.Kind.DENIED, role, from, "", action, refusal));
+      answer.failed(Reply.error(403, refusal));
+    }
+  }
+
+  /** Records a command before it runs, because some commands take hours or stop the node. */
+  void recordCommand(String role, InetSocketAddress from, String action) {
+    audit.add(new AuditEvent(AuditEvent.Kind.ADMIN, role, from, "", action, ""));
+  }
+}
