@@ -142,7 +142,8 @@ class TableRepairTest {
     if (nodes.metadata().repairRounds().newest().number() == 0) {
       nodes.change(new EnableFeature(Feature.REPAIR_ROUNDS));
     }
-    ClusterMetadata begun = nodes.change(new BeginRound(wallSeconds, 0, new TreeSet<>()));
+    ClusterMetadata begun =
+        nodes.change(new BeginRound(BeginRound.AFTER_ANY, wallSeconds, 0, new TreeSet<>()));
     long round = begun.repairRounds().newest().number();
     for (Peer peer : List.of(first, second, third)) {
       nodes.change(
@@ -163,7 +164,8 @@ class TableRepairTest {
     completeRound(10_000);
     nodes.put(1, first, second);
     nodes.put(2, first, second);
-    ClusterMetadata begun = nodes.change(new BeginRound(20_000, 0, new TreeSet<>()));
+    ClusterMetadata begun =
+        nodes.change(new BeginRound(BeginRound.AFTER_ANY, 20_000, 0, new TreeSet<>()));
     long round = begun.repairRounds().newest().number();
     for (Peer peer : List.of(first, second, third)) {
       nodes.change(

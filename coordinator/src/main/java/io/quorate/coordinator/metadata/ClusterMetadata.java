@@ -633,6 +633,8 @@ public final class ClusterMetadata {
     return switch (change) {
       case MetadataChange.BeginRound begin ->
           newest.step() == RepairRound.Step.DONE
+                  && (begin.previousRound() == newest.number()
+                      || begin.previousRound() == MetadataChange.BeginRound.AFTER_ANY)
                   && !isChanging()
                   && nodes.containsAll(begin.absent())
                   && begin.absent().size() < nodes.size()

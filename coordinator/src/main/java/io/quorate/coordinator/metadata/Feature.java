@@ -65,6 +65,9 @@ public final class Feature {
   /** Tombstones are purged only when all replicas have them; see {@link RepairRounds}. */
   public static final String REPAIR_ROUNDS = "repair-rounds";
 
+  /** The proposal of a repair round names the previous round, so a late proposal is refused. */
+  public static final String ROUNDS_IN_ORDER = "rounds-in-order";
+
   /** The metadata contain roles with their permissions, and the masks of columns. */
   public static final String ROLES = "roles";
 
@@ -87,6 +90,7 @@ public final class Feature {
                   CANARIES,
                   REPAIRS,
                   REPAIR_ROUNDS,
+                  ROUNDS_IN_ORDER,
                   ROLES)));
 
   private Feature() {}

@@ -196,12 +196,18 @@ public sealed interface MetadataChange {
   /**
    * Begins a repair round.
    *
+   * @param previousRound number of the round after which this one was proposed. A proposal that
+   *     arrives after another round has an outdated time and list, and ends in a conflict. {@link
+   *     #AFTER_ANY} until {@link Feature#ROUNDS_IN_ORDER} is enabled
    * @param wallSeconds wall time of the node that begins the round
    * @param marginSeconds the clocks of nodes and clients may differ by less than this
    * @param absent the nodes that do not take part, because they are down
    */
-  record BeginRound(long wallSeconds, long marginSeconds, SortedSet<UUID> absent)
+  record BeginRound(
+      long previousRound, long wallSeconds, long marginSeconds, SortedSet<UUID> absent)
       implements RoundChange {
+    public static final long AFTER_ANY = -1;
+
     public BeginRound {
       absent = Collections.unmodifiableSortedSet(new TreeSet<>(absent));
     }

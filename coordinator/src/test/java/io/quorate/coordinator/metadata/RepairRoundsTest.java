@@ -61,7 +61,9 @@ class RepairRoundsTest {
   }
 
   private void begin(long seconds, UUID... absent) {
-    change(new BeginRound(seconds, MARGIN, new TreeSet<>(List.of(absent))));
+    change(
+        new BeginRound(
+            rounds().newest().number(), seconds, MARGIN, new TreeSet<>(List.of(absent))));
   }
 
   private void close(UUID host, long leastMicros, UUID... lacking) {
@@ -79,6 +81,18 @@ class RepairRoundsTest {
     for (UUID host : hosts) {
       change(new EndComparison(step, host));
     }
+  }
+
+  /** The late proposal would move the horizon back, behind tombstones that are purged already. */
+  @Test
+  void aProposalThatArrivesAfterAnotherRoundIsRefused() {
+    completeRound(HOUR);
+    BeginRound late = new BeginRound(rounds().newest().number(), 2 * HOUR, MARGIN, new TreeSet<>());
+    completeRound(3 * HOUR);
+
+    assertThat(metadata.apply(late)).isInstanceOf(ChangeOutcome.Conflict.class);
+    // Older nodes do not name the previous round.
+    change(new BeginRound(BeginRound.AFTER_ANY, 4 * HOUR, MARGIN, new TreeSet<>()));
   }
 
   private void completeRound(long seconds) {
@@ -221,7 +235,9 @@ class RepairRoundsTest {
     long round = rounds().newest().number();
     assertThat(metadata.apply(new LeaveOutOfRound(round, new TreeSet<>(List.of(A, B, C)))))
         .isInstanceOf(ChangeOutcome.Conflict.class);
-    assertThat(metadata.apply(new BeginRound(11 * HOUR, MARGIN, new TreeSet<>())))
+    assertThat(
+            metadata.apply(
+                new BeginRound(BeginRound.AFTER_ANY, 11 * HOUR, MARGIN, new TreeSet<>())))
         .as("one round at a time")
         .isInstanceOf(ChangeOutcome.Conflict.class);
   }

@@ -399,9 +399,13 @@ public final class RoundMember {
     if (newest.step() != RepairRound.Step.DONE) {
       leaveOutLate(metadata, now);
     } else if (isDue(metadata, now)) {
+      boolean isOrdered = metadata.features().contains(Feature.ROUNDS_IN_ORDER);
       propose(
           new BeginRound(
-              node.environment().clock().wallSeconds(), marginSeconds(), absent(metadata, now)));
+              isOrdered ? newest.number() : BeginRound.AFTER_ANY,
+              node.environment().clock().wallSeconds(),
+              marginSeconds(),
+              absent(metadata, now)));
     }
   }
 
