@@ -43,7 +43,7 @@ public final class CredentialOptions {
   @Option(
       names = "--ssl",
       scope = ScopeType.INHERIT,
-      description = "connect with TLS; the next three options imply this")
+      description = "connect with TLS; --ca and --certificate imply this")
   private boolean wantsTls;
 
   @Option(
@@ -64,7 +64,7 @@ public final class CredentialOptions {
       names = "--key",
       paramLabel = "FILE",
       scope = ScopeType.INHERIT,
-      description = "its private key (or QUORATE_KEY_FILE)")
+      description = "the private key of --certificate (or QUORATE_KEY_FILE)")
   private @Nullable Path key;
 
   private final Map<String, String> variables;
