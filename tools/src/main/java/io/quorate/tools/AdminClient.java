@@ -67,9 +67,9 @@ public final class AdminClient {
       return status == 200;
     }
 
-    /** Returns whether the login has failed, is being slowed down, or lacks a permission. */
+    /** Returns whether the login has failed, or lacks a permission. */
     public boolean isDenied() {
-      return status == 401 || status == 403 || status == 429;
+      return status == 401 || status == 403;
     }
   }
 

@@ -14,8 +14,12 @@ final class DiscreetHistory extends DefaultHistory {
 
   @Override
   public void add(Instant time, String line) {
-    if (!SECRET.matcher(line).find()) {
+    if (!mayHavePassword(line)) {
       super.add(time, line);
     }
+  }
+
+  static boolean mayHavePassword(String statement) {
+    return SECRET.matcher(statement).find();
   }
 }

@@ -144,6 +144,47 @@ final class HelpText {
       Example:
         DROP TYPE shop.address;
 
+      CREATE ROLE
+        CREATE ROLE [IF NOT EXISTS] name [WITH option AND ...]
+        PASSWORD = 'text', GENERATED PASSWORD    a generated one is shown once
+        LOGIN = true, SUPERUSER = true           both are false by default
+        ACCESS TO DATACENTERS {'name', ...}, ACCESS FROM CIDRS {'10.0.0.0/8', ...}
+      Example:
+        CREATE ROLE anna WITH GENERATED PASSWORD AND LOGIN = true;
+
+      ALTER ROLE
+        ALTER ROLE [IF EXISTS] name WITH option AND ...
+        The options are those of CREATE ROLE.
+      Example:
+        ALTER ROLE anna WITH LOGIN = false;
+
+      DROP ROLE
+        DROP ROLE [IF EXISTS] name
+      Example:
+        DROP ROLE anna;
+
+      GRANT
+        GRANT permission, ... | ALL ON resource TO role
+        GRANT role TO role
+        Permissions: SELECT, MODIFY, CREATE, ALTER, DROP, AUTHORIZE, DESCRIBE,
+            UNMASK, SELECT_MASKED
+        Resources: ALL KEYSPACES, KEYSPACE name, TABLE table, ALL ROLES, ROLE name,
+            ALL NODES (the admin port: SELECT to look, MODIFY to change)
+      Example:
+        GRANT SELECT, MODIFY ON KEYSPACE shop TO anna;
+
+      REVOKE
+        REVOKE permission, ... | ALL ON resource FROM role
+        REVOKE role FROM role
+      Example:
+        REVOKE MODIFY ON KEYSPACE shop FROM anna;
+
+      LIST
+        LIST ROLES [OF role] [NORECURSIVE]
+        LIST permission | ALL [ON resource] [OF role] [NORECURSIVE]
+      Example:
+        LIST ALL PERMISSIONS OF anna;
+
       DESCRIBE
         DESCRIBE KEYSPACES | TABLES | TYPES | CLUSTER | SCHEMA
             | KEYSPACE name | TABLE table | TYPE name | name

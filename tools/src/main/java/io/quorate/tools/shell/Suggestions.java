@@ -38,13 +38,8 @@ final class Suggestions {
           "COLUMNFAMILY",
           "CUSTOM",
           "FUNCTION",
-          "GRANT",
           "INDEX",
-          "LIST",
-          "LOGIN",
           "MATERIALIZED",
-          "REVOKE",
-          "ROLE",
           "SERIAL",
           "TRIGGER",
           "USER");
@@ -169,6 +164,13 @@ final class Suggestions {
   private List<String> names() {
     // DROP TABLE IF EXISTS is followed by the same names as DROP TABLE.
     String last = cursor.last(cursor.last(1).equals("EXISTS") ? 3 : 1);
+    if (isAboutRoles()) {
+      return switch (last) {
+        case "ON", "TABLE" -> tables();
+        case "KEYSPACE" -> schema.keyspaces();
+        default -> List.of();
+      };
+    }
     if (clause().equals("WITH")) {
       return last.equals("WITH") || last.equals("AND") ? options() : List.of();
     }
@@ -191,6 +193,11 @@ final class Suggestions {
             default -> columns();
           };
     };
+  }
+
+  private boolean isAboutRoles() {
+    return Set.of("GRANT", "REVOKE", "LIST", "LOGIN").contains(cursor.first())
+        || (cursor.before().size() > 1 && cursor.before().get(1).equalsIgnoreCase("ROLE"));
   }
 
   private static List<String> joined(List<String> first, List<String> second) {

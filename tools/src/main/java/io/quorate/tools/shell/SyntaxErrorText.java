@@ -40,6 +40,8 @@ final class SyntaxErrorText {
   private static final Pattern TOKEN =
       Pattern.compile("\\w+|'(?:[^']|'')*'|\"[^\"]*\"|\\S", Pattern.UNICODE_CHARACTER_CLASS);
 
+  private static final Pattern STRING = Pattern.compile("'[^']*'?|\"[^\"]*\"?|(?s)\\$\\$.*?\\$\\$");
+
   private SyntaxErrorText() {}
 
   /**
@@ -52,7 +54,7 @@ final class SyntaxErrorText {
     if (!parts.matches()) {
       return null;
     }
-    List<String> lines = statement.lines().toList();
+    List<String> lines = withoutPasswords(statement).lines().toList();
     int index = Integer.parseInt(parts.group(1)) - 1;
     boolean isAtEnd = message.contains("input '<EOF>'") || index < 0 || index >= lines.size();
     if (isAtEnd) {
@@ -73,6 +75,15 @@ final class SyntaxErrorText {
         + where
         + marked(line, column, firstLine + index)
         + (advice.isEmpty() && before.isBlank() ? "\nHELP lists statements and commands" : advice);
+  }
+
+  /** Hides the strings of a statement with a password, because errors of scripts end up in logs. */
+  private static String withoutPasswords(String statement) {
+    return DiscreetHistory.mayHavePassword(statement)
+        ? STRING
+            .matcher(statement)
+            .replaceAll(string -> string.group().replaceAll("[^'\"\\n]", "*"))
+        : statement;
   }
 
   /** Converts a position in code points. */

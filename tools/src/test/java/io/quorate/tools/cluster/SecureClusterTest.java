@@ -2,6 +2,10 @@ package io.quorate.tools.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.client.Session;
+import io.quorate.tools.AdminClient;
+import io.quorate.tools.Credentials;
+import io.quorate.tools.LocalLogin;
 import io.quorate.tools.Quorate;
 import io.quorate.tools.drill.TestLauncher;
 import java.io.PrintWriter;
@@ -86,5 +90,65 @@ class SecureClusterTest {
         "1",
         "--host",
         FIRST);
+    logInAsOtherRoles(ca);
+
+    // The password in the directory is no longer the right one.
+    asOwner(0, "shell", "-e", "ALTER ROLE admin WITH PASSWORD = 'another password'");
+    asOwner(0, "down", "--node", "2");
+    assertThat(asOwner(0, "up")).contains("healthy");
+  }
+
+  private void logInAsOtherRoles(String ca) {
+    String token =
+        asOwner(
+                0,
+                "shell",
+                "--format",
+                "csv",
+                "-e",
+                """
+                CREATE ROLE anna WITH PASSWORD = 'it''s; a -- pässword' AND LOGIN = true;
+                GRANT SELECT ON ALL NODES TO anna;
+                ADD IDENTITY 'shop' TO ROLE anna;
+                ALTER ROLE anna WITH GENERATED TOKEN;
+                """)
+            .lines()
+            .toList()
+            .getLast();
+    String password = "it's; a -- pässword";
+    assertThat(run(1, "shell", FIRST, "--ca", ca, "-e", "SHOW HOST")).contains("requires a login");
+    assertThat(run(1, "shell", FIRST, "--ca", ca, "-u", "anna", "-p", "wrong", "-e", "SHOW HOST"))
+        .contains("password are incorrect")
+        .hasLineCount(1);
+    assertThat(asOwner(1, "shell", "-e", "LOGIN anna 'it''s; a -- pässword'; SELECT * FROM k.t"))
+        .contains("unauthorized", "anna");
+    assertThat(asOwner(1, "shell", "-e", "ALTER ROLE anna WITH PASSWORD 'secret'"))
+        .contains("syntax error", "'******'")
+        .doesNotContain("secret");
+    try (Session compressed =
+        Session.builder()
+            .contactPoint(FIRST)
+            .tls(Path.of(ca))
+            .credentials("anna", password)
+            .compression()
+            .build()) {
+      assertThat(compressed.execute("LIST ROLES OF anna").rows()).hasSize(1);
+    }
+
+    assertThat(run(1, "nodetool", "-h", FIRST, "--ca", ca, "info")).contains("needs a login");
+    run(0, "nodetool", "-h", FIRST, "--ca", ca, "-u", "anna", "-pw", password, "info");
+    assertThat(asOwner(1, "nodetool", "flush", "-u", "anna", "-pw", password)).contains("MODIFY");
+    Credentials byToken =
+        new Credentials(null, "", token, new LocalLogin(null, Path.of(ca)).credentials().tls());
+    assertThat(new AdminClient(FIRST, 7080, 30_000, byToken).json("/v1/info").text("state"))
+        .isEqualTo("NORMAL");
+
+    Path certificates = directory.resolve("certificates");
+    run(0, "certificates", "--dir", certificates.toString(), "--client", "shop");
+    String certificate = "--certificate=" + certificates.resolve("client-shop.crt");
+    String key = "--key=" + certificates.resolve("client-shop.key");
+    assertThat(asOwner(1, "nodetool", "flush", certificate, key)).contains("anna", "MODIFY");
+    assertThat(asOwner(1, "shell", certificate, key, "-e", "SELECT * FROM k.t"))
+        .contains("unauthorized", "anna");
   }
 }

@@ -95,6 +95,18 @@ class CompletionsTest {
   }
 
   @Test
+  void statementsAboutRoles() {
+    assertThat(complete("GR|")).contains("GRANT");
+    assertThat(complete("CREATE RO|")).contains("ROLE");
+    assertThat(complete("CREATE ROLE anna WITH |"))
+        .contains("PASSWORD", "LOGIN")
+        .doesNotContain("replication");
+    assertThat(complete("GRANT SELECT ON |")).contains("KEYSPACE", "shop.");
+    assertThat(complete("GRANT SELECT ON KEYSPACE |")).contains("shop");
+    assertThat(complete("REVOKE SELECT ON shop.orders FROM |")).isEmpty();
+  }
+
+  @Test
   void nothingIsSuggestedInsideStringsAndComments() {
     assertThat(complete("SELECT * FROM shop.orders WHERE customer = 'SEL|'")).isEmpty();
     assertThat(complete("-- SEL|")).isEmpty();
