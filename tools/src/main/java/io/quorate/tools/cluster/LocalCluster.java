@@ -323,8 +323,11 @@ public final class LocalCluster {
 
   /** Describes the progress of a node that is joining; empty when there is none. */
   private String joining() {
-    return nodes().stream()
-        .filter(NodeDirectory::isMember)
+    List<NodeDirectory> members = nodes().stream().filter(NodeDirectory::isMember).toList();
+    if (members.stream().noneMatch(node -> readiness(node).startsWith("ready"))) {
+      return ""; // a new cluster has no rows to fetch, and no superuser yet
+    }
+    return members.stream()
         .map(this::fetching)
         .filter(text -> !text.isEmpty())
         .findFirst()
@@ -349,9 +352,6 @@ public final class LocalCluster {
 
   private String fetching(NodeDirectory node) {
     try {
-      if (!node.config().security().access().allowsAnonymous() && !node.readiness().isOk()) {
-        return ""; // a node that is not ready may not know the roles yet
-      }
       Json fetching = ask(node, "/v1/transition").at("fetching");
       return fetching.isNull() ? "" : " (" + OwnershipReports.pieces(fetching) + ")";
     } catch (CommandFailed notYet) {
