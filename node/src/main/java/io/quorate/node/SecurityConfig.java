@@ -21,6 +21,12 @@ public record SecurityConfig(
     return new SecurityConfig(access, tls, keys);
   }
 
+  /** Returns a copy in which clients must log in. */
+  public SecurityConfig withLogins() {
+    AccessConfig closed = new AccessConfig(false, access.superuserPassword(), access.audit());
+    return new SecurityConfig(closed, tls, encryptionKeys);
+  }
+
   static SecurityConfig read(ConfigValues values, String listenAddress) {
     AccessConfig access = AccessConfig.read(values, listenAddress);
     boolean hasPortForNodes = !"none".equals(values.get("seeds"));

@@ -17,6 +17,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
+import javax.net.SocketFactory;
 
 /** A connection for requests that no driver would send. Uses version 4, without segments. */
 final class RawClient implements AutoCloseable {
@@ -45,7 +46,7 @@ final class RawClient implements AutoCloseable {
   private static final int QUORUM = 4;
   private static final int VALUES = 1;
 
-  private final Socket socket = new Socket();
+  private final Socket socket;
 
   /** A response. */
   @SuppressWarnings("ArrayRecordComponent") // answers are never compared
@@ -73,6 +74,11 @@ final class RawClient implements AutoCloseable {
   }
 
   RawClient(String host, int port) throws IOException {
+    this(SocketFactory.getDefault(), host, port);
+  }
+
+  RawClient(SocketFactory sockets, String host, int port) throws IOException {
+    socket = sockets.createSocket();
     socket.connect(new InetSocketAddress(host, port), 30_000);
     socket.setSoTimeout(30_000);
     socket.setTcpNoDelay(true);

@@ -11,6 +11,7 @@ import com.datastax.oss.driver.api.core.CqlSessionBuilder;
 import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
 import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
+import com.datastax.oss.driver.api.core.servererrors.UnauthorizedException;
 import io.quorate.environment.real.CertificateAuthority;
 import io.quorate.environment.real.CertifiedKey;
 import io.quorate.environment.real.PemFiles;
@@ -32,7 +33,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** If this breaks, TLS cannot be switched on or renewed while the cluster serves requests. */
+/**
+ * If this breaks, logins and TLS cannot be switched on, or certificates renewed, while the cluster
+ * serves requests.
+ */
 @SuppressWarnings("NullAway.Init")
 class TlsTest {
   private static final String SUBNET = "127.0.128";
@@ -124,50 +128,73 @@ class TlsTest {
   }
 
   @Test
-  void tlsBetweenNodesIsSwitchedOnWithoutAFailedRequest() throws Exception {
+  void anOpenClusterIsSecuredWithoutAFailedRequest() throws Exception {
     cluster = new LocalCluster(directory, SUBNET, 3);
     Path secret = Files.writeString(directory.resolve("secret"), "0123456789abcdef".repeat(2));
-    AtomicBoolean isOver = new AtomicBoolean();
-    AtomicInteger written = new AtomicInteger();
+    CertificateAuthority.in(directory)
+        .node(List.of(FIRST, SUBNET + ".2", SUBNET + ".3"), YEAR)
+        .write(directory, "node");
+    String keys =
+        "cluster_secret_file: $/secret\ntls_certificate_file: $/node.crt\ntls_key_file: $/node.key\n"
+            .replace("$", directory.toString());
     try (CqlSession session = driver().build()) {
       session.execute(
           "CREATE KEYSPACE k WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}");
       session.execute("CREATE TABLE k.t (id int PRIMARY KEY)");
-      CompletableFuture<Void> load =
-          CompletableFuture.runAsync(() -> {
-            while (!isOver.get()) {
-              int id = written.get();
-              session.execute(atQuorum("INSERT INTO k.t (id) VALUES (" + id + ")"));
-              assertThat(session.execute(atQuorum("SELECT * FROM k.t WHERE id = " + id)))
-                  .hasSize(1);
-              written.incrementAndGet();
-            }
-          });
-      try {
-        for (String mode : List.of("optional", "required")) {
-          cluster.configure("cluster_secret_file: " + secret + "\ninternode_tls: " + mode);
-          for (int node = 1; node <= 3; node++) {
-            cluster.stop(node);
-            cluster.start(node);
-            cluster.awaitAllAlive();
-            int enough = written.get() + 20;
-            await()
-                .atMost(PATIENCE)
-                .until(() -> load.isDone() || (written.get() > enough && knowsAll(session)));
-            boolean isMixed = mode.equals("optional") && node < 3;
-            assertThat(get(SocketFactory.getDefault(), FIRST, "/v1/info"))
-                .matches(info -> info.contains("\"plaintext_node_connections\":0") != isMixed);
-          }
-        }
-      } finally {
-        isOver.set(true);
-      }
-      load.join();
+      session.execute("CREATE ROLE app WITH LOGIN = true AND PASSWORD = 'secret'");
+      session.execute("GRANT SELECT, MODIFY ON k.t TO app");
+      restartUnderLoad(session, keys + "internode_tls: optional");
     }
+    assertThat(get(SocketFactory.getDefault(), FIRST, "/v1/info"))
+        .contains("\"plaintext_node_connections\":0");
+
+    // The application gets its password and TLS while the nodes do not demand them yet.
+    try (CqlSession session =
+        driver().withSslContext(trusting()).withAuthCredentials("app", "secret").build()) {
+      restartUnderLoad(session, keys + "allow_anonymous: false\nclient_tls: required");
+      assertThatThrownBy(() -> session.execute("DROP TABLE k.t"))
+          .isInstanceOf(UnauthorizedException.class);
+    }
+    assertThatThrownBy(() -> driver().withSslContext(trusting()).build())
+        .hasMessageContaining("requires authentication");
 
     cluster.stop(3);
     Files.writeString(secret, "too short");
     assertThatThrownBy(() -> cluster.start(3)).hasMessageContaining("at least 32 characters");
+  }
+
+  /** Restarts one node after the other with new settings. No read or write may fail meanwhile. */
+  private void restartUnderLoad(CqlSession session, String settings) throws Exception {
+    AtomicBoolean isOver = new AtomicBoolean();
+    AtomicInteger written = new AtomicInteger();
+    CompletableFuture<Void> load =
+        CompletableFuture.runAsync(() -> {
+          while (!isOver.get()) {
+            int id = written.get();
+            session.execute(atQuorum("INSERT INTO k.t (id) VALUES (" + id + ")"));
+            assertThat(session.execute(atQuorum("SELECT * FROM k.t WHERE id = " + id))).hasSize(1);
+            written.incrementAndGet();
+          }
+        });
+    cluster.configure(settings);
+    try {
+      for (int node = 1; node <= 3; node++) {
+        cluster.stop(node);
+        cluster.start(node);
+        cluster.awaitAllAlive();
+        int enough = written.get() + 20;
+        await()
+            .atMost(PATIENCE)
+            .until(() -> load.isDone() || (written.get() > enough && knowsAll(session)));
+        if (node < 3 && settings.endsWith("internode_tls: optional")) {
+          assertThat(get(SocketFactory.getDefault(), FIRST, "/v1/info"))
+              .doesNotContain("\"plaintext_node_connections\":0");
+        }
+      }
+    } finally {
+      isOver.set(true);
+    }
+    load.join();
   }
 
   private static boolean knowsAll(CqlSession session) {
@@ -175,8 +202,11 @@ class TlsTest {
         .allMatch(node -> node.getOpenConnections() > 0);
   }
 
+  /** This driver uses a stopping node to the end, and repeats only idempotent statements. */
   private static SimpleStatement atQuorum(String text) {
-    return SimpleStatement.newInstance(text).setConsistencyLevel(ConsistencyLevel.QUORUM);
+    return SimpleStatement.newInstance(text)
+        .setConsistencyLevel(ConsistencyLevel.QUORUM)
+        .setIdempotent(true);
   }
 
   private CqlSessionBuilder driver() {

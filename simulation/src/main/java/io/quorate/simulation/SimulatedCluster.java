@@ -60,6 +60,8 @@ public final class SimulatedCluster {
   /** Short, so that flushes happen during the faults of a simulated minute. */
   private long memtableMaxAgeMillis = 10_000;
 
+  private SecurityConfig security = SecurityConfig.OPEN;
+  private int generatedPasswords;
   private long canaryIntervalMillis;
   private @Nullable KeySource encryptionKeys;
   private long hintWindowMillis = TimeUnit.HOURS.toMillis(3);
@@ -180,6 +182,16 @@ public final class SimulatedCluster {
     encryptionKeys = keys;
   }
 
+  /** Makes the nodes demand a login. Call this before a node starts. */
+  void requireLogins() {
+    security = security.withLogins();
+  }
+
+  /** Returns how often a node has reported the password of the first superuser. */
+  int generatedPasswords() {
+    return generatedPasswords;
+  }
+
   /** Permits the node of a host to fail. Its process then ends. */
   public void mayFail(SimulatedHost host) {
     mayFail.add(host.name());
@@ -234,6 +246,11 @@ public final class SimulatedCluster {
               @Override
               public void ready() {
                 world.mix(host.name().hashCode());
+              }
+
+              @Override
+              public void passwordGenerated(String role, String password) {
+                generatedPasswords++;
               }
 
               @Override
@@ -294,7 +311,7 @@ public final class SimulatedCluster {
         Path.of("/backups"),
         Set.of(),
         replaced.get(address),
-        SecurityConfig.OPEN.withEncryptionKeys(encryptionKeys));
+        security.withEncryptionKeys(encryptionKeys));
   }
 
   /** The seeds of a node. For a later node these are all nodes, because the first may be gone. */

@@ -1,0 +1,119 @@
+package io.quorate.cql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.coordinator.metadata.ChangeOutcome;
+import io.quorate.coordinator.metadata.Feature;
+import io.quorate.coordinator.metadata.MetadataChange;
+import io.quorate.coordinator.roles.Login;
+import io.quorate.coordinator.roles.Role;
+import io.quorate.coordinator.roles.RoleUsage;
+import io.quorate.environment.MemoryBudget;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.ErrorCode;
+import io.quorate.protocol.QueryParameters;
+import io.quorate.protocol.Request;
+import io.quorate.protocol.Response;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * The parts of roles and masks that Cassandra does not have, so {@code SecuredAnswersTest} cannot
+ * compare them. If this breaks, a limit has no effect, or a restored table has lost its masks.
+ */
+class RoleStatementsTest {
+  private final Cql cql = new Cql();
+
+  RoleStatementsTest() {
+    MetadataChange enable = new MetadataChange.EnableFeature(Feature.ROLES);
+    cql.coordinator.metadata =
+        ((ChangeOutcome.Applied) cql.coordinator.metadata.apply(enable)).metadata();
+    cql.run("CREATE TABLE t (k int PRIMARY KEY)");
+    cql.run("CREATE ROLE anna WITH LOGIN = true");
+    cql.run("GRANT SELECT ON t TO anna");
+  }
+
+  private Role anna() {
+    return Objects.requireNonNull(cql.coordinator.metadata.roles().named("anna"));
+  }
+
+  @Test
+  void scansBeyondTheLimitAreRefusedUntilOneEnds() {
+    cql.run("ALTER ROLE anna WITH OPTIONS = {'concurrent_scans': 1}");
+    RoleUsage usage = new RoleUsage(0);
+    ClientState client =
+        new ClientState(
+            new MemoryBudget(1 << 20).open(),
+            new Login(anna(), "", InetAddress.getLoopbackAddress(), "dc", usage));
+    assertThat(usage.beginScan(anna().limits())).as("a scan of another connection").isTrue();
+
+    assertThat(ask(client, "SELECT * FROM ks.t"))
+        .isEqualTo(
+            new Response.Failure(
+                ErrorCode.OVERLOADED,
+                "The role anna may have at most 1 scans at the same time on this node"));
+    assertThat(ask(client, "SELECT * FROM ks.t WHERE k = 1")).isInstanceOf(Response.Rows.class);
+
+    usage.endScan();
+    assertThat(ask(client, "SELECT * FROM ks.t LIMIT 0")).isInstanceOf(Response.Failure.class);
+    for (int i = 0; i < 3; i++) {
+      assertThat(ask(client, "SELECT * FROM ks.t")).isInstanceOf(Response.Rows.class);
+    }
+  }
+
+  private Response ask(ClientState client, String text) {
+    Request query = new Request.Query(text, QueryParameters.of(ConsistencyLevel.ONE));
+    return cql.answer(to -> cql.processor.process(query, client, to));
+  }
+
+  @Test
+  void aStatementWithoutEffectWarnsAndShowsNoGeneratedPassword() {
+    assertThat(cql.query("REVOKE MODIFY ON t FROM anna").warnings())
+        .isEqualTo(List.of("Role 'anna' was not granted MODIFY on <table ks.t>"));
+    assertThat(cql.query("CREATE ROLE IF NOT EXISTS anna WITH GENERATED PASSWORD"))
+        .isEqualTo(Response.VoidResult.INSTANCE);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          ALTER ROLE anna WITH OPTIONS = {'speed': 1}                | the options are requests_per_second,
+          ALTER ROLE anna WITH OPTIONS = {'connections': -1}         | a whole number is expected
+          ALTER ROLE anna WITH OPTIONS = {'connections': 1e99}       | a whole number is expected
+          ALTER ROLE anna WITH ACCESS FROM CIDRS {'office'}          | is not a network such as
+          ALTER ROLE anna WITH ACCESS FROM CIDRS {'10.0.0.0/33'}     | is not a network such as
+          ALTER ROLE anna WITH ACCESS FROM CIDRS {'cafe/8'}          | is not a network such as
+          ALTER ROLE anna WITH PASSWORD = ''                         | 1 to 72 bytes
+          GRANT SELECT ON ALL MBEANS TO anna                         | ON ALL NODES
+          GRANT EXECUTE ON ALL FUNCTIONS TO anna                     | not supported yet
+          ALTER TABLE t ADD v text MASKED WITH mask_replace(?)       | cannot have bind markers
+          ALTER TABLE t ADD v uuid MASKED WITH mask_replace(uuid())  | must be literals
+          """)
+  void mistakesAreExplained(String statement, String explanation) {
+    assertThat(((Response.Failure) cql.query(statement)).message()).contains(explanation);
+  }
+
+  @Test
+  void theSchemaOfABackupHasTheMasks() {
+    cql.run(
+        "CREATE TABLE m (k text MASKED WITH mask_inner(1, null, '''') PRIMARY KEY, again int,"
+            + " s set<int> MASKED WITH mask_replace({1, 2}))");
+    cql.run("ALTER TABLE m DROP again");
+    cql.run("ALTER TABLE m ADD again int MASKED WITH DEFAULT");
+    String script = SchemaScript.of(cql.coordinator.metadata.keyspaces());
+
+    Cql restored = new Cql();
+    restored.run("DROP KEYSPACE ks");
+    List.of(script.split(";\n")).forEach(restored::run);
+    assertThat(Objects.requireNonNull(restored.coordinator.metadata.table("ks", "m")).columns())
+        .isEqualTo(Objects.requireNonNull(cql.coordinator.metadata.table("ks", "m")).columns())
+        .noneMatch(column -> column.mask() == null);
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.node.access;
+
+import org.jspecify.annotations.NullMarked;
