@@ -1,7 +1,8 @@
 # Three nodes: docker compose -f docker/docker-compose.yml up -d
 # With Prometheus (localhost:9090) and Grafana (localhost:3000): add --profile monitoring before "up".
-# CQL at 172.30.0.11-13:9042, and at localhost:9042-9044. There is no authentication yet, so ports are
-# published on the loopback address only; the admin ports are localhost:7080-7082.
+# CQL at 172.30.0.11-13:9042, and at localhost:9042-9044. The admin ports are localhost:7080-7082.
+# These nodes need no login, so their ports are published on the loopback address only.
+# docker-compose.secure.yml adds logins and TLS.
 version: "3.8"
 
 x-node: &node

@@ -13,6 +13,8 @@ address=$(hostname -i | awk '{print $1}')
   env | sed -n 's/^QUORATE_\([A-Z_]*\)=\(.*\)$/\1 \2/p' | while read -r key value; do
     case $key in
       BROADCAST_ADDRESS | HEAP | JAVA_OPTS) ;;
+      CLUSTER_SECRET | SUPERUSER_PASSWORD) ;; # the node reads secrets from the variables
+      USERNAME | PASSWORD | TOKEN | CA_FILE | CERTIFICATE_FILE | KEY_FILE) ;; # for shell and nodetool
       PORT | SERVICE_*) ;; # Kubernetes sets them if there is a service called "quorate"
       *) echo "$(echo "$key" | tr '[:upper:]' '[:lower:]'): $value" ;;
     esac

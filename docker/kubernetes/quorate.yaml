@@ -1,6 +1,6 @@
 # Three nodes: kubectl apply -f docker/kubernetes/quorate.yaml
 # docs/guide/kubernetes.md shows the first steps, and how to scale, upgrade and replace a volume.
-# There is no authentication yet: let only your applications reach these pods.
+# The nodes need the secret "quorate", with the keys "password" and "cluster-secret".
 
 # The names of the nodes, such as quorate-0.quorate-nodes. A pod gets a new address at each start,
 # and keeps its name.
@@ -93,8 +93,14 @@ spec:
               value: $(POD_IP)
             - name: QUORATE_SEEDS
               value: "[quorate-0.quorate-nodes, quorate-1.quorate-nodes, quorate-2.quorate-nodes]"
-            - name: QUORATE_ALLOW_ANONYMOUS
-              value: "true"
+            - name: QUORATE_CLUSTER_SECRET # with it, the nodes recognise each other and use TLS
+              valueFrom: {secretKeyRef: {name: quorate, key: cluster-secret}}
+            - name: QUORATE_SUPERUSER_PASSWORD # used at the first start of the cluster
+              valueFrom: {secretKeyRef: {name: quorate, key: password}}
+            - name: QUORATE_USERNAME # for cqlsh and nodetool in the pod
+              value: admin
+            - name: QUORATE_PASSWORD
+              valueFrom: {secretKeyRef: {name: quorate, key: password}}
             - name: QUORATE_HEAP # half of the memory: the rest is for caches and indexes
               value: 2g
           resources:

@@ -6,8 +6,8 @@ import org.testcontainers.containers.wait.strategy.Wait;
 import org.testcontainers.utility.DockerImageName;
 
 /**
- * A cluster of one node in a container. {@code start} returns when the node serves clients. The
- * image is made by {@code docker/build.sh}.
+ * A cluster of one node in a container. {@code start} returns when the node serves clients. It
+ * needs no login. The image is made by {@code docker/build.sh}.
  */
 public final class QuorateContainer extends GenericContainer<QuorateContainer> {
   private static final int CQL_PORT = 9042;
@@ -19,6 +19,7 @@ public final class QuorateContainer extends GenericContainer<QuorateContainer> {
   public QuorateContainer(DockerImageName image) {
     super(image);
     addExposedPort(CQL_PORT);
+    addEnv("QUORATE_ALLOW_ANONYMOUS", "true");
     waitingFor(Wait.forHealthcheck());
   }
 

@@ -50,6 +50,7 @@ class ContainerClusterTest {
       try (Session session =
           Session.builder()
               .contactPoint(SUBNET + "11")
+              .credentials("admin", "secret")
               .consistency(ConsistencyLevel.QUORUM)
               .build()) {
         session.execute(
@@ -81,7 +82,8 @@ class ContainerClusterTest {
     return new GenericContainer<>(IMAGE)
         .withNetwork(network)
         .withCreateContainerCmdModifier(command -> command.withIpv4Address(address))
-        .withEnv("QUORATE_ALLOW_ANONYMOUS", "true")
+        .withEnv("QUORATE_SUPERUSER_PASSWORD", "secret")
+        .withEnv("QUORATE_CLUSTER_SECRET", "0123456789abcdef".repeat(2))
         .withEnv("QUORATE_SEEDS", "[" + SUBNET + "11, " + SUBNET + "12, " + SUBNET + "13]")
         .waitingFor(Wait.forHealthcheck().withStartupTimeout(Duration.ofMinutes(2)));
   }

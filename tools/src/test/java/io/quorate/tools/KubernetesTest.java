@@ -136,10 +136,13 @@ class KubernetesTest {
   private NodeConfig settings() {
     Map<String, String> variables = new TreeMap<>(Map.of("POD_IP", "10.1.2.3"));
     variables.put("POD_NAME", nodes.getMetadata().getName() + "-0");
+    Map<String, String> secrets = new TreeMap<>();
     StringBuilder yaml = new StringBuilder("listen_address: 0.0.0.0\n");
     for (EnvVar variable : container().getEnv()) {
       String name = variable.getName();
-      if (name.startsWith("QUORATE_") && !name.equals("QUORATE_HEAP")) {
+      if (variable.getValueFrom() != null && variable.getValueFrom().getSecretKeyRef() != null) {
+        secrets.put(name, "a secret");
+      } else if (name.startsWith("QUORATE_") && !name.matches("QUORATE_(HEAP|USERNAME)")) {
         String value = variable.getValue();
         for (var known : variables.entrySet()) {
           value = value.replace("$(" + known.getKey() + ")", known.getValue());
@@ -149,12 +152,13 @@ class KubernetesTest {
       }
     }
     return ConfigFile.parse(
-        "manifest", yaml.toString(), Path.of("/"), new Machine(2L << 30, 4L << 30, 2));
+        "manifest", yaml.toString(), Path.of("/"), new Machine(2L << 30, 4L << 30, 2, secrets));
   }
 
   @Test
   void theNodesFindEachOtherAndDriversGetAddresses() {
     NodeConfig config = settings();
+    assertThat(config.security().access().allowsAnonymous()).isFalse();
     List<String> names =
         IntStream.range(0, nodes.getSpec().getReplicas())
             .mapToObj(pod ->
