@@ -1,4 +1,5 @@
-// Prints the traces of requests as JSON, as Apache's Node.js driver reads them: traces.js ADDRESS
+// Prints the traces of requests as JSON, as Apache's Node.js driver reads them.
+// traces.js ADDRESS PASSWORD
 const { Client } = require("cassandra-driver");
 
 async function main() {
@@ -6,6 +7,7 @@ async function main() {
     contactPoints: [process.argv[2]],
     localDataCenter: "datacenter1",
     keyspace: "app",
+    credentials: { username: "app", password: process.argv[3] },
   });
   const traces = [];
   for (const statement of ["INSERT INTO t (k, v) VALUES (1, 'a')", "SELECT v FROM t WHERE k = 1"]) {

@@ -1,11 +1,15 @@
-"""Prints the traces of requests as JSON, as Apache's Python driver reads them: traces.py ADDRESS"""
+"""Prints the traces of requests as JSON, as Apache's Python driver reads them.
+
+traces.py ADDRESS PASSWORD
+"""
 
 import json
 import sys
 
+from cassandra.auth import PlainTextAuthProvider
 from cassandra.cluster import Cluster
 
-cluster = Cluster([sys.argv[1]])
+cluster = Cluster([sys.argv[1]], auth_provider=PlainTextAuthProvider("app", sys.argv[2]))
 session = cluster.connect("app")
 traces = []
 for statement in ("INSERT INTO t (k, v) VALUES (1, 'a')", "SELECT v FROM t WHERE k = 1"):

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.within;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.client.Session;
+import io.quorate.environment.real.CertificateAuthority;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -19,13 +21,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Traces as the official drivers of other languages and cqlsh read them. If this breaks, their
- * users cannot see why a request was slow. Each test needs its driver, and is skipped without it.
+ * Logins, TLS and traces with the official drivers of other languages and with cqlsh. If this
+ * breaks, their users cannot connect, or cannot see why a request was slow. Each test needs its
+ * driver, and is skipped without it.
  */
 class OtherDriversTest {
   private static final String SUBNET = "127.0.132.";
   private static final Path SCRIPTS = Path.of("src/test/resources/drivers");
   private static final String NODE_DRIVER = "cassandra-driver@4.10.0";
+  private static final String PASSWORD = "secret";
   private static final long LIMIT_SECONDS = 120;
 
   @TempDir static Path directory;
@@ -36,15 +40,31 @@ class OtherDriversTest {
   @BeforeAll
   static void start() throws Exception {
     String settings = "seeds: [" + SUBNET + "1, " + SUBNET + "2]\n";
+    CertificateAuthority.in(directory)
+        .node(List.of(SUBNET + 1, SUBNET + 2), Duration.ofDays(365))
+        .write(directory, "node");
+    Files.writeString(directory.resolve("password"), PASSWORD);
+    settings +=
+        """
+        allow_anonymous: false
+        superuser_password_file: $/password
+        tls_certificate_file: $/node.crt
+        tls_key_file: $/node.key
+        """
+            .replace("$", directory.toString());
     first = new TestServer(directory, SUBNET + 1, settings);
     second = new TestServer(directory, SUBNET + 2, settings);
     first.awaitReady();
     second.awaitReady();
-    try (Session session = Session.builder().contactPoint(SUBNET + 1).build()) {
+    try (Session session =
+        Session.builder().contactPoint(SUBNET + 1).credentials("admin", PASSWORD).build()) {
       session.execute(
           "CREATE KEYSPACE app WITH replication = {'class': 'SimpleStrategy',"
               + " 'replication_factor': 2}");
       session.execute("CREATE TABLE app.t (k int PRIMARY KEY, v text)");
+      session.execute("INSERT INTO app.t (k, v) VALUES (1, 'a')");
+      session.execute("CREATE ROLE app WITH LOGIN = true AND PASSWORD = '" + PASSWORD + "'");
+      session.execute("GRANT SELECT, MODIFY ON app.t TO app");
     }
   }
 
@@ -82,7 +102,7 @@ class OtherDriversTest {
 
   private static void skipUnless(boolean isInstalled, String driver, String remedy) {
     if (!isInstalled) {
-      System.err.println("SKIPPED: traces were not read by " + driver + ": " + remedy);
+      System.err.println("SKIPPED: " + driver + " was not tested: " + remedy);
     }
     assumeTrue(isInstalled, driver + " is missing");
   }
@@ -112,12 +132,22 @@ class OtherDriversTest {
     assertThat(activities(traces.getLast())).contains("the response has 1 row");
   }
 
+  private static String authority() {
+    return directory.resolve("ca.crt").toString();
+  }
+
+  private static void assertLogin(Result result) {
+    assertThat(result.output().lines())
+        .as(result.errors())
+        .containsExactly("refused", "b", "unauthorized");
+  }
+
   private static List<String> activities(Json trace) {
     return trace.at("events").elements().stream().map(event -> event.text("activity")).toList();
   }
 
   @Test
-  void thePythonDriverReadsTraces() throws Exception {
+  void thePythonDriverLogsInAndReadsTraces() throws Exception {
     String python = null;
     for (String candidate : List.of("python3", "/usr/bin/python3")) {
       if (python == null
@@ -126,11 +156,13 @@ class OtherDriversTest {
       }
     }
     skipUnless(python != null, "the Python driver", "install python3-cassandra");
-    assertTraces(run(Map.of(), List.of(python, SCRIPTS + "/traces.py", SUBNET + 1)));
+    assertTraces(run(Map.of(), List.of(python, SCRIPTS + "/traces.py", SUBNET + 1, PASSWORD)));
+    assertLogin(
+        run(Map.of(), List.of(python, SCRIPTS + "/login.py", SUBNET + 1, PASSWORD, authority())));
   }
 
   @Test
-  void theNodeDriverReadsTraces() throws Exception {
+  void theNodeDriverLogsInAndReadsTraces() throws Exception {
     Path modules = Path.of("target/drivers").toAbsolutePath();
     Files.createDirectories(modules);
     Result installed =
@@ -145,23 +177,33 @@ class OtherDriversTest {
                 modules.toString(),
                 NODE_DRIVER));
     skipUnless(installed.code() == 0, "the Node.js driver", "install npm: " + installed.errors());
-    assertTraces(
-        run(
-            Map.of("NODE_PATH", modules + "/node_modules"),
-            List.of("node", SCRIPTS + "/traces.js", SUBNET + 1)));
+    Map<String, String> path = Map.of("NODE_PATH", modules + "/node_modules");
+    assertTraces(run(path, List.of("node", SCRIPTS + "/traces.js", SUBNET + 1, PASSWORD)));
+    assertLogin(
+        run(path, List.of("node", SCRIPTS + "/login.js", SUBNET + 1, PASSWORD, authority())));
   }
 
   /** {@code CQLSH} is the official shell, such as {@code bin/cqlsh} of Apache Cassandra. */
   @Test
-  void cqlshPrintsTraces() throws Exception {
+  void cqlshLogsInAndPrintsTraces() throws Exception {
     String cqlsh = System.getenv().getOrDefault("CQLSH", "");
     skipUnless(!cqlsh.isEmpty(), "cqlsh", "set CQLSH to its path");
     Result result =
         run(
-            Map.of(),
-            List.of(cqlsh, SUBNET + 1, "-e", "TRACING ON; SELECT v FROM app.t WHERE k = 1"));
+            Map.of("SSL_CERTFILE", authority()),
+            List.of(
+                cqlsh,
+                SUBNET + 1,
+                "--ssl",
+                "-u",
+                "app",
+                "-p",
+                PASSWORD,
+                "-e",
+                "LIST ROLES; TRACING ON; SELECT v FROM app.t WHERE k = 1"));
     assertThat(result.code()).as("%s%s", result.output(), result.errors()).isZero();
     assertThat(result.output())
+        .containsPattern("app \\| +False \\| +True")
         .contains("Tracing session: ")
         .contains("Execute CQL3 query")
         .contains("the response has 1 row")
