@@ -177,9 +177,12 @@ public final class CassandraCommands {
         "there are no indexes, views and triggers yet");
     add(
         all,
-        "enableauditlog disableauditlog getauditlog enablefullquerylog disablefullquerylog"
-            + " getfullquerylog resetfullquerylog",
-        "there is no log of requests yet");
+        "enableauditlog disableauditlog getauditlog",
+        "audit_log in quorate.yaml switches the audit log; it is on if the node needs a login");
+    add(
+        all,
+        "enablefullquerylog disablefullquerylog getfullquerylog resetfullquerylog",
+        "audit_keyspaces in quorate.yaml records statements, without their bound values");
     add(
         all,
         "getauthcacheconfig setauthcacheconfig invalidatecredentialscache"
