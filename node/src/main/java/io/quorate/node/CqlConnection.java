@@ -76,6 +76,12 @@ final class CqlConnection implements Handler {
    */
   static final int SMALL_BYTES = 8 << 10;
 
+  /**
+   * Limit of the memory of a connection that is not admitted yet. A login needs far less. Without
+   * it, compressed messages and incomplete segments of strangers could fill the heap.
+   */
+  private static final int MAX_BYTES_BEFORE_LOGIN = 2 * SMALL_BYTES;
+
   /** The time in which a client must send STARTUP and log in. */
   private static final long STARTUP_SECONDS = 10;
 
@@ -255,6 +261,10 @@ final class CqlConnection implements Handler {
           e.stream(),
           new Response.Failure(ErrorCode.PROTOCOL_ERROR, String.valueOf(e.getMessage())));
       flush();
+      close();
+    }
+    if (!closed && !isAdmitted() && heldBytes() > MAX_BYTES_BEFORE_LOGIN) {
+      log.debug("closing {}: too many bytes before STARTUP and login", connection.remote());
       close();
     }
     noteMemory();

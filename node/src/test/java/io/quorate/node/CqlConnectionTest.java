@@ -17,7 +17,10 @@ import io.quorate.environment.simulated.SimulatedNetwork;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.node.admin.ShardStats;
 import io.quorate.protocol.ConditionalMark;
+import io.quorate.protocol.FrameEncoder;
 import io.quorate.protocol.Md5;
+import io.quorate.protocol.ProtocolVersion;
+import io.quorate.protocol.Request;
 import io.quorate.protocol.Response;
 import io.quorate.protocol.ResultMetadata;
 import java.io.IOException;
@@ -31,6 +34,7 @@ import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, a client with many requests delays the other clients of its shard. */
@@ -63,6 +67,10 @@ class CqlConnectionTest {
   private boolean reading = true;
 
   private CqlConnection open(CqlServer.Session session) {
+    return openWith(new Admission.Anonymous(session));
+  }
+
+  private CqlConnection openWith(Admission admission) {
     Shard shard = new OnlyShard();
     return new CqlConnection(
         new OpenConnection(shard),
@@ -71,7 +79,7 @@ class CqlConnectionTest {
         stats,
         tracer,
         new SlowQueryLog(new Shards(List.of(shard)), 0),
-        new Admission.Anonymous(session),
+        admission,
         budget.open(),
         1 << 20,
         new Response.Supported(Map.of()),
@@ -240,6 +248,59 @@ class CqlConnectionTest {
     written.skipBytes(headerBytes); // READY
     written.skipBytes(headerBytes + Integer.BYTES + Short.BYTES + 2 * Long.BYTES);
     return written.readInt();
+  }
+
+  @Test
+  void aStrangerCannotPileUpMessages() throws IOException {
+    ByteBuf input = Unpooled.buffer();
+    for (int i = 0; i < 4 * TURN_MESSAGES; i++) {
+      input.writeBytes(RawClient.frame(4, i, RawClient.OPTIONS, new byte[0]));
+    }
+    openWith(new Stranger()).received(input);
+    assertThat(isClosed).isTrue();
+  }
+
+  @Test
+  void aStrangerCannotMakeTheNodeHoldALargeSegment() throws IOException {
+    CqlConnection connection = openWith(new Stranger());
+    connection.received(
+        Unpooled.wrappedBuffer(RawClient.frame(5, 0, RawClient.STARTUP, RawClient.startupBody())));
+    assertThat(isClosed).isFalse();
+
+    FrameEncoder encoder = new FrameEncoder();
+    encoder.useSegments();
+    encoder.add(ProtocolVersion.V5, 1, new Request.AuthResponse(new byte[100_000]), false);
+    ByteBuf segment = Unpooled.buffer();
+    encoder.flush(segment);
+    connection.received(segment.slice(0, segment.readableBytes() - 1));
+    assertThat(isClosed).isTrue();
+  }
+
+  /** The admission of a client that never logs in. */
+  private static final class Stranger implements Admission {
+    @Override
+    public Response start(Runnable end) {
+      return new Response.Authenticate("password");
+    }
+
+    @Override
+    public void logIn(byte @Nullable [] token, Consumer<Response> answer) {}
+
+    @Override
+    public CqlServer.@Nullable Session session() {
+      return null;
+    }
+
+    @Override
+    public String role() {
+      return "";
+    }
+
+    @Override
+    public void rolesChanged() {}
+
+    @Override
+    public void closed() {}
   }
 
   private static ByteBuf queries(int count, String text) throws IOException {
