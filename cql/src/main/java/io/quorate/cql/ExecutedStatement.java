@@ -8,13 +8,13 @@ public interface ExecutedStatement {
 
   /** The subjects of statements. */
   enum Subject {
-    /** Reads or writes the rows of tables. */
+    /** Reads or writes the rows of tables, or reads {@code system_auth}. */
     ROWS,
     /** Changes the schema, or truncates a table. */
     SCHEMA,
     /** Changes roles or permissions. */
     ROLES,
-    /** Reads system tables, describes, lists, or sets the keyspace. */
+    /** Reads other system tables, describes, lists, or sets the keyspace. */
     OTHER
   }
 

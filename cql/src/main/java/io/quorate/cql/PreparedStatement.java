@@ -3,6 +3,7 @@ package io.quorate.cql;
 import io.quorate.coordinator.metadata.ClusterMetadata;
 import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.cql.parser.Statement;
+import io.quorate.cql.system.SystemTables;
 import io.quorate.protocol.Md5;
 import io.quorate.protocol.ResultMetadata;
 import io.quorate.protocol.types.ByteSink;
@@ -47,7 +48,7 @@ record PreparedStatement(
   public Subject subject() {
     return switch (plan) {
       case Plan.Read _, Plan.Write _, Plan.WriteBatch _ -> Subject.ROWS;
-      case Plan.ReadVirtual _ -> Subject.OTHER;
+      case Plan.ReadVirtual _ -> usesAny(Set.of(SystemTables.AUTH)) ? Subject.ROWS : Subject.OTHER;
       case Plan.Direct direct ->
           switch (direct.statement()) {
             case Statement.SchemaStatement _, Statement.Truncate _ -> Subject.SCHEMA;
@@ -59,7 +60,7 @@ record PreparedStatement(
 
   @Override
   public boolean usesAny(Set<String> keyspaces) {
-    return plan.tables().stream().anyMatch(table -> keyspaces.contains(table.keyspace()));
+    return usedTables().stream().anyMatch(table -> keyspaces.contains(table.keyspace()));
   }
 
   @Override
@@ -69,7 +70,11 @@ record PreparedStatement(
 
   @Override
   public String tables() {
-    return plan.tables().stream().map(TableMetadata::toString).collect(Collectors.joining(", "));
+    return usedTables().stream().map(TableMetadata::toString).collect(Collectors.joining(", "));
+  }
+
+  private List<TableMetadata> usedTables() {
+    return plan instanceof Plan.ReadVirtual read ? List.of(read.select().table()) : plan.tables();
   }
 
   @Override
@@ -106,6 +111,7 @@ record PreparedStatement(
   }
 
   int weightBytes() {
-    return query.length() * 2 + PLAN_BYTES + MARKER_BYTES * markers.columns().size();
+    int characters = query.length() + (keyspace == null ? 0 : keyspace.length());
+    return characters * 2 + PLAN_BYTES + MARKER_BYTES * markers.columns().size();
   }
 }

@@ -389,7 +389,8 @@ public final class QueryProcessor {
         }
         write(mutations, batch.logged(), context, answer);
       }
-      case Plan.Direct direct -> direct(direct.statement(), context, client, answer);
+      case Plan.Direct direct ->
+          direct(direct.statement(), schema(statement.keyspace()), context, client, answer);
     }
   }
 
@@ -636,10 +637,10 @@ public final class QueryProcessor {
 
   private void direct(
       Statement statement,
+      Schema schema,
       ExecutionContext context,
       ClientState client,
       Consumer<Response> answer) {
-    Schema schema = schema(keyspace(context.parameters().keyspace(), client));
     switch (statement) {
       case Statement.Use use -> {
         if (!schema.hasKeyspace(use.keyspace())) {

@@ -52,6 +52,36 @@ class QueryProcessorTest {
   }
 
   @Test
+  void aPreparedTruncationKeepsItsKeyspace() {
+    cql.run("CREATE TABLE u (k int PRIMARY KEY)");
+    cql.run("INSERT INTO u (k) VALUES (1)");
+    Response.Prepared truncate = cql.prepare("TRUNCATE u");
+    cql.run(
+        "CREATE KEYSPACE other WITH replication = {'class': 'SimpleStrategy',"
+            + " 'replication_factor': 1}");
+    cql.run("USE other");
+    cql.run("CREATE TABLE u (k int PRIMARY KEY)");
+    cql.run("INSERT INTO u (k) VALUES (2)");
+
+    cql.execute(truncate.statementId(), BoundValues.NONE);
+    assertThat(cql.rows("SELECT k FROM other.u")).containsExactly("2");
+    assertThat(cql.rows("SELECT k FROM ks.u")).isEmpty();
+  }
+
+  @Test
+  void longNamesOfKeyspacesDoNotOverfillTheCacheOfPreparedStatements() {
+    List<Response.Prepared> all = new ArrayList<>();
+    for (int i = 0; i < 600; i++) {
+      Request.Prepare prepare = new Request.Prepare("USE ks", i + "x".repeat(60_000));
+      all.add((Response.Prepared) cql.answer(to -> cql.processor.prepare(prepare, cql.client, to)));
+    }
+    assertThat(all)
+        .as("some were evicted")
+        .anyMatch(
+            each -> cql.execute(each.statementId(), BoundValues.NONE) instanceof Response.Failure);
+  }
+
+  @Test
   void insertedRowsAreSelected() {
     cql.run("CREATE TABLE u (k int PRIMARY KEY, v text, w int)");
     cql.run("INSERT INTO u (k, v, w) VALUES (1, 'it''s', null)");
