@@ -128,10 +128,10 @@ final class ClientLogin implements Admission {
       String why =
           "The role %s may have at most %s connections on this node"
               .formatted(role, limits.connections());
-      audit.add(new AuditEvent(AuditEvent.Kind.LOGIN, role, from, "", action, why));
+      audit.add(new AuditEvent(AuditEvent.Kind.LOGIN, role, from, action, why));
       return new Response.Failure(ErrorCode.OVERLOADED, why);
     }
-    audit.add(new AuditEvent(AuditEvent.Kind.LOGIN, role, from, "", action, ""));
+    audit.add(new AuditEvent(AuditEvent.Kind.LOGIN, role, from, action, ""));
     login = accepted;
     session = sessions.apply(accepted);
     // The roles may have changed while the verdict was on its way to this shard.
@@ -153,7 +153,7 @@ final class ClientLogin implements Admission {
   public void rolesChanged() {
     String refusal = login == null || isClosed ? null : login.refusal(authenticator.roles());
     if (refusal != null) {
-      audit.add(new AuditEvent(AuditEvent.Kind.LOGIN, role(), from, "", "stay connected", refusal));
+      audit.add(new AuditEvent(AuditEvent.Kind.LOGIN, role(), from, "stay connected", refusal));
       end.run();
     }
   }

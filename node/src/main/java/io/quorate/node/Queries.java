@@ -166,7 +166,9 @@ final class Queries {
         if (kind != null) {
           String failure = response instanceof Response.Failure failed ? failed.message() : "";
           String keyspace = Objects.requireNonNullElse(executed.keyspace(), "");
-          audit.add(new AuditEvent(kind, role, from, keyspace, executed.text(), failure));
+          audit.add(
+              new AuditEvent(
+                  kind, role, from, keyspace, executed.text(), executed.tables(), failure));
         }
       }
 

@@ -445,6 +445,29 @@ class AttackTest {
     }
   }
 
+  /** Otherwise a stranger could fail the liveness probe, and so get the node restarted. */
+  @Test
+  void requestsThatWaitForTheirLoginDoNotBlockTheAdminPort() throws IOException {
+    String host = cluster.address(3);
+    List<Socket> guesses = new ArrayList<>();
+    try {
+      for (int i = 0; i < 400; i++) {
+        guesses.add(send(host, "GET /metrics", basic("guess" + i % 2)));
+        guesses.add(send(host, "GET /metrics", basic("other" + i % 2)));
+        assertThat(status(send(host, "GET /health/live", null))).isEqualTo(200);
+      }
+    } finally {
+      for (Socket guess : guesses) {
+        guess.close();
+      }
+    }
+  }
+
+  private static Socket send(String host, String request, @Nullable String authorization)
+      throws IOException {
+    return send(new Socket(host, 7080), request, authorization);
+  }
+
   private static Set<String> adminPaths() throws IOException {
     Set<String> paths = new TreeSet<>();
     try (Stream<Path> sources = Files.list(Path.of("src/main/java/io/quorate/node/admin"))) {
@@ -483,10 +506,19 @@ class AttackTest {
 
   private static int status(SocketFactory sockets, String request, @Nullable String authorization)
       throws IOException {
-    try (Socket socket = sockets.createSocket(FIRST, 7080)) {
-      String header = authorization == null ? "" : "Authorization: " + authorization + "\r\n";
-      String text = request + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n" + header;
-      socket.getOutputStream().write((text + "\r\n").getBytes(UTF_8));
+    return status(send(sockets.createSocket(FIRST, 7080), request, authorization));
+  }
+
+  private static Socket send(Socket socket, String request, @Nullable String authorization)
+      throws IOException {
+    String header = authorization == null ? "" : "Authorization: " + authorization + "\r\n";
+    String text = request + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n" + header;
+    socket.getOutputStream().write((text + "\r\n").getBytes(UTF_8));
+    return socket;
+  }
+
+  private static int status(Socket socket) throws IOException {
+    try (socket) {
       String answer = new String(socket.getInputStream().readAllBytes(), UTF_8);
       return Integer.parseInt(answer.split(" ", 3)[1]);
     }
@@ -496,12 +528,18 @@ class AttackTest {
 
   @Test
   void theAuditLogHasEachAttemptAndNoSecret() throws IOException {
-    create("watched", "GRANT SELECT ON shop.orders TO watched");
+    create(
+        "watched",
+        "GRANT SELECT ON shop.orders TO watched",
+        "GRANT SELECT ON system_auth.roles TO watched");
     String generated = secret("CREATE ROLE audited WITH GENERATED PASSWORD");
     assertThat(loginError("watched", "misspelt-secret", FIRST)).isNotNegative();
     assertThat(loginError("secret-as-name", "x", FIRST)).isNotNegative();
     try (RawClient watched = as("watched", FIRST)) {
       watched.ask(query("SELECT id FROM shop.orders WHERE id = 271"));
+      String padding = "/*" + " ".repeat(5_000) + "*/";
+      watched.ask(query(padding + "SELECT card FROM shop.orders" + padding));
+      watched.ask(query("SELECT salted_hash FROM system_auth.roles"));
       watched.ask(query("/*" + " ".repeat(20_000) + "*/ DROP\nTABLE shop.orders"));
     }
     admin.ask(query("SELECT id FROM shop.orders WHERE id = 314"));
@@ -521,6 +559,8 @@ class AttackTest {
               .containsPattern(event("login", "watched", "log in\"}"))
               .containsPattern(
                   event("data", "watched", "SELECT id FROM shop.orders WHERE id = 271"))
+              .contains("*/\",\"tables\":\"shop.orders\"")
+              .containsPattern(event("data", "watched", "SELECT salted_hash FROM system_auth"))
               .containsPattern(event("denied", "watched", "DROP TABLE shop.orders"));
         });
     assertThat(audit("changes.log") + audit("access.log"))

@@ -8,6 +8,7 @@ import java.net.InetSocketAddress;
  * @param role the client's role; empty if it is unknown, or if the node needs no login
  * @param keyspace the keyspace of names without one; empty if there is none
  * @param action the statement or the request, without secrets
+ * @param tables the tables whose rows the statement uses, which a shortened action may not show
  * @param failure the reason why the action has failed; empty if it has succeeded
  */
 public record AuditEvent(
@@ -16,7 +17,13 @@ public record AuditEvent(
     InetSocketAddress from,
     String keyspace,
     String action,
+    String tables,
     String failure) {
+
+  /** Creates an event that is not about a statement. */
+  public AuditEvent(Kind kind, String role, InetSocketAddress from, String action, String failure) {
+    this(kind, role, from, "", action, "", failure);
+  }
 
   /** The kinds of events. */
   public enum Kind {

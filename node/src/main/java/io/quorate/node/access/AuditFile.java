@@ -45,7 +45,7 @@ final class AuditFile {
   private static final int FILES = 10;
   private static final long MAX_QUEUED_BYTES = 4 << 20;
 
-  /** Longer texts lose their middle. The subject of a statement is at its beginning or its end. */
+  /** Longer texts lose their middle. */
   private static final int MAX_TEXT_LENGTH = 8 << 10;
 
   /** The memory of a waiting event without its texts. */
@@ -56,7 +56,11 @@ final class AuditFile {
   private record Entry(long wallMicros, AuditEvent event) {
     long sizeBytes() {
       return EVENT_BYTES
-          + 2L * (event.keyspace().length() + event.action().length() + event.failure().length());
+          + 2L
+              * (event.keyspace().length()
+                  + event.action().length()
+                  + event.tables().length()
+                  + event.failure().length());
     }
   }
 
@@ -96,6 +100,7 @@ final class AuditFile {
             event.from(),
             shortened(event.keyspace()),
             shortened(event.action()),
+            shortened(event.tables()),
             shortened(event.failure()));
     Entry entry = new Entry(clock.wallMicros(), kept);
     if (queuedBytes.addAndGet(entry.sizeBytes()) > MAX_QUEUED_BYTES) {
@@ -175,6 +180,7 @@ final class AuditFile {
         "from", new Endpoint(event.from().getHostString(), event.from().getPort()).toString());
     fields.put("keyspace", event.keyspace());
     fields.put("action", event.action());
+    fields.put("tables", event.tables());
     fields.put("failure", event.failure());
     fields.values().removeIf(""::equals);
     return fields;

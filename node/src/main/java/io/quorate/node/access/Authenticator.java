@@ -201,7 +201,7 @@ public final class Authenticator {
 
   private void record(String role, InetSocketAddress from, String why) {
     failures.incrementAndGet();
-    audit.add(new AuditEvent(AuditEvent.Kind.LOGIN, role, from, "", "log in", why));
+    audit.add(new AuditEvent(AuditEvent.Kind.LOGIN, role, from, "log in", why));
     if (logLimit.permits()) {
       log.warn("refusing the login of '{}' from {}: {}", role, from.getHostString(), why);
     }

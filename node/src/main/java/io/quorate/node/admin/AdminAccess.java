@@ -141,13 +141,13 @@ final class AdminAccess {
     if (refusal == null) {
       answer.succeeded(role);
     } else {
-      audit.add(new AuditEvent(AuditEvent.Kind.DENIED, role, from, "", action, refusal));
+      audit.add(new AuditEvent(AuditEvent.Kind.DENIED, role, from, action, refusal));
       answer.failed(Reply.error(403, refusal));
     }
   }
 
   /** Records a command before it runs, because some commands take hours or stop the node. */
   void recordCommand(String role, InetSocketAddress from, String action) {
-    audit.add(new AuditEvent(AuditEvent.Kind.ADMIN, role, from, "", action, ""));
+    audit.add(new AuditEvent(AuditEvent.Kind.ADMIN, role, from, action, ""));
   }
 }

@@ -165,8 +165,8 @@ final class AdminServer {
   }
 
   /**
-   * Accepts a connection. If there are too many, closes the oldest idle one, so that idle
-   * connections cannot lock administrators out.
+   * Accepts a connection. If there are too many, closes the oldest one that is idle or waits for
+   * its login, so that strangers cannot lock out administrators and health checks.
    */
   private Handler accept(Connection connection) {
     Set<HttpConnection> siblings = connectionsByShard.get(connection.shard().index());
@@ -184,7 +184,11 @@ final class AdminServer {
     return opened;
   }
 
-  private void handle(FullHttpRequest request, Connection connection, Consumer<Reply> reply) {
+  /**
+   * @param permitted called before the request is executed
+   */
+  private void handle(
+      FullHttpRequest request, Connection connection, Runnable permitted, Consumer<Reply> reply) {
     if (!request.decoderResult().isSuccess()) {
       reply.accept(Reply.error(400, "not an HTTP request"));
       return;
@@ -198,6 +202,7 @@ final class AdminServer {
     String uri = request.uri();
     boolean reads = method.equals(HttpMethod.GET);
     if (reads && HEALTH.matcher(uri).matches()) {
+      permitted.run();
       route(method, uri, reply);
       return;
     }
@@ -209,6 +214,7 @@ final class AdminServer {
         reads ? Permission.SELECT : Permission.MODIFY,
         action,
         role -> {
+          permitted.run();
           if (!reads) {
             log.info("{} asks for {}", remote, action);
             access.recordCommand(role, remote, action);
@@ -256,6 +262,9 @@ final class AdminServer {
     private Timer patience;
     private boolean answering;
 
+    /** False while the request that is being answered waits for its login. */
+    private boolean isPermitted;
+
     /** True while the client has not read the previous answers. */
     private boolean hasUnsentAnswers;
 
@@ -268,7 +277,7 @@ final class AdminServer {
     }
 
     boolean isWaiting() {
-      return !answering && !ended;
+      return !(answering && isPermitted) && !ended;
     }
 
     /** Closes the connection after the queued responses have been sent. */
@@ -311,6 +320,7 @@ final class AdminServer {
           return;
         }
         answering = true;
+        isPermitted = false;
         patience.cancel();
         connection.setReading(false);
         boolean keepAlive = HttpUtil.isKeepAlive(request);
@@ -319,7 +329,11 @@ final class AdminServer {
             send(NEEDS_TLS, false);
             return;
           }
-          handle(request, connection, reply -> onShard(() -> send(reply, keepAlive)));
+          handle(
+              request,
+              connection,
+              () -> isPermitted = true,
+              reply -> onShard(() -> send(reply, keepAlive)));
         } finally {
           request.release();
         }

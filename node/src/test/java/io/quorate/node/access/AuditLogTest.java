@@ -34,7 +34,7 @@ class AuditLogTest {
 
   private void add(Kind kind, String action) {
     InetSocketAddress from = new InetSocketAddress(InetAddress.ofLiteral("10.0.0.7"), 5_000);
-    audit.add(new AuditEvent(kind, "anna", from, "", action, ""));
+    audit.add(new AuditEvent(kind, "anna", from, action, ""));
   }
 
   private void settle() {
