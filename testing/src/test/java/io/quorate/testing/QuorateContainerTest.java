@@ -49,7 +49,8 @@ class QuorateContainerTest {
   @Test
   void theContainerOfCassandraTakesTheImage() {
     DockerImageName image = DockerImageName.parse(IMAGE).asCompatibleSubstituteFor("cassandra");
-    try (CassandraContainer node = new CassandraContainer(image)) {
+    try (CassandraContainer node =
+        new CassandraContainer(image).withEnv("QUORATE_ALLOW_ANONYMOUS", "true")) {
       node.start();
       expectAnAnswer(node.getContactPoint(), node.getLocalDatacenter());
     }
