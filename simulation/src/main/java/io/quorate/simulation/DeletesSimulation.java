@@ -20,7 +20,9 @@ import io.quorate.simulation.FlawedMessaging.Flaw;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -65,6 +67,7 @@ public final class DeletesSimulation {
   private final boolean hasLazyNode;
 
   private final List<Fault> faults = new ArrayList<>();
+  private final Map<SimulatedHost, List<Path>> flipped = new HashMap<>();
   private final SnapshotImports imports;
   private final Operator operator;
   private final ConditionalRegisters conditional;
@@ -526,13 +529,22 @@ public final class DeletesSimulation {
     if (!areOthersWhole || files.isEmpty() || isOneAway || !rounds().absences().isEmpty()) {
       return;
     }
+    if (cluster.hosts().stream().filter(host -> host != victim && isDamaged(host)).count() > 1) {
+      return; // the victim may have the last copy of a row
+    }
     Path file = files.get(world.random().nextInt(files.size()));
     try {
       victim.disk().flipBit(file);
+      flipped.computeIfAbsent(victim, host -> new ArrayList<>()).add(file);
       damages++;
       story.tell("a bit flips in " + file + " of " + victim.name());
     } catch (IOException e) {
       story.tell(file + " is gone");
     }
+  }
+
+  /** Returns whether a node still uses a file with a flipped bit. It may not know this yet. */
+  private boolean isDamaged(SimulatedHost host) {
+    return flipped.getOrDefault(host, List.of()).stream().anyMatch(host.disk().files()::contains);
   }
 }
