@@ -637,6 +637,11 @@ public final class RunningNode {
     return parts.engine();
   }
 
+  /** Returns the running tasks and the most recent ones that have ended. */
+  public List<StorageTask> tasks() {
+    return tasks.all().stream().map(Tasks.Task::work).toList();
+  }
+
   /** Returns the encryption of this node's files; null if it is off. */
   public @Nullable Encryption encryption() {
     return parts.encryption();

@@ -52,6 +52,9 @@ import org.slf4j.LoggerFactory;
  *   <li>Fetch the rows again from the undamaged replicas. Then answer reads of these tokens again.
  * </ol>
  *
+ * <p>If all replicas are damaged at once, a row may have no copy left. The node then keeps what was
+ * readable, answers reads again, and reports the tokens in its log and in the task.
+ *
  * <p>Owned by the metadata ring's shard.
  */
 public final class DamagedRows {
@@ -424,12 +427,26 @@ public final class DamagedRows {
     }
 
     private void end() {
-      log.info("the damaged rows of {} have been fetched from other replicas", table);
       pauses.remove(table.id());
-      int ranges = pieces.size();
-      task.end(
-          StorageTask.State.DONE,
-          ranges == 1 ? "1 token range was restored" : ranges + " token ranges were restored");
+      List<String> doubtful =
+          pieces.stream()
+              .filter(piece -> completeParts(piece).isEmpty())
+              .map(piece -> piece.tokens.first() + " to " + piece.tokens.last())
+              .toList();
+      if (doubtful.isEmpty()) {
+        log.info("the damaged rows of {} have been fetched from other replicas", table);
+        int ranges = pieces.size();
+        task.end(
+            StorageTask.State.DONE,
+            ranges == 1 ? "1 token range was restored" : ranges + " token ranges were restored");
+      } else {
+        String loss =
+            "all replicas had damaged SSTables, so rows may be lost. Compare these tokens with a"
+                + " backup: "
+                + String.join(", ", doubtful);
+        log.error("{}: {}", table, loss);
+        task.end(StorageTask.State.FAILED, loss);
+      }
       ended.run();
     }
   }

@@ -1,0 +1,77 @@
+package io.quorate.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.coordinator.metadata.KeyspaceMetadata;
+import io.quorate.coordinator.metadata.MetadataChange;
+import io.quorate.coordinator.metadata.Replication;
+import io.quorate.coordinator.metadata.TableOptions;
+import io.quorate.environment.Answer;
+import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.sstable.StorageTask;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** If this breaks, a node reports rows as restored although no replica had a readable copy. */
+class DamagedReplicasTest {
+  private static final UUID TABLE = new UUID(1, 1);
+
+  private final SimulatedWorld world = new SimulatedWorld(1);
+  private final SimulatedCluster cluster = new SimulatedCluster(world, 3);
+  private final SmallRows rows = new SmallRows(cluster, TABLE, "app", "t", TableOptions.DEFAULT);
+
+  @BeforeEach
+  void writeOneRow() {
+    cluster.startAll();
+    Registers schema = new Registers(cluster, new History());
+    schema.change(
+        new MetadataChange.CreateKeyspace(
+            new KeyspaceMetadata("app", new Replication.Simple(3), false), false));
+    schema.change(new MetadataChange.CreateTable(rows.table(), false));
+    world.runFor(TimeUnit.SECONDS.toNanos(40));
+    SimulatedHost first = cluster.hosts().getFirst();
+    rows.write(first, 1, 7, 1_800_000_000_000_000L, ConsistencyLevel.ALL, isDone -> {});
+    world.runFor(TimeUnit.SECONDS.toNanos(2));
+    cluster.hosts().forEach(host -> cluster.node(host).engine().flushAll(Answer.ended(() -> {})));
+    world.runFor(TimeUnit.SECONDS.toNanos(2));
+  }
+
+  /** Damages the row on some nodes, and returns the refills that follow. */
+  private List<StorageTask> refillsAfterDamageOf(List<SimulatedHost> victims) throws IOException {
+    for (SimulatedHost victim : victims) {
+      for (Path file : victim.disk().files()) {
+        if (file.toString().matches(".*/tables/" + TABLE + "/.*[.]sst")) {
+          victim.disk().flipBit(file, 80);
+        }
+      }
+      cluster.node(victim).engine().maintenance().verify(TABLE, Answer.ended(() -> {}));
+    }
+    world.runFor(TimeUnit.SECONDS.toNanos(60));
+    return victims.stream()
+        .flatMap(victim -> cluster.node(victim).tasks().stream())
+        .filter(work -> work.kind() == StorageTask.Kind.REFILL)
+        .toList();
+  }
+
+  @Test
+  void oneUndamagedReplicaIsEnough() throws IOException {
+    assertThat(refillsAfterDamageOf(cluster.hosts().subList(0, 2)))
+        .extracting(StorageTask::state)
+        .containsExactly(StorageTask.State.DONE, StorageTask.State.DONE);
+    assertThat(rows.stored(1).values()).containsExactly(7L, 7L, 7L);
+  }
+
+  @Test
+  void theLossOfAllCopiesIsReported() throws IOException {
+    assertThat(refillsAfterDamageOf(cluster.hosts()))
+        .filteredOn(refill -> refill.state() == StorageTask.State.FAILED)
+        .anySatisfy(refill -> assertThat(refill.outcome()).contains("rows may be lost"));
+  }
+}
