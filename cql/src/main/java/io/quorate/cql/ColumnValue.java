@@ -13,7 +13,6 @@ import io.quorate.protocol.types.JavaValues;
 import io.quorate.protocol.types.ValueFormat;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** The value of a selector for a row. Created when the statement is planned; immutable. */
@@ -187,11 +186,8 @@ sealed interface ColumnValue {
     public byte[] bytes(RowBuffer row) {
       StringBuilder out = new StringBuilder("{");
       for (int i = 0; i < columns.size(); i++) {
-        String name = names.get(i);
-        boolean isMixed = !name.equals(name.toLowerCase(Locale.ROOT));
         out.append(i == 0 ? "" : ", ");
-        // Names with upper-case letters keep their quotes, so that the JSON can be inserted again.
-        ValueFormat.quote(isMixed ? "\"" + name + "\"" : name, out);
+        ValueFormat.quoteName(names.get(i), out);
         out.append(": ");
         ColumnValue column = columns.get(i);
         out.append(ValueFormat.toJson(column.type(), column.bytes(row)));

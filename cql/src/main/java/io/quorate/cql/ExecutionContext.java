@@ -9,6 +9,7 @@ import io.quorate.environment.Randomness;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.CausalContext;
 import io.quorate.protocol.QueryParameters;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,11 @@ final class ExecutionContext {
   private final ChangeSize changeSize;
   private final ResponseReceiver receiver;
   private long timestampMicros;
+
+  /** The row of an {@code INSERT JSON} that was decoded last, and its values. */
+  private @Nullable JsonRow jsonRow;
+
+  private Map<String, byte @Nullable []> jsonValues = Map.of();
 
   /** The services of the node that all executions share. */
   record NodeServices(
@@ -135,6 +141,16 @@ final class ExecutionContext {
 
   BoundValues values() {
     return values;
+  }
+
+  /** Returns the values of an {@code INSERT JSON}. Decodes them once for all its columns. */
+  @SuppressWarnings("ReferenceEquality") // comparing the tables would cost more than decoding
+  Map<String, byte @Nullable []> columnsOf(JsonRow row) {
+    if (row != jsonRow) {
+      jsonValues = row.decode(this);
+      jsonRow = row;
+    }
+    return jsonValues;
   }
 
   long nowSeconds() {

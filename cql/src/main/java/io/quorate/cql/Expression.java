@@ -8,6 +8,7 @@ import io.quorate.protocol.types.NormalForm;
 import io.quorate.protocol.types.ValueCheck;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,6 +70,19 @@ sealed interface Expression {
         } catch (InvalidValueException e) {
           throw RequestException.invalid(String.valueOf(e.getMessage()));
         }
+      }
+    }
+  }
+
+  /** The value of one column in an {@code INSERT JSON}. */
+  record JsonColumn(CqlType type, JsonRow row, String column) implements Expression {
+    @Override
+    public void evaluate(ExecutionContext context, ValueSlot out) {
+      Map<String, byte @Nullable []> values = context.columnsOf(row);
+      if (row.keepsOmitted() && !values.containsKey(column)) {
+        out.setUnset();
+      } else {
+        out.set(values.get(column));
       }
     }
   }

@@ -122,7 +122,8 @@ final class ExpressionBuilder {
   }
 
   private Expression call(Term.Call call, ColumnSpec receiver) {
-    Function function = resolve(call);
+    Function function =
+        Functions.isFromJson(call.function()) ? fromJson(call, receiver) : resolve(call);
     if (!Functions.fits(receiver.type(), function.result())) {
       throw RequestException.invalid(
           "Type error: cannot assign result of function system."
@@ -146,6 +147,15 @@ final class ExpressionBuilder {
                   function.parameters().get(i))));
     }
     return new Expression.Applied(function, List.copyOf(arguments));
+  }
+
+  /** Returns {@code from_json}, whose result has the type of its receiver. */
+  private static Function fromJson(Term.Call call, ColumnSpec receiver) {
+    if (call.arguments().size() != 1) {
+      throw RequestException.invalid(
+          "Invalid number of arguments for function system.from_json(text)");
+    }
+    return Functions.fromJson(receiver.type());
   }
 
   private Function resolve(Term.Call call) {
@@ -181,7 +191,7 @@ final class ExpressionBuilder {
     if (term instanceof Term.Hint hint) {
       return type(hint.type());
     }
-    if (term instanceof Term.Call call) {
+    if (term instanceof Term.Call call && !Functions.isFromJson(call.function())) {
       return resolve(call).result();
     }
     return null;
@@ -192,7 +202,8 @@ final class ExpressionBuilder {
         "Invalid " + what + " literal for " + receiver.name() + " of type " + receiver.type());
   }
 
-  private Expression composite(CqlType type, List<Expression> parts) {
+  /** Returns a value that consists of parts. It is a constant if all parts are. */
+  Expression composite(CqlType type, List<Expression> parts) {
     boolean isConstant =
         parts.stream()
             .allMatch(part ->

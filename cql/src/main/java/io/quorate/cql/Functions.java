@@ -8,6 +8,8 @@ import static io.quorate.protocol.types.CqlType.Scalar.TIME;
 import static io.quorate.protocol.types.CqlType.Scalar.TIMESTAMP;
 import static io.quorate.protocol.types.CqlType.Scalar.TIMEUUID;
 
+import io.quorate.protocol.ErrorCode;
+import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.types.BigEndian;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.CqlType.Scalar;
@@ -172,6 +174,33 @@ final class Functions {
         true,
         (context, arguments) ->
             JavaValues.encode(TEXT, ValueFormat.toJson(type, (byte[]) arguments[0])));
+  }
+
+  static boolean isFromJson(String name) {
+    return name.equals("from_json") || name.equals("fromjson");
+  }
+
+  /** Converts JSON to a value of a type. */
+  static Function fromJson(CqlType type) {
+    return new Function(
+        "from_json",
+        List.of(TEXT),
+        type,
+        true,
+        (context, arguments) -> {
+          if (!(JavaValues.decode(TEXT, (byte[]) arguments[0]) instanceof String text)) {
+            return null;
+          }
+          try {
+            JsonDecoder decoder = new JsonDecoder();
+            return decoder.decode(type, decoder.parse(text));
+          } catch (InvalidValueException e) {
+            throw new RequestException(
+                ErrorCode.FUNCTION_FAILURE,
+                "execution of 'system.from_json[text]' failed: " + e.getMessage(),
+                new ErrorDetails.FunctionFailure("system", "from_json", List.of("text")));
+          }
+        });
   }
 
   /** Computes the token of a partition key. */

@@ -19,8 +19,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +41,7 @@ final class ModificationPlanner {
   ModificationPlan plan(Statement.Modification statement) {
     return switch (statement) {
       case Statement.Insert insert -> insert(insert);
+      case Statement.InsertJson insert -> insertJson(insert);
       case Statement.Update update -> update(update);
       case Statement.Delete delete -> delete(delete);
     };
@@ -123,11 +126,48 @@ final class ModificationPlanner {
 
   // ---- INSERT
 
-  private ModificationPlan insert(Statement.Insert insert) {
+  private void refuseCounters() {
     if (table.isCounter()) {
       throw RequestException.invalid(
           "INSERT statements are not allowed on counter tables, use UPDATE instead");
     }
+  }
+
+  private ModificationPlan insertJson(Statement.InsertJson insert) {
+    refuseCounters();
+    ColumnSpec text = new ColumnSpec(table.keyspace(), table.name(), "[json]", Scalar.TEXT);
+    JsonRow row = new JsonRow(table, expressions.build(insert.json(), text), insert.keepsOmitted());
+    Map<Integer, Values> partitionKey = new TreeMap<>();
+    for (ColumnMetadata column : table.partitionKey()) {
+      partitionKey.put(column.position(), keyValue(row, column));
+    }
+    List<ClusteringRestriction> clustering =
+        table.clustering().stream()
+            .map(column ->
+                new ClusteringRestriction(List.of(column), keyValue(row, column), null, null))
+            .toList();
+    for (ColumnMetadata column : table.columns()) {
+      if (!column.isPrimaryKey()) {
+        add(new ColumnOperation.Assign(column, value(row, column)));
+      }
+    }
+    return finish(
+        new Restrictions(partitionKey, null, null, clustering, List.of()),
+        true,
+        Target.ROWS,
+        insert);
+  }
+
+  private static Expression value(JsonRow row, ColumnMetadata column) {
+    return new Expression.JsonColumn(column.type(), row, column.name());
+  }
+
+  private static Values keyValue(JsonRow row, ColumnMetadata column) {
+    return new Values.One(column.name(), value(row, column));
+  }
+
+  private ModificationPlan insert(Statement.Insert insert) {
+    refuseCounters();
     if (insert.columns().size() != insert.values().size()) {
       throw RequestException.invalid("Unmatched column names/values");
     }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param columns the value of each column. It is computed from a row of the table, or, if there are
  *     aggregates, from the row of their results
- * @param aggregates the aggregates over all rows; empty if there are none
+ * @param aggregates the aggregates over all rows, or over each group; empty if there are none
  * @param selected the selected plain columns, for checks
  */
 record Selection(
@@ -79,28 +79,27 @@ record Selection(
     Selection build(Statement.Select select) {
       List<ColumnSpec> specs = new ArrayList<>();
       List<ColumnValue> columns = new ArrayList<>();
+      readsRows =
+          select.groupBy().isEmpty()
+              && select.selectors().stream().noneMatch(each -> hasAggregate(each.selector()));
       if (select.selectors().isEmpty()) {
         for (ColumnMetadata column : table.columns()) {
-          columns.add(plain(column));
+          columns.add(ofRow(plain(column)));
           specs.add(spec(column.name(), column.type()));
         }
       }
-      readsRows = select.selectors().stream().noneMatch(each -> hasAggregate(each.selector()));
       for (Selector.Aliased aliased : select.selectors()) {
         ColumnValue column = value(aliased.selector());
         columns.add(column);
         specs.add(spec(aliased.columnName(), column.type()));
       }
       if (select.json()) {
-        if (!aggregates.isEmpty()) {
-          throw RequestException.notYet("SELECT JSON of aggregates");
-        }
         List<String> names = specs.stream().map(ColumnSpec::name).toList();
         ColumnValue json = new ColumnValue.Json(names, List.copyOf(columns));
         return new Selection(
             new ResultMetadata(List.of(spec("[json]", Scalar.TEXT))),
             List.of(json),
-            List.of(),
+            List.copyOf(aggregates),
             List.copyOf(selected));
       }
       return new Selection(
@@ -214,6 +213,10 @@ record Selection(
       }
       if (isAggregateName(call.function())) {
         return aggregate(call);
+      }
+      if (Functions.isFromJson(call.function())) {
+        throw RequestException.invalid(
+            "from_json() cannot be used in the selection clause of a SELECT statement");
       }
       if (Masks.isMask(call.function()) && !call.arguments().isEmpty()) {
         return mask(call);

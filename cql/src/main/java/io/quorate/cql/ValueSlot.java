@@ -32,6 +32,10 @@ final class ValueSlot {
     set(NOTHING, 0, BoundValues.NULL);
   }
 
+  void setUnset() {
+    set(NOTHING, 0, BoundValues.UNSET);
+  }
+
   boolean isUnset() {
     return length == BoundValues.UNSET;
   }

@@ -52,6 +52,24 @@ class BoundedWorkTest {
   }
 
   @Test
+  void jsonHasLimits() {
+    cql.run("CREATE TABLE j (k int PRIMARY KEY, l list<frozen<list<int>>>, v varint)");
+    String thousand = "[" + "1,".repeat(999) + "1]";
+    assertThat(insertJson("l", "[" + (thousand + ",").repeat(100) + "[]]"))
+        .contains("more than 100000 values");
+    assertThat(insertJson("l", "[" + ('"' + thousand + "\",").repeat(100) + "[]]"))
+        .contains("more than 100000 values");
+    assertThat(insertJson("l", "[".repeat(100_000))).contains("nested too deeply");
+    assertThat(insertJson("v", "1".repeat(1_000_000))).contains("too long");
+    assertThat(insertJson("v", '"' + "1".repeat(1_000_000) + '"')).contains("too long");
+  }
+
+  private String insertJson(String column, String value) {
+    return failure(
+        cql.execute("INSERT INTO j JSON ?", "{\"k\": 1, \"" + column + "\": " + value + "}"));
+  }
+
+  @Test
   void numbersOfUsualSizeAreExact() {
     cql.run("CREATE TABLE n (k int PRIMARY KEY, d decimal)");
     cql.run("INSERT INTO n (k, d) VALUES (1, 1E50)");

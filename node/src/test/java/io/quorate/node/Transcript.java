@@ -169,6 +169,10 @@ final class Transcript {
 
   /** Formats a response for a transcript. */
   static List<String> text(Response response) {
+    return lines(response).stream().map(line -> line.replace("\n", "\\n")).toList();
+  }
+
+  private static List<String> lines(Response response) {
     return switch (response) {
       case Response.Failure failure when failure.code() == ErrorCode.SYNTAX_ERROR ->
           List.of("SYNTAX_ERROR"); // the message depends on the grammar

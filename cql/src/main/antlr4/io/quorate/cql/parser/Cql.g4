@@ -82,10 +82,12 @@ comparison : '=' | '<' | '<=' | '>' | '>=' | '!=' ;
 // ---- INSERT, UPDATE, DELETE, BATCH
 
 insertStatement
-    : INSERT INTO tableName JSON term (DEFAULT (NULL | UNSET))? (IF NOT EXISTS)? usingClause?
+    : INSERT INTO tableName JSON jsonValue (DEFAULT (NULL | UNSET))? (IF NOT EXISTS)? usingClause?
     | INSERT INTO tableName '(' identifier (',' identifier)* ')'
       VALUES '(' term (',' term)* ')' (IF NOT EXISTS)? usingClause?
     ;
+
+jsonValue : STRING | bindMarker ;
 
 usingClause : USING usingAttribute (AND usingAttribute)* ;
 
@@ -144,7 +146,7 @@ dropKeyspaceStatement : DROP (KEYSPACE | SCHEMA) ifExists? identifier ;
 
 createTableStatement
     : CREATE (TABLE | COLUMNFAMILY) ifNotExists? tableName
-      '(' tableElement (',' tableElement)* ')'
+      '(' tableElement (',' tableElement?)* ')'
       (WITH tableProperty (AND tableProperty)*)?
     ;
 
@@ -182,7 +184,7 @@ renaming : from=identifier TO to=identifier ;
 dropTableStatement : DROP (TABLE | COLUMNFAMILY) ifExists? tableName ;
 
 createTypeStatement
-    : CREATE TYPE ifNotExists? tableName '(' fieldDefinition (',' fieldDefinition)* ')'
+    : CREATE TYPE ifNotExists? tableName '(' fieldDefinition (',' fieldDefinition?)* ')'
     ;
 
 fieldDefinition : identifier type ;
@@ -357,11 +359,11 @@ typeArgument : type | INTEGER ;
 identifier : IDENTIFIER | QUOTED | unreserved ;
 
 unreserved
-    : ACCESS | AGGREGATE | AGGREGATES | ALL | ANN | AS | AUTHORIZE | CAST | CIDRS | CLUSTER
+    : ACCESS | AGGREGATE | AGGREGATES | ALL | ANN | AS | CAST | CIDRS | CLUSTER
     | CLUSTERING | COMPACT | CONTAINS | COUNT | COUNTER | CUSTOM | DATACENTERS | DEFAULT
-    | DISTINCT | EXECUTE | EXISTS | FILTERING | FROZEN | FUNCTION | FUNCTIONS | GENERATED
+    | DISTINCT | EXISTS | FILTERING | FROZEN | FUNCTION | FUNCTIONS | GENERATED
     | GROUP | HASHED | IDENTITY | INTERNALS | JSON | KEY | KEYSPACES | LIKE | LIST | LOGIN
-    | MASKED | MBEAN | MBEANS | MODIFY | NODES | NORECURSIVE | NOSUPERUSER | ON | ONLY | OPTIONS
+    | MASKED | MBEAN | MBEANS | NODES | NOSUPERUSER | ONLY | OPTIONS
     | PARTITION | PASSWORD | PER | PERMISSION | PERMISSIONS | REPLACE | ROLE | ROLES
     | SELECT_MASKED | STATIC | STORAGE | SUPERUSER | TABLES | TIMEOUT | TIMESTAMP | TRIGGER
     | TTL | TYPE | TYPES | UNMASK | UNSET | USER | USERS | VALUES
@@ -403,6 +405,7 @@ DESC : 'DESC' ;
 DESCRIBE : 'DESCRIBE' ;
 DISTINCT : 'DISTINCT' ;
 DROP : 'DROP' ;
+ENTRIES : 'ENTRIES' ;
 EXECUTE : 'EXECUTE' ;
 EXISTS : 'EXISTS' ;
 FILTERING : 'FILTERING' ;

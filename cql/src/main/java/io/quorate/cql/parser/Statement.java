@@ -74,6 +74,19 @@ public sealed interface Statement {
       Attributes attributes)
       implements Modification {}
 
+  /**
+   * An {@code INSERT JSON}.
+   *
+   * @param keepsOmitted whether it has {@code DEFAULT UNSET}
+   */
+  record InsertJson(
+      QualifiedName table,
+      Term json,
+      boolean keepsOmitted,
+      Conditions conditions,
+      Attributes attributes)
+      implements Modification {}
+
   record Update(
       QualifiedName table,
       Attributes attributes,

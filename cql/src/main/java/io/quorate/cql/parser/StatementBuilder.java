@@ -108,21 +108,24 @@ final class StatementBuilder {
 
   // ---- INSERT, UPDATE, DELETE
 
-  private Statement insert(CqlParser.InsertStatementContext tree) {
+  private Modification insert(CqlParser.InsertStatementContext tree) {
+    Statement.Conditions conditions =
+        tree.IF() == null
+            ? Statement.Conditions.NONE
+            : new Statement.Conditions(Statement.Conditions.Kind.NOT_EXISTS, List.of());
     if (tree.JSON() != null) {
-      return new Statement.Unsupported("INSERT JSON");
+      return new Statement.InsertJson(
+          table(tree.tableName()),
+          terms.json(tree.jsonValue()),
+          tree.UNSET() != null,
+          conditions,
+          attributes(tree.usingClause()));
     }
-    return insertOfColumns(tree);
-  }
-
-  private Statement.Insert insertOfColumns(CqlParser.InsertStatementContext tree) {
     return new Statement.Insert(
         table(tree.tableName()),
         names(tree.identifier()),
         tree.term().stream().map(terms::term).toList(),
-        tree.IF() == null
-            ? Statement.Conditions.NONE
-            : new Statement.Conditions(Statement.Conditions.Kind.NOT_EXISTS, List.of()),
+        conditions,
         attributes(tree.usingClause()));
   }
 
@@ -258,10 +261,7 @@ final class StatementBuilder {
     List<Modification> modifications = new ArrayList<>();
     for (CqlParser.BatchEntryContext entry : tree.batchEntry()) {
       if (entry.insertStatement() != null) {
-        if (entry.insertStatement().JSON() != null) {
-          return new Statement.Unsupported("INSERT JSON");
-        }
-        modifications.add(insertOfColumns(entry.insertStatement()));
+        modifications.add(insert(entry.insertStatement()));
       } else if (entry.updateStatement() != null) {
         modifications.add(update(entry.updateStatement()));
       } else {

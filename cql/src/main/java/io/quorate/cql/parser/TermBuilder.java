@@ -64,6 +64,12 @@ final class TermBuilder {
     return tree.bindMarker() != null ? marker(tree.bindMarker()) : integer(tree);
   }
 
+  Term json(CqlParser.JsonValueContext tree) {
+    return tree.bindMarker() != null
+        ? marker(tree.bindMarker())
+        : new Term.Literal(Term.LiteralKind.STRING, unquoted(tree.STRING().getText()));
+  }
+
   Term attribute(CqlParser.AttributeValueContext tree) {
     return tree.bindMarker() != null ? marker(tree.bindMarker()) : integer(tree);
   }

@@ -96,9 +96,6 @@ class CqlTextTest {
         "CREATE CUSTOM INDEX i ON t (v) USING 'sai' | CREATE CUSTOM INDEX",
         "CREATE MATERIALIZED VIEW v AS SELECT * FROM t | CREATE MATERIALIZED VIEW",
         "CREATE OR REPLACE FUNCTION f (a int) RETURNS int | CREATE OR REPLACE FUNCTION",
-        "INSERT INTO t JSON '{}' | INSERT JSON",
-        "INSERT INTO t JSON '{}' DEFAULT UNSET | INSERT JSON",
-        "INSERT INTO default JSON ? DEFAULT NULL IF NOT EXISTS | INSERT JSON",
         "CREATE OR REPLACE AGGREGATE replace (int) | CREATE OR REPLACE AGGREGATE",
       })
   void unsupportedFeaturesAreNamed(String text, String what) {

@@ -147,8 +147,8 @@ public final class ValueFormat {
         boolean isFinite =
             !(value instanceof Double d && !Double.isFinite(d))
                 && !(value instanceof Float f && !Float.isFinite(f));
-        if (scalar == Scalar.BOOLEAN || (scalar.isNumeric() && isFinite)) {
-          out.append(text);
+        if (scalar == Scalar.BOOLEAN || scalar.isNumeric()) {
+          out.append(isFinite ? text : "null"); // JSON has neither NaN nor infinity
         } else {
           quote(text, out);
         }
@@ -193,7 +193,7 @@ public final class ValueFormat {
         String separator = "";
         for (Map.Entry<?, ?> field : ((Map<?, ?>) value).entrySet()) {
           out.append(separator);
-          quote((String) field.getKey(), out);
+          quoteName((String) field.getKey(), out);
           out.append(": ");
           json(types.next(), field.getValue(), out);
           separator = ", ";
@@ -212,6 +212,14 @@ public final class ValueFormat {
       separator = ", ";
     }
     out.append(']');
+  }
+
+  /**
+   * Appends the name of a column or field as a JSON string. A name with upper-case letters keeps
+   * its double quotes, so that the JSON can be inserted again.
+   */
+  public static void quoteName(String name, StringBuilder out) {
+    quote(name.equals(name.toLowerCase(Locale.ROOT)) ? name : '"' + name + '"', out);
   }
 
   /** Appends a JSON string. */

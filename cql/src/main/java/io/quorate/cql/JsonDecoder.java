@@ -1,0 +1,207 @@
+package io.quorate.cql;
+
+import io.quorate.protocol.types.CqlType;
+import io.quorate.protocol.types.CqlType.ListType;
+import io.quorate.protocol.types.CqlType.MapType;
+import io.quorate.protocol.types.CqlType.Scalar;
+import io.quorate.protocol.types.CqlType.SetType;
+import io.quorate.protocol.types.CqlType.TupleType;
+import io.quorate.protocol.types.CqlType.UserType;
+import io.quorate.protocol.types.CqlType.VectorType;
+import io.quorate.protocol.types.InvalidValueException;
+import io.quorate.protocol.types.Literals;
+import io.quorate.protocol.types.ValueCheck;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts JSON to encoded values, for {@code INSERT JSON} and {@code from_json}. Every type also
+ * accepts its value within a JSON string. All methods throw {@link InvalidValueException} if the
+ * JSON does not fit the type. Used for one document.
+ */
+final class JsonDecoder {
+  private static final int MAX_SHOWN_CHARACTERS = 200;
+
+  /** Limits the work for user types, whose omitted fields take no space in the JSON. */
+  private static final int MAX_FIELDS = 10 * JsonReader.MAX_VALUES;
+
+  private final JsonReader reader = new JsonReader();
+  private int fields;
+
+  @Nullable Object parse(String text) {
+    return reader.parse(text);
+  }
+
+  /** Returns the name of a column or field. It is in lower case unless it has double quotes. */
+  static String name(String member) {
+    boolean isQuoted = member.length() > 1 && member.startsWith("\"") && member.endsWith("\"");
+    return isQuoted ? member.substring(1, member.length() - 1) : member.toLowerCase(Locale.ROOT);
+  }
+
+  /**
+   * Encodes a value.
+   *
+   * @param json a result of {@link #parse}, or a part of it
+   */
+  byte @Nullable [] decode(CqlType type, @Nullable Object json) {
+    if (json == null) {
+      return null;
+    }
+    if (type instanceof Scalar scalar) {
+      return scalar(scalar, json);
+    }
+    Object value = json instanceof String text ? parse(text) : json;
+    List<byte @Nullable []> parts =
+        switch (type) {
+          case ListType list -> elements(list.element(), array(value, "a list"), "list");
+          case SetType set ->
+              elements(set.element(), array(value, "a list (representing a set)"), "set");
+          case VectorType vector -> vector(vector, array(value, "a list"));
+          case TupleType tuple -> tuple(tuple, array(value, "a list representation of a tuple"));
+          case MapType map -> entries(map, object(value));
+          case UserType user -> fields(user, object(value));
+          case Scalar scalar -> throw new IllegalStateException("a scalar has no parts");
+        };
+    byte[] encoded = Expression.Composite.encode(type, parts);
+    ValueCheck.check(type, encoded, 0, encoded.length);
+    return encoded;
+  }
+
+  private static byte[] scalar(Scalar type, Object json) {
+    if (!(json instanceof String) && !accepts(type, json)) {
+      throw unexpected(expected(type), json);
+    }
+    String text = json.toString();
+    return text.isEmpty() && type.isNumeric() ? new byte[0] : Literals.parse(type, text);
+  }
+
+  /** Returns whether a type accepts a JSON value that is not a string. */
+  private static boolean accepts(Scalar type, Object json) {
+    return switch (type) {
+      case BOOLEAN -> json instanceof Boolean;
+      case INT -> json instanceof Integer;
+      case BIGINT, COUNTER, TIMESTAMP -> json instanceof Integer || json instanceof Long;
+      default ->
+          type.isNumeric() && (json instanceof Number || json instanceof JsonReader.Fraction);
+    };
+  }
+
+  private static String expected(Scalar type) {
+    return switch (type) {
+      case ASCII -> "an ascii string";
+      case TEXT -> "a UTF-8 string";
+      case INT -> "an int value";
+      case TIMESTAMP -> "a long or a datestring representation of a timestamp value";
+      case INET -> "a string representation of an inet value";
+      case DATE, TIME -> "a string representation of a " + type + " value";
+      case BLOB, DURATION, TIMEUUID, UUID -> "a string representation of a " + type;
+      default -> "a " + type + " value";
+    };
+  }
+
+  private List<byte @Nullable []> elements(CqlType type, List<?> array, String collection) {
+    List<byte @Nullable []> elements = new ArrayList<>();
+    for (Object element : array) {
+      if (element == null) {
+        throw new InvalidValueException("Invalid null element in " + collection);
+      }
+      elements.add(decode(type, element));
+    }
+    return elements;
+  }
+
+  private List<byte @Nullable []> vector(VectorType type, List<?> array) {
+    if (array.size() != type.dimension()) {
+      throw new InvalidValueException(
+          "List had incorrect size: expected %d but given %d; %s"
+              .formatted(type.dimension(), array.size(), shown(array)));
+    }
+    return elements(type.element(), array, "list");
+  }
+
+  private List<byte @Nullable []> tuple(TupleType type, List<?> array) {
+    List<CqlType> types = type.fieldTypes();
+    if (array.size() != types.size()) {
+      throw new InvalidValueException(
+          "Tuple %s items (expected %d): %s"
+              .formatted(
+                  array.size() < types.size() ? "is missing" : "contains extra",
+                  types.size(),
+                  shown(array)));
+    }
+    List<byte @Nullable []> parts = new ArrayList<>();
+    for (int i = 0; i < types.size(); i++) {
+      parts.add(decode(types.get(i), array.get(i)));
+    }
+    return parts;
+  }
+
+  private List<byte @Nullable []> entries(MapType type, Map<?, ?> object) {
+    List<byte @Nullable []> parts = new ArrayList<>();
+    for (Map.Entry<?, ?> entry : object.entrySet()) {
+      if (entry.getValue() == null) {
+        throw new InvalidValueException("Invalid null value in map");
+      }
+      parts.add(decode(type.key(), entry.getKey()));
+      parts.add(decode(type.value(), entry.getValue()));
+    }
+    return parts;
+  }
+
+  private List<byte @Nullable []> fields(UserType type, Map<?, ?> object) {
+    fields += type.fieldTypes().size();
+    if (fields > MAX_FIELDS) {
+      throw new InvalidValueException("JSON must not set more than " + MAX_FIELDS + " fields");
+    }
+    List<byte @Nullable []> parts = new ArrayList<>();
+    type.fieldTypes().forEach(field -> parts.add(null));
+    for (Map.Entry<?, ?> member : object.entrySet()) {
+      String name = name((String) member.getKey());
+      int index = type.fieldIndex(name);
+      if (index < 0) {
+        throw new InvalidValueException(
+            "Unknown field '" + shown(name) + "' in value of user defined type " + type.name());
+      }
+      parts.set(index, decode(type.fieldTypes().get(index), member.getValue()));
+    }
+    return parts;
+  }
+
+  private static List<?> array(@Nullable Object json, String expected) {
+    if (json instanceof List<?> array) {
+      return array;
+    }
+    throw unexpected(expected, json);
+  }
+
+  /** Returns the members of a JSON object. Their names are strings. */
+  static Map<?, ?> object(@Nullable Object json) {
+    if (json instanceof Map<?, ?> object) {
+      return object;
+    }
+    throw unexpected("a map", json);
+  }
+
+  /** Returns Cassandra's error, which names the Java class that its parser would return. */
+  private static InvalidValueException unexpected(String expected, @Nullable Object json) {
+    String kind =
+        switch (json) {
+          case null -> "null";
+          case JsonReader.Fraction fraction -> "Double";
+          default -> json.getClass().getSimpleName();
+        };
+    return new InvalidValueException(
+        "Expected " + expected + ", but got a " + kind + ": " + shown(json));
+  }
+
+  /** Returns the start of a value, for an error message. */
+  static String shown(@Nullable Object json) {
+    String text = String.valueOf(json);
+    return text.length() <= MAX_SHOWN_CHARACTERS
+        ? text
+        : text.substring(0, MAX_SHOWN_CHARACTERS) + "...";
+  }
+}
