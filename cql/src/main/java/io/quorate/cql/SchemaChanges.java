@@ -44,6 +44,9 @@ import org.jspecify.annotations.Nullable;
  * was applied first, the change is computed again. Stateless, safe for concurrent use.
  */
 final class SchemaChanges {
+  private static final int MAX_NAME_LENGTH = 48;
+  private static final int MAX_TABLE_NAME_LENGTH = 222;
+
   private static final int MAX_ATTEMPTS = 8;
 
   private final Coordinator coordinator;
@@ -260,13 +263,36 @@ final class SchemaChanges {
   }
 
   private static void checkName(String what, String name) {
-    if (!name.matches("\\w{1,48}")) {
+    if (!name.matches("\\w+")) {
       throw RequestException.invalid(
-          what
-              + " name must not be empty, more than 48 characters long, or contain"
-              + " non-alphanumeric-underscore characters (got \""
+          "%s name must not be empty and must contain alphanumeric or underscore characters only"
+                  .formatted(what)
+              + " (got \""
               + name
               + "\")");
+    }
+    if (name.length() > MAX_NAME_LENGTH) {
+      throw RequestException.invalid(tooLong(what, name, MAX_NAME_LENGTH));
+    }
+  }
+
+  private static String tooLong(String what, String name, int maxLength) {
+    return "%s name must not be more than %d characters long (got %d characters for \"%s\")"
+        .formatted(what, maxLength, name.length(), name);
+  }
+
+  private static void checkTableName(String keyspace, String name) {
+    String table = keyspace + "." + name + ": ";
+    if (!name.matches("\\w+")) {
+      throw RequestException.config(
+          table
+              + "Table name must not be empty or not contain non-alphanumeric-underscore"
+              + " characters (got \""
+              + name
+              + "\")");
+    }
+    if (name.length() > MAX_TABLE_NAME_LENGTH) {
+      throw RequestException.config(table + tooLong("Table", name, MAX_TABLE_NAME_LENGTH));
     }
   }
 
@@ -274,13 +300,12 @@ final class SchemaChanges {
 
   private Planned createTable(Statement.CreateTable create, Schema schema) {
     String keyspace = keyspace(create.table(), schema);
-    checkName("Table", create.table().name());
+    checkTableName(keyspace, create.table().name());
     if (schema.metadata().keyspace(keyspace) == null) {
       throw RequestException.invalid("Keyspace '" + keyspace + "' doesn't exist");
     }
     if (create.compactStorage()) {
-      throw RequestException.invalid(
-          "Compact tables are not allowed in Cassandra starting with 4.0 version.");
+      throw RequestException.notYet("COMPACT STORAGE");
     }
     TableOptions options = TableProperties.apply(create.properties(), TableOptions.DEFAULT);
     List<ColumnMetadata> columns = TableColumns.of(create, keyspace, schema.userTypes(keyspace));

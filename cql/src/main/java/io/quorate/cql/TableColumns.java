@@ -95,8 +95,8 @@ final class TableColumns {
     }
     if (!descending.isEmpty()) {
       List<String> ordered = List.copyOf(descending.keySet());
-      for (int i = 0; i < create.clustering().size(); i++) {
-        if (i >= ordered.size()) {
+      for (int i = 0; i < ordered.size(); i++) {
+        if (!descending.containsKey(create.clustering().get(i))) {
           throw RequestException.invalid(
               "Missing CLUSTERING ORDER for column " + create.clustering().get(i));
         }
