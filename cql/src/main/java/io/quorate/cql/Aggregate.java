@@ -70,7 +70,7 @@ record Aggregate(Kind kind, CqlType type, @Nullable ColumnValue argument) {
     private byte @Nullable [] extreme;
     private boolean any;
     private BigDecimal exactSum = BigDecimal.ZERO;
-    private double inexactSum;
+    private final FloatingSum inexactSum = new FloatingSum();
 
     void add(RowBuffer row) {
       byte[] value = argument == null ? null : argument.bytes(row);
@@ -107,7 +107,7 @@ record Aggregate(Kind kind, CqlType type, @Nullable ColumnValue argument) {
         return;
       }
       if (isInexact()) {
-        inexactSum += number.doubleValue();
+        inexactSum.add(number.doubleValue());
       } else {
         exactSum = ExactNumbers.sum(exactSum, Casts.decimal(number));
       }
@@ -121,14 +121,14 @@ record Aggregate(Kind kind, CqlType type, @Nullable ColumnValue argument) {
       return switch (kind) {
         case COUNT -> BigEndian.ofLong(count);
         case MIN, MAX, FIRST -> extreme;
-        case SUM -> number(isInexact() ? (Number) inexactSum : exactSum);
+        case SUM -> number(isInexact() ? (Number) inexactSum.sum() : exactSum);
         case AVG -> average();
       };
     }
 
     private byte[] average() {
       if (isInexact()) {
-        return number(count == 0 ? 0.0 : inexactSum / count);
+        return number(count == 0 ? 0.0 : inexactSum.average(count));
       }
       if (count == 0) {
         return number(BigDecimal.ZERO);

@@ -36,7 +36,8 @@ final class Casts {
     Scalar source = (Scalar) from;
     Scalar target = (Scalar) to;
     if (target.isText()) {
-      return JavaValues.encode(target, ValueFormat.plain(source, value));
+      String text = ValueFormat.plain(source, value);
+      return JavaValues.encode(target, source == Scalar.TIMESTAMP ? text.replace(' ', 'T') : text);
     }
     if (value instanceof Number number) {
       return JavaValues.encode(target, number(number, target));

@@ -11,7 +11,6 @@ import io.quorate.protocol.types.CqlType.ListType;
 import io.quorate.protocol.types.CqlType.MapType;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.CqlType.SetType;
-import io.quorate.protocol.types.CqlType.TupleType;
 import io.quorate.protocol.types.CqlType.UserType;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -129,7 +128,7 @@ final class RestrictionAnalyzer {
     }
     switch (column.kind()) {
       case PARTITION_KEY -> addPartitionKey(column, relation);
-      case CLUSTERING -> addClustering(List.of(column), spec(column), relation);
+      case CLUSTERING -> addClustering(List.of(column), values(spec(column), relation), relation);
       case STATIC, REGULAR -> {
         if (purpose == Purpose.MODIFICATION) {
           throw RequestException.invalid(
@@ -185,17 +184,15 @@ final class RestrictionAnalyzer {
     }
   }
 
-  private void addClustering(List<ColumnMetadata> columns, ColumnSpec receiver, Relation relation) {
+  private void addClustering(List<ColumnMetadata> columns, Values values, Relation relation) {
     int first = columns.get(0).position();
     clusteringByPosition.values().forEach(before -> checkTogether(before, columns, relation));
     if (!relation.operator().isRange()) {
-      Values values = values(receiver, relation);
       clusteringByPosition.put(first, new ClusteringRestriction(columns, values, null, null));
       keepAsFilter(columns, relation, values, first);
       return;
     }
-    Values.One value =
-        new Values.One(receiver.name(), expressions.build(relation.value(), receiver));
+    Values.One value = (Values.One) values;
     ClusteringRestriction.Bound bound =
         new ClusteringRestriction.Bound(columns, value, relation.operator().isInclusive());
     ClusteringRestriction before = clusteringByPosition.get(first);
@@ -288,11 +285,8 @@ final class RestrictionAnalyzer {
     } else {
       expectElements(relation.value(), columns.size());
     }
-    TupleType tuple = new TupleType(columns.stream().map(ColumnMetadata::type).toList());
-    CqlType type = columns.size() == 1 ? columns.get(0).type() : tuple;
-    ColumnSpec receiver =
-        new ColumnSpec(table.keyspace(), table.name(), target.toString().replace(" ", ""), type);
-    addClustering(List.copyOf(columns), receiver, relation);
+    ColumnTuple tuple = new ColumnTuple(columns.stream().map(this::spec).toList(), expressions);
+    addClustering(List.copyOf(columns), tuple.values(relation), relation);
   }
 
   private static void expectElements(Term value, int count) {

@@ -1,0 +1,103 @@
+package io.quorate.cql;
+
+import io.quorate.cql.parser.Relation;
+import io.quorate.cql.parser.Term;
+import io.quorate.protocol.ColumnSpec;
+import io.quorate.protocol.types.CqlType;
+import io.quorate.protocol.types.CqlType.ListType;
+import io.quorate.protocol.types.CqlType.TupleType;
+import io.quorate.protocol.types.ElementCursor;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The columns of a relation such as {@code (a, b) > (1, 2)}. A client always sends tuples for them.
+ * The plan has tuples for several columns, and plain values for a single column.
+ */
+record ColumnTuple(List<ColumnSpec> columns, ExpressionBuilder expressions) {
+
+  /** Returns the values on the right side of a relation. */
+  Values values(Relation relation) {
+    if (relation.value() instanceof Term.InList list) {
+      return new Values.Many(list.elements().stream().map(this::one).toList());
+    }
+    if (relation.operator() != Relation.Operator.IN) {
+      return one(relation.value());
+    }
+    Expression tuples = build(relation.value(), "in" + name(), new ListType(type(), true));
+    if (columns.size() > 1) {
+      return new Values.Listed(name(), type(), tuples);
+    }
+    CqlType element = columns.getFirst().type();
+    CqlType list = new ListType(element, true);
+    return new Values.Listed(
+        name(), element, converted(tuples, list, (context, given) -> onlyFields(list, given[0])));
+  }
+
+  private Values.One one(Term term) {
+    if (term instanceof Term.TupleOf tuple) {
+      List<Expression> fields = new ArrayList<>();
+      for (int i = 0; i < columns.size(); i++) {
+        fields.add(expressions.build(tuple.elements().get(i), columns.get(i)));
+      }
+      return new Values.One(
+          name(), columns.size() == 1 ? fields.getFirst() : expressions.composite(type(), fields));
+    }
+    Expression tuple = build(term, name(), type());
+    return new Values.One(
+        name(),
+        columns.size() > 1
+            ? tuple
+            : converted(tuple, columns.getFirst().type(), (context, given) -> onlyField(given[0])));
+  }
+
+  private String name() {
+    return columns.stream().map(ColumnSpec::name).collect(Collectors.joining(",", "(", ")"));
+  }
+
+  private TupleType type() {
+    return new TupleType(columns.stream().map(ColumnSpec::type).toList());
+  }
+
+  private Expression build(Term term, String name, CqlType type) {
+    return expressions.build(term, Markers.as(columns.getFirst(), name, type));
+  }
+
+  private static Expression converted(Expression given, CqlType result, Function.Body body) {
+    return new Expression.Applied(
+        new Function("field", List.of(given.type()), result, true, body), List.of(given));
+  }
+
+  private static byte @Nullable [] onlyField(@Nullable Object tuple) {
+    if (!(tuple instanceof byte[] bytes)) {
+      return null;
+    }
+    ElementCursor cursor = ElementCursor.ofTuple(bytes, 0, bytes.length);
+    return cursor.next() ? current(cursor) : null;
+  }
+
+  private static byte @Nullable [] onlyFields(CqlType list, @Nullable Object tuples) {
+    if (!(tuples instanceof byte[] bytes)) {
+      return null;
+    }
+    List<byte @Nullable []> fields = new ArrayList<>();
+    ElementCursor cursor = ElementCursor.ofCollection(bytes, 0, bytes.length, 1);
+    while (cursor.next()) {
+      byte[] field = onlyField(current(cursor));
+      if (field == null) {
+        return null;
+      }
+      fields.add(field);
+    }
+    return Expression.Composite.encode(list, fields);
+  }
+
+  private static byte @Nullable [] current(ElementCursor cursor) {
+    return cursor.isNull()
+        ? null
+        : Arrays.copyOfRange(cursor.bytes(), cursor.offset(), cursor.offset() + cursor.length());
+  }
+}
