@@ -37,13 +37,13 @@ final class KeyCursor extends SelectCursor implements Answer<ReadResult, Request
   }
 
   private void continueAfter(PagingState last) {
-    while (current < keys.size() && keys.get(current).isBefore(last.token(), last.key())) {
+    while (current < keys.size() && !Arrays.equals(keys.get(current).key(), last.key())) {
       current++;
     }
-    boolean isSame = current < keys.size() && Arrays.equals(keys.get(current).key(), last.key());
-    if (!isSame) {
-      budget.beginPartition();
-    } else if (last.rowKey() == null || budget.isPartitionFull()) {
+    if (current == keys.size()) {
+      throw PagingState.invalid();
+    }
+    if (last.rowKey() == null || budget.isPartitionFull()) {
       nextKey();
     } else {
       resumeAfter = last.rowKey();
@@ -100,8 +100,11 @@ final class KeyCursor extends SelectCursor implements Answer<ReadResult, Request
       PartitionKey key = keys.get(current);
       addPartition(key.token(), key.key(), result.fragment(), result.reached(), false);
       boolean goesOn = result.cut() && !budget.isPartitionFull() && !remainingSlices().isEmpty();
+      if (!goesOn) {
+        endGroup();
+      }
       boolean isDone = !goesOn && !stoppedInside;
-      boolean isPageOver = budget.isPageFull() || (goesOn && budget.endsAfterShortRead());
+      boolean isPageOver = budget.isPageFull() || (goesOn && endsAfterShortRead());
       if (isPageOver && !budget.isSpent()) {
         if (isDone && current + 1 == keys.size()) {
           execution.finish(null);

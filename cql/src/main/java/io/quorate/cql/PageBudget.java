@@ -4,7 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The number of rows that a SELECT may still return: on all pages together (LIMIT), on this page,
- * and of the current partition (PER PARTITION LIMIT). Owned by its execution.
+ * and of the current partition (PER PARTITION LIMIT). With GROUP BY, each group counts as one row.
+ * Owned by its execution.
  */
 final class PageBudget {
   /** The size at which a page ends, regardless of the requested number of rows. */
@@ -28,7 +29,7 @@ final class PageBudget {
    * @param last the end of the previous page; null for the first one
    */
   PageBudget(SelectPlan plan, ExecutionContext context, @Nullable PagingState last) {
-    boolean isAggregate = plan.selection().isAggregate();
+    boolean isAggregate = plan.aggregatesAll();
     int pageSize = context.parameters().pageSize();
     long limit = SelectPlan.limit(plan.limit(), "LIMIT", context);
     this.isPaged = pageSize > 0 && !isAggregate;

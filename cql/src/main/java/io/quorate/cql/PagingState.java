@@ -91,7 +91,7 @@ record PagingState(
     return state;
   }
 
-  private static RequestException invalid() {
+  static RequestException invalid() {
     return new RequestException(
         ErrorCode.PROTOCOL_ERROR, "Invalid value for the paging state", new ErrorDetails.None());
   }

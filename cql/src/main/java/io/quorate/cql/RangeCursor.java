@@ -23,6 +23,9 @@ final class RangeCursor extends SelectCursor implements Answer<RangeRows, Reques
   /** True if the replicas apply the limit per partition to the current read. */
   private boolean isLimited;
 
+  /** The partition whose rows were added last. */
+  private @Nullable PartitionRows previous;
+
   RangeCursor(SelectExecution execution, @Nullable PagingState last) {
     super(
         execution,
@@ -81,10 +84,12 @@ final class RangeCursor extends SelectCursor implements Answer<RangeRows, Reques
   void read() {
     RangePosition start = from;
     if (selectsNothing() || start == null || budget.isSpent()) {
+      endGroup();
       execution.finish(null);
       return;
     }
-    isLimited = budget.perPartition() < Integer.MAX_VALUE && !hasFilter() && !skipsHiddenRows;
+    boolean countsRows = !hasFilter() && (plan.grouping() == null || plan.distinct());
+    isLimited = budget.perPartition() < Integer.MAX_VALUE && countsRows && !skipsHiddenRows;
     int inPartition = isLimited ? (int) budget.perPartition() : Integer.MAX_VALUE;
     ReadLimits limits =
         new ReadLimits(slices, includeStatic, false, inPartition, context.nowSeconds());
@@ -120,6 +125,9 @@ final class RangeCursor extends SelectCursor implements Answer<RangeRows, Reques
     List<PartitionRows> partitions = result.partitions();
     for (int i = 0; i < partitions.size(); i++) {
       PartitionRows partition = partitions.get(i);
+      if (!endGroupBefore(partition)) {
+        return false;
+      }
       byte[] reached = reached(result, i);
       addPartition(partition.token(), partition.key(), partition.fragment(), reached, isLimited);
       if (budget.isSpent()) {
@@ -142,12 +150,31 @@ final class RangeCursor extends SelectCursor implements Answer<RangeRows, Reques
       }
     }
     from = result.next();
-    if (from != null && budget.endsAfterShortRead()) {
+    if (from != null && endsAfterShortRead()) {
       boolean isPartitionDone = Arrays.equals(from.afterRow(), RowKeys.highest());
       endPage(from.token(), from.key(), isPartitionDone ? null : from.afterRow());
       return false;
     }
     return true;
+  }
+
+  /**
+   * Ends the group of the previous partition. It is still open if a read was cut off just at the
+   * end of that partition. Returns false if the page has ended.
+   */
+  private boolean endGroupBefore(PartitionRows partition) {
+    PartitionRows last = previous;
+    previous = partition;
+    if (!isInGroup() || last == null || Arrays.equals(last.key(), partition.key())) {
+      return true;
+    }
+    endGroup();
+    if (budget.isSpent()) {
+      execution.finish(null);
+    } else if (budget.isPageFull()) {
+      endPage(last.token(), last.key(), null);
+    }
+    return budget.wanted() > 0;
   }
 
   /** Returns the row at which a partition was cut off; null if it was read to its end. */

@@ -72,6 +72,23 @@ record Restrictions(
     return List.copyOf(columns);
   }
 
+  /** Returns whether a column can have only one value, by {@code =} or an {@code IN} of one. */
+  boolean fixes(ColumnMetadata column) {
+    Values ofKey =
+        column.kind() == ColumnMetadata.Kind.PARTITION_KEY
+            ? partitionKey.get(column.position())
+            : null;
+    return (ofKey != null && ofKey.isOne())
+        || clustering.stream()
+            .anyMatch(each ->
+                each.columns().contains(column) && each.equal() != null && each.equal().isOne())
+        || filters.stream()
+            .anyMatch(each ->
+                each.column().equals(column)
+                    && each.operator() == Relation.Operator.EQUAL
+                    && each.elementKey() == null);
+  }
+
   boolean hasTokenRange() {
     return lowerToken != null || upperToken != null;
   }

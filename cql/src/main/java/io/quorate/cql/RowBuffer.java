@@ -64,6 +64,15 @@ final class RowBuffer {
     return lengths[slot] < 0;
   }
 
+  /** Returns whether a slot has this value. */
+  boolean has(int slot, byte @Nullable [] value) {
+    if (value == null || isNull(slot)) {
+      return value == null && isNull(slot);
+    }
+    int from = offsets[slot];
+    return Arrays.equals(bytes[slot], from, from + lengths[slot], value, 0, value.length);
+  }
+
   byte @Nullable [] copy(int slot) {
     return lengths[slot] < 0
         ? null

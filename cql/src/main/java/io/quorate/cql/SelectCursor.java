@@ -36,6 +36,12 @@ abstract class SelectCursor {
   /** The last row of the current partition that was seen. The next read continues after it. */
   byte @Nullable [] resumeAfter;
 
+  /** The group that may get more rows. It counts as a row of the page when it ends. */
+  private @Nullable Group group;
+
+  /** The position of the group's first row, if the groups are sorted. */
+  private byte @Nullable [] groupSortKey;
+
   /** True if the last partition was left before its last row. */
   boolean stoppedInside;
 
@@ -101,6 +107,7 @@ abstract class SelectCursor {
       if (!rowSeen && (source.hasStatic() || source.next())) {
         rowSeen = true;
         addRow(null);
+        endGroup();
       }
       endPartition(reached, isLimited);
     } else {
@@ -122,12 +129,15 @@ abstract class SelectCursor {
   private void addRows(byte @Nullable [] reached, boolean isLimited) {
     while (source.next()) {
       rowSeen = true;
+      if (group != null && !group.includes(row)) {
+        endGroup();
+      }
       if (!budget.allowsRow()) {
         stoppedInside = !budget.isPartitionFull();
         return;
       }
       addRow(rows.isSorted() ? source.rowKey() : null);
-      if (budget.isPageFull()) {
+      if (budget.isPageFull() || group != null) {
         resumeAfter = source.rowKey();
       }
     }
@@ -141,13 +151,47 @@ abstract class SelectCursor {
     if (onlyStaticRow) {
       addRow(rows.isSorted() ? new byte[0] : null);
     }
+    if (reached == null) {
+      endGroup();
+    }
   }
 
   private void addRow(byte @Nullable [] sortKey) {
     if (!filter.accepts(row)) {
       return;
     }
-    if (rows.add(row, sortKey)) {
+    Grouping grouping = plan.grouping();
+    if (grouping == null) {
+      addToPage(row, sortKey);
+      return;
+    }
+    if (group == null) {
+      group = new Group(grouping, plan.selection(), row);
+      groupSortKey = sortKey;
+    }
+    group.add(row);
+  }
+
+  final boolean isInGroup() {
+    return group != null;
+  }
+
+  /** Adds the current group to the page, if there is one. */
+  final void endGroup() {
+    Group ended = group;
+    if (ended != null) {
+      group = null;
+      addToPage(ended.results(context), groupSortKey);
+    }
+  }
+
+  /** Returns whether the page ends after another short read. A page never ends within a group. */
+  final boolean endsAfterShortRead() {
+    return group == null && budget.endsAfterShortRead();
+  }
+
+  private void addToPage(RowBuffer result, byte @Nullable [] sortKey) {
+    if (rows.add(result, sortKey)) {
       budget.countReturned(rows.sizeBytes());
     } else {
       budget.countUsed();

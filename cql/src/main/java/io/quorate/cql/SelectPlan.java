@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The plan of a SELECT. Created when the statement is prepared. Immutable, safe for concurrent use.
  *
+ * @param grouping null if there is no GROUP BY
  * @param slots the columns to read
  * @param filterSlots the slot of the column of each filter
  * @param reversed whether the rows are returned in reverse of the stored order
@@ -18,6 +19,7 @@ record SelectPlan(
     TableMetadata table,
     Restrictions restrictions,
     Selection selection,
+    @Nullable Grouping grouping,
     ColumnSlots slots,
     List<Integer> filterSlots,
     boolean distinct,
@@ -31,6 +33,11 @@ record SelectPlan(
   /** The columns to read, by slot. */
   List<ColumnMetadata> columns() {
     return slots.columns();
+  }
+
+  /** Returns whether the result is one row with the aggregates of all rows. */
+  boolean aggregatesAll() {
+    return grouping == null && selection.isAggregate();
   }
 
   boolean isByKey() {

@@ -20,8 +20,8 @@ final class SelectPlanner {
       ExpressionBuilder expressions,
       TypeParser.UserTypes userTypes,
       boolean isVirtual) {
-    if (!select.groupBy().isEmpty()) {
-      throw RequestException.notYet("GROUP BY");
+    if (isVirtual && !select.groupBy().isEmpty()) {
+      throw RequestException.notYet("GROUP BY on a system table");
     }
     RowBuffer.Layout layout = new RowBuffer.Layout();
     Selection selection = Selection.of(table, select, layout, expressions, userTypes);
@@ -38,11 +38,17 @@ final class SelectPlanner {
     if (select.distinct()) {
       checkDistinct(table, select, selection, restrictions);
     }
+    Grouping grouping =
+        select.groupBy().isEmpty() ? null : Grouping.of(table, select, restrictions, layout);
+    if (select.perPartitionLimit() != null && selection.isAggregate() && grouping == null) {
+      throw RequestException.invalid("PER PARTITION LIMIT is not allowed with aggregate queries.");
+    }
     Boolean reversed = isVirtual ? null : order(table, select, restrictions);
     return new SelectPlan(
         table,
         restrictions,
         selection,
+        grouping,
         ColumnSlots.of(table, layout.columns()),
         filterSlots,
         select.distinct(),
@@ -63,6 +69,10 @@ final class SelectPlanner {
       Statement.Select select,
       Selection selection,
       Restrictions restrictions) {
+    if (select.perPartitionLimit() != null) {
+      throw RequestException.invalid(
+          "PER PARTITION LIMIT is not allowed with SELECT DISTINCT queries");
+    }
     boolean filtersRows =
         restrictions.filters().stream().anyMatch(filter -> belongsToRows(filter.column()));
     if (!restrictions.clustering().isEmpty() || filtersRows) {

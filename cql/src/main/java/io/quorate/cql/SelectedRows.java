@@ -40,7 +40,7 @@ final class SelectedRows extends ResultRows {
     this.context = context;
     this.isSorted = isSorted;
     this.toSort = isSorted ? new ArrayList<>() : List.of();
-    this.aggregates = plan.selection().beginAggregates();
+    this.aggregates = plan.aggregatesAll() ? plan.selection().beginAggregates() : List.of();
   }
 
   boolean isSorted() {
@@ -49,11 +49,11 @@ final class SelectedRows extends ResultRows {
 
   /** Returns whether each row that is added is a row of the page. */
   boolean areReturned() {
-    return !isSorted && !plan.selection().isAggregate();
+    return !isSorted && !plan.selection().isAggregate() && plan.grouping() == null;
   }
 
   /**
-   * Adds a row.
+   * Adds a row, or the results of a group.
    *
    * @param sortKey the position of the row among its partition's rows; null if the rows are not
    *     sorted
@@ -61,7 +61,7 @@ final class SelectedRows extends ResultRows {
    */
   boolean add(RowBuffer row, byte @Nullable [] sortKey) {
     Selection selection = plan.selection();
-    if (selection.isAggregate()) {
+    if (plan.aggregatesAll()) {
       aggregates.forEach(state -> state.add(row));
       return false;
     }
@@ -103,7 +103,7 @@ final class SelectedRows extends ResultRows {
    */
   Response.Rows response(@Nullable Md5 knownMetadata, @Nullable PagingState nextPage) {
     Selection selection = plan.selection();
-    if (selection.isAggregate()) {
+    if (plan.aggregatesAll()) {
       add(selection.columns(), Aggregate.results(aggregates, context));
     }
     if (isSorted) {

@@ -64,8 +64,7 @@ final class VirtualExecution {
       positions[slot] = table.metadata().columns().indexOf(column);
     }
     Selection selection = plan.selection();
-    List<Aggregate.State> aggregates =
-        selection.aggregates().stream().map(Aggregate::begin).toList();
+    List<Aggregate.State> aggregates = selection.beginAggregates();
     long limit = SelectPlan.limit(plan.limit(), "LIMIT", context);
     ResultRows rows = new ResultRows();
     Access access = context.access();

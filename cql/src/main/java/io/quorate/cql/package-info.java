@@ -12,14 +12,16 @@
  *       ModificationPlan} are for writes, {@code SelectPlanner}, {@code Selection} and {@code
  *       SelectPlan} for reads, {@code RestrictionAnalyzer} and {@code Restrictions} for WHERE.
  *   <li>{@code Expression}: a checked term that waits for the values of markers. {@code Functions}:
- *       the scalar functions.
+ *       the scalar functions. {@code JsonRow}, {@code JsonDecoder}, {@code JsonReader}: JSON from
+ *       clients.
  *   <li>{@code CellChanges}, {@code ColumnOperation}: the changes of a column in a write.
  *   <li>{@code SelectExecution}: executes one page of a SELECT. A {@code KeyCursor} reads the
  *       partitions of certain {@code PartitionKey}s, a {@code RangeCursor} those of a token range.
  *       {@code PageBudget} says how many rows the page may still have, and {@code PagingState} is
  *       the position of the next page.
  *   <li>{@code RowSource}: reads the rows of a fragment into a {@code RowBuffer}. {@code RowFilter}
- *       filters them, and {@code SelectedRows} collects, aggregates or sorts them.
+ *       filters them, and {@code SelectedRows} collects, aggregates or sorts them. With a {@code
+ *       Grouping}, it gets one row for each {@code Group}.
  *   <li>{@code SchemaChanges}, {@code TableColumns}, {@code TableProperties}, {@code
  *       KeyspaceOptions}: schema changes. {@code Descriptions}: DESCRIBE.
  *   <li>{@code Authorization}: the permissions that statements need. {@code Masks}: hides the

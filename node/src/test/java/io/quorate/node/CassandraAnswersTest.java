@@ -40,8 +40,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>The files in {@code src/test/resources/answers} contain statements with Cassandra's answers,
  * in the format of {@link Transcript}. The ones in {@code stored} are about rows that must survive
  * a change of the schema. They are also run with a flush, a compaction or a power loss after each
- * statement. To write the answers anew, start Cassandra and run the tests of this class with {@code
- * -Dcassandra=HOST}.
+ * statement. Each SELECT is also read in small pages. To write the answers anew, start Cassandra
+ * and run the tests of this class with {@code -Dcassandra=HOST}.
  */
 class CassandraAnswersTest {
   private static final Path TRANSCRIPTS = Path.of("src/test/resources/answers");
@@ -103,12 +103,41 @@ class CassandraAnswersTest {
           expected.add(step.answering(step.expected()));
           given.add(step.answering(answer));
         }
+        if (between == Between.NOTHING) {
+          checkPages(step, answer);
+        }
         disturb(between);
       }
     }
     assertThat(String.join("\n", Transcript.lines(given)))
         .as("different answers")
         .isEqualTo(String.join("\n", Transcript.lines(expected)));
+  }
+
+  /** Checks that small pages together have the rows of the whole answer. */
+  private void checkPages(Step step, List<String> whole) {
+    boolean isPlain = step.values() == null && !step.onlyPrepares();
+    if (!step.statement().startsWith("SELECT") || !isPlain || whole.size() < 2) {
+      return;
+    }
+    for (int pageSize = 1; pageSize <= 3; pageSize++) {
+      List<String> rows = new ArrayList<>();
+      byte[] state = null;
+      do {
+        QueryParameters page = QueryParameters.of(step.level()).withPage(pageSize, state);
+        Response response = ask(new Request.Query(step.statement(), page));
+        List<String> lines = Transcript.text(response);
+        if (lines.getFirst().startsWith("INVALID Cannot page queries with both ORDER BY")) {
+          return;
+        }
+        assertThat(response).as(step.statement()).isInstanceOf(Response.Rows.class);
+        rows.addAll(lines.subList(1, lines.size()));
+        state = ((Response.Rows) response).pagingState();
+      } while (state != null && rows.size() <= whole.size());
+      assertThat(rows)
+          .as("%s in pages of %d", step.statement(), pageSize)
+          .isEqualTo(whole.subList(1, whole.size()));
+    }
   }
 
   private static QueryParameters parameters(BoundValues values) {

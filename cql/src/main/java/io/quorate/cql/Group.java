@@ -1,0 +1,35 @@
+package io.quorate.cql;
+
+import java.util.List;
+
+/** The aggregates of the rows of one group so far. Owned by its execution. */
+final class Group {
+  private final List<Integer> slots;
+  private final byte[][] key;
+  private final List<Aggregate.State> aggregates;
+
+  /** Begins the group of a row, but does not add the row. */
+  Group(Grouping grouping, Selection selection, RowBuffer first) {
+    this.slots = grouping.slots();
+    this.key = slots.stream().map(first::copy).toArray(byte[][]::new);
+    this.aggregates = selection.beginAggregates();
+  }
+
+  boolean includes(RowBuffer row) {
+    for (int i = 0; i < key.length; i++) {
+      if (!row.has(slots.get(i), key[i])) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  void add(RowBuffer row) {
+    aggregates.forEach(state -> state.add(row));
+  }
+
+  /** Returns the row from which the selected columns are computed. */
+  RowBuffer results(ExecutionContext context) {
+    return Aggregate.results(aggregates, context);
+  }
+}
