@@ -51,6 +51,14 @@ public final class MemoryBudget {
       return heldBytes.get() > limitBytes();
     }
 
+    /**
+     * Returns whether all accounts together hold more than twice the budget. Only memory that was
+     * recorded without a check can cause this.
+     */
+    public boolean isBudgetOverdrawn() {
+      return usedBytes.get() / 2 > totalBytes;
+    }
+
     /** Reserves memory for this account. Returns false if that would exceed its limit. */
     public boolean take(long bytes) {
       if (heldBytes.get() + bytes > limitBytes()) {

@@ -77,10 +77,10 @@ final class CqlConnection implements Handler {
   static final int SMALL_BYTES = 8 << 10;
 
   /**
-   * Limit of the memory of a connection that is not admitted yet. A login needs far less. Without
-   * it, compressed messages and incomplete segments of strangers could fill the heap.
+   * Limit of the memory of a connection before its login, which needs far less. Also the limit of
+   * every connection while the node's budget is overdrawn.
    */
-  private static final int MAX_BYTES_BEFORE_LOGIN = 2 * SMALL_BYTES;
+  private static final int HARMLESS_BYTES = 2 * SMALL_BYTES;
 
   /** The time in which a client must send STARTUP and log in. */
   private static final long STARTUP_SECONDS = 10;
@@ -263,8 +263,16 @@ final class CqlConnection implements Handler {
       flush();
       close();
     }
-    if (!closed && !isAdmitted() && heldBytes() > MAX_BYTES_BEFORE_LOGIN) {
-      log.debug("closing {}: too many bytes before STARTUP and login", connection.remote());
+    checkMemory();
+  }
+
+  /**
+   * Records the memory after input. Small messages are never refused, and a few compressed bytes
+   * can become thousands of them. So closing the connection is the last resort.
+   */
+  private void checkMemory() {
+    if (!closed && heldBytes() > HARMLESS_BYTES && (!isAdmitted() || memory.isBudgetOverdrawn())) {
+      log.debug("closing {}: it holds {} bytes", connection.remote(), heldBytes());
       close();
     }
     noteMemory();
@@ -286,6 +294,7 @@ final class CqlConnection implements Handler {
         waiting.add(envelope);
         requestBytes += heldBytes(envelope);
         readOrPause();
+        checkMemory();
       }
     }
 

@@ -16,10 +16,13 @@ import io.quorate.environment.TlsMode;
 import io.quorate.environment.simulated.SimulatedNetwork;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.node.admin.ShardStats;
+import io.quorate.protocol.Compression;
 import io.quorate.protocol.ConditionalMark;
+import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.FrameEncoder;
 import io.quorate.protocol.Md5;
 import io.quorate.protocol.ProtocolVersion;
+import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Request;
 import io.quorate.protocol.Response;
 import io.quorate.protocol.ResultMetadata;
@@ -61,7 +64,7 @@ class CqlConnectionTest {
       };
   private final RequestTracer tracer =
       new RequestTracer(new Tracing(new UUID(1, 1), 1, clock, () -> 0));
-  private final MemoryBudget budget = new MemoryBudget(1L << 30);
+  private MemoryBudget budget = new MemoryBudget(1L << 30);
   private final List<RuntimeException> reported = new ArrayList<>();
   private final List<Runnable> scheduled = new ArrayList<>();
   private boolean reading = true;
@@ -274,6 +277,31 @@ class CqlConnectionTest {
     encoder.flush(segment);
     connection.received(segment.slice(0, segment.readableBytes() - 1));
     assertThat(isClosed).isTrue();
+  }
+
+  @Test
+  void compressedMessagesOfManyConnectionsCannotFillTheHeap() {
+    budget = new MemoryBudget(8 << 20);
+    FrameEncoder encoder = new FrameEncoder();
+    Map<String, String> options =
+        Map.of(Request.Startup.CQL_VERSION, "3.0.0", Request.Startup.COMPRESSION, "lz4");
+    encoder.add(ProtocolVersion.V4, 0, new Request.Startup(options), false);
+    ByteBuf input = Unpooled.buffer();
+    encoder.flush(input);
+    encoder.useCompression(Compression.lz4());
+    Request query = new Request.Query(" ".repeat(8_000), QueryParameters.of(ConsistencyLevel.ONE));
+    for (int stream = 1; stream < 1_000; stream++) {
+      encoder.add(ProtocolVersion.V4, stream, query, false);
+    }
+    encoder.flush(input);
+    assertThat(input.readableBytes()).isLessThan(100_000);
+
+    open((request, answer) -> unanswered.add(answer)).received(input.duplicate());
+    assertThat(isClosed).as("one such connection is tolerated").isFalse();
+    for (int i = 0; i < 20; i++) {
+      open((request, answer) -> unanswered.add(answer)).received(input.duplicate());
+    }
+    assertThat(budget.usedBytes()).isLessThan(17 << 20);
   }
 
   /** The admission of a client that never logs in. */
