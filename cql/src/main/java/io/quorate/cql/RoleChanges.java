@@ -13,15 +13,18 @@ import io.quorate.environment.Clock;
 import io.quorate.environment.Randomness;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.ErrorCode;
+import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.Response;
 import io.quorate.protocol.ResultMetadata;
 import io.quorate.protocol.types.CqlType.Scalar;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -39,10 +42,16 @@ import org.jspecify.annotations.Nullable;
  * <p>Safe for concurrent use.
  */
 final class RoleChanges {
+  private static final long OWN_CHANGE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final int OWN_CHANGES_AT_ONCE = 10;
+
   private final Coordinator coordinator;
   private final Passwords passwords;
   private final Clock clock;
   private final Randomness random;
+
+  /** For each role, the time until which its changes of itself count against it. */
+  private final Map<String, Long> busyUntilNanos = new HashMap<>();
 
   RoleChanges(Coordinator coordinator, Passwords passwords, Clock clock, Randomness random) {
     this.coordinator = coordinator;
@@ -62,6 +71,23 @@ final class RoleChanges {
           "Roles are possible when all nodes run this version; upgrade the others first");
     }
     new Execution(statement, schema, client, deadlineNanos, answer).start();
+  }
+
+  /**
+   * Limits how often a role changes itself, for which it needs no permission. Each change makes the
+   * concurrent ones start again, so the role could otherwise prevent its own removal.
+   */
+  private synchronized void countOwnChange(String role) {
+    long now = clock.nanos();
+    busyUntilNanos.values().removeIf(until -> until - now <= 0);
+    long until = busyUntilNanos.getOrDefault(role, now) + OWN_CHANGE_NANOS;
+    if (until - now > OWN_CHANGES_AT_ONCE * OWN_CHANGE_NANOS) {
+      throw new RequestException(
+          ErrorCode.OVERLOADED,
+          "Role " + role + " may change itself only once a second. Try again later",
+          new ErrorDetails.None());
+    }
+    busyUntilNanos.put(role, until);
   }
 
   /** One statement. Owned by the shard of its connection. */
@@ -93,6 +119,10 @@ final class RoleChanges {
 
     void start() {
       plan(); // a client without the permission must not be able to occupy the thread for hashes
+      if (statement instanceof Statement.AlterRole alter
+          && alter.name().equals(client.access(coordinator.metadata().roles()).name())) {
+        countOwnChange(alter.name());
+      }
       if (statement instanceof Statement.RoleDefinition definition) {
         if (Boolean.TRUE.equals(definition.options().hasToken())) {
           tokenHash = Passwords.fastHash(generate("generated_token"));

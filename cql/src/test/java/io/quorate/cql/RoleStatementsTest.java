@@ -65,6 +65,24 @@ class RoleStatementsTest {
     }
   }
 
+  /** Otherwise its changes would keep a concurrent {@code DROP ROLE} in conflict. */
+  @Test
+  void aRoleCannotChangeItselfWithoutPause() {
+    ClientState client =
+        new ClientState(
+            new MemoryBudget(1 << 20).open(),
+            new Login(anna(), "", InetAddress.getLoopbackAddress(), "dc", new RoleUsage(0)));
+    String change = "ALTER ROLE anna WITH GENERATED TOKEN";
+    for (int i = 0; i < 10; i++) {
+      assertThat(ask(client, change)).isInstanceOf(Response.Rows.class);
+    }
+    assertThat(ask(client, change))
+        .isInstanceOfSatisfying(
+            Response.Failure.class,
+            failure -> assertThat(failure.code()).isEqualTo(ErrorCode.OVERLOADED));
+    assertThat(cql.query(change)).as("by another client").isInstanceOf(Response.Rows.class);
+  }
+
   private Response ask(ClientState client, String text) {
     Request query = new Request.Query(text, QueryParameters.of(ConsistencyLevel.ONE));
     return cql.answer(to -> cql.processor.process(query, client, to));
