@@ -18,8 +18,9 @@ import java.util.function.Consumer;
  * answer. The pause doubles with each failure, from 0.1 s to 3.2 s. So more connections do not give
  * a client more guesses.
  *
- * <p>No role is ever locked. A client at another address is not delayed, so an attacker cannot keep
- * the owner of a role out.
+ * <p>No role is ever locked, and a client at another address gets no pause. But attackers at
+ * several addresses can fill the queue of the thread that checks hashes. Then only clients whose
+ * passwords are in the cache can log in.
  *
  * <p>Owned by one shard.
  */
