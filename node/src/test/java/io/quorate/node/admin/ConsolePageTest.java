@@ -152,7 +152,7 @@ class ConsolePageTest {
     Path browser = chromium();
     HttpServer server = serve();
     try {
-      String url = "http://127.0.0.1:" + server.getAddress().getPort() + "/";
+      String url = "http://admin:secret@127.0.0.1:" + server.getAddress().getPort() + "/";
       String html = shown(browser, directory.resolve("profile"), url);
       assertThat(html)
           .contains("1 of 2 nodes are up, 1 problem")
