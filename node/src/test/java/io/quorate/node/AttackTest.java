@@ -56,6 +56,7 @@ class AttackTest {
           "SELECT * FROM shop.orders",
           "SELECT count(*) FROM system_auth.roles",
           "INSERT INTO shop.orders (id) VALUES (2)",
+          "INSERT INTO shop.orders JSON '{\"id\": 2}'",
           "INSERT INTO shop.orders (id) VALUES (1) IF NOT EXISTS",
           "UPDATE shop.orders SET card = 'x' WHERE id = 1",
           "DELETE FROM shop.orders WHERE id = 1",

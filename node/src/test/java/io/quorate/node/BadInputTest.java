@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.node.RawClient.Answer;
 import io.quorate.node.ServerProcesses.Server;
+import io.quorate.protocol.ErrorCode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -467,7 +468,7 @@ class BadInputTest {
       assertThat(answer.errorCode()).isEqualTo(RawClient.INVALID);
       assertError(client.query("SELECT " + name), RawClient.SYNTAX_ERROR, "");
       answer = client.query("CREATE TABLE app." + name + " (k int PRIMARY KEY)");
-      assertThat(answer.errorCode()).isEqualTo(RawClient.INVALID);
+      assertThat(answer.errorCode()).isEqualTo(ErrorCode.CONFIG_ERROR.code());
     }
   }
 
