@@ -100,7 +100,10 @@ class ContendingClientsTest {
             new PrintWriter(Writer.nullWriter()),
             node -> network == null ? List.of() : network.commandPrefix(node));
     cluster.startNew(
-        3, network == null ? "127.0.85.1" : network.address(1), Duration.ofSeconds(60));
+        3,
+        network == null ? "127.0.85.1" : network.address(1),
+        Map.of("allow_anonymous", "true"),
+        Duration.ofSeconds(60));
     session =
         CqlSession.builder()
             .addContactPoints(cluster.nodes().stream().map(node -> cql(node)).toList())
