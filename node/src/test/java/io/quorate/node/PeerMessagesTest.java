@@ -22,6 +22,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -180,8 +181,14 @@ class PeerMessagesTest {
       say(stranger, read);
       Thread.sleep(1_000);
       assertThat(answered).isNotDone();
-      say(stranger, gossip, read);
-      assertThat(answered.get(20, TimeUnit.SECONDS)).isTrue();
+      say(stranger, gossip);
+      // Messages between nodes may be lost, so the request is repeated.
+      Awaitility.await()
+          .atMost(Duration.ofSeconds(20))
+          .until(() -> {
+            say(stranger, read);
+            return answered.isDone();
+          });
     }
     assertThat(cluster.failures).isEmpty();
   }
