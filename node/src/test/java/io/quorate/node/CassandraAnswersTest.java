@@ -41,7 +41,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * in the format of {@link Transcript}. The ones in {@code stored} are about rows that must survive
  * a change of the schema. They are also run with a flush, a compaction or a power loss after each
  * statement. Each SELECT is also read in small pages. To write the answers anew, start Cassandra
- * and run the tests of this class with {@code -Dcassandra=HOST}.
+ * and run the tests of this class with {@code -Dcassandra=HOST}. With {@code -Dtranscripts=REGEX},
+ * only the files whose names match are run or written.
  */
 class CassandraAnswersTest {
   private static final Path TRANSCRIPTS = Path.of("src/test/resources/answers");
@@ -82,6 +83,7 @@ class CassandraAnswersTest {
           .filter(Files::isRegularFile)
           .filter(file -> !file.startsWith(SecuredAnswersTest.TRANSCRIPTS))
           .map(file -> TRANSCRIPTS.relativize(file).toString())
+          .filter(name -> name.matches(System.getProperty("transcripts", ".*")))
           .sorted()
           .toList();
     }
