@@ -114,13 +114,11 @@ BEGIN BATCH UPDATE t SET v = ? WHERE k = ? AND c = ? IF v = ?; INSERT INTO t (k,
 -- with 52, 1, 5, 50, 1, 6, 60
 -> [applied] boolean | k int | c int | v int
 -> false | 1 | 5 | 52
-// Drivers use the key to find a replica. Quorate names that of the first statement.
+// Drivers use the key to find a replica.
 BEGIN BATCH UPDATE t SET v = ? WHERE k = ? AND c = ? IF v = ?; INSERT INTO t (k, c, v) VALUES (?, ?, ?); APPLY BATCH
 -- prepare
 -> markers v int | k int | c int | v int | k int | c int | v int; key 4
 -> result none
-=> markers v int | k int | c int | v int | k int | c int | v int; key 1
-=> result none
 // Batches that are refused
 BEGIN BATCH INSERT INTO t (k, c) VALUES (1, 1) IF NOT EXISTS; INSERT INTO t (k, c) VALUES (2, 1); APPLY BATCH
 -> INVALID Batch with conditions cannot span multiple partitions

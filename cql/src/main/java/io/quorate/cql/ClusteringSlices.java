@@ -1,6 +1,7 @@
 package io.quorate.cql;
 
 import io.quorate.coordinator.metadata.ColumnMetadata;
+import io.quorate.cql.parser.Relation.Operator;
 import io.quorate.protocol.types.ByteSink;
 import io.quorate.protocol.types.InvalidValueException;
 import io.quorate.protocol.types.RowKey;
@@ -39,7 +40,7 @@ final class ClusteringSlices {
         for (byte[] prefix : prefixes) {
           slices.addAll(range(prefix, restriction, context));
         }
-        return normalized(slices);
+        return without(normalized(slices), excluded(prefixes, restriction, context));
       }
       prefixes = extended(prefixes, restriction, context);
     }
@@ -73,21 +74,30 @@ final class ClusteringSlices {
     if (equal == null) {
       throw new IllegalStateException("expected an equality, but found a range");
     }
+    return extended(
+        prefixes,
+        restriction.columns(),
+        equal.evaluate(context),
+        equal.isOne() ? Operator.EQUAL : Operator.IN);
+  }
+
+  private static List<byte[]> extended(
+      List<byte[]> prefixes, List<ColumnMetadata> columns, List<byte[]> values, Operator operator) {
     List<byte[]> result = new ArrayList<>();
     long bytes = 0;
-    for (byte[] value : equal.evaluate(context)) {
-      List<byte[]> components = ClusteringRestriction.split(restriction.columns(), value);
-      if (components.size() != restriction.columns().size()) {
+    for (byte[] value : values) {
+      List<byte[]> components = ClusteringRestriction.split(columns, value, operator);
+      if (components.size() != columns.size()) {
         throw RequestException.invalid(
             "Expected "
-                + restriction.columns().size()
+                + columns.size()
                 + " elements in value tuple, but got "
                 + components.size());
       }
       for (byte[] prefix : prefixes) {
         byte[] key = prefix;
         for (int i = 0; i < components.size(); i++) {
-          key = append(key, restriction.columns().get(i), components.get(i));
+          key = append(key, columns.get(i), components.get(i));
         }
         result.add(key);
         bytes += key.length;
@@ -95,6 +105,36 @@ final class ClusteringSlices {
       }
     }
     return result;
+  }
+
+  /** Returns the sorted slices that {@code !=} and {@code NOT IN} take out of a range. */
+  private static List<Slice> excluded(
+      List<byte[]> prefixes, ClusteringRestriction range, ExecutionContext context) {
+    List<Slice> slices = new ArrayList<>();
+    long bytes = 0;
+    for (ClusteringRestriction.Exclusion each : range.excluded()) {
+      List<byte[]> values = each.values().evaluate(context);
+      for (byte[] key : extended(prefixes, each.columns(), values, Operator.NOT_IN)) {
+        slices.add(startingWith(key));
+        bytes += key.length;
+        Restrictions.checkSize(slices.size(), bytes, "rows");
+      }
+    }
+    return normalized(slices);
+  }
+
+  private static List<Slice> without(List<Slice> slices, List<Slice> excluded) {
+    if (excluded.isEmpty()) {
+      return slices;
+    }
+    List<Slice> gaps = new ArrayList<>();
+    byte[] start = Slice.ALL.start();
+    for (Slice slice : excluded) {
+      gaps.add(new Slice(start, slice.start()));
+      start = slice.end();
+    }
+    gaps.add(new Slice(start, Slice.ALL.end()));
+    return intersection(slices, gaps);
   }
 
   private static byte[] append(byte[] prefix, ColumnMetadata column, byte[] value) {
@@ -155,7 +195,7 @@ final class ClusteringSlices {
   private static List<Slice> bounded(
       byte[] prefix, ClusteringRestriction.Bound bound, boolean greater, ExecutionContext context) {
     List<byte[]> components =
-        ClusteringRestriction.split(bound.columns(), bound.value().value(context));
+        ClusteringRestriction.split(bound.columns(), bound.value().value(context), Operator.LESS);
     List<Slice> slices = new ArrayList<>();
     byte[] equalSoFar = prefix;
     for (int i = 0; i < components.size(); i++) {
@@ -205,13 +245,14 @@ final class ClusteringSlices {
   /** The intersection of two lists of sorted, disjoint slices. */
   static List<Slice> intersection(List<Slice> left, List<Slice> right) {
     List<Slice> common = new ArrayList<>();
-    for (Slice a : left) {
-      for (Slice b : right) {
-        byte[] start = Arrays.compareUnsigned(a.start(), b.start()) > 0 ? a.start() : b.start();
-        byte[] end = Arrays.compareUnsigned(a.end(), b.end()) < 0 ? a.end() : b.end();
-        if (Arrays.compareUnsigned(start, end) < 0) {
-          common.add(new Slice(start, end));
-        }
+    for (int i = 0, j = 0; i < left.size() && j < right.size(); ) {
+      Slice a = left.get(i);
+      Slice b = right.get(j);
+      byte[] start = Arrays.compareUnsigned(a.start(), b.start()) > 0 ? a.start() : b.start();
+      byte[] end =
+          Arrays.compareUnsigned(a.end(), b.end()) < 0 ? left.get(i++).end() : right.get(j++).end();
+      if (Arrays.compareUnsigned(start, end) < 0) {
+        common.add(new Slice(start, end));
       }
     }
     return common;

@@ -24,7 +24,7 @@ record ColumnTuple(List<ColumnSpec> columns, ExpressionBuilder expressions) {
     if (relation.value() instanceof Term.InList list) {
       return new Values.Many(list.elements().stream().map(this::one).toList());
     }
-    if (relation.operator() != Relation.Operator.IN) {
+    if (!relation.operator().takesList()) {
       return one(relation.value());
     }
     Expression tuples = build(relation.value(), "in" + name(), new ListType(type(), true));
@@ -39,26 +39,34 @@ record ColumnTuple(List<ColumnSpec> columns, ExpressionBuilder expressions) {
 
   private Values.One one(Term term) {
     if (term instanceof Term.TupleOf tuple) {
+      if (tuple.elements().size() != columns.size()) {
+        throw RequestException.invalid(
+            "Expected %d elements in value tuple, but got %d: %s"
+                .formatted(columns.size(), tuple.elements().size(), term));
+      }
       List<Expression> fields = new ArrayList<>();
       for (int i = 0; i < columns.size(); i++) {
         fields.add(expressions.build(tuple.elements().get(i), columns.get(i)));
       }
-      return new Values.One(
-          name(), columns.size() == 1 ? fields.getFirst() : expressions.composite(type(), fields));
+      return columns.size() == 1
+          ? new Values.One(columns.getFirst().name(), fields.getFirst())
+          : new Values.One(name(), expressions.composite(type(), fields));
     }
     Expression tuple = build(term, name(), type());
     return new Values.One(
-        name(),
-        columns.size() > 1
-            ? tuple
-            : converted(tuple, columns.getFirst().type(), (context, given) -> onlyField(given[0])));
+        name(), columns.size() > 1 ? tuple : field(tuple, 0, columns.getFirst().type()));
+  }
+
+  /** Returns an expression for one field of a tuple. */
+  static Expression field(Expression tuple, int index, CqlType type) {
+    return converted(tuple, type, (context, given) -> field(given[0], index));
   }
 
   private String name() {
     return columns.stream().map(ColumnSpec::name).collect(Collectors.joining(",", "(", ")"));
   }
 
-  private TupleType type() {
+  TupleType type() {
     return new TupleType(columns.stream().map(ColumnSpec::type).toList());
   }
 
@@ -71,12 +79,17 @@ record ColumnTuple(List<ColumnSpec> columns, ExpressionBuilder expressions) {
         new Function("field", List.of(given.type()), result, true, body), List.of(given));
   }
 
-  private static byte @Nullable [] onlyField(@Nullable Object tuple) {
+  private static byte @Nullable [] field(@Nullable Object tuple, int index) {
     if (!(tuple instanceof byte[] bytes)) {
       return null;
     }
     ElementCursor cursor = ElementCursor.ofTuple(bytes, 0, bytes.length);
-    return cursor.next() ? current(cursor) : null;
+    for (int i = 0; i <= index; i++) {
+      if (!cursor.next()) {
+        return null;
+      }
+    }
+    return current(cursor);
   }
 
   private static byte @Nullable [] onlyFields(CqlType list, @Nullable Object tuples) {
@@ -86,7 +99,7 @@ record ColumnTuple(List<ColumnSpec> columns, ExpressionBuilder expressions) {
     List<byte @Nullable []> fields = new ArrayList<>();
     ElementCursor cursor = ElementCursor.ofCollection(bytes, 0, bytes.length, 1);
     while (cursor.next()) {
-      byte[] field = onlyField(current(cursor));
+      byte[] field = field(current(cursor), 0);
       if (field == null) {
         return null;
       }

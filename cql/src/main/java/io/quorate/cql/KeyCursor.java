@@ -30,7 +30,7 @@ final class KeyCursor extends SelectCursor implements Answer<ReadResult, Request
 
   private static List<Slice> slices(SelectPlan plan, ExecutionContext context) {
     List<ClusteringRestriction> clustering = plan.restrictions().clustering();
-    if (!plan.isByRowKey()) {
+    if (!plan.restrictions().namesRows(plan.table())) {
       return ClusteringSlices.of(clustering, context);
     }
     return clustering.isEmpty() ? ONLY_ROW : ClusteringSlices.rows(clustering, context);

@@ -41,11 +41,11 @@ final class Markers {
     return all;
   }
 
-  /** The marker for each column of the partition key; empty unless every column has one. */
+  /** The last marker for each column of the partition key; empty unless every column has one. */
   List<Integer> partitionKeyIndexes(List<String> keyColumns) {
     List<Integer> indexes = new ArrayList<>();
     for (String column : keyColumns) {
-      for (int i = 0; i < partitionKeyColumns.length; i++) {
+      for (int i = partitionKeyColumns.length - 1; i >= 0; i--) {
         if (column.equals(partitionKeyColumns[i])) {
           indexes.add(i);
           break;

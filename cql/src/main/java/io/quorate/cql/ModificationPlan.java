@@ -271,13 +271,7 @@ record ModificationPlan(
   }
 
   private void deleteRows(ExecutionContext context, FragmentWriter writer, long timestampMicros) {
-    boolean isWholeKey =
-        restrictions.clustering().stream()
-                .mapToInt(restriction -> restriction.columns().size())
-                .sum()
-            == table.clustering().size();
-    boolean hasRange = restrictions.clustering().stream().anyMatch(ClusteringRestriction::isRange);
-    if (isWholeKey && !hasRange) {
+    if (restrictions.namesRows(table)) {
       List<byte[]> rowKeys =
           new ArrayList<>(ClusteringSlices.prefixes(restrictions.clustering(), context));
       rowKeys.sort(Arrays::compareUnsigned);

@@ -4,6 +4,7 @@ import io.quorate.coordinator.metadata.ColumnMetadata;
 import io.quorate.coordinator.metadata.ColumnMetadata.Kind;
 import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.cql.ModificationPlan.Target;
+import io.quorate.cql.RestrictionAnalyzer.Purpose;
 import io.quorate.cql.parser.Relation;
 import io.quorate.cql.parser.Statement;
 import io.quorate.cql.parser.Statement.Assignment;
@@ -23,7 +24,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Creates {@link ModificationPlan}s. Used for one statement. */
@@ -143,8 +143,7 @@ final class ModificationPlanner {
     }
     List<ClusteringRestriction> clustering =
         table.clustering().stream()
-            .map(column ->
-                new ClusteringRestriction(List.of(column), keyValue(row, column), null, null))
+            .map(column -> ClusteringRestriction.equal(List.of(column), keyValue(row, column)))
             .toList();
     for (ColumnMetadata column : table.columns()) {
       if (!column.isPrimaryKey()) {
@@ -186,45 +185,12 @@ final class ModificationPlanner {
         add(new ColumnOperation.Assign(column, expressions.build(value, spec(column))));
       }
     }
-    Restrictions restrictions = restrictions(keys);
     boolean onlyStatic =
-        restrictions.clustering().isEmpty()
-            && !table.clustering().isEmpty()
-            && rowOperations.isEmpty()
-            && !staticOperations.isEmpty();
-    if (onlyStatic) {
-      return finish(restrictions, false, Target.STATIC_ROW, insert);
-    }
-    requireWholeClusteringKey(restrictions);
-    return finish(restrictions, true, Target.ROWS, insert);
-  }
-
-  private Restrictions restrictions(List<Relation> where) {
+        isOnlyStatic(insert)
+            && table.clustering().stream().noneMatch(column -> seen.contains(column.name()));
     Restrictions restrictions =
-        RestrictionAnalyzer.analyze(
-            table, where, expressions, RestrictionAnalyzer.Purpose.MODIFICATION);
-    List<ColumnMetadata> missing = new ArrayList<>(table.partitionKey());
-    missing.removeIf(column -> restrictions.partitionKey().containsKey(column.position()));
-    if (!missing.isEmpty()) {
-      throw RequestException.invalid("Some partition key parts are missing: " + names(missing));
-    }
-    return restrictions;
-  }
-
-  private void requireWholeClusteringKey(Restrictions restrictions) {
-    int given =
-        restrictions.clustering().stream()
-            .mapToInt(restriction -> restriction.columns().size())
-            .sum();
-    if (given < table.clustering().size()) {
-      throw RequestException.invalid(
-          "Some clustering keys are missing: "
-              + names(table.clustering().subList(given, table.clustering().size())));
-    }
-  }
-
-  private static String names(List<ColumnMetadata> columns) {
-    return columns.stream().map(ColumnMetadata::name).collect(Collectors.joining(", "));
+        RestrictionAnalyzer.analyze(table, keys, expressions, Purpose.UPDATE, onlyStatic);
+    return finish(restrictions, !onlyStatic, onlyStatic ? Target.STATIC_ROW : Target.ROWS, insert);
   }
 
   // ---- UPDATE
@@ -232,26 +198,15 @@ final class ModificationPlanner {
   private ModificationPlan update(Statement.Update update) {
     // The markers are numbered already. This order only decides which error is reported first.
     update.assignments().forEach(assignment -> add(operation(assignment)));
-    Restrictions restrictions = restrictions(update.where());
-    if (restrictions.clustering().stream().anyMatch(ClusteringRestriction::isRange)) {
-      throw RequestException.invalid(
-          "Slice restrictions are not supported on the clustering columns in UPDATE statements");
-    }
-    if (isOnlyStatic(update)) {
-      if (!restrictions.clustering().isEmpty()) {
-        throw RequestException.invalid(
-            "Invalid restrictions on clustering columns since the UPDATE statement modifies only"
-                + " static columns");
-      }
-      return finish(restrictions, false, Target.STATIC_ROW, update);
-    }
-    requireWholeClusteringKey(restrictions);
-    return finish(restrictions, false, Target.ROWS, update);
+    boolean onlyStatic = isOnlyStatic(update);
+    Restrictions restrictions =
+        RestrictionAnalyzer.analyze(table, update.where(), expressions, Purpose.UPDATE, onlyStatic);
+    return finish(restrictions, false, onlyStatic ? Target.STATIC_ROW : Target.ROWS, update);
   }
 
   /** Returns whether a statement on single columns neither changes nor checks any row. */
   private boolean isOnlyStatic(Statement.Modification statement) {
-    return rowOperations.isEmpty() && !table.clustering().isEmpty() && !hasRowConditions(statement);
+    return rowOperations.isEmpty() && !staticOperations.isEmpty() && !hasRowConditions(statement);
   }
 
   private boolean hasRowConditions(Statement.Modification statement) {
@@ -403,7 +358,9 @@ final class ModificationPlanner {
       throw RequestException.invalid("TTL cannot be used with DELETE");
     }
     delete.deletions().forEach(deletion -> add(operation(deletion)));
-    Restrictions restrictions = restrictions(delete.where());
+    Restrictions restrictions =
+        RestrictionAnalyzer.analyze(
+            table, delete.where(), expressions, Purpose.DELETE, isOnlyStatic(delete));
     checkWholeKey(delete, restrictions);
     return finish(restrictions, false, target(delete, restrictions), delete);
   }
@@ -413,14 +370,8 @@ final class ModificationPlanner {
     if (delete.conditions().kind() == Statement.Conditions.Kind.NONE) {
       return;
     }
-    boolean isWhole =
-        restrictions.clustering().stream()
-                    .mapToInt(restriction -> restriction.columns().size())
-                    .sum()
-                == table.clustering().size()
-            && restrictions.clustering().stream().noneMatch(ClusteringRestriction::isRange);
     boolean deletesRows = staticOperations.isEmpty() || !rowOperations.isEmpty();
-    if (!isWhole && (deletesRows || hasRowConditions(delete))) {
+    if (!restrictions.namesRows(table) && (deletesRows || hasRowConditions(delete))) {
       throw RequestException.invalid(
           "DELETE statements must restrict all PRIMARY KEY columns with equality relations in"
               + " order to "
@@ -433,18 +384,12 @@ final class ModificationPlanner {
     if (delete.deletions().isEmpty()) {
       return restrictions.clustering().isEmpty() ? Target.DELETED_PARTITION : Target.DELETED_ROWS;
     }
-    if (restrictions.clustering().stream().anyMatch(ClusteringRestriction::isRange)) {
-      throw RequestException.invalid("Range deletions are not supported for specific columns");
-    }
     if (isOnlyStatic(delete)) {
-      if (!restrictions.clustering().isEmpty()) {
-        throw RequestException.invalid(
-            "Invalid restrictions on clustering columns since the DELETE statement modifies only"
-                + " static columns");
-      }
       return Target.STATIC_ROW;
     }
-    requireWholeClusteringKey(restrictions);
+    if (!restrictions.namesRows(table)) {
+      throw RequestException.invalid("Range deletions are not supported for specific columns");
+    }
     return Target.ROWS;
   }
 

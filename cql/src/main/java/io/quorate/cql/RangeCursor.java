@@ -5,7 +5,6 @@ import io.quorate.coordinator.Coordinator.RangeRows;
 import io.quorate.coordinator.RangeRead;
 import io.quorate.coordinator.RequestFailure;
 import io.quorate.environment.Answer;
-import io.quorate.protocol.types.BigEndian;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.RowKeys;
@@ -39,7 +38,7 @@ final class RangeCursor extends SelectCursor implements Answer<RangeRows, Reques
     if (upper == null) {
       return Long.MAX_VALUE;
     }
-    long token = token(upper, context);
+    long token = upper.token(context);
     // The smallest token is both the start and the end of the ring. As an upper bound it has no
     // effect.
     if (token == Long.MIN_VALUE) {
@@ -53,7 +52,7 @@ final class RangeCursor extends SelectCursor implements Answer<RangeRows, Reques
       ExecutionContext context,
       long lastToken,
       @Nullable PagingState last) {
-    long first = lower == null ? Long.MIN_VALUE : token(lower, context);
+    long first = lower == null ? Long.MIN_VALUE : lower.token(context);
     if (lower != null && !lower.inclusive()) {
       if (first == Long.MAX_VALUE) {
         return null;
@@ -70,14 +69,6 @@ final class RangeCursor extends SelectCursor implements Answer<RangeRows, Reques
     return rowKey == null
         ? RangePosition.afterPartition(last.token(), last.key())
         : new RangePosition(last.token(), last.key(), rowKey);
-  }
-
-  private static long token(Restrictions.TokenBound bound, ExecutionContext context) {
-    byte[] value = bound.value().value(context);
-    if (value.length != Long.BYTES) {
-      throw RequestException.invalid("Invalid empty value in condition for token");
-    }
-    return BigEndian.readLong(value, 0);
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.quorate.cql;
 import io.quorate.coordinator.metadata.ColumnMetadata;
 import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.cql.parser.Relation;
+import io.quorate.protocol.types.BigEndian;
 import io.quorate.protocol.types.CqlType;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -10,14 +11,15 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An analysed WHERE clause. Its parts select partitions, select rows within partitions, or filter
  * the rows that were read. Immutable.
  *
- * @param partitionKey the values of the partition key columns, by position; without the columns
- *     that are not restricted
+ * @param partitionKey the values of the partition key columns, by position; empty unless every
+ *     column has {@code =} or {@code IN}
  * @param clustering the restrictions of leading clustering columns, in order; only the last one can
  *     be a range
  * @param filters the conditions that are checked for each row
@@ -39,7 +41,15 @@ record Restrictions(
   private static final long MAX_KEY_BYTES = 16 << 20;
 
   /** One end of a token range. */
-  record TokenBound(Values.One value, boolean inclusive) {}
+  record TokenBound(Expression value, boolean inclusive) {
+    long token(ExecutionContext context) {
+      byte[] bytes = value.bytes(context);
+      if (bytes == null || bytes.length != Long.BYTES) {
+        throw RequestException.invalid("Invalid null token value");
+      }
+      return BigEndian.readLong(bytes, 0);
+    }
+  }
 
   /** A condition that is checked for each row. */
   record Filter(
@@ -89,12 +99,50 @@ record Restrictions(
                     && each.elementKey() == null);
   }
 
+  /** Returns whether complete row keys are given, or the table has one row per partition. */
+  boolean namesRows(TableMetadata table) {
+    int columns = 0;
+    for (ClusteringRestriction restriction : clustering) {
+      columns += restriction.columns().size();
+      if (restriction.isRange()) {
+        return false;
+      }
+    }
+    return columns == table.clustering().size();
+  }
+
   boolean hasTokenRange() {
     return lowerToken != null || upperToken != null;
   }
 
+  /**
+   * Returns a test for the tokens of named partitions. As in Cassandra, a range whose start is
+   * after its end wraps around the ring here, although it is empty in a scan.
+   */
+  private LongPredicate tokenTest(ExecutionContext context) {
+    TokenBound lower = lowerToken;
+    TokenBound upper = upperToken;
+    long start = lower == null ? Long.MIN_VALUE : lower.token(context);
+    long end = upper == null ? Long.MAX_VALUE : upper.token(context);
+    LongPredicate afterStart =
+        token -> lower == null || token > start || (token == start && lower.inclusive);
+    LongPredicate beforeEnd =
+        token -> upper == null || token < end || (token == end && upper.inclusive);
+    return start > end ? afterStart.or(beforeEnd) : afterStart.and(beforeEnd);
+  }
+
   /** The partition keys, in the order of the values. Every key column must be restricted. */
   List<byte[]> keys(int keyColumns, ExecutionContext context) {
+    if (hasTokenRange()) {
+      LongPredicate test = tokenTest(context);
+      return namedKeys(keyColumns, context).stream()
+          .filter(key -> test.test(context.coordinator().token(key)))
+          .toList();
+    }
+    return namedKeys(keyColumns, context);
+  }
+
+  private List<byte[]> namedKeys(int keyColumns, ExecutionContext context) {
     if (keyColumns == 1 && partitionKey.get(0) instanceof Values.One one) {
       return List.of(PartitionKeys.encode(List.of(one.value(context))));
     }

@@ -12,7 +12,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The conditions that each row of an execution must meet. Immutable. */
+/** The conditions that each row of an execution must meet. Null meets none of them. Immutable. */
 final class RowFilter {
   private static final RowFilter NONE = new RowFilter(List.of());
 
@@ -49,10 +49,16 @@ final class RowFilter {
     List<Condition> conditions = new ArrayList<>(filters.size());
     for (int i = 0; i < filters.size(); i++) {
       Restrictions.Filter filter = filters.get(i);
+      String column = filter.column().name();
       Expression keyExpression = filter.elementKey();
-      byte[] key = keyExpression == null ? null : keyExpression.bytes(context);
-      List<byte[]> values = filter.values().evaluate(context);
-      boolean isIn = filter.operator() == Operator.IN;
+      byte[] key =
+          keyExpression == null ? null : required(keyExpression, "map key", column, context);
+      boolean isIn = filter.operator().takesList();
+      List<byte[]> values =
+          filter.values() instanceof Values.One one
+              ? List.of(
+                  required(one.expression(), key == null ? "value" : "map value", column, context))
+              : filter.values().evaluate(context);
       conditions.add(
           new Condition(
               slots.get(i),
@@ -64,6 +70,18 @@ final class RowFilter {
               alternatives(filter.comparedType(), isIn ? values : List.of())));
     }
     return new RowFilter(conditions);
+  }
+
+  private static byte[] required(
+      Expression expression, String what, String column, ExecutionContext context) {
+    ValueSlot slot = new ValueSlot();
+    expression.evaluate(context, slot);
+    byte[] value = slot.copy();
+    if (value == null) {
+      throw RequestException.invalid(
+          "Unsupported " + (slot.isUnset() ? "unset " : "null ") + what + " for column " + column);
+    }
+    return value;
   }
 
   /** Encodes the values of {@code IN} once, because an execution may check many rows. */
@@ -104,18 +122,17 @@ final class RowFilter {
       return entryHolds(condition, key.bytes(), value);
     }
     return switch (condition.operator()) {
-      case CONTAINS -> {
-        boolean isMap = condition.columnType() instanceof MapType;
-        yield contains(condition, value, isMap ? 2 : 1, isMap ? 1 : 0);
-      }
-      case CONTAINS_KEY -> contains(condition, value, 2, 0);
+      case CONTAINS, CONTAINS_KEY -> contains(condition, value);
+      case NOT_CONTAINS, NOT_CONTAINS_KEY -> !contains(condition, value);
+      case NOT_IN -> !condition.alternatives().contains(comparable(condition.type(), value));
+      case NOT_EQUAL -> compare(condition, value, condition.values().get(0)) != 0;
       case IN -> condition.alternatives().contains(comparable(condition.type(), value));
       case EQUAL -> compare(condition, value, condition.values().get(0)) == 0;
       case LESS -> compare(condition, value, condition.values().get(0)) < 0;
       case LESS_OR_EQUAL -> compare(condition, value, condition.values().get(0)) <= 0;
       case GREATER -> compare(condition, value, condition.values().get(0)) > 0;
       case GREATER_OR_EQUAL -> compare(condition, value, condition.values().get(0)) >= 0;
-      case NOT_EQUAL, LIKE, IS_NOT_NULL ->
+      case LIKE, IS_NOT_NULL ->
           throw new IllegalStateException(
               "this operator was refused when the statement was prepared");
     };
@@ -125,7 +142,9 @@ final class RowFilter {
     return ByteComparable.compare(condition.type(), left, right);
   }
 
-  private static boolean contains(Condition condition, byte[] value, int perEntry, int which) {
+  private static boolean contains(Condition condition, byte[] value) {
+    int perEntry = condition.columnType() instanceof MapType ? 2 : 1;
+    int which = condition.operator().isAboutKeys() ? 0 : perEntry - 1;
     ElementCursor cursor = ElementCursor.ofCollection(value, 0, value.length, perEntry);
     for (int i = 0; cursor.next(); i++) {
       if (i % perEntry == which
@@ -143,7 +162,8 @@ final class RowFilter {
       boolean isKey = ByteComparable.compare(keyType, element(cursor), key) == 0;
       cursor.next();
       if (isKey) {
-        return compare(condition, element(cursor), condition.values().get(0)) == 0;
+        boolean isEqual = compare(condition, element(cursor), condition.values().get(0)) == 0;
+        return isEqual == (condition.operator() == Operator.EQUAL);
       }
     }
     return false;

@@ -44,18 +44,6 @@ record SelectPlan(
     return restrictions.partitionKey().size() == table.partitionKey().size();
   }
 
-  /** Returns whether complete row keys are given, or the table has one row per partition. */
-  boolean isByRowKey() {
-    int columns = 0;
-    for (ClusteringRestriction restriction : restrictions.clustering()) {
-      columns += restriction.columns().size();
-      if (restriction.isRange()) {
-        return false;
-      }
-    }
-    return columns == table.clustering().size();
-  }
-
   /** Returns whether the statement selects only a part of each partition. */
   boolean restrictsRows() {
     return !restrictions.clustering().isEmpty();

@@ -32,7 +32,8 @@ final class SelectPlanner {
                 ? RestrictionAnalyzer.Purpose.SELECT_FILTERING
                 : RestrictionAnalyzer.Purpose.SELECT;
     Restrictions restrictions =
-        RestrictionAnalyzer.analyze(table, select.where(), expressions, purpose);
+        RestrictionAnalyzer.analyze(
+            table, select.where(), expressions, purpose, selectsOnlyStatic(selection));
     List<Integer> filterSlots =
         restrictions.filters().stream().map(filter -> layout.slot(filter.column())).toList();
     if (select.distinct()) {
@@ -44,6 +45,11 @@ final class SelectPlanner {
       throw RequestException.invalid("PER PARTITION LIMIT is not allowed with aggregate queries.");
     }
     Boolean reversed = isVirtual ? null : order(table, select, restrictions);
+    if (!purpose.allowsFiltering()
+        && !isByKey(table, restrictions)
+        && !restrictions.clustering().isEmpty()) {
+      throw RequestException.invalid(RestrictionAnalyzer.NEEDS_FILTERING);
+    }
     return new SelectPlan(
         table,
         restrictions,
@@ -62,6 +68,12 @@ final class SelectPlanner {
 
   private static ColumnSpec spec(TableMetadata table, String name) {
     return new ColumnSpec(table.keyspace(), table.name(), name, Scalar.INT);
+  }
+
+  private static boolean selectsOnlyStatic(Selection selection) {
+    List<ColumnMetadata> columns = selection.selected();
+    return columns.stream().anyMatch(column -> column.kind() == Kind.STATIC)
+        && columns.stream().noneMatch(SelectPlanner::belongsToRows);
   }
 
   private static void checkDistinct(
@@ -133,7 +145,7 @@ final class SelectPlanner {
             "Order by is currently only supported on the clustered columns of the PRIMARY KEY, got "
                 + column.name());
       }
-      while (expected < column.position() && isFixed(restrictions, expected)) {
+      while (expected < column.position() && restrictions.fixes(table.clustering().get(expected))) {
         expected++;
       }
       if (column.position() != expected) {
@@ -149,13 +161,5 @@ final class SelectPlanner {
       reversed = against;
     }
     return reversed;
-  }
-
-  private static boolean isFixed(Restrictions restrictions, int position) {
-    return restrictions.clustering().stream()
-        .anyMatch(restriction ->
-            restriction.equal() instanceof Values.One
-                && restriction.columns().stream()
-                    .anyMatch(column -> column.position() == position));
   }
 }

@@ -83,6 +83,9 @@ sealed interface Values {
     public List<byte[]> evaluate(ExecutionContext context) {
       ValueSlot slot = new ValueSlot();
       list.evaluate(context, slot);
+      if (slot.isNull() && !slot.isUnset()) {
+        throw RequestException.invalid("Invalid null value for column " + column);
+      }
       One.present(slot, column);
       List<byte[]> values = new ArrayList<>();
       try {

@@ -82,7 +82,7 @@ class ClusteringSlicesTest {
     return comparator;
   }
 
-  /** Equalities on some leading columns, then perhaps a range over one or several. */
+  /** Equalities on some leading columns, then perhaps a range over one or several, with gaps. */
   private static Clause clause(Random random) {
     StringBuilder text = new StringBuilder();
     Predicate<Row> holds = row -> true;
@@ -113,6 +113,14 @@ class ClusteringSlicesTest {
         holds = holds.and(bound.holds());
       }
     }
+    for (int i = random.nextInt(3); i > 0; i--) {
+      Clause exclusion = bound(random, column, 1 + random.nextInt(3 - column), "!=");
+      text.append(
+          random.nextBoolean()
+              ? exclusion.text()
+              : exclusion.text().replaceAll("!= (.*)", "NOT IN ($1, $1)"));
+      holds = holds.and(exclusion.holds());
+    }
     return new Clause(text.toString(), holds);
   }
 
@@ -133,6 +141,7 @@ class ClusteringSlicesTest {
             case ">" -> order > 0;
             case ">=" -> order >= 0;
             case "<" -> order < 0;
+            case "!=" -> order != 0;
             default -> order <= 0;
           };
         };

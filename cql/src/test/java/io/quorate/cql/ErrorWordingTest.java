@@ -41,8 +41,6 @@ class ErrorWordingTest {
             + " than one relation if it includes an Equal",
         "SELECT * FROM t WHERE k = 1 AND (a, b) > (1, 2) AND b = 3 | Column \"b\" cannot be"
             + " restricted by both an equality and an inequality relation",
-        "SELECT * FROM t WHERE k > 1 | Only EQ and IN relation are supported on the partition key"
-            + " (unless you use the token() function)",
         "SELECT * FROM t WHERE k = 1 AND k = 2 | k cannot be restricted by more than one relation"
             + " if it includes an Equal",
         "SELECT * FROM t WHERE k = 'x' | Invalid STRING constant (x) for \"k\" of type int",
@@ -86,7 +84,7 @@ class ErrorWordingTest {
             + " variables",
         "DELETE v FROM t WHERE k = 1 AND a > 1 | Range deletions are not supported for specific"
             + " columns",
-        "DELETE FROM t WHERE v = 1 | Non PRIMARY KEY columns found in where clause: v",
+        "DELETE FROM t WHERE v = 1 | Some partition key parts are missing: k",
         "CREATE TABLE t (k int PRIMARY KEY) | Cannot add already existing table \"t\" to keyspace"
             + " \"ks\"",
         "CREATE TABLE n (k int) | No PRIMARY KEY specifed for table 'ks.n' (exactly one required)",

@@ -237,7 +237,8 @@ final class Transcript {
 
   /**
    * Encodes values as a client sends them. The elements of a set keep their written order and may
-   * repeat. A tuple or user type is written {@code (a, b)}, with or without its last fields.
+   * repeat. A tuple or user type is written {@code (a, b)}, with or without its last fields. Any
+   * type has the values {@code null}, {@code unset} and {@code empty} (no bytes).
    */
   private static List<byte @Nullable []> values(String text, List<ColumnSpec> markers) {
     Sent sent = new Sent(text);
@@ -277,6 +278,9 @@ final class Transcript {
       if (text.startsWith("null", at)) {
         at += "null".length();
         return null;
+      }
+      if (text.startsWith("unset", at) || text.startsWith("empty", at)) {
+        return word().equals("unset") ? BoundValues.UNSET_VALUE : new byte[0];
       }
       ByteSink out = new ByteSink();
       switch (type) {

@@ -66,13 +66,15 @@ relation
     : '(' relation ')'                                                       # nestedRelation
     | TOKEN '(' identifier (',' identifier)* ')' comparison term             # tokenRelation
     | '(' identifier (',' identifier)* ')' comparison term                   # columnsRelation
-    | '(' identifier (',' identifier)* ')' IN inValues                       # columnsInRelation
+    | '(' identifier (',' identifier)* ')' NOT? IN inValues                  # columnsInRelation
     | identifier comparison term                                             # columnRelation
-    | identifier IN inValues                                                 # inRelation
-    | identifier CONTAINS KEY? term                                          # containsRelation
+    | identifier NOT? IN inValues                                            # inRelation
+    | identifier NOT? CONTAINS KEY? term                                     # containsRelation
     | identifier '[' term ']' comparison term                                # elementRelation
     | identifier LIKE term                                                   # likeRelation
     | identifier IS NOT NULL                                                 # isNotNullRelation
+    | (column=identifier | TOKEN? '(' identifier (',' identifier)* ')')
+      BETWEEN term AND term                                                  # betweenRelation
     ;
 
 inValues : bindMarker | '(' (term (',' term)*)? ')' ;
@@ -359,7 +361,7 @@ typeArgument : type | INTEGER ;
 identifier : IDENTIFIER | QUOTED | unreserved ;
 
 unreserved
-    : ACCESS | AGGREGATE | AGGREGATES | ALL | ANN | AS | CAST | CIDRS | CLUSTER
+    : ACCESS | AGGREGATE | AGGREGATES | ALL | ANN | AS | BETWEEN | CAST | CIDRS | CLUSTER
     | CLUSTERING | COMPACT | CONTAINS | COUNT | COUNTER | CUSTOM | DATACENTERS | DEFAULT
     | DISTINCT | EXISTS | FILTERING | FROZEN | FUNCTION | FUNCTIONS | GENERATED
     | GROUP | HASHED | IDENTITY | INTERNALS | JSON | KEY | KEYSPACES | LIKE | LIST | LOGIN
@@ -386,6 +388,7 @@ ASC : 'ASC' ;
 AUTHORIZE : 'AUTHORIZE' ;
 BATCH : 'BATCH' ;
 BEGIN : 'BEGIN' ;
+BETWEEN : 'BETWEEN' ;
 BY : 'BY' ;
 CAST : 'CAST' ;
 CIDRS : 'CIDRS' ;

@@ -62,8 +62,11 @@ public record Relation(Target target, Operator operator, Term value) {
     GREATER_OR_EQUAL(">="),
     NOT_EQUAL("!="),
     IN("IN"),
+    NOT_IN("NOT IN"),
     CONTAINS("CONTAINS"),
+    NOT_CONTAINS("NOT CONTAINS"),
     CONTAINS_KEY("CONTAINS KEY"),
+    NOT_CONTAINS_KEY("NOT CONTAINS KEY"),
     LIKE("LIKE"),
     IS_NOT_NULL("IS NOT");
 
@@ -75,6 +78,24 @@ public record Relation(Target target, Operator operator, Term value) {
 
     public boolean isRange() {
       return this == LESS || this == LESS_OR_EQUAL || this == GREATER || this == GREATER_OR_EQUAL;
+    }
+
+    /** Returns whether the operator names the values that a column must not have. */
+    public boolean isExclusion() {
+      return this == NOT_EQUAL || this == NOT_IN;
+    }
+
+    public boolean takesList() {
+      return this == IN || this == NOT_IN;
+    }
+
+    /** Returns whether the operator searches a collection. */
+    public boolean isAboutElements() {
+      return this == CONTAINS || this == NOT_CONTAINS || isAboutKeys();
+    }
+
+    public boolean isAboutKeys() {
+      return this == CONTAINS_KEY || this == NOT_CONTAINS_KEY;
     }
 
     public boolean isLowerBound() {

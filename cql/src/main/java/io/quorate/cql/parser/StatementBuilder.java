@@ -103,7 +103,7 @@ final class StatementBuilder {
   }
 
   private List<Relation> where(CqlParser.@Nullable WhereClauseContext tree) {
-    return tree == null ? List.of() : tree.relation().stream().map(terms::relation).toList();
+    return tree == null ? List.of() : tree.relation().stream().flatMap(terms::relations).toList();
   }
 
   // ---- INSERT, UPDATE, DELETE

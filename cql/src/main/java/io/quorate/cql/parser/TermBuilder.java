@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.antlr.v4.runtime.ParserRuleContext;
 import org.antlr.v4.runtime.tree.ParseTree;
 import org.jspecify.annotations.Nullable;
@@ -189,9 +190,26 @@ final class TermBuilder {
     };
   }
 
-  Relation relation(CqlParser.RelationContext tree) {
+  /** Returns one relation, or the two ends of a {@code BETWEEN}. */
+  Stream<Relation> relations(CqlParser.RelationContext tree) {
+    if (tree instanceof CqlParser.NestedRelationContext nested) {
+      return relations(nested.relation());
+    }
+    if (!(tree instanceof CqlParser.BetweenRelationContext between)) {
+      return Stream.of(relation(tree));
+    }
+    List<String> columns = names(between.identifier());
+    Relation.Target target =
+        between.column != null
+            ? new Relation.Column(columns.getFirst())
+            : between.TOKEN() != null ? new Relation.Token(columns) : new Relation.Columns(columns);
+    return Stream.of(
+        new Relation(target, Relation.Operator.GREATER_OR_EQUAL, term(between.term(0))),
+        new Relation(target, Relation.Operator.LESS_OR_EQUAL, term(between.term(1))));
+  }
+
+  private Relation relation(CqlParser.RelationContext tree) {
     return switch (tree) {
-      case CqlParser.NestedRelationContext nested -> relation(nested.relation());
       case CqlParser.TokenRelationContext token ->
           new Relation(
               new Relation.Token(names(token.identifier())),
@@ -201,12 +219,12 @@ final class TermBuilder {
           new Relation(
               new Relation.Columns(names(columns.identifier())),
               operator(columns.comparison()),
-              term(columns.term()));
+              tuple(term(columns.term())));
       case CqlParser.ColumnsInRelationContext in ->
           new Relation(
               new Relation.Columns(names(in.identifier())),
-              Relation.Operator.IN,
-              inValues(in.inValues()));
+              in.NOT() != null ? Relation.Operator.NOT_IN : Relation.Operator.IN,
+              tuple(inValues(in.inValues())));
       case CqlParser.ColumnRelationContext column ->
           new Relation(
               new Relation.Column(name(column.identifier())),
@@ -215,12 +233,12 @@ final class TermBuilder {
       case CqlParser.InRelationContext in ->
           new Relation(
               new Relation.Column(name(in.identifier())),
-              Relation.Operator.IN,
+              in.NOT() != null ? Relation.Operator.NOT_IN : Relation.Operator.IN,
               inValues(in.inValues()));
       case CqlParser.ContainsRelationContext contains ->
           new Relation(
               new Relation.Column(name(contains.identifier())),
-              contains.KEY() != null ? Relation.Operator.CONTAINS_KEY : Relation.Operator.CONTAINS,
+              operator(contains),
               term(contains.term()));
       case CqlParser.ElementRelationContext element ->
           new Relation(
@@ -260,10 +278,30 @@ final class TermBuilder {
     return trees.stream().map(TermBuilder::name).toList();
   }
 
+  /** Checks the right side of a relation such as {@code (a, b) = (1, 2)}. */
+  private static Term tuple(Term value) {
+    if (value instanceof Term.InList list) {
+      list.elements().forEach(TermBuilder::tuple);
+    } else if (!(value instanceof Term.TupleOf || value instanceof Term.Marker)) {
+      throw new SyntaxException(
+          "Columns in parentheses must be compared to a tuple, not to " + value);
+    }
+    return value;
+  }
+
   private Term inValues(CqlParser.InValuesContext tree) {
     return tree.bindMarker() != null
         ? marker(tree.bindMarker())
         : new Term.InList(terms(tree.term()));
+  }
+
+  private static Relation.Operator operator(CqlParser.ContainsRelationContext tree) {
+    if (tree.KEY() != null) {
+      return tree.NOT() != null
+          ? Relation.Operator.NOT_CONTAINS_KEY
+          : Relation.Operator.CONTAINS_KEY;
+    }
+    return tree.NOT() != null ? Relation.Operator.NOT_CONTAINS : Relation.Operator.CONTAINS;
   }
 
   private static Relation.Operator operator(CqlParser.ComparisonContext tree) {
