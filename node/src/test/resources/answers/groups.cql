@@ -2,6 +2,7 @@
 CREATE TABLE t (k int, c int, d int, s int static, v int, w text, PRIMARY KEY (k, c, d))
 SELECT k, count(*) FROM t GROUP BY k
 -> k int | count bigint
+-> WARNING Aggregation query used without partition key
 SELECT count(*) FROM t WHERE k = 1 GROUP BY c
 -> count bigint
 SELECT count(*), max(v) FROM t WHERE k = 1
@@ -32,10 +33,12 @@ SELECT k, c, s, count(*), count(v), max(v) FROM t GROUP BY k
 -> 2 | 1 | null | 3 | 3 | 8
 -> 4 | 8 | null | 1 | 1 | 24
 -> 3 | null | 30 | 1 | 0 | null
+-> WARNING Aggregation query used without partition key
 SELECT k, c, s, count(*), count(v), max(v) FROM t GROUP BY k LIMIT 2
 -> k int | c int | s int | count bigint | system.count(v) bigint | system.max(v) int
 -> 5 | 1 | 50 | 1 | 1 | 7
 -> 1 | 1 | 10 | 6 | 5 | 12
+-> WARNING Aggregation query used without partition key
 SELECT k, c, s, count(*), count(v), max(v) FROM t GROUP BY k PER PARTITION LIMIT 1
 -> k int | c int | s int | count bigint | system.count(v) bigint | system.max(v) int
 -> 5 | 1 | 50 | 1 | 1 | 7
@@ -43,12 +46,14 @@ SELECT k, c, s, count(*), count(v), max(v) FROM t GROUP BY k PER PARTITION LIMIT
 -> 2 | 1 | null | 3 | 3 | 8
 -> 4 | 8 | null | 1 | 1 | 24
 -> 3 | null | 30 | 1 | 0 | null
+-> WARNING Aggregation query used without partition key
 SELECT k, c, s, count(*), count(v), max(v) FROM t GROUP BY k PER PARTITION LIMIT 2 LIMIT 4
 -> k int | c int | s int | count bigint | system.count(v) bigint | system.max(v) int
 -> 5 | 1 | 50 | 1 | 1 | 7
 -> 1 | 1 | 10 | 6 | 5 | 12
 -> 2 | 1 | null | 3 | 3 | 8
 -> 4 | 8 | null | 1 | 1 | 24
+-> WARNING Aggregation query used without partition key
 SELECT k, c, s, count(*), count(v), max(v) FROM t GROUP BY k, c
 -> k int | c int | s int | count bigint | system.count(v) bigint | system.max(v) int
 -> 5 | 1 | 50 | 1 | 1 | 7
@@ -59,10 +64,12 @@ SELECT k, c, s, count(*), count(v), max(v) FROM t GROUP BY k, c
 -> 2 | 3 | null | 2 | 2 | 8
 -> 4 | 8 | null | 1 | 1 | 24
 -> 3 | null | 30 | 1 | 0 | null
+-> WARNING Aggregation query used without partition key
 SELECT k, c, s, count(*), count(v), max(v) FROM t GROUP BY k, c LIMIT 2
 -> k int | c int | s int | count bigint | system.count(v) bigint | system.max(v) int
 -> 5 | 1 | 50 | 1 | 1 | 7
 -> 1 | 1 | 10 | 2 | 2 | 6
+-> WARNING Aggregation query used without partition key
 SELECT k, c, s, count(*), count(v), max(v) FROM t GROUP BY k, c PER PARTITION LIMIT 1
 -> k int | c int | s int | count bigint | system.count(v) bigint | system.max(v) int
 -> 5 | 1 | 50 | 1 | 1 | 7
@@ -70,12 +77,14 @@ SELECT k, c, s, count(*), count(v), max(v) FROM t GROUP BY k, c PER PARTITION LI
 -> 2 | 1 | null | 1 | 1 | 4
 -> 4 | 8 | null | 1 | 1 | 24
 -> 3 | null | 30 | 1 | 0 | null
+-> WARNING Aggregation query used without partition key
 SELECT k, c, s, count(*), count(v), max(v) FROM t GROUP BY k, c PER PARTITION LIMIT 2 LIMIT 4
 -> k int | c int | s int | count bigint | system.count(v) bigint | system.max(v) int
 -> 5 | 1 | 50 | 1 | 1 | 7
 -> 1 | 1 | 10 | 2 | 2 | 6
 -> 1 | 2 | 10 | 3 | 2 | 12
 -> 2 | 1 | null | 1 | 1 | 4
+-> WARNING Aggregation query used without partition key
 SELECT k, c, s, count(*), count(v), max(v) FROM t GROUP BY k, c, d
 -> k int | c int | s int | count bigint | system.count(v) bigint | system.max(v) int
 -> 5 | 1 | 50 | 1 | 1 | 7
@@ -90,10 +99,12 @@ SELECT k, c, s, count(*), count(v), max(v) FROM t GROUP BY k, c, d
 -> 2 | 3 | null | 1 | 1 | 2
 -> 4 | 8 | null | 1 | 1 | 24
 -> 3 | null | 30 | 1 | 0 | null
+-> WARNING Aggregation query used without partition key
 SELECT k, c, s, count(*), count(v), max(v) FROM t GROUP BY k, c, d LIMIT 2
 -> k int | c int | s int | count bigint | system.count(v) bigint | system.max(v) int
 -> 5 | 1 | 50 | 1 | 1 | 7
 -> 1 | 1 | 10 | 1 | 1 | 3
+-> WARNING Aggregation query used without partition key
 SELECT k, c, s, count(*), count(v), max(v) FROM t GROUP BY k, c, d PER PARTITION LIMIT 1
 -> k int | c int | s int | count bigint | system.count(v) bigint | system.max(v) int
 -> 5 | 1 | 50 | 1 | 1 | 7
@@ -101,12 +112,14 @@ SELECT k, c, s, count(*), count(v), max(v) FROM t GROUP BY k, c, d PER PARTITION
 -> 2 | 1 | null | 1 | 1 | 4
 -> 4 | 8 | null | 1 | 1 | 24
 -> 3 | null | 30 | 1 | 0 | null
+-> WARNING Aggregation query used without partition key
 SELECT k, c, s, count(*), count(v), max(v) FROM t GROUP BY k, c, d PER PARTITION LIMIT 2 LIMIT 4
 -> k int | c int | s int | count bigint | system.count(v) bigint | system.max(v) int
 -> 5 | 1 | 50 | 1 | 1 | 7
 -> 1 | 1 | 10 | 1 | 1 | 3
 -> 1 | 1 | 10 | 1 | 1 | 6
 -> 2 | 1 | null | 1 | 1 | 4
+-> WARNING Aggregation query used without partition key
 SELECT k, c, s, count(*), count(v), max(v) FROM t WHERE k = 1 GROUP BY k
 -> k int | c int | s int | count bigint | system.count(v) bigint | system.max(v) int
 -> 1 | 1 | 10 | 6 | 5 | 12
@@ -196,22 +209,26 @@ SELECT k, c, s, count(*), count(v), max(v) FROM t WHERE k IN (5, 3, 1, 2) GROUP 
 -> 2 | 1 | null | 3 | 3 | 8
 -> 3 | null | 30 | 1 | 0 | null
 -> 5 | 1 | 50 | 1 | 1 | 7
+-> WARNING Aggregation query used on multiple partition keys (IN restriction)
 SELECT k, c, s, count(*), count(v), max(v) FROM t WHERE k IN (5, 3, 1, 2) GROUP BY k LIMIT 2
 -> k int | c int | s int | count bigint | system.count(v) bigint | system.max(v) int
 -> 1 | 1 | 10 | 6 | 5 | 12
 -> 2 | 1 | null | 3 | 3 | 8
+-> WARNING Aggregation query used on multiple partition keys (IN restriction)
 SELECT k, c, s, count(*), count(v), max(v) FROM t WHERE k IN (5, 3, 1, 2) GROUP BY k PER PARTITION LIMIT 1
 -> k int | c int | s int | count bigint | system.count(v) bigint | system.max(v) int
 -> 1 | 1 | 10 | 6 | 5 | 12
 -> 2 | 1 | null | 3 | 3 | 8
 -> 3 | null | 30 | 1 | 0 | null
 -> 5 | 1 | 50 | 1 | 1 | 7
+-> WARNING Aggregation query used on multiple partition keys (IN restriction)
 SELECT k, c, s, count(*), count(v), max(v) FROM t WHERE k IN (5, 3, 1, 2) GROUP BY k PER PARTITION LIMIT 2 LIMIT 4
 -> k int | c int | s int | count bigint | system.count(v) bigint | system.max(v) int
 -> 1 | 1 | 10 | 6 | 5 | 12
 -> 2 | 1 | null | 3 | 3 | 8
 -> 3 | null | 30 | 1 | 0 | null
 -> 5 | 1 | 50 | 1 | 1 | 7
+-> WARNING Aggregation query used on multiple partition keys (IN restriction)
 SELECT k, c, s, count(*), count(v), max(v) FROM t WHERE k IN (5, 3, 1, 2) GROUP BY k, c
 -> k int | c int | s int | count bigint | system.count(v) bigint | system.max(v) int
 -> 1 | 1 | 10 | 2 | 2 | 6
@@ -221,22 +238,26 @@ SELECT k, c, s, count(*), count(v), max(v) FROM t WHERE k IN (5, 3, 1, 2) GROUP 
 -> 2 | 3 | null | 2 | 2 | 8
 -> 3 | null | 30 | 1 | 0 | null
 -> 5 | 1 | 50 | 1 | 1 | 7
+-> WARNING Aggregation query used on multiple partition keys (IN restriction)
 SELECT k, c, s, count(*), count(v), max(v) FROM t WHERE k IN (5, 3, 1, 2) GROUP BY k, c LIMIT 2
 -> k int | c int | s int | count bigint | system.count(v) bigint | system.max(v) int
 -> 1 | 1 | 10 | 2 | 2 | 6
 -> 1 | 2 | 10 | 3 | 2 | 12
+-> WARNING Aggregation query used on multiple partition keys (IN restriction)
 SELECT k, c, s, count(*), count(v), max(v) FROM t WHERE k IN (5, 3, 1, 2) GROUP BY k, c PER PARTITION LIMIT 1
 -> k int | c int | s int | count bigint | system.count(v) bigint | system.max(v) int
 -> 1 | 1 | 10 | 2 | 2 | 6
 -> 2 | 1 | null | 1 | 1 | 4
 -> 3 | null | 30 | 1 | 0 | null
 -> 5 | 1 | 50 | 1 | 1 | 7
+-> WARNING Aggregation query used on multiple partition keys (IN restriction)
 SELECT k, c, s, count(*), count(v), max(v) FROM t WHERE k IN (5, 3, 1, 2) GROUP BY k, c PER PARTITION LIMIT 2 LIMIT 4
 -> k int | c int | s int | count bigint | system.count(v) bigint | system.max(v) int
 -> 1 | 1 | 10 | 2 | 2 | 6
 -> 1 | 2 | 10 | 3 | 2 | 12
 -> 2 | 1 | null | 1 | 1 | 4
 -> 2 | 3 | null | 2 | 2 | 8
+-> WARNING Aggregation query used on multiple partition keys (IN restriction)
 SELECT k, c, s, count(*), count(v), max(v) FROM t WHERE k IN (5, 3, 1, 2) GROUP BY k, c, d
 -> k int | c int | s int | count bigint | system.count(v) bigint | system.max(v) int
 -> 1 | 1 | 10 | 1 | 1 | 3
@@ -250,22 +271,26 @@ SELECT k, c, s, count(*), count(v), max(v) FROM t WHERE k IN (5, 3, 1, 2) GROUP 
 -> 2 | 3 | null | 1 | 1 | 2
 -> 3 | null | 30 | 1 | 0 | null
 -> 5 | 1 | 50 | 1 | 1 | 7
+-> WARNING Aggregation query used on multiple partition keys (IN restriction)
 SELECT k, c, s, count(*), count(v), max(v) FROM t WHERE k IN (5, 3, 1, 2) GROUP BY k, c, d LIMIT 2
 -> k int | c int | s int | count bigint | system.count(v) bigint | system.max(v) int
 -> 1 | 1 | 10 | 1 | 1 | 3
 -> 1 | 1 | 10 | 1 | 1 | 6
+-> WARNING Aggregation query used on multiple partition keys (IN restriction)
 SELECT k, c, s, count(*), count(v), max(v) FROM t WHERE k IN (5, 3, 1, 2) GROUP BY k, c, d PER PARTITION LIMIT 1
 -> k int | c int | s int | count bigint | system.count(v) bigint | system.max(v) int
 -> 1 | 1 | 10 | 1 | 1 | 3
 -> 2 | 1 | null | 1 | 1 | 4
 -> 3 | null | 30 | 1 | 0 | null
 -> 5 | 1 | 50 | 1 | 1 | 7
+-> WARNING Aggregation query used on multiple partition keys (IN restriction)
 SELECT k, c, s, count(*), count(v), max(v) FROM t WHERE k IN (5, 3, 1, 2) GROUP BY k, c, d PER PARTITION LIMIT 2 LIMIT 4
 -> k int | c int | s int | count bigint | system.count(v) bigint | system.max(v) int
 -> 1 | 1 | 10 | 1 | 1 | 3
 -> 1 | 1 | 10 | 1 | 1 | 6
 -> 2 | 1 | null | 1 | 1 | 4
 -> 2 | 3 | null | 1 | 1 | 8
+-> WARNING Aggregation query used on multiple partition keys (IN restriction)
 SELECT * FROM t GROUP BY k
 -> k int | c int | d int | s int | v int | w text
 -> 5 | 1 | 2 | 50 | 7 | 'w512'
@@ -273,6 +298,7 @@ SELECT * FROM t GROUP BY k
 -> 2 | 1 | 1 | null | 4 | 'w211'
 -> 4 | 8 | 1 | null | 24 | 'w481'
 -> 3 | null | null | 30 | null | null
+-> WARNING Aggregation query used without partition key
 SELECT * FROM t GROUP BY k, c
 -> k int | c int | d int | s int | v int | w text
 -> 5 | 1 | 2 | 50 | 7 | 'w512'
@@ -283,11 +309,13 @@ SELECT * FROM t GROUP BY k, c
 -> 2 | 3 | 1 | null | 8 | 'w231'
 -> 4 | 8 | 1 | null | 24 | 'w481'
 -> 3 | null | null | 30 | null | null
+-> WARNING Aggregation query used without partition key
 SELECT k, d, w FROM t GROUP BY k, c LIMIT 3
 -> k int | d int | w text
 -> 5 | 2 | 'w512'
 -> 1 | 1 | 'w111'
 -> 1 | 1 | 'w121'
+-> WARNING Aggregation query used without partition key
 SELECT c, sum(v), avg(v), min(w) FROM t WHERE k = 1 GROUP BY c
 -> c int | system.sum(v) int | system.avg(v) int | system.min(w) text
 -> 1 | 9 | 4 | 'w111'
@@ -332,10 +360,12 @@ SELECT k, c, sum(v) FROM t WHERE k IN (1, 4) GROUP BY k, c ORDER BY c DESC
 -> 1 | 3 | 1
 -> 1 | 2 | 21
 -> 1 | 1 | 9
+-> WARNING Aggregation query used on multiple partition keys (IN restriction)
 SELECT k, c, sum(v) FROM t WHERE k IN (1, 4) GROUP BY k, c ORDER BY c DESC LIMIT 2
 -> k int | c int | system.sum(v) int
 -> 4 | 8 | 24
 -> 1 | 3 | 1
+-> WARNING Aggregation query used on multiple partition keys (IN restriction)
 SELECT k, c, sum(v) FROM t WHERE k IN (1, 2) GROUP BY c
 -> INVALID Group by currently only support groups of columns following their declared order in the PRIMARY KEY
 SELECT k, c, sum(v) FROM t WHERE v > 5 GROUP BY k, c ALLOW FILTERING
@@ -345,10 +375,12 @@ SELECT k, c, sum(v) FROM t WHERE v > 5 GROUP BY k, c ALLOW FILTERING
 -> 1 | 2 | 21
 -> 2 | 3 | 8
 -> 4 | 8 | 24
+-> WARNING Aggregation query used without partition key
 SELECT k, sum(v) FROM t WHERE v > 5 GROUP BY k LIMIT 2 ALLOW FILTERING
 -> k int | system.sum(v) int
 -> 5 | 7
 -> 1 | 27
+-> WARNING Aggregation query used without partition key
 SELECT k, c, sum(v) FROM t WHERE d = 1 GROUP BY k, c PER PARTITION LIMIT 2 ALLOW FILTERING
 -> k int | c int | system.sum(v) int
 -> 1 | 1 | 3
@@ -356,9 +388,11 @@ SELECT k, c, sum(v) FROM t WHERE d = 1 GROUP BY k, c PER PARTITION LIMIT 2 ALLOW
 -> 2 | 1 | 4
 -> 2 | 3 | 8
 -> 4 | 8 | 24
+-> WARNING Aggregation query used without partition key
 SELECT k, count(*) FROM t WHERE s = 30 GROUP BY k ALLOW FILTERING
 -> k int | count bigint
 -> 3 | 1
+-> WARNING Aggregation query used without partition key
 SELECT k, count(*) FROM t WHERE token(k) > token(1) GROUP BY k
 -> k int | count bigint
 -> 2 | 3
@@ -371,14 +405,17 @@ SELECT DISTINCT k, s, count(k) FROM t GROUP BY k
 -> 2 | null | 1
 -> 4 | null | 1
 -> 3 | 30 | 1
+-> WARNING Aggregation query used without partition key
 SELECT DISTINCT k, s FROM t WHERE k IN (3, 1) GROUP BY k
 -> k int | s int
 -> 1 | 10
 -> 3 | 30
+-> WARNING Aggregation query used on multiple partition keys (IN restriction)
 SELECT DISTINCT k FROM t GROUP BY k LIMIT 2
 -> k int
 -> 5
 -> 1
+-> WARNING Aggregation query used without partition key
 SELECT DISTINCT k FROM t GROUP BY k, c
 -> INVALID Grouping on clustering columns is not allowed for SELECT DISTINCT queries
 SELECT JSON k, count(*), max(w) AS last FROM t GROUP BY k
@@ -388,9 +425,11 @@ SELECT JSON k, count(*), max(w) AS last FROM t GROUP BY k
 -> '{"k": 2, "count": 3, "last": "w232"}'
 -> '{"k": 4, "count": 1, "last": "w481"}'
 -> '{"k": 3, "count": 1, "last": null}'
+-> WARNING Aggregation query used without partition key
 SELECT JSON count(*), sum(v) FROM t
 -> [json] text
 -> '{"count": 12, "system.sum(v)": 76}'
+-> WARNING Aggregation query used without partition key
 SELECT k, CAST(sum(v) AS text), token(k) FROM t GROUP BY k
 -> k int | cast(system.sum(v) as text) text | system.token(k) bigint
 -> 5 | '7' | -7509452495886106294
@@ -398,11 +437,13 @@ SELECT k, CAST(sum(v) AS text), token(k) FROM t GROUP BY k
 -> 2 | '14' | -3248873570005575792
 -> 4 | '24' | -2729420104000364805
 -> 3 | '0' | 9010454139840013625
+-> WARNING Aggregation query used without partition key
 SELECT count(*) FROM t PER PARTITION LIMIT 1
 -> INVALID PER PARTITION LIMIT is not allowed with aggregate queries.
 SELECT count(*) FROM t LIMIT 1
 -> count bigint
 -> 12
+-> WARNING Aggregation query used without partition key
 SELECT k, count(*) FROM t WHERE k = ? GROUP BY c LIMIT ?
 -- with 1, 2
 -> k int | count bigint
@@ -443,16 +484,19 @@ SELECT a, b, c, avg(v) FROM u GROUP BY a, b
 -> 2 | 1 | '' | 8.0
 -> 1 | 2 | 'x' | 4.0
 -> 1 | 1 | 'y' | 2.0
+-> WARNING Aggregation query used without partition key
 SELECT a, b, c, avg(v) FROM u GROUP BY a, b, c
 -> a int | b int | c text | system.avg(v) double
 -> 2 | 1 | '' | 8.0
 -> 1 | 2 | 'x' | 4.0
 -> 1 | 1 | 'y' | 2.5
 -> 1 | 1 | 'x' | 1.5
+-> WARNING Aggregation query used without partition key
 SELECT a, b, c, avg(v) FROM u WHERE a = 1 AND b IN (2, 1) GROUP BY b
 -> a int | b int | c text | system.avg(v) double
 -> 1 | 1 | 'y' | 2.0
 -> 1 | 2 | 'x' | 4.0
+-> WARNING Aggregation query used on multiple partition keys (IN restriction)
 SELECT a, b, c, avg(v) FROM u WHERE a = 1 AND b = 1 GROUP BY c ORDER BY c
 -> a int | b int | c text | system.avg(v) double
 -> 1 | 1 | 'x' | 1.5
@@ -471,9 +515,11 @@ SELECT k, sum(n) FROM one GROUP BY k
 -> 1 | 2
 -> 2 | 2
 -> 3 | 2
+-> WARNING Aggregation query used without partition key
 SELECT k, sum(n) FROM one WHERE k IN (3, 2) GROUP BY k LIMIT 1
 -> k int | system.sum(n) counter
 -> 2 | 2
+-> WARNING Aggregation query used on multiple partition keys (IN restriction)
 SELECT keyspace_name, count(*) FROM system_schema.tables WHERE keyspace_name = 'answers' GROUP BY keyspace_name
 -> keyspace_name text | count bigint
 -> 'answers' | 3

@@ -111,6 +111,7 @@ SELECT CAST(at AS text), CAST(d AS text), CAST(at AS date) FROM n
 SELECT avg(d), sum(d), avg(f), sum(f) FROM n
 -> system.avg(d) double | system.sum(d) double | system.avg(f) float | system.sum(f) float
 -> NaN | NaN | Infinity | Infinity
+-> WARNING Aggregation query used without partition key
 SELECT avg(d), sum(d) FROM n WHERE k = 1 AND c = 2
 -> system.avg(d) double | system.sum(d) double
 -> -Infinity | -Infinity

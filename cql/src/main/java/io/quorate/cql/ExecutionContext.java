@@ -35,7 +35,11 @@ final class ExecutionContext {
 
   /** The services of the node that all executions share. */
   record NodeServices(
-      Coordinator coordinator, Clock clock, Randomness random, TimeUuids timeUuids) {
+      Coordinator coordinator,
+      Clock clock,
+      Randomness random,
+      TimeUuids timeUuids,
+      Guardrails guardrails) {
 
     /**
      * Returns the services for a request. If it is traced or has a causal context, it gets a
@@ -51,7 +55,7 @@ final class ExecutionContext {
         request.sees(seen);
         own = own.causal(seen, request::sees);
       }
-      return new NodeServices(own, clock, random, timeUuids);
+      return new NodeServices(own, clock, random, timeUuids, guardrails);
     }
   }
 
@@ -197,6 +201,15 @@ final class ExecutionContext {
   /** Returns the receiver of the response, which also takes statistics. */
   ResponseReceiver receiver() {
     return receiver;
+  }
+
+  /** Adds a warning to the response. */
+  void warn(String warning) {
+    receiver.warns(warning);
+  }
+
+  Guardrails guardrails() {
+    return node.guardrails();
   }
 
   Coordinator coordinator() {

@@ -87,7 +87,8 @@ public final class QueryProcessor {
       Clock clock,
       Randomness random,
       int maxStatementLength,
-      Timeouts timeouts) {
+      Timeouts timeouts,
+      Guardrails guardrails) {
     this.coordinator = coordinator;
     this.system = system;
     this.shards = shards;
@@ -96,7 +97,8 @@ public final class QueryProcessor {
     this.timeouts = timeouts;
     this.scans = shards.all().stream().map(shard -> new ScanQueue()).toList();
     this.services =
-        new ExecutionContext.NodeServices(coordinator, clock, random, new TimeUuids(clock, random));
+        new ExecutionContext.NodeServices(
+            coordinator, clock, random, new TimeUuids(clock, random), guardrails);
     this.schemaChanges = new SchemaChanges(coordinator, system, random);
     this.roleChanges = new RoleChanges(coordinator, passwords, clock, random);
     this.prepared = new PreparedStatements(coordinator, system);
@@ -231,7 +233,9 @@ public final class QueryProcessor {
       BoundValues values = checked(statements.get(i), request.statements().get(i).values());
       mutations.addAll(modifications.get(i).mutations(context.withValues(values), client.writer()));
     }
-    write(mutations, request.kind() == Request.Batch.Kind.LOGGED, context, answer);
+    boolean logged = request.kind() == Request.Batch.Kind.LOGGED;
+    services.guardrails().checkBatch(mutations, logged, context);
+    write(mutations, logged, context, answer);
   }
 
   /**
@@ -387,6 +391,7 @@ public final class QueryProcessor {
         for (ModificationPlan modification : batch.modifications()) {
           mutations.addAll(modification.mutations(context, client.writer()));
         }
+        services.guardrails().checkBatch(mutations, batch.logged(), context);
         write(mutations, batch.logged(), context, answer);
       }
       case Plan.Direct direct ->
@@ -408,6 +413,7 @@ public final class QueryProcessor {
     ConsistencyLevel level = context.parameters().consistency();
     answer.begins(plan.isByKey() ? RequestKind.READ : RequestKind.RANGE, level);
     checkReadLevel(level);
+    services.guardrails().checkRead(plan, context);
     List<PartitionKey> keys = plan.isByKey() ? PartitionKey.all(plan, context) : List.of();
     if (level.isSerial()) {
       checkSerialRead(context, plan.isByKey() && keys.size() <= 1);

@@ -36,6 +36,12 @@ public interface ResponseReceiver extends Consumer<Response> {
   default void skipped(int deletedRows) {}
 
   /**
+   * Called with a warning that the client gets with the response, also with an error. Called on the
+   * shard that executes the statement, before the response is given.
+   */
+  default void warns(String warning) {}
+
+  /**
    * Called with the causal context for the next request of the client, if this one has a context.
    * The response returns the last one. Called on the shard that reads, before the response is
    * given.

@@ -111,6 +111,16 @@ record Restrictions(
     return columns == table.clustering().size();
   }
 
+  /** Returns whether a column of the partition key has an {@code IN}, with other than one value. */
+  boolean hasPartitionKeyIn() {
+    return partitionKey.values().stream().anyMatch(values -> !values.isOne())
+        || (!hasTokenRange()
+            && filters.stream()
+                .anyMatch(each ->
+                    each.column().kind() == ColumnMetadata.Kind.PARTITION_KEY
+                        && each.operator() == Relation.Operator.IN));
+  }
+
   boolean hasTokenRange() {
     return lowerToken != null || upperToken != null;
   }

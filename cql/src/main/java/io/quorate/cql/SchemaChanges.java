@@ -59,8 +59,12 @@ final class SchemaChanges {
     this.random = random;
   }
 
-  /** A metadata change and the notification for clients. */
-  private record Planned(MetadataChange change, SchemaChange told) {}
+  /** A metadata change, the notification for clients, and the warnings for this client. */
+  private record Planned(MetadataChange change, SchemaChange told, List<String> warnings) {
+    Planned(MetadataChange change, SchemaChange told) {
+      this(change, told, List.of());
+    }
+  }
 
   void run(
       Statement.SchemaStatement statement,
@@ -95,7 +99,7 @@ final class SchemaChanges {
               case ChangeOutcome.Applied applied ->
                   answer.accept(
                       new Response.SchemaChanged(
-                          planned.told(), warnings(planned.change(), applied.metadata())));
+                          planned.told(), warnings(planned, applied.metadata())));
               case ChangeOutcome.Unchanged unchanged -> answer.accept(Response.VoidResult.INSTANCE);
               case ChangeOutcome.AlreadyExists exists ->
                   answer.accept(
@@ -144,14 +148,15 @@ final class SchemaChanges {
         : change;
   }
 
-  private static List<String> warnings(MetadataChange change, ClusterMetadata now) {
-    return change instanceof MetadataChange.AlterKeyspace alter && now.isMoving(alter.name())
+  private static List<String> warnings(Planned planned, ClusterMetadata now) {
+    return planned.change() instanceof MetadataChange.AlterKeyspace alter
+            && now.isMoving(alter.name())
         ? List.of(
             "The replicas of keyspace "
                 + alter.name()
                 + " are changing in the background. No repair is needed. 'nodetool cluster status'"
                 + " shows the progress.")
-        : List.of();
+        : planned.warnings();
   }
 
   /** Computes the change. Returns null when there is nothing to do. */

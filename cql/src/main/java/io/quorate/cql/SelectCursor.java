@@ -117,6 +117,7 @@ abstract class SelectCursor {
       addRows(reached, isLimited);
     }
     rows.account();
+    context.guardrails().limitTombstones(source.deletedRows(), plan.table(), context);
   }
 
   private void beginPartition(byte[] key) {

@@ -123,6 +123,7 @@ final class SelectExecution {
     int deletedRows = cursor.source.deletedRows();
     if (deletedRows > 0) {
       context.receiver().skipped(deletedRows);
+      context.guardrails().reportTombstones(deletedRows, plan.table(), context);
     }
     answer.accept(response);
   }

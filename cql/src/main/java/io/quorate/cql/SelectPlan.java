@@ -44,6 +44,13 @@ record SelectPlan(
     return restrictions.partitionKey().size() == table.partitionKey().size();
   }
 
+  /** Returns whether every partition of the table is read to find the matching rows. */
+  boolean isUnindexedScan() {
+    return !isByKey()
+        && !restrictions.hasTokenRange()
+        && (restrictsRows() || !restrictions.filters().isEmpty());
+  }
+
   /** Returns whether the statement selects only a part of each partition. */
   boolean restrictsRows() {
     return !restrictions.clustering().isEmpty();

@@ -24,6 +24,7 @@
  *       Grouping}, it gets one row for each {@code Group}.
  *   <li>{@code SchemaChanges}, {@code TableColumns}, {@code TableProperties}, {@code
  *       KeyspaceOptions}: schema changes. {@code Descriptions}: DESCRIBE.
+ *   <li>{@link io.quorate.cql.Guardrails}: warnings and errors for expensive statements.
  *   <li>{@code Authorization}: the permissions that statements need. {@code Masks}: hides the
  *       values of masked columns.
  *   <li>{@code RoleChanges}, {@code RolePlanner}, {@code RoleSettings}: CREATE ROLE, GRANT and the

@@ -35,7 +35,17 @@ final class Cql {
   int pageSize;
   byte @Nullable [] pagingState;
 
+  /** The warnings of all requests so far. */
+  final List<String> warnings = new ArrayList<>();
+
+  private final Guardrails guardrails;
+
   Cql() {
+    this(Guardrails.DEFAULT);
+  }
+
+  Cql(Guardrails guardrails) {
+    this.guardrails = guardrails;
     processor = processor(() -> wallSeconds);
     coordinator.decoder = processor::decode;
     run(
@@ -69,15 +79,25 @@ final class Cql {
         clock,
         randomness,
         1 << 20,
-        Timeouts.DEFAULT);
+        Timeouts.DEFAULT,
+        guardrails);
   }
 
   Response answer(Consumer<ResponseReceiver> request) {
     AtomicReference<@Nullable Response> received = new AtomicReference<>();
-    request.accept(response -> {
-      assertThat(shards.current()).as("answered where it came in").isZero();
-      assertThat(received.compareAndSet(null, response)).as("answered once").isTrue();
-    });
+    request.accept(
+        new ResponseReceiver() {
+          @Override
+          public void warns(String warning) {
+            warnings.add(warning);
+          }
+
+          @Override
+          public void accept(Response response) {
+            assertThat(shards.current()).as("answered where it came in").isZero();
+            assertThat(received.compareAndSet(null, response)).as("answered once").isTrue();
+          }
+        });
     shards.run();
     Response response = received.get();
     if (response == null) {

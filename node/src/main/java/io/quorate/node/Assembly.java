@@ -357,7 +357,8 @@ final class Assembly {
             config.rangeTimeoutMillis(),
             config.writeTimeoutMillis(),
             Timeouts.DEFAULT.truncateMillis(),
-            config.metadataTimeoutMillis()));
+            config.metadataTimeoutMillis()),
+        config.requestLimits().guardrails());
   }
 
   private HintedHandoff hints(

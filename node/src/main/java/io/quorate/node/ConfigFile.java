@@ -1,5 +1,6 @@
 package io.quorate.node;
 
+import io.quorate.cql.Guardrails;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.FileSystem;
 import io.quorate.node.metadata.VoterPolicy;
@@ -68,6 +69,16 @@ public final class ConfigFile {
                   "write_request_timeout_ms",
                   "metadata_request_timeout_ms",
                   "slow_query_log_timeout",
+                  "batch_size_warn_bytes",
+                  "batch_size_fail_bytes",
+                  "unlogged_batch_warn_partitions",
+                  "unlogged_batch_fail_partitions",
+                  "tombstone_warn_threshold",
+                  "tombstone_failure_threshold",
+                  "page_size_warn_threshold",
+                  "page_size_fail_threshold",
+                  "unindexed_scans",
+                  "wide_aggregations",
                   "canary_interval",
                   "repair_interval",
                   "max_hint_window_ms",
@@ -257,7 +268,35 @@ public final class ConfigFile {
                 "native_transport_max_concurrent_connections",
                 usual.maxConnections(),
                 1,
-                1_000_000));
+                1_000_000),
+        guardrails(usual.guardrails()));
+  }
+
+  private Guardrails guardrails(Guardrails usual) {
+    return new Guardrails(
+        threshold("batch_size_warn_bytes", "batch_size_fail_bytes", usual.batchBytes()),
+        threshold(
+            "unlogged_batch_warn_partitions",
+            "unlogged_batch_fail_partitions",
+            usual.unloggedBatchPartitions()),
+        threshold("tombstone_warn_threshold", "tombstone_failure_threshold", usual.tombstones()),
+        threshold("page_size_warn_threshold", "page_size_fail_threshold", usual.pageSize()),
+        reaction("unindexed_scans", usual.unindexedScans()),
+        reaction("wide_aggregations", usual.wideAggregations()));
+  }
+
+  private Guardrails.Threshold threshold(
+      String warnKey, String failKey, Guardrails.Threshold usual) {
+    return new Guardrails.Threshold(
+        values.number(warnKey, usual.warn(), 0, Long.MAX_VALUE),
+        values.number(failKey, usual.fail(), 0, Long.MAX_VALUE));
+  }
+
+  private Guardrails.Reaction reaction(String key, Guardrails.Reaction usual) {
+    return values.has(key)
+        ? Guardrails.Reaction.valueOf(
+            values.oneOf(key, "allow", "warn", "fail").toUpperCase(Locale.ROOT))
+        : usual;
   }
 
   /** Returns the accepted host names in lower case. */

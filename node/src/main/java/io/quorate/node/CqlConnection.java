@@ -33,11 +33,13 @@ import io.quorate.protocol.RequestCodec;
 import io.quorate.protocol.Response;
 import java.util.ArrayDeque;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -516,6 +518,7 @@ final class CqlConnection implements Handler {
     private RequestStats kindStats = stats.otherRequests();
     private @Nullable ExecutedStatement statement;
     private @Nullable CausalContext causalContext;
+    private List<String> warnings = List.of();
     private int deletedRows;
     private boolean isAnswered;
 
@@ -550,6 +553,18 @@ final class CqlConnection implements Handler {
     @Override
     public void skipped(int rows) {
       deletedRows += rows;
+    }
+
+    @Override
+    public void warns(String warning) {
+      warnings = with(List.of(warning));
+    }
+
+    /** Returns the warnings so far and further ones. A request that is tried again repeats some. */
+    private List<String> with(List<String> further) {
+      return warnings.isEmpty()
+          ? further
+          : Stream.concat(warnings.stream(), further.stream()).distinct().toList();
     }
 
     @Override
@@ -603,7 +618,7 @@ final class CqlConnection implements Handler {
     if (slowQueries.isSlow(nanos)) {
       request.logSlow(nanos, response);
     }
-    if (request.trace == null && request.causalContext == null) {
+    if (request.trace == null && request.causalContext == null && request.warnings.isEmpty()) {
       respond(request.spoken, request.stream, response);
     } else {
       respondWithMore(request, response);
@@ -616,7 +631,7 @@ final class CqlConnection implements Handler {
     }
   }
 
-  /** Responds to a request that is traced or has a causal context. */
+  /** Responds to a request that is traced, or has a causal context or warnings. */
   private void respondWithMore(UnderWay request, Response response) {
     Trace trace = request.trace;
     if (trace != null) {
@@ -628,6 +643,7 @@ final class CqlConnection implements Handler {
         request.stream,
         response,
         trace != null && trace.isRequested() ? trace.id() : null,
+        request.with(response.warnings()),
         seen == null ? null : new CustomPayload(null, seen));
   }
 
@@ -674,7 +690,7 @@ final class CqlConnection implements Handler {
   }
 
   private void respond(ProtocolVersion spoken, int stream, Response response) {
-    respond(spoken, stream, response, null, null);
+    respond(spoken, stream, response, null, response.warnings(), null);
   }
 
   /**
@@ -686,13 +702,14 @@ final class CqlConnection implements Handler {
       int stream,
       Response response,
       @Nullable UUID traceId,
+      List<String> warnings,
       @Nullable CustomPayload payload) {
     if (closed) {
       noteMemory();
       return;
     }
     try {
-      encoder.add(spoken, stream, response, traceId, payload);
+      encoder.add(spoken, stream, response, traceId, warnings, payload);
     } catch (ProtocolException e) {
       encoder.add(
           spoken,

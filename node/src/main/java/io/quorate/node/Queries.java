@@ -137,6 +137,11 @@ final class Queries {
       }
 
       @Override
+      public void warns(String warning) {
+        answer.warns(warning);
+      }
+
+      @Override
       public void sees(CausalContext context) {
         answer.sees(context);
       }

@@ -1,5 +1,7 @@
 package io.quorate.node;
 
+import io.quorate.cql.Guardrails;
+
 /**
  * The limits of client requests.
  *
@@ -7,9 +9,14 @@ package io.quorate.node;
  * @param maxFrameBytes maximum size of a request body
  * @param maxStatementLength maximum length in characters of all statements of a request
  * @param maxConnections maximum number of client connections
+ * @param guardrails limits for expensive statements
  */
 public record RequestLimits(
-    long memoryBytes, int maxFrameBytes, int maxStatementLength, int maxConnections) {
+    long memoryBytes,
+    int maxFrameBytes,
+    int maxStatementLength,
+    int maxConnections,
+    Guardrails guardrails) {
 
   /** Upper bound of the parser's memory per character of a statement. */
   private static final int PARSER_BYTES = 400;
@@ -24,6 +31,7 @@ public record RequestLimits(
   public static RequestLimits ofHeap(long heapBytes) {
     long statementLength = Math.min(1 << 20, heapBytes / 8 / PARSER_BYTES);
     long connections = Math.min(10_000, heapBytes / UNCOUNTED_SHARE / CqlConnection.SMALL_BYTES);
-    return new RequestLimits(heapBytes / 6, 16 << 20, (int) statementLength, (int) connections);
+    return new RequestLimits(
+        heapBytes / 6, 16 << 20, (int) statementLength, (int) connections, Guardrails.DEFAULT);
   }
 }

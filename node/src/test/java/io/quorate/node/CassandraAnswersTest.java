@@ -2,6 +2,7 @@ package io.quorate.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cql.ResponseReceiver;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
@@ -26,6 +27,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -106,7 +108,8 @@ class CassandraAnswersTest {
           given.add(step.answering(answer));
         }
         if (between == Between.NOTHING) {
-          checkPages(step, answer);
+          checkPages(
+              step, answer.stream().filter(line -> !line.startsWith(Transcript.WARNING)).toList());
         }
         disturb(between);
       }
@@ -191,12 +194,29 @@ class CassandraAnswersTest {
   }
 
   private Response ask(Request request) {
+    return ask(request, warning -> {});
+  }
+
+  private Response ask(Request request, Consumer<String> warnings) {
     List<Response> answers = new ArrayList<>();
+    ResponseReceiver receiver =
+        new ResponseReceiver() {
+          @Override
+          public void warns(String warning) {
+            warnings.accept(warning);
+          }
+
+          @Override
+          public void accept(Response response) {
+            response.warnings().forEach(warnings);
+            answers.add(response);
+          }
+        };
     CqlServer.Session open = Objects.requireNonNull(session);
     Objects.requireNonNull(environment)
         .shards()
         .get(1)
-        .execute(() -> open.process(request, answers::add));
+        .execute(() -> open.process(request, receiver));
     world.runUntil(() -> !answers.isEmpty(), PATIENCE_NANOS);
     assertThat(answers).as("answers to %s", request).hasSize(1);
     return answers.getFirst();

@@ -3,6 +3,7 @@ package io.quorate.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.cql.Guardrails;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.TlsMode;
 import io.quorate.environment.encrypted.KeySource;
@@ -56,6 +57,16 @@ class ConfigFileTest {
       write_request_timeout_ms: 13
       metadata_request_timeout_ms: 14
       slow_query_log_timeout: 2s
+      batch_size_warn_bytes: 21
+      batch_size_fail_bytes: 22
+      unlogged_batch_warn_partitions: 23
+      unlogged_batch_fail_partitions: 24
+      tombstone_warn_threshold: 0
+      tombstone_failure_threshold: 26
+      page_size_warn_threshold: 27
+      page_size_fail_threshold: 28
+      unindexed_scans: warn
+      wide_aggregations: fail
       canary_interval: 250ms
       max_hint_window_ms: 0
       repair_interval: 5m
@@ -120,7 +131,7 @@ class ConfigFileTest {
             3_600_000,
             512L << 20,
             new CompactionOptions(2, 64L << 20, 0.8, CompactionOptions.DEFAULT.stepEntries()),
-            new RequestLimits((512L << 20) / 6, 16 << 20, 167_772, 4_096),
+            new RequestLimits((512L << 20) / 6, 16 << 20, 167_772, 4_096, Guardrails.DEFAULT),
             5_000,
             10_000,
             2_000,
@@ -172,7 +183,18 @@ class ConfigFileTest {
                 60_000,
                 4L << 20,
                 new CompactionOptions(3, 7L << 20, 0.25, CompactionOptions.DEFAULT.stepEntries()),
-                new RequestLimits(8 << 20, 65_536, 2_000, 300),
+                new RequestLimits(
+                    8 << 20,
+                    65_536,
+                    2_000,
+                    300,
+                    new Guardrails(
+                        new Guardrails.Threshold(21, 22),
+                        new Guardrails.Threshold(23, 24),
+                        new Guardrails.Threshold(0, 26),
+                        new Guardrails.Threshold(27, 28),
+                        Guardrails.Reaction.WARN,
+                        Guardrails.Reaction.FAIL)),
                 11,
                 12,
                 13,

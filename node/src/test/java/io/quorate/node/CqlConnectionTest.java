@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.quorate.coordinator.tracing.Tracing;
+import io.quorate.cql.Guardrails;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.MemoryBudget;
@@ -177,7 +178,7 @@ class CqlConnectionTest {
   void connectionsBeyondTheLimitAreClosed() throws IOException {
     SimulatedWorld world = new SimulatedWorld(1);
     Endpoint endpoint = new Endpoint("10.0.0.1", 9042);
-    RequestLimits limits = new RequestLimits(1 << 20, 1 << 20, 1_000, 2);
+    RequestLimits limits = new RequestLimits(1 << 20, 1 << 20, 1_000, 2, Guardrails.DEFAULT);
     CqlServer server =
         new CqlServer(
             world.addHost("10.0.0.1", 1).boot(),

@@ -310,9 +310,13 @@ class JavaDriverTest {
         batch = batch.add(insert.bind(i, i));
       }
       batch = batch.add(SimpleStatement.newInstance("DELETE FROM app.batches WHERE k = 100"));
-      session.execute(batch);
+      assertThat(session.execute(batch).getExecutionInfo().getWarnings())
+          .hasSize(kind.equals(BatchType.UNLOGGED) ? 1 : 0);
     }
-    assertThat(one("SELECT COUNT(*) FROM app.batches").getLong(0)).isEqualTo(20);
+    var count = session.execute("SELECT COUNT(*) FROM app.batches");
+    assertThat(count.getExecutionInfo().getWarnings())
+        .containsExactly("Aggregation query used without partition key");
+    assertThat(count.all().getFirst().getLong(0)).isEqualTo(20);
   }
 
   @Test

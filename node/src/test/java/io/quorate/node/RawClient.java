@@ -17,6 +17,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Consumer;
 import javax.net.SocketFactory;
 
 /** A connection for requests that no driver would send. Uses version 4, without segments. */
@@ -199,14 +200,19 @@ final class RawClient implements AutoCloseable {
 
   /** Sends a request, and decodes the answer. */
   Response ask(Request request) {
+    return ask(request, warning -> {});
+  }
+
+  Response ask(Request request, Consumer<String> warnings) {
     ByteSink body = new ByteSink();
     RequestCodec.encode(request, ProtocolVersion.V4, body);
     try {
       Answer answer = ask(request.opcode().code(), body.toByteArray());
       Opcode opcode = answer.opcode() == ERROR ? Opcode.ERROR : Opcode.RESULT;
-      return ResponseCodec.decode(
-          new Envelope(ProtocolVersion.V4, answer.flags(), answer.stream(), opcode, answer.body()),
-          null);
+      Envelope envelope =
+          new Envelope(ProtocolVersion.V4, answer.flags(), answer.stream(), opcode, answer.body());
+      ResponseCodec.warnings(envelope).forEach(warnings);
+      return ResponseCodec.decode(envelope, null);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

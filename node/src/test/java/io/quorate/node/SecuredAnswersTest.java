@@ -111,7 +111,7 @@ class SecuredAnswersTest {
         return List.of("no login: " + login.errorMessage());
       }
       ask(client, "USE answers");
-      return Transcript.answer(step, client::ask);
+      return Transcript.answer(step, (request, warnings) -> client.ask(request));
     }
   }
 

@@ -22,6 +22,8 @@ import io.quorate.protocol.types.ValueFormat;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  * -- as anna                         the role that logs in for this statement
  * -> k int | s set&lt;int&gt;              the columns
  * -> 1 | {2, 3}                      a row
+ * -> WARNING Batch is of size N      a warning; sizes depend on the format of mutations
  * SELECT k FROM t WHERE k = ?
  * -- prepare                         the statement is prepared only
  * -> markers k int; key 0            its markers, and those of the partition key
@@ -55,6 +58,7 @@ final class Transcript {
   private static final String PREPARE = "-- prepare";
   private static final String ANSWER = "-> ";
   private static final String OWN_ANSWER = "=> ";
+  static final String WARNING = "WARNING ";
   private static final String REMARK = "//";
 
   private Transcript() {}
@@ -146,23 +150,34 @@ final class Transcript {
 
   /** A server, or a node in a simulation. */
   interface Client {
-    Response ask(Request request);
+    Response ask(Request request, Consumer<String> warnings);
   }
 
   /** Sends the statement of a step, and returns the answer as text. */
   static List<String> answer(Step step, Client client) {
+    List<String> warnings = new ArrayList<>();
+    List<String> lines = new ArrayList<>(send(step, request -> client.ask(request, warnings::add)));
+    // Cassandra gives this advice now and then, depending on earlier connections.
+    warnings.removeIf(warning -> warning.startsWith("`USE <keyspace>` with prepared statements"));
+    for (String warning : warnings) {
+      lines.add(WARNING + warning.replaceAll("(of size|by) \\d+", "$1 N"));
+    }
+    return lines;
+  }
+
+  private static List<String> send(Step step, Function<Request, Response> client) {
     String values = step.values();
     if (values == null && !step.onlyPrepares()) {
       return text(
-          client.ask(new Request.Query(step.statement(), QueryParameters.of(step.level()))));
+          client.apply(new Request.Query(step.statement(), QueryParameters.of(step.level()))));
     }
-    Response answer = client.ask(new Request.Prepare(step.statement(), null));
+    Response answer = client.apply(new Request.Prepare(step.statement(), null));
     if (values == null || !(answer instanceof Response.Prepared prepared)) {
       return text(answer);
     }
     BoundValues sent = BoundValues.of(values(values, prepared.markers().columns()));
     return text(
-        client.ask(
+        client.apply(
             new Request.Execute(
                 prepared.statementId(), null, QueryParameters.of(step.level(), sent))));
   }

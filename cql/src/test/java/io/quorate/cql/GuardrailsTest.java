@@ -1,0 +1,94 @@
+package io.quorate.cql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.cql.Guardrails.Reaction;
+import io.quorate.cql.Guardrails.Threshold;
+import io.quorate.protocol.ErrorCode;
+import io.quorate.protocol.Response;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** If this breaks, an expensive statement passes without a word, or a cheap one is refused. */
+class GuardrailsTest {
+  private static Cql cql(Reaction reaction) {
+    Threshold small = new Threshold(2, 4);
+    Cql cql =
+        new Cql(new Guardrails(new Threshold(500, 1_000), small, small, small, reaction, reaction));
+    cql.run("CREATE TABLE t (k int, c int, v text, PRIMARY KEY (k, c))");
+    return cql;
+  }
+
+  private final Cql cql = cql(Reaction.WARN);
+
+  private List<String> warnings(String statement) {
+    cql.warnings.clear();
+    cql.run(statement);
+    return cql.warnings;
+  }
+
+  private static String batch(String kind, int rows, int partitions, int valueBytes) {
+    return IntStream.range(0, rows)
+        .mapToObj(i ->
+            "INSERT INTO t (k, c, v) VALUES (%d, %d, '%s');"
+                .formatted(i % partitions, i, "x".repeat(valueBytes)))
+        .collect(Collectors.joining(" ", "BEGIN " + kind + " BATCH ", " APPLY BATCH"));
+  }
+
+  @Test
+  void onlyBatchesWithSeveralPartitionsCanBeTooLarge() {
+    assertThat(cql.error(batch("", 2, 2, 600))).isEqualTo("Batch too large");
+    assertThat(cql.rows("SELECT k FROM t")).isEmpty();
+    assertThat(warnings(batch("", 2, 2, 300))).singleElement().asString().startsWith("Batch for");
+    assertThat(warnings(batch("", 2, 2, 100))).isEmpty();
+    assertThat(warnings(batch("", 2, 1, 600))).isEmpty();
+  }
+
+  @Test
+  void onlyUnloggedBatchesCanHaveTooManyPartitions() {
+    assertThat(warnings(batch("UNLOGGED", 6, 2, 1))).isEmpty();
+    assertThat(warnings(batch("UNLOGGED", 6, 3, 1))).singleElement().asString().contains(" 3 ");
+    assertThat(cql.error(batch("UNLOGGED", 6, 5, 1))).contains("unlogged_batch_fail_partitions");
+    assertThat(warnings(batch("", 6, 5, 1))).isEmpty();
+  }
+
+  @Test
+  void aReadCountsTheDeletedRowsThatItPasses() {
+    for (int c = 0; c < 5; c++) {
+      cql.run("DELETE FROM t WHERE k = 1 AND c = " + c);
+    }
+    assertThat(warnings("SELECT * FROM t WHERE k = 1 AND c < 2")).isEmpty();
+    assertThat(warnings("SELECT * FROM t WHERE k = 1 AND c < 3"))
+        .containsExactly("Read 3 tombstones of table ks.t (see tombstone_warn_threshold)");
+    assertThat(cql.query("SELECT * FROM t"))
+        .isInstanceOfSatisfying(
+            Response.Failure.class,
+            failure -> assertThat(failure.code()).isEqualTo(ErrorCode.READ_FAILURE));
+  }
+
+  @Test
+  void thePageSizeIsLimited() {
+    cql.pageSize = 2;
+    assertThat(warnings("SELECT * FROM t")).isEmpty();
+    cql.pageSize = 3;
+    assertThat(warnings("SELECT * FROM t")).singleElement().asString().contains("page size 3");
+    cql.pageSize = 5;
+    assertThat(cql.error("SELECT * FROM t")).contains("fail threshold of 4");
+  }
+
+  @Test
+  void scansWithAFilterOrAnAggregateAreReported() {
+    assertThat(warnings("SELECT * FROM t WHERE k = 1 AND v = '' ALLOW FILTERING")).isEmpty();
+    assertThat(warnings("SELECT * FROM t WHERE token(k) > 0 AND c = 1 ALLOW FILTERING")).isEmpty();
+    assertThat(warnings("SELECT * FROM t WHERE c = 1 ALLOW FILTERING")).hasSize(1);
+    assertThat(warnings("SELECT max(c) FROM t WHERE v = '' ALLOW FILTERING")).hasSize(2);
+    Cql strict = cql(Reaction.FAIL);
+    assertThat(strict.error("SELECT * FROM t WHERE v = '' ALLOW FILTERING"))
+        .contains("unindexed_scans");
+    assertThat(strict.error("SELECT max(c) FROM t WHERE k IN (1, 2)"))
+        .contains("wide_aggregations");
+    assertThat(strict.rows("SELECT count(*) FROM t WHERE k = 1")).containsExactly("0");
+  }
+}
