@@ -16,6 +16,7 @@ import io.quorate.protocol.Response;
 import io.quorate.protocol.types.BigEndian;
 import io.quorate.protocol.types.JavaValues;
 import io.quorate.protocol.types.ValueFormat;
+import io.quorate.sstable.row.SizeEstimate;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -72,7 +73,7 @@ final class Cql {
     Randomness randomness = random::nextLong;
     return new QueryProcessor(
         coordinator,
-        new SystemTables(coordinator, "test cluster"),
+        new SystemTables(coordinator, "test cluster", (table, tokens) -> new SizeEstimate(0, 0)),
         shards.shards(),
         Runnable::run,
         new Passwords(shards.shards(), Runnable::run, randomness),

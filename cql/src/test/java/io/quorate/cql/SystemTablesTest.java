@@ -102,7 +102,6 @@ class SystemTablesTest {
         "system_traces.events",
         "system.\"IndexInfo\"",
         "system.built_views",
-        "system.size_estimates",
         "system.prepared_statements",
       })
   void emptySystemTablesExist(String table) {

@@ -215,7 +215,11 @@ final class Assembly {
             : new Authenticator(environment, ring, config.datacenter(), passwords, audit);
     Queries queries =
         new Queries(
-            environment, ring, queryProcessor(coordinator, passwords), authenticator, audit);
+            environment,
+            ring,
+            queryProcessor(coordinator, passwords, engine),
+            authenticator,
+            audit);
     Clients clients =
         new Clients(
             environment,
@@ -336,16 +340,18 @@ final class Assembly {
         : new SchemaFollower(engine, shard)::prepare;
   }
 
-  private QueryProcessor queryProcessor(RingCoordinator coordinator, Passwords passwords) {
-    QueryProcessor queries = newQueryProcessor(coordinator, passwords);
+  private QueryProcessor queryProcessor(
+      RingCoordinator coordinator, Passwords passwords, StorageEngine engine) {
+    QueryProcessor queries = newQueryProcessor(coordinator, passwords, engine);
     coordinator.decodeWith(queries::decode);
     return queries;
   }
 
-  private QueryProcessor newQueryProcessor(RingCoordinator coordinator, Passwords passwords) {
+  private QueryProcessor newQueryProcessor(
+      RingCoordinator coordinator, Passwords passwords, StorageEngine engine) {
     return new QueryProcessor(
         coordinator,
-        new SystemTables(coordinator, config.clusterName()),
+        new SystemTables(coordinator, config.clusterName(), engine::estimateSize),
         environment.shards(),
         environment.background().serial("large-requests"),
         passwords,

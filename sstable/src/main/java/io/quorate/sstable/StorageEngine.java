@@ -18,6 +18,7 @@ import io.quorate.sstable.row.ApplyCallback;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.Partitioner;
 import io.quorate.sstable.row.ReadResult;
+import io.quorate.sstable.row.SizeEstimate;
 import io.quorate.sstable.row.TokenRange;
 import java.io.Closeable;
 import java.io.IOException;
@@ -894,6 +895,25 @@ public final class StorageEngine {
           Table table = found.get();
           done.accept(table == null ? null : stats(table, memtableBytes.get()));
         });
+  }
+
+  /**
+   * Estimates the size of a table's SSTables in a range of tokens. Must be called on a shard,
+   * because it holds no references to the SSTables.
+   */
+  public SizeEstimate estimateSize(UUID tableId, TokenRange tokens) {
+    double partitions = 0;
+    double bytes = 0;
+    for (Table table : currentTables) {
+      if (table.id().equals(tableId)) {
+        for (SSTable sstable : table.version().tables()) {
+          double share = sstable.shareOf(tokens);
+          partitions += share * sstable.statistics().partitionCount();
+          bytes += share * sstable.statistics().dataBytes();
+        }
+      }
+    }
+    return new SizeEstimate(Math.round(partitions), Math.round(bytes));
   }
 
   /** Returns the use of each table. May be called from any thread. */

@@ -54,10 +54,6 @@ final class NodeTables {
             this::peersV2),
         empty(
             "prepared_statements", "prepared_id blob PK, logged_keyspace text, query_string text"),
-        empty(
-            "size_estimates",
-            "keyspace_name text PK, table_name text CK, range_start text CK, range_end text CK,"
-                + " mean_partition_size bigint, partitions_count bigint"),
         empty("IndexInfo", "table_name text PK, index_name text CK, value blob"),
         empty(
             "built_views", "keyspace_name text PK, view_name text CK, status_replicated boolean"));

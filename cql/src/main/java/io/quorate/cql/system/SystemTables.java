@@ -1,10 +1,13 @@
 package io.quorate.cql.system;
 
 import io.quorate.coordinator.Coordinator;
+import io.quorate.sstable.row.SizeEstimate;
+import io.quorate.sstable.row.TokenRange;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** All virtual tables, by name. Immutable, safe for concurrent use. */
@@ -16,13 +19,21 @@ public final class SystemTables {
   private final Collection<VirtualTable> all;
   private final String clusterName;
 
-  public SystemTables(Coordinator coordinator, String clusterName) {
+  /** Estimates the size of a table on this node. Called on a shard. */
+  public interface Sizes {
+    SizeEstimate estimate(UUID tableId, TokenRange tokens);
+  }
+
+  public SystemTables(Coordinator coordinator, String clusterName, Sizes sizes) {
     this.clusterName = clusterName;
     Map<String, VirtualTable> sorted = new TreeMap<>();
     for (VirtualTable table : new NodeTables(coordinator, clusterName).all()) {
       sorted.put(table.metadata().toString(), table);
     }
     this.all = Collections.unmodifiableCollection(sorted.values());
+    for (VirtualTable table : new EstimateTables(coordinator, sizes).all()) {
+      sorted.put(table.metadata().toString(), table);
+    }
     for (VirtualTable table : new TraceTables(coordinator).all()) {
       sorted.put(table.metadata().toString(), table);
     }

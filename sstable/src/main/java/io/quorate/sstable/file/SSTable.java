@@ -231,6 +231,21 @@ public final class SSTable {
     return statistics;
   }
 
+  /** Estimates the share of the data that is in a range of tokens. Reads no block. */
+  public double shareOf(TokenRange tokens) {
+    double upToEnd = tokens.last() == Long.MAX_VALUE ? 1 : shareBelow(tokens.last() + 1);
+    return upToEnd - shareBelow(tokens.first());
+  }
+
+  private double shareBelow(long token) {
+    long min = statistics.minToken();
+    long max = statistics.maxToken();
+    if (token <= min) {
+      return 0;
+    }
+    return token > max ? 1 : index.blocksBelow(token, min, max) / index.blockCount();
+  }
+
   /** Returns whether a new file would have the same format and settings. */
   public boolean isWrittenAs(SSTableSettings settings) {
     return version == SSTableFormat.VERSION && settings.equals(statistics.written());

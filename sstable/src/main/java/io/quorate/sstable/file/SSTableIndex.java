@@ -7,6 +7,7 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.MalformedException;
+import io.quorate.sstable.row.StoreKey;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.SegmentAllocator;
@@ -176,6 +177,20 @@ final class SSTableIndex {
       }
     }
     return low;
+  }
+
+  /**
+   * Returns the number of blocks with tokens below a token. Within a block, the tokens are taken to
+   * be spread evenly.
+   *
+   * @param token above {@code minToken}, and at most {@code maxToken}
+   */
+  double blocksBelow(long token, long minToken, long maxToken) {
+    byte[] key = StoreKey.firstOf(token);
+    int block = Math.min(blockOf(key, key.length), blockCount - 1);
+    double first = block == 0 ? minToken : leastToken(block - 1);
+    double last = block == blockCount - 1 ? maxToken : leastToken(block);
+    return block + (last > first ? Math.clamp((token - first) / (last - first), 0, 1) : 0);
   }
 
   /** Compares the divider of a block with a key. */

@@ -17,6 +17,7 @@
  *       io.quorate.sstable.row.StoreKey}: the order of all rows of a table.
  *   <li>{@link io.quorate.sstable.row.ByteReader} and {@link io.quorate.sstable.row.ByteWriter}:
  *       numbers and byte strings in arrays.
+ *   <li>{@link io.quorate.sstable.row.SizeEstimate}: the amount of data in a range of tokens.
  * </ul>
  *
  * <p>Merging, from a single row to a whole table:
