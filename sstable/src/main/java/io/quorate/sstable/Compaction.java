@@ -1,5 +1,6 @@
 package io.quorate.sstable;
 
+import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.Environment;
@@ -148,10 +149,37 @@ final class Compaction {
   private void considerNow(Table table) {
     if (!stopped && !table.compactions.isClosed()) {
       planCheck(table);
+      planIndexBuild(table);
       considered.add(table);
       schedule();
       planCount(table);
     }
+  }
+
+  /** Requests that SSTables without a secondary index are rewritten, unless that is under way. */
+  private void planIndexBuild(Table table) {
+    CompactionQueue queue = table.compactions;
+    if (queue.buildsIndexes || table.version().tables().stream().noneMatch(table::lacksIndex)) {
+      return;
+    }
+    queue.buildsIndexes = true;
+    Runnable again =
+        () -> {
+          queue.buildsIndexes = false;
+          considerNow(table);
+        };
+    engine
+        .maintenance()
+        .buildIndexes(
+            table.id(),
+            Answer.of(
+                built -> thread.execute(again),
+                failure -> {
+                  if (engine.tableIds().contains(table.id())) {
+                    events.backgroundWorkFailed("indexing " + table.directory(), failure);
+                    later(SPACE_RETRY_NANOS, again);
+                  }
+                }));
   }
 
   private void planCount(Table table) {

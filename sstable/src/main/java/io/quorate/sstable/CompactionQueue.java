@@ -48,6 +48,9 @@ final class CompactionQueue {
 
   long dueBytes;
 
+  /** True from the request to build secondary indexes until another one may be made. */
+  boolean buildsIndexes;
+
   private boolean isCountPlanned;
   private long countNanos;
 

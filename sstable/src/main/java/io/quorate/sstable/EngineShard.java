@@ -12,6 +12,7 @@ import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.commitlog.SyncStart;
 import io.quorate.sstable.file.BlockBuffers;
 import io.quorate.sstable.file.SSTable;
+import io.quorate.sstable.index.Candidates;
 import io.quorate.sstable.memtable.Memtable;
 import io.quorate.sstable.row.ApplyCallback;
 import io.quorate.sstable.row.ApplyOutcome;
@@ -373,7 +374,7 @@ final class EngineShard {
     Memtable frozen = table.active;
     frozen.freeze();
     table.frozen.add(frozen);
-    table.active = new Memtable();
+    table.active = new Memtable(table.table.indexes());
     activeBytes += table.active.memoryBytes() - frozen.memoryBytes();
     frozenBytes += frozen.memoryBytes();
     flush(table, frozen, table.generation);
@@ -465,7 +466,7 @@ final class EngineShard {
     table.frozen.forEach(memtable -> frozenBytes -= memtable.memoryBytes());
     table.frozen.clear();
     table.forgetLogged();
-    table.active = new Memtable();
+    table.active = new Memtable(table.table.indexes());
     table.generation++;
     table.truncatedAt = epoch;
     activeBytes += table.active.memoryBytes();
@@ -494,6 +495,26 @@ final class EngineShard {
       return;
     }
     new RangeReader(this, table, command, answer).start();
+  }
+
+  void search(IndexCommand command, Answer<Candidates, ReadFailure> answer) {
+    Invariant.check(shard.isCurrent(), "a search runs on the shard that owns its tokens");
+    TableShard table = table(command.tableId());
+    if (table == null) {
+      answer.failed(unknown(command.tableId()));
+      return;
+    }
+    new IndexReader(this, table, command, answer).start();
+  }
+
+  /** Begins a memtable that has the present secondary indexes of a table. */
+  void useIndexes(UUID tableId) {
+    TableShard table = table(tableId);
+    if (table != null && table.active.isEmpty()) {
+      table.active = new Memtable(table.table.indexes());
+    } else if (table != null) {
+      freeze(table);
+    }
   }
 
   static ReadFailure unknown(UUID tableId) {

@@ -101,14 +101,25 @@ public final class Maintenance {
         kept);
   }
 
-  /** Rewrites SSTables that have an older format, or other settings than the table has now. */
+  /**
+   * Rewrites SSTables that have an older format, other settings than the table has now, or a
+   * secondary index that was dropped.
+   */
   public StorageTask upgrade(UUID tableId, Answer<Done, IOException> answer) {
     return rewriteEach(
         StorageTask.Kind.UPGRADE,
         tableId,
         answer,
-        (table, sstable) -> !sstable.isWrittenAs(table.settings().sstable()),
+        (table, sstable) ->
+            !sstable.isWrittenAs(table.settings().sstable())
+                || sstable.indexes().stream().anyMatch(index -> table.index(index) == null),
         List.of(TokenRange.ALL));
+  }
+
+  /** Rewrites SSTables that lack a secondary index. */
+  void buildIndexes(UUID tableId, Answer<Done, IOException> answer) {
+    rewriteEach(
+        StorageTask.Kind.INDEX_BUILD, tableId, answer, Table::lacksIndex, List.of(TokenRange.ALL));
   }
 
   /** Rewrites SSTables from the time before encryption was switched on. */

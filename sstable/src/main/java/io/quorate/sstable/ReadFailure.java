@@ -6,6 +6,8 @@ public record ReadFailure(Reason reason, String message) {
   public enum Reason {
     /** The table does not exist. */
     UNKNOWN_TABLE,
+    /** The table has no such secondary index. */
+    UNKNOWN_INDEX,
     /** Data that the answer needs is damaged and quarantined. Other replicas have it. */
     DAMAGED,
     /** The disk has failed. */

@@ -4,6 +4,7 @@ import io.quorate.environment.FileSystem;
 import io.quorate.sstable.file.BlockCache;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableWriter;
+import io.quorate.sstable.index.SecondaryIndex;
 import io.quorate.sstable.row.Partitioner;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -26,6 +27,10 @@ final class SSTableSeries {
   private final int level;
   private final long[] boundaries;
   private final long outputBytes;
+
+  /** The memory in which the postings of all secondary indexes are sorted. */
+  private final long sortBytes;
+
   private final List<SSTable> finished = new ArrayList<>();
   private int nextBoundary;
   private long number;
@@ -40,7 +45,8 @@ final class SSTableSeries {
       Partitioner partitioner,
       int level,
       List<Long> boundaries,
-      long outputBytes) {
+      long outputBytes,
+      long sortBytes) {
     this.files = files;
     this.table = table;
     this.numbers = numbers;
@@ -50,6 +56,7 @@ final class SSTableSeries {
     this.level = level;
     this.boundaries = boundaries.stream().mapToLong(Long::longValue).toArray();
     this.outputBytes = outputBytes;
+    this.sortBytes = sortBytes;
   }
 
   /** Begins a partition. Called before its first entry is added. */
@@ -85,6 +92,10 @@ final class SSTableSeries {
               partitioner,
               nowSeconds.getAsLong());
       writer = open;
+      List<SecondaryIndex> indexes = table.indexes();
+      for (SecondaryIndex index : indexes) {
+        open.addIndex(index, sortBytes / indexes.size());
+      }
     }
     open.add(key, keyOffset, keyLength, hasPartitionersToken, value, valueOffset, valueLength);
   }

@@ -13,6 +13,8 @@ import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.commitlog.SyncStart;
 import io.quorate.sstable.file.BlockCache;
 import io.quorate.sstable.file.SSTable;
+import io.quorate.sstable.index.Candidates;
+import io.quorate.sstable.index.SecondaryIndex;
 import io.quorate.sstable.memtable.Memtable;
 import io.quorate.sstable.row.ApplyCallback;
 import io.quorate.sstable.row.Mutation;
@@ -69,6 +71,9 @@ import org.jspecify.annotations.Nullable;
 public final class StorageEngine {
   private static final String RESTORED = "RESTORED";
 
+  /** The most memory in which a flush or a compaction sorts the postings of secondary indexes. */
+  private static final long MAX_SORT_BYTES = 64 << 20;
+
   private final Environment environment;
   private final FileSystem files;
   private final Path directory;
@@ -78,6 +83,7 @@ public final class StorageEngine {
   private final BlockCache cache;
   private final int maxMutationBytes;
   private final long reservedDiskBytes;
+  private final long sortBytes;
   private final List<EngineShard> shards = new ArrayList<>();
   private final SSTableNumbers numbers = new SSTableNumbers();
   private final MemtableFlush flush;
@@ -120,6 +126,7 @@ public final class StorageEngine {
     this.events = events;
     this.lock = lock;
     this.reservedDiskBytes = options.reservedDiskBytes();
+    this.sortBytes = Math.min(options.memtableBytes() / 8, MAX_SORT_BYTES);
     this.maxMutationBytes = options.commitLog().maxMutationBytes();
     this.cache = new BlockCache(options.blockCacheBytes());
     this.flush = new MemtableFlush(environment, this, events, options.memtableBytes());
@@ -180,7 +187,12 @@ public final class StorageEngine {
       recovered.writes().handOver(owned);
       shards.add(owned);
     }
-    tables.values().forEach(compaction::consider);
+    for (Table table : tables.values()) {
+      // A compaction would leave out the secondary indexes until useIndexes is called.
+      if (table.version().tables().stream().allMatch(sstable -> sstable.indexes().isEmpty())) {
+        compaction.consider(table);
+      }
+    }
     snapshots.recover();
     shards.forEach(shard -> shard.shard().execute(shard::begin));
     log.release();
@@ -337,6 +349,18 @@ public final class StorageEngine {
     shards.get(index).readRange(owned, answer);
   }
 
+  /**
+   * Searches a secondary index. Must be called on the shard that owns the first token. The search
+   * ends with the tokens of that shard.
+   *
+   * @param answer called on that shard, possibly before this method returns
+   */
+  public void search(IndexCommand command, Answer<Candidates, ReadFailure> answer) {
+    int index = Shards.ownerIndex(command.from().token(), shards.size());
+    long last = Math.min(command.lastToken(), lastToken(index));
+    shards.get(index).search(command.within(command.from(), last, command.limit()), answer);
+  }
+
   /** Size in bytes of the largest mutation that this node accepts. */
   public int maxMutationBytes() {
     return maxMutationBytes;
@@ -419,6 +443,37 @@ public final class StorageEngine {
           compaction.consider(table);
           answer.succeeded(Done.DONE);
         });
+  }
+
+  /**
+   * Sets the secondary indexes of a table. They are not stored: call this for each table after each
+   * start. SSTables that lack an index are rewritten in the background.
+   *
+   * @param answer succeeds when the indexes can be searched
+   */
+  public void useIndexes(
+      UUID tableId, List<SecondaryIndex> indexes, Answer<Done, IOException> answer) {
+    withTable(
+        tableId,
+        answer,
+        table -> {
+          boolean areSame = indexes.equals(table.indexes());
+          table.changeIndexes(indexes);
+          compaction.consider(table);
+          if (areSame) {
+            answer.succeeded(Done.DONE);
+          } else {
+            onEveryShard(shard -> shard.useIndexes(tableId), () -> answer.succeeded(Done.DONE));
+          }
+        });
+  }
+
+  /** Returns whether all SSTables of a table have a secondary index. Called on any thread. */
+  public boolean isIndexBuilt(UUID tableId, String signature) {
+    return currentTables.stream()
+        .filter(table -> table.id().equals(tableId))
+        .flatMap(table -> table.version().tables().stream())
+        .allMatch(sstable -> sstable.indexes().contains(signature));
   }
 
   /** Removes a table and its files. Does nothing when the table does not exist. */
@@ -687,7 +742,8 @@ public final class StorageEngine {
         partitioner,
         level,
         boundaries,
-        outputBytes);
+        outputBytes,
+        sortBytes);
   }
 
   /** Compaction and other work on SSTables that an administrator can ask for. */

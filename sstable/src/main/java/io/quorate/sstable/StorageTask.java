@@ -25,6 +25,8 @@ public final class StorageTask {
     VERIFY,
     /** Rewriting SSTables that have an old format or old settings. */
     UPGRADE,
+    /** Rewriting SSTables that lack a secondary index. */
+    INDEX_BUILD,
     /** Rewriting SSTables that are not encrypted. */
     ENCRYPTION,
     /** Putting all files under a new master key. The task belongs to the node's encryption. */

@@ -4,6 +4,7 @@ import io.quorate.environment.FileSystem;
 import io.quorate.environment.Histogram;
 import io.quorate.sstable.file.PartitionSizes;
 import io.quorate.sstable.file.SSTable;
+import io.quorate.sstable.index.SecondaryIndex;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,6 +36,9 @@ final class Table {
 
   private volatile TableSettings settings;
   private volatile Version version;
+
+  /** The secondary indexes. They are not stored, so there are none until the schema is known. */
+  private volatile List<SecondaryIndex> indexes = List.of();
 
   /**
    * Number of truncations. The commit log stores it with each write, so that replay can skip writes
@@ -71,6 +75,28 @@ final class Table {
 
   Version version() {
     return version;
+  }
+
+  List<SecondaryIndex> indexes() {
+    return indexes;
+  }
+
+  @Nullable SecondaryIndex index(String signature) {
+    for (SecondaryIndex index : indexes) {
+      if (index.signature().equals(signature)) {
+        return index;
+      }
+    }
+    return null;
+  }
+
+  void changeIndexes(List<SecondaryIndex> next) {
+    indexes = List.copyOf(next);
+  }
+
+  /** Returns whether an SSTable was written without one of the secondary indexes. */
+  boolean lacksIndex(SSTable sstable) {
+    return indexes.stream().anyMatch(index -> !sstable.indexes().contains(index.signature()));
   }
 
   int generation() {

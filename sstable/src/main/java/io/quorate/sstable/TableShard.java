@@ -9,7 +9,7 @@ import java.util.List;
 final class TableShard {
   final Table table;
   final TableCounters counters;
-  Memtable active = new Memtable();
+  Memtable active;
 
   /** Monotonic time of the first write in the active memtable. */
   long activeSinceNanos;
@@ -42,6 +42,7 @@ final class TableShard {
 
   TableShard(Table table, long truncatedAt) {
     this.table = table;
+    this.active = new Memtable(table.indexes());
     this.counters = table.newCounters();
     this.truncatedAt = truncatedAt;
     this.generation = table.generation();

@@ -9,6 +9,7 @@
  * sstable.commitlog    durability of writes, replay
  * sstable.file         SSTables
  * sstable.memtable     recent updates in memory
+ * sstable.index        terms and searches of secondary indexes
  * sstable.row          the encoding of rows, and merging
  * </pre>
  *
@@ -20,6 +21,7 @@
  *   <li>{@code PartitionReader}, {@code RangeReader}: a read of one partition, and of a range of
  *       tokens. {@code PartitionSources} leaves out the SSTables that cannot change the answer.
  *       {@link io.quorate.sstable.ReadObserver} receives the work of a read that is traced.
+ *   <li>{@code IndexReader}: a search in a secondary index.
  *   <li>{@code Table}: the settings and SSTables of a table. A {@code Version} is an immutable list
  *       of the SSTables; the {@code TableManifest} stores it on disk. Each shard counts the
  *       requests for a table in its {@code TableCounters}, measures some of them in {@code

@@ -48,7 +48,8 @@ final class BenchmarkTables {
         BenchmarkRows.PARTITIONER,
         0,
         List.of(),
-        Long.MAX_VALUE);
+        Long.MAX_VALUE,
+        1 << 20);
   }
 
   private static void takePlace(FileSystem files, Path path, List<SSTable> written)

@@ -75,6 +75,7 @@ class ArchitectureTest {
   private static final List<String> STORAGE_PACKAGES =
       List.of(
           "io.quorate.sstable.row",
+          "io.quorate.sstable.index",
           "io.quorate.sstable.memtable",
           "io.quorate.sstable.file",
           "io.quorate.sstable.commitlog",
@@ -227,6 +228,7 @@ class ArchitectureTest {
     String name = c.getPackageName();
     return name.startsWith("io.quorate.sstable.")
         && !name.equals("io.quorate.sstable.row")
+        && !name.equals("io.quorate.sstable.index")
         && !STORAGE_SETTINGS.contains(c.getFullName());
   }
 

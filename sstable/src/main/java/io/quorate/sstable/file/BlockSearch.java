@@ -20,7 +20,7 @@ import java.util.zip.CRC32C;
  * Finds the data blocks of an SSTable whose index is lost. The blocks follow each other from the
  * start of the file, and each ends with a checksum of all its bytes. So a block ends where the
  * checksum of the bytes since its start is found. Blocks after a damaged block cannot be found.
- * Used once, by one thread.
+ * Blocks with postings are skipped. Used once, by one thread.
  */
 final class BlockSearch {
   /** Greater than every block that is written: a block ends with the entry that fills it. */
@@ -38,6 +38,12 @@ final class BlockSearch {
   private byte[] lastKey = RowKeys.LOWEST;
   private int blockCount;
   private boolean complete;
+
+  /** True once a packed block was found. Then blocks that are not packed have postings. */
+  private boolean hasPackedBlocks;
+
+  /** True if the last found block has postings. */
+  private boolean isOfPostings;
 
   /** Bytes read from the file, from the start of the current block on. */
   private byte[] bytes = new byte[READ_BYTES];
@@ -69,7 +75,10 @@ final class BlockSearch {
       if (block == 0 || complete) {
         return true;
       }
-      take(block);
+      if (!isOfPostings) {
+        addToIndex(block);
+      }
+      skip(block);
     } while (!pause.getAsBoolean());
     return false;
   }
@@ -139,6 +148,11 @@ final class BlockSearch {
       complete = true;
       return true;
     }
+    isOfPostings = hasPackedBlocks && !BlockUnpacker.isPacked(content);
+    if (isOfPostings) {
+      return true;
+    }
+    hasPackedBlocks = BlockUnpacker.isPacked(content);
     try {
       cursor.reset(BlockUnpacker.searchable(path, content, partitioner));
       if (!cursor.next() || compareToLast() <= 0) {
@@ -158,12 +172,15 @@ final class BlockSearch {
     return Arrays.compareUnsigned(cursor.key, 0, cursor.keyLength, lastKey, 0, lastKey.length);
   }
 
-  private void take(int blockBytes) {
+  private void addToIndex(int blockBytes) {
     byte[] divider = RowKeys.after(lastKey, 0, lastKey.length);
     index.putLong(position);
     index.putInt(blockBytes);
     index.putLengthPrefixed(divider, 0, divider.length);
     blockCount++;
+  }
+
+  private void skip(int blockBytes) {
     position += blockBytes;
     length -= blockBytes;
     System.arraycopy(bytes, blockBytes, bytes, 0, length);

@@ -4,15 +4,23 @@ import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.FileSystem.StoredFile;
 import io.quorate.environment.Invariant;
+import io.quorate.sstable.index.CandidateSearch;
 import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.EntryCursor;
 import io.quorate.sstable.row.MalformedException;
 import io.quorate.sstable.row.Partitioner;
+import io.quorate.sstable.row.RowKeys;
 import io.quorate.sstable.row.TokenRange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntConsumer;
@@ -51,6 +59,11 @@ public final class SSTable {
   private final SSTableStatistics statistics;
   private final BlockCache cache;
   private final BlockCache.OfTable cachedBlocks;
+
+  /** The segments of each secondary index, by its signature. */
+  private final Map<String, List<PostingSegment>> postings;
+
+  private final Map<SSTableIndex, BlockCache.OfTable> cachedPostings = new LinkedHashMap<>();
   private final Partitioner partitioner;
 
   /** Version of the file format. */
@@ -72,6 +85,7 @@ public final class SSTable {
       SSTableIndex index,
       BloomFilter filter,
       SSTableStatistics statistics,
+      Map<String, List<PostingSegment>> postings,
       int level,
       BlockCache cache,
       Partitioner partitioner,
@@ -92,6 +106,12 @@ public final class SSTable {
     this.cachedBlocks = cache.ofTable(index.blockCount());
     this.partitioner = partitioner;
     this.version = version;
+    this.postings = postings;
+    postings.values().stream()
+        .flatMap(List::stream)
+        .map(PostingSegment::blocks)
+        .filter(Objects::nonNull)
+        .forEach(blocks -> cachedPostings.put(blocks, cache.ofTable(blocks.blockCount())));
   }
 
   /**
@@ -130,6 +150,7 @@ public final class SSTable {
                   sectionLength(footer, FILTER_SECTION),
                   memory),
               SSTableStatistics.read(statistics),
+              readPostings(path, file, footer, memory),
               level,
               cache,
               partitioner,
@@ -146,9 +167,27 @@ public final class SSTable {
     }
   }
 
-  /** Reads the index, the filter and the statistics again and verifies them. */
+  private static Map<String, List<PostingSegment>> readPostings(
+      Path path, StoredFile file, byte[] footer, NativeMemory memory) throws IOException {
+    if (version(footer) < SSTableFormat.VERSION_WITH_POSTINGS) {
+      return Map.of();
+    }
+    long position = sectionPosition(footer, INDEX_SECTION) + sectionLength(footer, INDEX_SECTION);
+    long length = file.size() - footer.length - position;
+    byte[] directories =
+        StoredBlock.read(path, file, position, Math.clamp(length, 0, Integer.MAX_VALUE));
+    return PostingSegment.read(path, directories, memory);
+  }
+
+  /** Reads everything but the data blocks again, and verifies it. */
   public void verifySections() throws IOException {
     open(files, path, number, level, cache, partitioner).release();
+    for (SSTableIndex blocks : cachedPostings.keySet()) {
+      BlockStretch stored = new BlockStretch(path, file, blocks, bytes -> {});
+      for (int block = 0; block < blocks.blockCount(); block++) {
+        stored.content(block);
+      }
+    }
   }
 
   private static void checkFooter(Path path, byte[] footer) throws IOException {
@@ -162,7 +201,7 @@ public final class SSTable {
       throw new CorruptFileException(path, "checksum of the footer is wrong");
     }
     int version = version(footer);
-    if (version < 1 || version > SSTableFormat.VERSION) {
+    if (version < 1 || version > SSTableFormat.VERSION_WITH_POSTINGS) {
       throw new IOException(path + " has SSTable version " + version + ", not supported");
     }
   }
@@ -216,7 +255,9 @@ public final class SSTable {
 
   /** The memory of the index and the filter. */
   public long indexBytes() {
-    return index.memoryBytes() + filter.memoryBytes();
+    return index.memoryBytes()
+        + filter.memoryBytes()
+        + cachedPostings.keySet().stream().mapToLong(SSTableIndex::memoryBytes).sum();
   }
 
   public int level() {
@@ -248,7 +289,7 @@ public final class SSTable {
 
   /** Returns whether a new file would have the same format and settings. */
   public boolean isWrittenAs(SSTableSettings settings) {
-    return version == SSTableFormat.VERSION && settings.equals(statistics.written());
+    return version >= SSTableFormat.VERSION && settings.equals(statistics.written());
   }
 
   /** Returns whether the file is unencrypted although new files are encrypted. */
@@ -337,21 +378,86 @@ public final class SSTable {
   private EntryCursor cursor(BlockBuffers buffers, boolean waits) {
     return new SSTableCursor(
         index,
-        new Blocks(buffers, waits),
+        new Blocks(index, cachedBlocks, buffers, waits),
         partitioner,
         buffers.next(),
         statistics.maxTimestampMicros());
   }
 
-  /** The blocks for a cursor. */
+  /** Returns the signatures of the secondary indexes that the file has. */
+  public Set<String> indexes() {
+    return Collections.unmodifiableSet(postings.keySet());
+  }
+
+  /**
+   * Returns the work of a search for one term, as the number of seeks. Returns {@link
+   * Integer#MAX_VALUE} for all other searches, whose work is not known before.
+   */
+  public int seeks(CandidateSearch search) {
+    List<PostingSegment> segments = postings.get(search.index().signature());
+    if (segments == null || !search.terms().isOneTerm()) {
+      return Integer.MAX_VALUE;
+    }
+    int seeks = 0;
+    for (PostingSegment segment : segments) {
+      if (!segment.isComplete()) {
+        return Integer.MAX_VALUE;
+      }
+      seeks += search.wants(segment.above(), segment.last()) ? 1 : 0;
+    }
+    return seeks;
+  }
+
+  /**
+   * Adds the candidates of this SSTable to a search.
+   *
+   * @param effort the search ends soon after this number of postings and rows
+   * @param waits whether blocks that are not in memory are read from the disk
+   * @throws BlockNotResident if a block is not in memory and {@code waits} is false
+   */
+  public void search(CandidateSearch search, int effort, BlockBuffers buffers, boolean waits)
+      throws IOException {
+    List<PostingSegment> segments = postings.get(search.index().signature());
+    if (segments == null) {
+      search.scan(cursor(buffers, waits), RowKeys.LOWEST, null, effort);
+      return;
+    }
+    ByteWriter buffer = buffers.next();
+    int left = effort;
+    for (PostingSegment segment : segments) {
+      if (!search.wants(segment.above(), segment.last())) {
+        continue;
+      }
+      SSTableIndex blocks = segment.blocks();
+      if (segment.needsScan(search.terms())) {
+        left -= search.scan(cursor(buffers, waits), segment.above(), segment.last(), left);
+      } else if (blocks != null) {
+        BlockCache.OfTable cached = Objects.requireNonNull(cachedPostings.get(blocks));
+        Blocks stored = new Blocks(blocks, cached, buffers, waits);
+        EntryCursor cursor = new SSTableCursor(blocks, stored, partitioner, buffer, Long.MAX_VALUE);
+        left -= search.search(cursor, Integer.MAX_VALUE);
+      }
+      if (left <= 0) {
+        search.endAt(segment.last());
+        return;
+      }
+    }
+  }
+
+  /** The blocks for a cursor: the data blocks, or those of a segment of postings. */
   private final class Blocks implements SSTableCursor.Blocks {
+    private final SSTableIndex index;
+    private final BlockCache.OfTable cachedBlocks;
     private final BlockBuffers buffers;
     private final boolean waits;
 
     /**
      * @param waits whether blocks that are not in memory are read from the disk
      */
-    Blocks(BlockBuffers buffers, boolean waits) {
+    Blocks(
+        SSTableIndex index, BlockCache.OfTable cachedBlocks, BlockBuffers buffers, boolean waits) {
+      this.index = index;
+      this.cachedBlocks = cachedBlocks;
       this.buffers = buffers;
       this.waits = waits;
     }
@@ -397,6 +503,7 @@ public final class SSTable {
     Invariant.check(left >= 0, "references are given back once", left, 0);
     if (left == 0) {
       cachedBlocks.close();
+      cachedPostings.values().forEach(BlockCache.OfTable::close);
       memory.free();
       file.close();
       if (obsolete) {

@@ -4,7 +4,9 @@ package io.quorate.sstable.file;
  * The structure of an SSTable file. {@code docs/sstable-format.md} draws all of it.
  *
  * <pre>
- * File   := data block* | filter block | statistics block | index block | footer
+ * File   := (data block | posting block)* | filter block | statistics block | index block
+ *         | [block with the directories of the postings]              only in version 4
+ *         | footer
  * Footer := filterPosition i64 | filterLength u32 | statisticsPosition i64 | statisticsLength u32
  *         | indexPosition i64 | indexLength u32 | version u16 | reserved u16 (0)
  *         | crc32c u32 over the footer so far | magic u64
@@ -19,6 +21,9 @@ final class SSTableFormat {
    * BlockPacker}), and version 1 has fewer statistics.
    */
   static final int VERSION = 3;
+
+  /** The version of files with secondary indexes. They are the only difference. */
+  static final int VERSION_WITH_POSTINGS = 4;
 
   static final int FOOTER_BYTES = 52;
 

@@ -3,6 +3,7 @@ package io.quorate.sstable.file;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.FileSystem.StoredFile;
 import io.quorate.environment.Invariant;
+import io.quorate.sstable.index.SecondaryIndex;
 import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.Partitioner;
 import io.quorate.sstable.row.RowKeys;
@@ -10,6 +11,7 @@ import io.quorate.sstable.row.StoreKey;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.zip.CRC32C;
@@ -39,6 +41,7 @@ public final class SSTableWriter {
   private final ByteWriter index = new ByteWriter(4 << 10);
   private final StatisticsCollector statistics = new StatisticsCollector();
   private final BloomFilter.Builder filter = new BloomFilter.Builder();
+  private final List<PostingsWriter> postings = new ArrayList<>();
   private long writtenBytes;
   private int blockCount;
 
@@ -69,6 +72,25 @@ public final class SSTableWriter {
     this.file = files.open(temporary, FileSystem.Mode.CREATE);
     block.clear();
     index.putInt(0);
+  }
+
+  /**
+   * Adds a secondary index to the file. Called before the first entry is added.
+   *
+   * @param memoryBytes the memory in which its postings are sorted
+   */
+  public void addIndex(SecondaryIndex secondary, long memoryBytes) {
+    postings.add(new PostingsWriter(secondary, memoryBytes, this::appendPostings));
+  }
+
+  private void appendPostings(ByteWriter content, ByteWriter positions) throws IOException {
+    if (blockCount == 0) {
+      endBlock(); // a file begins with a data block; see BlockSearch
+    }
+    appendBlock(content, settings.compression(), positions);
+    if (waiting.length() >= WRITE_BYTES) {
+      writeWaiting();
+    }
   }
 
   boolean isEmpty() {
@@ -109,6 +131,9 @@ public final class SSTableWriter {
     block.add(step, hasPartitionersToken, value, valueOffset, valueLength);
     if (block.sizeBytes() >= settings.blockBytes()) {
       endBlock();
+    }
+    for (int i = 0; i < postings.size() && keyLength > step.partitionLength; i++) {
+      postings.get(i).addRow(key, keyOffset, keyLength, value, valueOffset, valueLength);
     }
   }
 
@@ -161,13 +186,23 @@ public final class SSTableWriter {
   }
 
   private void writeTail(BloomFilter built, SSTableStatistics written) throws IOException {
+    ByteWriter directories = new ByteWriter(256);
+    for (PostingsWriter ofIndex : postings) {
+      ofIndex.finish(directories);
+    }
     ByteWriter footer = new ByteWriter(SSTableFormat.FOOTER_BYTES);
     appendFilter(built, footer);
     ByteWriter content = new ByteWriter(4 << 10);
     written.write(content);
     appendBlock(content, Compression.NONE, footer);
     appendBlock(index, settings.compression(), footer);
-    footer.putShort(SSTableFormat.VERSION);
+    if (postings.isEmpty()) {
+      footer.putShort(SSTableFormat.VERSION);
+    } else {
+      StoredBlock.append(
+          waiting, directories.bytes(), directories.length(), settings.compression());
+      footer.putShort(SSTableFormat.VERSION_WITH_POSTINGS);
+    }
     footer.putShort(0);
     CRC32C crc = new CRC32C();
     crc.update(footer.bytes(), 0, footer.length());
@@ -195,9 +230,10 @@ public final class SSTableWriter {
     footer.putInt(contentLength + StoredBlock.TRAILER_BYTES);
   }
 
-  private void appendBlock(ByteWriter content, Compression compression, ByteWriter footer) {
-    footer.putLong(writtenBytes + waiting.length());
-    footer.putInt(StoredBlock.append(waiting, content.bytes(), content.length(), compression));
+  /** Appends a block, and writes its position and its length to {@code positions}. */
+  private void appendBlock(ByteWriter content, Compression compression, ByteWriter positions) {
+    positions.putLong(writtenBytes + waiting.length());
+    positions.putInt(StoredBlock.append(waiting, content.bytes(), content.length(), compression));
   }
 
   private Path directory() {

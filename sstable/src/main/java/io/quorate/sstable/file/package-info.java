@@ -13,6 +13,8 @@
  *       BlockCursor} searches in it.
  *   <li>{@code SSTableScan}: reads a whole SSTable from its start, for compaction. It bypasses the
  *       cache and reads many blocks at once.
+ *   <li>{@code PostingsWriter}: writes a secondary index into the same file, as {@code
+ *       PostingSegment}s.
  *   <li>{@link io.quorate.sstable.file.SalvagedTable}: the readable blocks of a damaged file.
  *       {@code BlockSearch} finds them when the index is lost.
  * </ul>

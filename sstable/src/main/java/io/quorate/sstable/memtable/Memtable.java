@@ -1,6 +1,8 @@
 package io.quorate.sstable.memtable;
 
 import io.quorate.environment.Invariant;
+import io.quorate.sstable.index.CandidateSearch;
+import io.quorate.sstable.index.SecondaryIndex;
 import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.Deletion;
 import io.quorate.sstable.row.EntryCursor;
@@ -13,10 +15,13 @@ import io.quorate.sstable.row.PartitionMerger;
 import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.RangeTombstone;
 import io.quorate.sstable.row.RowCursor;
+import io.quorate.sstable.row.RowKeys;
 import io.quorate.sstable.row.RowMerger;
 import io.quorate.sstable.row.RowReader;
 import io.quorate.sstable.row.StoreKey;
+import java.io.IOException;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +48,17 @@ public final class Memtable {
   private long minTimestampMicros = Long.MAX_VALUE;
   private boolean frozen;
 
+  private final Postings[] postings;
+
+  /** Creates a memtable without secondary indexes. */
+  public Memtable() {
+    this(List.of());
+  }
+
+  public Memtable(List<SecondaryIndex> indexes) {
+    this.postings = indexes.stream().map(Postings::new).toArray(Postings[]::new);
+  }
+
   /** Notes that an update is in this segment of the commit log or in a later one. */
   public void noteSegment(long segmentId) {
     firstSegmentId = Math.min(firstSegmentId, segmentId);
@@ -56,6 +72,9 @@ public final class Memtable {
     StoreKey.writePartition(
         key, mutation.token(), bytes, mutation.keyOffset(), mutation.keyLength());
     int partitionLength = key.length();
+    for (Postings ofIndex : postings) {
+      ofIndex.beginUpdate();
+    }
     // A new reader is cheaper than a reused one, whose references the collector has to track.
     FragmentReader fragment = new FragmentReader();
     fragment.reset(bytes, mutation.fragmentOffset(), mutation.fragmentLength());
@@ -75,6 +94,9 @@ public final class Memtable {
 
   private void putRow(byte[] body, int offset, int length) {
     noteTimestamps(body, offset, length);
+    for (Postings ofIndex : postings) {
+      ofIndex.addRow(key.bytes(), 0, key.length(), body, offset, length);
+    }
     int entry = tree.findOrAdd(key.bytes(), key.length(), body, offset, length);
     if (tree.added) {
       return;
@@ -198,6 +220,22 @@ public final class Memtable {
     return tree.scanCursor();
   }
 
+  /**
+   * Adds the candidates of this memtable to a search.
+   *
+   * @param effort the most postings, and the most rows, that are read
+   */
+  public void search(CandidateSearch search, int effort) throws IOException {
+    for (Postings ofIndex : postings) {
+      if (ofIndex.index().signature().equals(search.index().signature())
+          && ofIndex.isComplete()
+          && search.search(ofIndex.cursor(), effort) < effort) {
+        return;
+      }
+    }
+    search.scan(cursor(), RowKeys.LOWEST, null, effort);
+  }
+
   public void freeze() {
     frozen = true;
   }
@@ -207,7 +245,11 @@ public final class Memtable {
   }
 
   public long memoryBytes() {
-    return entries.memoryBytes() + tree.memoryBytes();
+    long bytes = entries.memoryBytes() + tree.memoryBytes();
+    for (Postings ofIndex : postings) {
+      bytes += ofIndex.memoryBytes();
+    }
+    return bytes;
   }
 
   /** Returns whether any partition has a deletion or range tombstones. */

@@ -15,6 +15,9 @@ import java.util.Arrays;
  * with the same token, the one with the shorter key comes first.
  */
 public final class StoreKey {
+  /** The offset of the partition key. */
+  public static final int KEY_OFFSET = Long.BYTES + Short.BYTES;
+
   private StoreKey() {}
 
   public static void writePartition(
@@ -25,7 +28,7 @@ public final class StoreKey {
   }
 
   public static byte[] partition(long token, byte[] key) {
-    ByteWriter out = new ByteWriter(10 + key.length);
+    ByteWriter out = new ByteWriter(KEY_OFFSET + key.length);
     writePartition(out, token, key, 0, key.length);
     return out.bytes; // exactly filled
   }
@@ -42,7 +45,7 @@ public final class StoreKey {
   }
 
   public static int partitionLength(byte[] bytes, int offset) {
-    return 10 + ByteReader.unsignedShortAt(bytes, offset + 8);
+    return KEY_OFFSET + ByteReader.unsignedShortAt(bytes, offset + 8);
   }
 
   public static boolean isHead(byte[] bytes, int offset, int length) {

@@ -1,0 +1,147 @@
+package io.quorate.sstable.file;
+
+import io.quorate.sstable.index.SecondaryIndex;
+import io.quorate.sstable.memtable.Postings;
+import io.quorate.sstable.row.ByteWriter;
+import io.quorate.sstable.row.EntryCursor;
+import io.quorate.sstable.row.RowKeys;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+/**
+ * Writes the postings of one index into the SSTable that has their rows. Rows arrive in the order
+ * of their keys, but postings are stored in the order of their terms. So they are sorted in memory,
+ * and written as a <em>segment</em> each time that the memory is full. Each segment belongs to a
+ * range of keys.
+ *
+ * <pre>
+ * Directory := signatureLength uvarint | signature | segmentCount u32 | segment*
+ * Segment   := lastLength uvarint | its last candidate | isComplete u8
+ *            | indexLength uvarint | {@link SSTableIndex} of its blocks, empty without postings
+ * </pre>
+ *
+ * <p>The blocks have the searchable form that {@link BlockUnpacker} draws. Not thread-safe.
+ */
+final class PostingsWriter {
+  private static final int BLOCK_BYTES = 4 << 10;
+
+  /** The file. */
+  interface Blocks {
+    /** Appends a block, and writes its position i64 and stored length u32 to {@code index}. */
+    void append(ByteWriter content, ByteWriter index) throws IOException;
+  }
+
+  private final Blocks file;
+  private final long segmentBytes;
+  private final ByteWriter segments = new ByteWriter(256);
+  private int segmentCount;
+  private Postings postings;
+
+  private final ByteWriter block = new ByteWriter(2 * BLOCK_BYTES);
+  private final ByteWriter restarts = new ByteWriter(64);
+  private final ByteWriter lastKey = new ByteWriter(64);
+  private int blockEntries;
+
+  /**
+   * @param segmentBytes the memory for sorting
+   */
+  PostingsWriter(SecondaryIndex index, long segmentBytes, Blocks file) {
+    this.file = file;
+    this.segmentBytes = segmentBytes;
+    this.postings = new Postings(index);
+  }
+
+  /** Adds the next row. */
+  void addRow(byte[] key, int keyOffset, int keyLength, byte[] body, int offset, int length)
+      throws IOException {
+    postings.beginUpdate();
+    postings.addRow(key, keyOffset, keyLength, body, offset, length);
+    if (postings.memoryBytes() >= segmentBytes || !postings.isComplete()) {
+      endSegment();
+    }
+  }
+
+  private void endSegment() throws IOException {
+    byte[] last = postings.lastCandidate();
+    if (last.length == 0) {
+      return;
+    }
+    ByteWriter index = new ByteWriter(256);
+    if (postings.isComplete()) {
+      writeBlocks(postings.scanCursor(), index);
+    }
+    segments.putLengthPrefixed(last, 0, last.length);
+    segments.putByte(postings.isComplete() ? 1 : 0);
+    segments.putLengthPrefixed(index.bytes(), 0, index.length());
+    segmentCount++;
+    postings = new Postings(postings.index());
+  }
+
+  private void writeBlocks(EntryCursor sorted, ByteWriter index) throws IOException {
+    if (!sorted.seekAtOrAfter(RowKeys.LOWEST, 0)) {
+      return;
+    }
+    index.putInt(0);
+    int blockCount = 1;
+    lastKey.clear();
+    do {
+      int shared = sharedWithLast(sorted);
+      if (block.length() >= BLOCK_BYTES) {
+        endBlock(index, sorted.keyBytes(), sorted.keyOffset(), shared + 1);
+        blockCount++;
+      }
+      addEntry(sorted, shared);
+    } while (sorted.next());
+    lastKey.putByte(0);
+    endBlock(index, lastKey.bytes(), 0, lastKey.length());
+    index.setInt(0, blockCount);
+  }
+
+  private int sharedWithLast(EntryCursor posting) {
+    int start = posting.keyOffset();
+    return Arrays.mismatch(
+        lastKey.bytes(),
+        0,
+        lastKey.length(),
+        posting.keyBytes(),
+        start,
+        start + posting.keyLength());
+  }
+
+  private void addEntry(EntryCursor posting, int sharedWithLast) {
+    int shared = sharedWithLast;
+    if (BlockUnpacker.isRestart(blockEntries++)) {
+      restarts.putInt(block.length());
+      shared = 0;
+    }
+    int rest = posting.keyLength() - shared;
+    block.putUvarint(shared);
+    block.putUvarint(rest);
+    block.putUvarint(posting.valueLength());
+    block.put(posting.keyBytes(), posting.keyOffset() + shared, rest);
+    block.put(posting.valueBytes(), posting.valueOffset(), posting.valueLength());
+    lastKey.setLength(shared);
+    lastKey.put(posting.keyBytes(), posting.keyOffset() + shared, rest);
+  }
+
+  private void endBlock(ByteWriter index, byte[] divider, int offset, int length)
+      throws IOException {
+    block.put(restarts.bytes(), 0, restarts.length());
+    block.putInt(restarts.length() / Integer.BYTES);
+    file.append(block, index);
+    index.putLengthPrefixed(divider, offset, length);
+    block.clear();
+    restarts.clear();
+    blockEntries = 0;
+  }
+
+  /** Writes the last segment to the file, and appends the directory of all segments. */
+  void finish(ByteWriter directory) throws IOException {
+    endSegment();
+    byte[] signature = postings.index().signature().getBytes(StandardCharsets.UTF_8);
+    directory.putLengthPrefixed(signature, 0, signature.length);
+    directory.putInt(segmentCount);
+    directory.put(segments.bytes(), 0, segments.length());
+  }
+}

@@ -1,0 +1,35 @@
+package io.quorate.sstable.index;
+
+import io.quorate.sstable.row.RowReader;
+import io.quorate.sstable.row.StoreKey;
+
+/** The rule by which an index computes the terms of a row. Safe for concurrent use. */
+public interface SecondaryIndex {
+  /**
+   * Returns the text by which SSTables and searches name the index. Two indexes with the same
+   * signature must compute the same terms, also in later releases.
+   */
+  String signature();
+
+  /**
+   * Returns whether a term stands for a whole partition. This is so for static columns and for
+   * parts of the partition key. Only the first row of a partition may have terms that the other
+   * rows lack.
+   */
+  boolean isOfPartitions();
+
+  /**
+   * Computes the terms of one version of a row. Deleted values have none. Does not throw, whatever
+   * the values are.
+   *
+   * @param key holds the {@link StoreKey} of the row
+   * @param row positioned before its first cell
+   */
+  void terms(byte[] key, int keyOffset, int keyLength, RowReader row, Terms out);
+
+  /** Receives terms. */
+  interface Terms {
+    /** Adds a term. No term of an index may be a prefix of another one. */
+    void add(byte[] bytes, int offset, int length);
+  }
+}

@@ -1,0 +1,89 @@
+package io.quorate.sstable.memtable;
+
+import io.quorate.sstable.index.PostingKeys;
+import io.quorate.sstable.index.SecondaryIndex;
+import io.quorate.sstable.row.ByteWriter;
+import io.quorate.sstable.row.EntryCursor;
+import io.quorate.sstable.row.RowReader;
+
+/**
+ * The postings of one index in memory, sorted: those of a memtable, or of a part of an SSTable that
+ * is being written. Not thread-safe while rows are added.
+ */
+public final class Postings {
+  /**
+   * The most memory for the postings of one update. Each posting repeats the key of its row, so a
+   * large collection under a long key could otherwise take gigabytes.
+   */
+  private static final int MAX_UPDATE_BYTES = 8 << 20;
+
+  private final SecondaryIndex index;
+  private final Entries entries = new Entries();
+  private final EntryTree tree = new EntryTree(entries);
+  private final ByteWriter candidate = new ByteWriter(64);
+  private final ByteWriter posting = new ByteWriter(64);
+  private final byte[] termLength = new byte[1];
+  private final SecondaryIndex.Terms adder = this::addTerm;
+  private long mostBytes;
+  private boolean isComplete = true;
+
+  public Postings(SecondaryIndex index) {
+    this.index = index;
+  }
+
+  public SecondaryIndex index() {
+    return index;
+  }
+
+  /** Begins an update. Called before its rows are added. */
+  public void beginUpdate() {
+    mostBytes = memoryBytes() + MAX_UPDATE_BYTES;
+  }
+
+  /** Adds the postings of one version of a row. */
+  public void addRow(
+      byte[] key, int keyOffset, int keyLength, byte[] body, int bodyOffset, int bodyLength) {
+    candidate.clear();
+    PostingKeys.writeCandidate(index, key, keyOffset, keyLength, candidate);
+    if (isComplete) {
+      RowReader row = new RowReader().reset(body, bodyOffset, bodyLength);
+      index.terms(key, keyOffset, keyLength, row, adder);
+    }
+  }
+
+  private void addTerm(byte[] term, int offset, int length) {
+    isComplete &= memoryBytes() <= mostBytes;
+    if (isComplete) {
+      int stored = Math.min(length, PostingKeys.MAX_TERM_BYTES);
+      termLength[0] = (byte) stored;
+      posting.clear();
+      posting.put(term, offset, stored);
+      posting.put(candidate.bytes(), 0, candidate.length());
+      tree.findOrAdd(posting.bytes(), posting.length(), termLength, 0, 1);
+    }
+  }
+
+  /** Returns false if postings were left out, because an update had too many. */
+  public boolean isComplete() {
+    return isComplete;
+  }
+
+  /** Returns the candidate that stands for the last added row; empty before the first one. */
+  public byte[] lastCandidate() {
+    return candidate.toBytes();
+  }
+
+  /** A cursor over the postings in order. Valid until the next row is added. */
+  public EntryCursor cursor() {
+    return tree.cursor();
+  }
+
+  /** Like {@link #cursor}, but faster when all postings are read. */
+  public EntryCursor scanCursor() {
+    return tree.scanCursor();
+  }
+
+  public long memoryBytes() {
+    return tree.entryCount() == 0 ? 0 : entries.memoryBytes() + tree.memoryBytes();
+  }
+}
