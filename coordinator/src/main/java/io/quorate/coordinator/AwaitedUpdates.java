@@ -14,5 +14,10 @@ enum AwaitedUpdates {
   /** Updates at LOCAL_SERIAL: only the replicas of this data centre decide on them. */
   OF_DATACENTER,
   /** Updates at SERIAL, too. */
-  ALL
+  ALL;
+
+  /** Returns the updates that this read or another one waits for. */
+  AwaitedUpdates or(AwaitedUpdates other) {
+    return compareTo(other) >= 0 ? this : other;
+  }
 }

@@ -2,7 +2,9 @@ package io.quorate.coordinator;
 
 import io.quorate.coordinator.metadata.NodeInfo;
 import io.quorate.coordinator.tracing.Trace;
+import io.quorate.sstable.IndexCommand;
 import io.quorate.sstable.ReadObserver;
+import io.quorate.sstable.index.Candidates;
 import io.quorate.sstable.row.ReadResult;
 import org.jspecify.annotations.Nullable;
 
@@ -86,6 +88,25 @@ final class CoordinationTrace implements ReadObserver {
               + ", "
               + rows.sizeBytes()
               + " bytes");
+    }
+  }
+
+  void asksIndex(NodeInfo replica, IndexCommand search) {
+    if (trace != null) {
+      trace.add(
+          "asking "
+              + replica.internode()
+              + " to search its index for tokens from "
+              + search.from().token()
+              + " to "
+              + search.lastToken());
+    }
+  }
+
+  void sentCandidates(NodeInfo replica, Candidates candidates) {
+    if (trace != null) {
+      trace.add(
+          replica.internode() + " has found " + count(candidates.positions().size(), "candidate"));
     }
   }
 

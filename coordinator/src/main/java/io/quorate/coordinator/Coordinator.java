@@ -1,5 +1,7 @@
 package io.quorate.coordinator;
 
+import io.quorate.coordinator.index.ColumnIndex;
+import io.quorate.coordinator.index.IndexCondition;
 import io.quorate.coordinator.metadata.ChangeOutcome;
 import io.quorate.coordinator.metadata.ClusterMetadata;
 import io.quorate.coordinator.metadata.MetadataChange;
@@ -125,6 +127,23 @@ public interface Coordinator {
       ConsistencyLevel level,
       long deadlineNanos,
       Answer<RangeRows, RequestFailure> answer);
+
+  /**
+   * Reads the rows of a range that may meet some conditions, in token order. The result has all
+   * rows that meet them, and possibly others: the caller checks each row.
+   *
+   * @param read has no limit per partition
+   * @param conditions at least one; those that probably match few rows come first
+   */
+  void readIndexed(
+      RangeRead read,
+      List<IndexCondition> conditions,
+      ConsistencyLevel level,
+      long deadlineNanos,
+      Answer<RangeRows, RequestFailure> answer);
+
+  /** Returns whether all SSTables of a table on this node have an index. */
+  boolean isBuilt(TableMetadata table, ColumnIndex index);
 
   /** Removes all rows of a table on all nodes, all of which must be alive. */
   void truncate(TableMetadata table, long deadlineNanos, Answer<Done, RequestFailure> answer);

@@ -8,11 +8,13 @@ import io.quorate.environment.Done;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
+import io.quorate.sstable.IndexCommand;
 import io.quorate.sstable.RangeCommand;
 import io.quorate.sstable.RangePage;
 import io.quorate.sstable.ReadCommand;
 import io.quorate.sstable.ReadFailure;
 import io.quorate.sstable.StorageEngine;
+import io.quorate.sstable.index.Candidates;
 import io.quorate.sstable.row.ApplyOutcome;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.Purge;
@@ -306,6 +308,65 @@ public final class LocalReplica {
     Answer<RangeRows, Refusal> back =
         new Back<>(shards.currentOrFirst(), answer, RangeRows::sizeBytes);
     new RangeWalk(command, updates, back).read();
+  }
+
+  /**
+   * Searches a secondary index in any part of the ring, shard by shard, once the rows have the
+   * conditional updates that this node has accepted.
+   */
+  void search(IndexRequest request, Answer<Candidates, Refusal> answer) {
+    Answer<Candidates, Refusal> back = new Back<>(shards.currentOrFirst(), answer, found -> 0);
+    new IndexWalk(request, back).search();
+  }
+
+  private final class IndexWalk implements Answer<Candidates, ReadFailure> {
+    private final AwaitedUpdates updates;
+    private final Answer<Candidates, Refusal> answer;
+    private final List<RangePosition> found = new ArrayList<>();
+    private IndexCommand rest;
+
+    IndexWalk(IndexRequest request, Answer<Candidates, Refusal> answer) {
+      this.updates = request.updates();
+      this.answer = answer;
+      this.rest = request.command();
+    }
+
+    void search() {
+      Runnable search = () -> engine.search(rest, this);
+      long first = rest.from().token();
+      AwaitedRange awaited = new AwaitedRange(updates, rest.tableId(), first, lastTokenOfShard());
+      shards
+          .owner(first)
+          .execute(
+              updates == AwaitedUpdates.NONE
+                  ? search
+                  : () -> registers.await(awaited, answer, search));
+    }
+
+    private long lastTokenOfShard() {
+      Shard owner = shards.owner(rest.from().token());
+      return Math.min(rest.lastToken(), engine.lastToken(owner.index()));
+    }
+
+    @Override
+    public void succeeded(Candidates ofShard) {
+      found.addAll(ofShard.positions());
+      long last = lastTokenOfShard();
+      int left = rest.limit() - ofShard.positions().size();
+      if (ofShard.reached() != null || last == rest.lastToken()) {
+        answer.succeeded(new Candidates(found, ofShard.reached()));
+      } else if (left == 0) {
+        answer.succeeded(new Candidates(found, RangePosition.startOf(last + 1)));
+      } else {
+        rest = rest.within(RangePosition.startOf(last + 1), rest.lastToken(), left);
+        search();
+      }
+    }
+
+    @Override
+    public void failed(ReadFailure failure) {
+      answer.failed(new Refusal(failure.message()));
+    }
   }
 
   private final class RangeWalk implements Answer<RangePage, ReadFailure> {

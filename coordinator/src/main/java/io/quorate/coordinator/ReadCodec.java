@@ -104,7 +104,7 @@ final class ReadCodec {
   }
 
   /** Rejects wrong tokens, which would break the order of rows on disk. */
-  private static void checkToken(long claimed, long token) {
+  static void checkToken(long claimed, long token) {
     if (claimed != token) {
       throw new IllegalArgumentException(
           "token " + claimed + " does not match its key, which has token " + token);
@@ -165,7 +165,7 @@ final class ReadCodec {
     }
   }
 
-  private static int flags(AwaitedUpdates updates) {
+  static int flags(AwaitedUpdates updates) {
     return switch (updates) {
       case NONE -> 0;
       case ALL -> AWAITS_UPDATES;
@@ -174,7 +174,7 @@ final class ReadCodec {
   }
 
   /** Reads the flags of the limits that follow. */
-  private static AwaitedUpdates updates(ByteBuf in) {
+  static AwaitedUpdates updates(ByteBuf in) {
     int flags = in.getByte(in.readerIndex());
     if ((flags & AWAITS_UPDATES) == 0) {
       return AwaitedUpdates.NONE;

@@ -14,10 +14,12 @@ import io.quorate.environment.Done;
 import io.quorate.environment.Endpoint;
 import io.quorate.sstable.RangeCommand;
 import io.quorate.sstable.ReadCommand;
+import io.quorate.sstable.index.Candidates;
 import io.quorate.sstable.row.Digest;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.row.TokenRange;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -89,6 +91,10 @@ public final class ReplicaService {
                 read);
           }
         });
+    internode.onRequest(
+        Verb.SEARCH_INDEX,
+        IndexRequest::read,
+        (from, epoch, deadline, request, reply) -> search(epoch, deadline, request, reply));
     // Applying an epoch includes its effects, such as truncating tables.
     internode.onRequest(
         Verb.ADOPTED,
@@ -216,6 +222,23 @@ public final class ReplicaService {
         () -> local.read(command, read.updates(), new Rows(reply, digest)));
   }
 
+  private void search(long epoch, long deadline, IndexRequest request, Reply reply) {
+    UUID table = request.command().tableId();
+    Runnable search =
+        () -> {
+          boolean isCurrent = epoch == ring.metadata().epoch();
+          for (TokenRange range : isCurrent ? List.<TokenRange>of() : request.owned()) {
+            Asked asked =
+                new Asked(table, range.first(), range.last(), epoch, deadline, READ_BYTES);
+            if (!isOwnedElseRefuse(asked, reply)) {
+              return;
+            }
+          }
+          local.search(request, new Found(reply));
+        };
+    whenApplied(epoch, deadline, READ_BYTES, reply, search);
+  }
+
   /**
    * The tokens of a request, and the epoch of the metadata with which it was planned.
    *
@@ -241,10 +264,14 @@ public final class ReplicaService {
         asked.deadlineNanos(),
         asked.sizeBytes(),
         reply,
-        () -> runIfOwned(asked, reply, request));
+        () -> {
+          if (isOwnedElseRefuse(asked, reply)) {
+            request.run();
+          }
+        });
   }
 
-  private void runIfOwned(Asked asked, Reply reply, Runnable request) {
+  private boolean isOwnedElseRefuse(Asked asked, Reply reply) {
     ClusterMetadata metadata = ring.metadata();
     TableMetadata table =
         asked.table().equals(CanaryTable.ID) ? CanaryTable.TABLE : metadata.table(asked.table());
@@ -265,8 +292,9 @@ public final class ReplicaService {
               + "; asked at "
               + asked.epoch());
     } else {
-      request.run();
+      return true;
     }
+    return false;
   }
 
   /**
@@ -362,6 +390,20 @@ public final class ReplicaService {
         ReadCodec.writeResult(response, result);
         reply.send(response);
       }
+    }
+
+    @Override
+    public void failed(Refusal refusal) {
+      reply.failed(refusal.why());
+    }
+  }
+
+  private record Found(Reply reply) implements Answer<Candidates, Refusal> {
+    @Override
+    public void succeeded(Candidates candidates) {
+      ByteBuf response = reply.begin(Status.OK, 256);
+      IndexRequest.writeCandidates(response, candidates);
+      reply.send(response);
     }
 
     @Override

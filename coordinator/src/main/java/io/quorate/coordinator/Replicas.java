@@ -12,6 +12,7 @@ import io.quorate.environment.Clock;
 import io.quorate.environment.Done;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.sstable.ReadCommand;
+import io.quorate.sstable.index.Candidates;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.ReadResult;
 import java.util.UUID;
@@ -189,6 +190,10 @@ final class Replicas {
             read.sinceMicros()),
         updates,
         answer);
+  }
+
+  void searchLocally(IndexRequest request, Answer<Candidates, Refusal> answer) {
+    local.search(request, answer);
   }
 
   /**

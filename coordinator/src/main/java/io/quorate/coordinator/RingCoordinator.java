@@ -1,5 +1,7 @@
 package io.quorate.coordinator;
 
+import io.quorate.coordinator.index.ColumnIndex;
+import io.quorate.coordinator.index.IndexCondition;
 import io.quorate.coordinator.metadata.ChangeOutcome;
 import io.quorate.coordinator.metadata.ClusterMetadata;
 import io.quorate.coordinator.metadata.MetadataChange;
@@ -17,6 +19,8 @@ import io.quorate.protocol.CausalContext;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.WriteType;
+import io.quorate.sstable.IndexCommand;
+import io.quorate.sstable.index.Candidates;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.ReadResult;
 import java.util.List;
@@ -568,6 +572,41 @@ public final class RingCoordinator implements Coordinator {
         answer,
         (metadata, planned) ->
             RangeCoordination.start(replicas, metadata, read, level, deadlineNanos, planned));
+  }
+
+  @Override
+  public void readIndexed(
+      RangeRead range,
+      List<IndexCondition> conditions,
+      ConsistencyLevel level,
+      long deadlineNanos,
+      Answer<RangeRows, RequestFailure> answer) {
+    String keyspace = range.table().keyspace();
+    IndexedRead.Requests requests =
+        new IndexedRead.Requests() {
+          @Override
+          public void lookUp(IndexCommand command, Answer<Candidates, RequestFailure> found) {
+            Replanning.start(
+                ring,
+                internode,
+                deadlineNanos,
+                found,
+                (metadata, planned) ->
+                    IndexLookup.start(
+                        replicas, metadata, keyspace, command, level, deadlineNanos, planned));
+          }
+
+          @Override
+          public void read(PartitionRead read, Answer<ReadResult, RequestFailure> rows) {
+            RingCoordinator.this.read(read, level, deadlineNanos, rows);
+          }
+        };
+    new IndexedRead(requests, replicas.memory(), range, conditions, answer).start();
+  }
+
+  @Override
+  public boolean isBuilt(TableMetadata table, ColumnIndex index) {
+    return local.engine().isIndexBuilt(table.id(), index.signature());
   }
 
   /**

@@ -24,7 +24,8 @@ public enum Verb {
   ADOPTED(20),
   CLOCK(21),
   FIGURES(22),
-  CANARY(23); // an earlier build has used 24
+  CANARY(23), // an earlier build has used 24
+  SEARCH_INDEX(25);
 
   private static final @Nullable Verb[] BY_CODE = new Verb[64];
 

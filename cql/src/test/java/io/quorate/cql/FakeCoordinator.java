@@ -5,6 +5,8 @@ import io.quorate.coordinator.PartitionRead;
 import io.quorate.coordinator.RangeRead;
 import io.quorate.coordinator.RequestFailure;
 import io.quorate.coordinator.SerialStatement;
+import io.quorate.coordinator.index.ColumnIndex;
+import io.quorate.coordinator.index.IndexCondition;
 import io.quorate.coordinator.metadata.ChangeOutcome;
 import io.quorate.coordinator.metadata.ClusterMetadata;
 import io.quorate.coordinator.metadata.Feature;
@@ -402,6 +404,22 @@ final class FakeCoordinator implements Coordinator {
         false,
         limits.liveRows(),
         limits.nowSeconds());
+  }
+
+  /** Every row is a candidate. */
+  @Override
+  public void readIndexed(
+      RangeRead read,
+      List<IndexCondition> conditions,
+      ConsistencyLevel level,
+      long deadlineNanos,
+      Answer<RangeRows, RequestFailure> answer) {
+    readRange(read, level, deadlineNanos, answer);
+  }
+
+  @Override
+  public boolean isBuilt(TableMetadata table, ColumnIndex index) {
+    return true;
   }
 
   @Override

@@ -462,7 +462,9 @@ public final class ClusterMetadata {
       case MetadataChange.CreateTable create -> createTable(create);
       case MetadataChange.AlterTable alter -> {
         KeyspaceMetadata keyspace = keyspaces.get(alter.after().keyspace());
-        yield keyspace == null || !alter.before().equals(keyspace.table(alter.before().name()))
+        yield keyspace == null
+                || !alter.before().equals(keyspace.table(alter.before().name()))
+                || !acceptsIndexes(keyspace, alter.after())
             ? new ChangeOutcome.Conflict()
             : schemaWith(keyspace.with(alter.after()));
       }
@@ -762,7 +764,20 @@ public final class ClusterMetadata {
         }
       }
     }
-    return schemaWith(keyspace.with(table));
+    return acceptsIndexes(keyspace, table)
+        ? schemaWith(keyspace.with(table))
+        : new ChangeOutcome.Conflict();
+  }
+
+  /** Returns whether all nodes know indexes, and no other table has an index of the same name. */
+  private boolean acceptsIndexes(KeyspaceMetadata keyspace, TableMetadata table) {
+    for (IndexMetadata index : table.indexes()) {
+      TableMetadata owner = keyspace.tableOfIndex(index.name());
+      if (!isKnownToAll(Feature.INDEXES) || (owner != null && !owner.id().equals(table.id()))) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private ChangeOutcome truncate(UUID id) {

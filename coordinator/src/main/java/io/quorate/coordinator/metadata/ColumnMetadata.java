@@ -82,6 +82,11 @@ public record ColumnMetadata(
     return key != null && UserTypes.in(key).stream().anyMatch(UserType::isGrowable);
   }
 
+  /** Returns whether the type contains user types with the key format of early builds. */
+  public boolean hasFixedUserTypes() {
+    return UserTypes.in(type).stream().anyMatch(user -> !user.isGrowable());
+  }
+
   public ColumnMetadata withName(String newName) {
     return new ColumnMetadata(newName, type, kind, position, descending, id, mask);
   }

@@ -71,6 +71,9 @@ public final class Feature {
   /** The metadata contain roles with their permissions, and the masks of columns. */
   public static final String ROLES = "roles";
 
+  /** Tables have secondary indexes, and nodes search them for each other. */
+  public static final String INDEXES = "indexes";
+
   /** The features that this build supports. */
   public static final SortedSet<String> KNOWN =
       Collections.unmodifiableSortedSet(
@@ -91,7 +94,8 @@ public final class Feature {
                   REPAIRS,
                   REPAIR_ROUNDS,
                   ROUNDS_IN_ORDER,
-                  ROLES)));
+                  ROLES,
+                  INDEXES)));
 
   private Feature() {}
 }

@@ -51,6 +51,14 @@ public record KeyspaceMetadata(
     return tables.get(tableName);
   }
 
+  /** Returns the table that has a secondary index; null if there is no such index. */
+  public @Nullable TableMetadata tableOfIndex(String index) {
+    return tables.values().stream()
+        .filter(each -> each.index(index) != null)
+        .findAny()
+        .orElse(null);
+  }
+
   public @Nullable UserType type(String typeName) {
     return types.get(typeName);
   }

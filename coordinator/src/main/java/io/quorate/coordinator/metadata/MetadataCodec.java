@@ -70,6 +70,9 @@ public final class MetadataCodec {
   private static final int SNAPSHOTS_WITH_ROUNDS = 8;
   private static final int SNAPSHOTS_WITH_ROLES = 9;
 
+  /** A bit in a table's next column ID: its secondary indexes follow its options. */
+  private static final int HAS_INDEXES = 1 << 31;
+
   private static final int DESCENDING = 1;
   private static final int MASKED = 2;
 
@@ -676,8 +679,38 @@ public final class MetadataCodec {
       writeColumn(out, dropped.column());
       out.writeLong(dropped.droppedAtMicros());
     }
-    out.writeInt(table.nextColumnId());
+    boolean hasIndexes = !table.indexes().isEmpty();
+    out.writeInt(table.nextColumnId() | (hasIndexes ? HAS_INDEXES : 0));
     OptionsCodec.write(out, table.options());
+    if (hasIndexes) {
+      writeIndexes(out, table.indexes());
+    }
+  }
+
+  private static void writeIndexes(DataOutputStream out, List<IndexMetadata> indexes)
+      throws IOException {
+    out.writeInt(indexes.size());
+    for (IndexMetadata index : indexes) {
+      out.writeUTF(index.name());
+      out.writeInt(index.columnId());
+      out.writeUTF(index.target().name());
+      out.writeUTF(index.className());
+      OptionsCodec.writeMap(out, index.options());
+    }
+  }
+
+  private static List<IndexMetadata> readIndexes(DataInputStream in) throws IOException {
+    List<IndexMetadata> indexes = new ArrayList<>();
+    for (int left = in.readInt(); left > 0; left--) {
+      indexes.add(
+          new IndexMetadata(
+              in.readUTF(),
+              in.readInt(),
+              IndexMetadata.Target.valueOf(in.readUTF()),
+              in.readUTF(),
+              OptionsCodec.readMap(in)));
+    }
+    return indexes;
   }
 
   private static TableMetadata readTable(DataInputStream in) throws IOException {
@@ -694,7 +727,14 @@ public final class MetadataCodec {
     }
     int nextColumnId = in.readInt();
     return new TableMetadata(
-        id, keyspace, name, columns, dropped, nextColumnId, OptionsCodec.read(in));
+        id,
+        keyspace,
+        name,
+        columns,
+        dropped,
+        nextColumnId & ~HAS_INDEXES,
+        OptionsCodec.read(in),
+        (nextColumnId & HAS_INDEXES) == 0 ? List.of() : readIndexes(in));
   }
 
   private static void writeColumn(DataOutputStream out, ColumnMetadata column) throws IOException {

@@ -49,7 +49,7 @@ final class OptionsCodec {
         in.readUTF());
   }
 
-  private static void writeMap(DataOutputStream out, Map<String, String> map) throws IOException {
+  static void writeMap(DataOutputStream out, Map<String, String> map) throws IOException {
     out.writeInt(map.size());
     for (Map.Entry<String, String> entry : map.entrySet()) {
       out.writeUTF(entry.getKey());
@@ -57,7 +57,7 @@ final class OptionsCodec {
     }
   }
 
-  private static Map<String, String> readMap(DataInputStream in) throws IOException {
+  static Map<String, String> readMap(DataInputStream in) throws IOException {
     Map<String, String> map = new TreeMap<>();
     for (int left = in.readInt(); left > 0; left--) {
       map.put(in.readUTF(), in.readUTF());

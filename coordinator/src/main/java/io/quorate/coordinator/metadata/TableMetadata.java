@@ -21,6 +21,7 @@ public final class TableMetadata {
   private final List<DroppedColumn> dropped;
   private final int nextColumnId;
   private final TableOptions options;
+  private final List<IndexMetadata> indexes;
 
   private final List<ColumnMetadata> partitionKey;
   private final List<ColumnMetadata> clustering;
@@ -37,6 +38,18 @@ public final class TableMetadata {
    */
   public record DroppedColumn(ColumnMetadata column, long droppedAtMicros) {}
 
+  /** Creates a table without secondary indexes. */
+  public TableMetadata(
+      UUID id,
+      String keyspace,
+      String name,
+      List<ColumnMetadata> columns,
+      List<DroppedColumn> dropped,
+      int nextColumnId,
+      TableOptions options) {
+    this(id, keyspace, name, columns, dropped, nextColumnId, options, List.of());
+  }
+
   /**
    * @param columns in any order; {@link #columns} returns them in the order of {@code SELECT *}
    * @param nextColumnId greater than the ID of every column that the table has ever had
@@ -48,13 +61,15 @@ public final class TableMetadata {
       List<ColumnMetadata> columns,
       List<DroppedColumn> dropped,
       int nextColumnId,
-      TableOptions options) {
+      TableOptions options,
+      List<IndexMetadata> indexes) {
     this.id = id;
     this.keyspace = keyspace;
     this.name = name;
     this.dropped = List.copyOf(dropped);
     this.nextColumnId = nextColumnId;
     this.options = options;
+    this.indexes = indexes.stream().sorted(Comparator.comparing(IndexMetadata::name)).toList();
     this.partitionKey = ofKind(columns, Kind.PARTITION_KEY);
     this.clustering = ofKind(columns, Kind.CLUSTERING);
     this.statics = ofKind(columns, Kind.STATIC);
@@ -117,6 +132,15 @@ public final class TableMetadata {
     return options;
   }
 
+  /** Returns the secondary indexes, sorted by name. */
+  public List<IndexMetadata> indexes() {
+    return indexes;
+  }
+
+  public @Nullable IndexMetadata index(String indexName) {
+    return indexes.stream().filter(index -> index.name().equals(indexName)).findAny().orElse(null);
+  }
+
   public List<ColumnMetadata> partitionKey() {
     return partitionKey;
   }
@@ -153,6 +177,11 @@ public final class TableMetadata {
   /** Returns the column with an ID in stored rows; null if it was dropped. */
   public @Nullable ColumnMetadata column(int columnId) {
     return columnId < byId.length ? byId[columnId] : null;
+  }
+
+  /** Returns the column of one of the table's indexes. */
+  public ColumnMetadata column(IndexMetadata index) {
+    return Objects.requireNonNull(column(index.columnId()), "an indexed column is not dropped");
   }
 
   /** Returns the last drop of a column with this name; null if there was none. */
@@ -198,7 +227,7 @@ public final class TableMetadata {
     List<ColumnMetadata> extended = new ArrayList<>(columns);
     extended.add(column);
     int nextId = Math.max(nextColumnId, column.id() + 1);
-    return new TableMetadata(id, keyspace, name, extended, dropped, nextId, options);
+    return new TableMetadata(id, keyspace, name, extended, dropped, nextId, options, indexes);
   }
 
   /**
@@ -212,11 +241,16 @@ public final class TableMetadata {
     gone.removeIf(earlier -> earlier.column().name().equals(column.name()));
     long hiddenUpToMicros = Math.max(droppedAtMicros, hiddenUpToMicros(column.id()));
     gone.add(new DroppedColumn(column.withMask(null), hiddenUpToMicros));
-    return new TableMetadata(id, keyspace, name, kept, gone, nextColumnId, options);
+    return new TableMetadata(id, keyspace, name, kept, gone, nextColumnId, options, indexes);
   }
 
   public TableMetadata withOptions(TableOptions newOptions) {
     return withColumns(columns, newOptions);
+  }
+
+  public TableMetadata withIndexes(List<IndexMetadata> newIndexes) {
+    return new TableMetadata(
+        id, keyspace, name, columns, dropped, nextColumnId, options, newIndexes);
   }
 
   public TableMetadata withColumns(List<ColumnMetadata> newColumns) {
@@ -224,7 +258,8 @@ public final class TableMetadata {
   }
 
   private TableMetadata withColumns(List<ColumnMetadata> newColumns, TableOptions newOptions) {
-    return new TableMetadata(id, keyspace, name, newColumns, dropped, nextColumnId, newOptions);
+    return new TableMetadata(
+        id, keyspace, name, newColumns, dropped, nextColumnId, newOptions, indexes);
   }
 
   @Override
@@ -240,7 +275,8 @@ public final class TableMetadata {
         && columns.equals(that.columns)
         && dropped.equals(that.dropped)
         && nextColumnId == that.nextColumnId
-        && options.equals(that.options);
+        && options.equals(that.options)
+        && indexes.equals(that.indexes);
   }
 
   @Override

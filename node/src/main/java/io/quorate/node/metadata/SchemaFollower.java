@@ -1,5 +1,6 @@
 package io.quorate.node.metadata;
 
+import io.quorate.coordinator.index.ColumnIndex;
 import io.quorate.coordinator.metadata.ClusterMetadata;
 import io.quorate.coordinator.metadata.KeyspaceMetadata;
 import io.quorate.coordinator.metadata.TableMetadata;
@@ -10,6 +11,7 @@ import io.quorate.sstable.CompressionSettings;
 import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.TableSettings;
 import io.quorate.sstable.compaction.CompactionSettings;
+import io.quorate.sstable.index.SecondaryIndex;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.UUID;
@@ -96,7 +98,7 @@ public final class SchemaFollower {
           truncatedAt,
           Answer.of(
               // The table may exist since an earlier start that missed the truncation.
-              created -> truncate(id, truncatedAt, oneReady),
+              created -> useIndexes(table, () -> truncate(id, truncatedAt, oneReady)),
               failure -> {
                 createLater(id, failure);
                 oneReady.run();
@@ -106,6 +108,10 @@ public final class SchemaFollower {
     if (truncatedAt > known.truncatedAt(before)) {
       open.incrementAndGet();
       truncate(id, truncatedAt, oneReady);
+    }
+    if (!table.equals(before) && !(table.indexes().isEmpty() && before.indexes().isEmpty())) {
+      open.incrementAndGet();
+      useIndexes(table, oneReady);
     }
     KeyspaceMetadata keyspaceBefore =
         Objects.requireNonNull(known.keyspace(before.keyspace()), "a table has a keyspace");
@@ -142,7 +148,21 @@ public final class SchemaFollower {
         settings(keyspace, table),
         known.truncatedAt(table),
         Answer.of(
-            created -> log.info("table {} is created now", id), again -> createLater(id, again)));
+            created -> shard.execute(() -> createdLate(id)), again -> createLater(id, again)));
+  }
+
+  private void createdLate(UUID id) {
+    TableMetadata table = known.table(id);
+    if (table != null) {
+      useIndexes(table, () -> log.info("table {} is created now", id));
+    }
+  }
+
+  private void useIndexes(TableMetadata table, Runnable done) {
+    engine.useIndexes(
+        table.id(),
+        ColumnIndex.of(table).stream().distinct().map(SecondaryIndex.class::cast).toList(),
+        logging("indexing", table.id(), done));
   }
 
   /**
