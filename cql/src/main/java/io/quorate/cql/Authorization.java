@@ -97,6 +97,13 @@ final class Authorization {
       case Statement.CreateType create -> require(access, CREATE, beside(create.type(), schema));
       case Statement.AlterType alter -> require(access, ALTER, beside(alter.type(), schema));
       case Statement.DropType drop -> require(access, DROP, beside(drop.type(), schema));
+      case Statement.CreateIndex create -> require(access, ALTER, table(create.table(), schema));
+      case Statement.DropIndex drop -> {
+        TableMetadata table = schema.tableOfIndex(drop.index());
+        if (table != null) {
+          require(access, ALTER, table);
+        }
+      }
     }
   }
 

@@ -1,6 +1,7 @@
 package io.quorate.cql;
 
 import io.quorate.coordinator.metadata.ColumnMetadata;
+import io.quorate.coordinator.metadata.IndexMetadata;
 import io.quorate.coordinator.metadata.KeyspaceMetadata;
 import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.coordinator.metadata.TableOptions;
@@ -33,7 +34,7 @@ final class Descriptions {
       columns("keyspace_name", "type", "name", "create_statement");
   private static final ResultMetadata CLUSTER = columns("cluster", "partitioner", "snitch");
 
-  /** A described object: a keyspace, table or type. */
+  /** A described object: a keyspace, table, index or type. */
   private record Entry(String keyspace, String type, String name, String statement) {}
 
   private static ResultMetadata columns(String... names) {
@@ -69,9 +70,10 @@ final class Descriptions {
       case FUNCTIONS, AGGREGATES -> names(Stream.empty());
       case KEYSPACE -> statements(all(keyspace(describe.name(), schema)));
       case ONLY_KEYSPACE -> statements(Stream.of(entry(keyspace(describe.name(), schema))));
-      case TABLE -> statements(Stream.of(entry(table(required(describe), schema))));
+      case TABLE -> statements(withIndexes(table(required(describe), schema)));
       case TYPE -> statements(Stream.of(entry(type(required(describe), schema))));
-      case INDEX, MATERIALIZED_VIEW, FUNCTION, AGGREGATE ->
+      case INDEX -> statements(Stream.of(index(required(describe), schema)));
+      case MATERIALIZED_VIEW, FUNCTION, AGGREGATE ->
           throw RequestException.invalid(
               "'"
                   + required(describe).name()
@@ -172,7 +174,7 @@ final class Descriptions {
     return type;
   }
 
-  /** Describes a keyspace with this name if there is one, otherwise a table or type. */
+  /** Describes a keyspace with this name if there is one, otherwise a table, index or type. */
   private static Response.Rows any(QualifiedName name, Schema schema) {
     if (name.keyspace() == null && schema.metadata().keyspace(name.name()) != null) {
       return statements(all(keyspace(name, schema)));
@@ -183,7 +185,10 @@ final class Descriptions {
         schema.system().table(keyspace, name.name()) != null
             || (found != null && found.table(name.name()) != null);
     if (isTable) {
-      return statements(Stream.of(entry(table(name, schema))));
+      return statements(withIndexes(table(name, schema)));
+    }
+    if (schema.tableOfIndex(name) != null) {
+      return statements(Stream.of(index(name, schema)));
     }
     if (found != null && found.type(name.name()) != null) {
       return statements(Stream.of(entry(type(name, schema))));
@@ -198,7 +203,7 @@ final class Descriptions {
     return Stream.of(
             Stream.of(entry(keyspace)),
             sortedByDependency(keyspace).stream().map(Descriptions::entry),
-            keyspace.tables().values().stream().map(Descriptions::entry))
+            keyspace.tables().values().stream().flatMap(Descriptions::withIndexes))
         .flatMap(entries -> entries);
   }
 
@@ -265,6 +270,39 @@ final class Descriptions {
 
   private static Entry entry(TableMetadata table) {
     return new Entry(table.keyspace(), "table", table.name(), createTable(table, table.columns()));
+  }
+
+  private static Stream<Entry> withIndexes(TableMetadata table) {
+    return Stream.concat(
+        Stream.of(entry(table)), table.indexes().stream().map(index -> entry(table, index)));
+  }
+
+  private static Entry index(QualifiedName name, Schema schema) {
+    TableMetadata table = schema.tableOfIndex(name);
+    if (table == null) {
+      throw RequestException.invalid(
+          "Table for existing index '%s' not found in '%s'"
+              .formatted(name.name(), schema.keyspaceOf(name)));
+    }
+    return entry(table, Objects.requireNonNull(table.index(name.name())));
+  }
+
+  private static Entry entry(TableMetadata table, IndexMetadata index) {
+    return new Entry(table.keyspace(), "index", index.name(), createIndex(table, index));
+  }
+
+  /** Returns the statement that creates an index. */
+  static String createIndex(TableMetadata table, IndexMetadata index) {
+    boolean isCustom = !index.className().isEmpty();
+    return "CREATE %sINDEX %s ON %s.%s (%s)%s%s;"
+        .formatted(
+            isCustom ? "CUSTOM " : "",
+            Identifiers.quoteIfNeeded(index.name()),
+            Identifiers.quoteIfNeeded(table.keyspace()),
+            Identifiers.quoteIfNeeded(table.name()),
+            index.targetText(table),
+            isCustom ? " USING " + quoted(index.className()) : "",
+            index.options().isEmpty() ? "" : " WITH OPTIONS = " + map(index.options()));
   }
 
   /** Returns the statement that creates a table, with its columns in a given order. */
@@ -345,7 +383,7 @@ final class Descriptions {
     return "'" + text.replace("'", "''") + "'";
   }
 
-  private static String map(Map<String, String> map) {
+  static String map(Map<String, String> map) {
     return map.entrySet().stream()
         .map(entry -> quoted(entry.getKey()) + ": " + quoted(entry.getValue()))
         .collect(Collectors.joining(", ", "{", "}"));

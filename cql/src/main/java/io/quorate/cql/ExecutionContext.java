@@ -208,6 +208,11 @@ final class ExecutionContext {
     receiver.warns(warning);
   }
 
+  /** Returns the time on the monotonic clock. */
+  long nowNanos() {
+    return node.clock().nanos();
+  }
+
   Guardrails guardrails() {
     return node.guardrails();
   }

@@ -1,9 +1,14 @@
 package io.quorate.cql;
 
+import io.quorate.coordinator.Coordinator.PartitionRows;
+import io.quorate.coordinator.Coordinator.RangeRows;
 import io.quorate.coordinator.PartitionRead;
+import io.quorate.coordinator.RangeRead;
 import io.quorate.coordinator.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.protocol.types.RowKey;
+import io.quorate.sstable.row.FragmentMerger;
+import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.row.RowKeys;
@@ -66,6 +71,11 @@ final class KeyCursor extends SelectCursor implements Answer<ReadResult, Request
     ReadLimits limits =
         new ReadLimits(
             remainingSlices(), includeStatic, plan.reversed(), rowsToRead(), context.nowSeconds());
+    byte[] after = resumeAfter;
+    if (after != null && canUseIndex()) {
+      readIndexed(key, after, limits);
+      return;
+    }
     context
         .coordinator()
         .read(
@@ -73,6 +83,48 @@ final class KeyCursor extends SelectCursor implements Answer<ReadResult, Request
             context.parameters().consistency(),
             execution.deadlineNanos,
             this);
+  }
+
+  /** An index has no answers at SERIAL, and knows no causal context. */
+  private boolean canUseIndex() {
+    return searches.stream().anyMatch(search -> !search.index().isOfPartitions())
+        && !context.parameters().consistency().isSerial()
+        && context.parameters().causalContext() == null;
+  }
+
+  /**
+   * Reads the rest of a partition through indexes. Its first rows are read without them, which is
+   * faster for a small partition.
+   */
+  private void readIndexed(PartitionKey key, byte[] afterRow, ReadLimits limits) {
+    RangePosition from = new RangePosition(key.token(), key.key(), afterRow);
+    context
+        .coordinator()
+        .readIndexed(
+            new RangeRead(
+                plan.table(),
+                from,
+                key.token(),
+                limits.withLiveRows(Integer.MAX_VALUE),
+                CHUNK_ROWS),
+            searches,
+            context.parameters().consistency(),
+            execution.deadlineNanos,
+            Answer.of(rows -> succeeded(rowsOf(key, rows)), this::failed));
+  }
+
+  /** Returns the rows of one partition. The range may have others with the same token. */
+  private static ReadResult rowsOf(PartitionKey key, RangeRows range) {
+    FragmentMerger rows = new FragmentMerger().begin();
+    for (PartitionRows partition : range.partitions()) {
+      if (Arrays.equals(partition.key(), key.key())) {
+        rows.add(partition.fragment());
+      }
+    }
+    RangePosition next = range.next();
+    boolean goesOn =
+        next != null && next.isInsidePartition() && Arrays.equals(next.key(), key.key());
+    return new ReadResult(rows.merge(), 0, next != null && goesOn ? next.afterRow() : null);
   }
 
   private List<Slice> remainingSlices() {

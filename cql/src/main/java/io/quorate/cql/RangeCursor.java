@@ -22,6 +22,9 @@ final class RangeCursor extends SelectCursor implements Answer<RangeRows, Reques
   /** True if the replicas apply the limit per partition to the current read. */
   private boolean isLimited;
 
+  /** The limit of rows of the last read through an index. */
+  private int indexedRows;
+
   /** The partition whose rows were added last. */
   private @Nullable PartitionRows previous;
 
@@ -84,6 +87,10 @@ final class RangeCursor extends SelectCursor implements Answer<RangeRows, Reques
     int inPartition = isLimited ? (int) budget.perPartition() : Integer.MAX_VALUE;
     ReadLimits limits =
         new ReadLimits(slices, includeStatic, false, inPartition, context.nowSeconds());
+    if (!searches.isEmpty()) {
+      readIndexed(start, limits);
+      return;
+    }
     long wanted =
         everyRowCounts() && !skipsHiddenRows
             ? Math.min(budget.wanted(), CHUNK_ROWS * 10L)
@@ -92,6 +99,19 @@ final class RangeCursor extends SelectCursor implements Answer<RangeRows, Reques
         .coordinator()
         .readRange(
             new RangeRead(plan.table(), start, lastToken, limits, (int) wanted),
+            context.parameters().consistency(),
+            execution.deadlineNanos,
+            this);
+  }
+
+  /** Most candidates match, so the first read asks for just enough. Further reads ask for more. */
+  private void readIndexed(RangePosition start, ReadLimits limits) {
+    indexedRows = (int) Math.min(Math.max(budget.wanted(), 4L * indexedRows), CHUNK_ROWS);
+    context
+        .coordinator()
+        .readIndexed(
+            new RangeRead(plan.table(), start, lastToken, limits, indexedRows),
+            searches,
             context.parameters().consistency(),
             execution.deadlineNanos,
             this);

@@ -1,5 +1,6 @@
 package io.quorate.cql;
 
+import io.quorate.coordinator.index.ColumnIndex;
 import io.quorate.coordinator.metadata.ColumnMetadata;
 import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.cql.parser.Relation;
@@ -54,6 +55,10 @@ final class RestrictionAnalyzer {
   private final TableMetadata table;
   private final ExpressionBuilder expressions;
   private final Purpose purpose;
+  private final IndexChoice indexes;
+
+  /** True if an index supports a relation. Then {@link IndexChoice} decides about filtering. */
+  private boolean hasIndex;
 
   private final List<TypedRelation> onPartitionKey = new ArrayList<>();
   private final List<TypedRelation> onOthers = new ArrayList<>();
@@ -73,6 +78,7 @@ final class RestrictionAnalyzer {
     this.table = table;
     this.expressions = expressions;
     this.purpose = purpose;
+    this.indexes = new IndexChoice(purpose.modifies() ? List.of() : ColumnIndex.of(table));
   }
 
   /**
@@ -122,7 +128,9 @@ final class RestrictionAnalyzer {
       return;
     }
     TypedRelation typed = TypedRelation.of(table, relation, expressions);
-    if (typed.operator() == Operator.LIKE) {
+    boolean isIndexed = indexes.supports(typed);
+    hasIndex |= isIndexed;
+    if (typed.operator() == Operator.LIKE && !isIndexed) {
       throw RequestException.invalid(
           "LIKE restriction is only supported on properly indexed columns. "
               + relation
@@ -132,7 +140,7 @@ final class RestrictionAnalyzer {
     earlier.putIfAbsent(new Form(typed.columns(), typed.operator()), typed);
     switch (typed.first().kind()) {
       case PARTITION_KEY -> onPartitionKey.add(typed);
-      case CLUSTERING -> addClustering(typed);
+      case CLUSTERING -> addClustering(typed, isIndexed);
       case STATIC, REGULAR -> onOthers.add(typed);
     }
   }
@@ -151,9 +159,9 @@ final class RestrictionAnalyzer {
     }
   }
 
-  private void addClustering(TypedRelation relation) {
+  private void addClustering(TypedRelation relation, boolean isIndexed) {
     int position = relation.first().position();
-    if (!onClustering.isEmpty() && !purpose.allowsFiltering()) {
+    if (!onClustering.isEmpty() && !purpose.allowsFiltering() && !isIndexed) {
       TypedRelation last = onClustering.lastEntry().getValue().getFirst();
       if (last.isSlice() && position > last.first().position()) {
         throw afterSlice("Clustering", relation.first(), last.first());
@@ -250,7 +258,7 @@ final class RestrictionAnalyzer {
     if (purpose == Purpose.UPDATE && !onlyStatic) {
       requireRowKeys();
     }
-    List<ClusteringRestriction> clustering = clustering();
+    List<ClusteringRestriction> clustering = clustering(partitionKey.isEmpty());
     if (!onOthers.isEmpty() && purpose.modifies()) {
       List<ColumnMetadata> sorted = new ArrayList<>(columns(onOthers));
       sorted.sort(Comparator.comparing(ColumnMetadata::name));
@@ -261,11 +269,17 @@ final class RestrictionAnalyzer {
     return new Restrictions(partitionKey, lowerToken, upperToken, clustering, List.copyOf(filters));
   }
 
+  private boolean mayFilter() {
+    return purpose.allowsFiltering() || hasIndex;
+  }
+
   private void filterBy(List<TypedRelation> relations) {
-    if (!relations.isEmpty() && !purpose.allowsFiltering()) {
+    if (!relations.isEmpty() && !mayFilter()) {
       throw RequestException.invalid(NEEDS_FILTERING);
     }
-    relations.forEach(relation -> filters.addAll(relation.filters()));
+    for (TypedRelation relation : relations) {
+      relation.filters().forEach(filter -> filters.add(indexes.withIndex(filter)));
+    }
   }
 
   /** Returns the values of all key columns; empty if the relations do not name partitions. */
@@ -313,15 +327,19 @@ final class RestrictionAnalyzer {
     }
   }
 
-  /** Returns the restrictions of the leading columns. Those after a gap or a range are filters. */
-  private List<ClusteringRestriction> clustering() {
-    if (!purpose.allowsFiltering()
-        && clusteringRelations().stream().anyMatch(TypedRelation::isAboutElements)) {
+  /**
+   * Returns the restrictions of the leading columns. Those after a gap or a range are filters.
+   *
+   * @param isScan whether the statement does not name its partitions
+   */
+  private List<ClusteringRestriction> clustering(boolean isScan) {
+    if (!mayFilter() && clusteringRelations().stream().anyMatch(TypedRelation::isAboutElements)) {
       throw RequestException.invalid(
           "Clustering columns can only be restricted with CONTAINS with a secondary index or"
               + " filtering");
     }
     List<ClusteringRestriction> leading = new ArrayList<>();
+    List<TypedRelation> indexed = new ArrayList<>();
     int next = 0;
     for (List<TypedRelation> relations : onClustering.values()) {
       TypedRelation one = relations.getFirst();
@@ -329,14 +347,18 @@ final class RestrictionAnalyzer {
           && (one.isEquality() || one.isSlice())
           && purpose != Purpose.SELECT_VIRTUAL) {
         leading.add(ClusteringRestriction.of(relations));
+        relations.stream().filter(indexes::supports).forEach(indexed::add);
         next += one.isSlice() ? 0 : one.columns().size();
-      } else if (purpose.allowsFiltering()) {
+      } else if (mayFilter()) {
         filterBy(relations);
       } else {
         throw RequestException.invalid(
             "PRIMARY KEY column \"%s\" cannot be restricted as preceding column \"%s\" is not restricted"
                 .formatted(one.first().name(), table.clustering().get(next).name()));
       }
+    }
+    if (isScan || leading.size() < onClustering.size()) {
+      filterBy(indexed); // so that their indexes are searched
     }
     return List.copyOf(leading);
   }

@@ -1,5 +1,6 @@
 package io.quorate.cql;
 
+import io.quorate.coordinator.index.ColumnIndex;
 import io.quorate.coordinator.metadata.ColumnMetadata;
 import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.cql.parser.Relation;
@@ -51,13 +52,27 @@ record Restrictions(
     }
   }
 
-  /** A condition that is checked for each row. */
+  /**
+   * A condition that is checked for each row.
+   *
+   * @param index finds the rows that may meet it; null if there is no such index
+   */
   record Filter(
       ColumnMetadata column,
       CqlType comparedType,
       @Nullable Expression elementKey,
       Relation.Operator operator,
-      Values values) {}
+      Values values,
+      @Nullable ColumnIndex index) {
+
+    Filter with(@Nullable ColumnIndex chosen) {
+      return new Filter(column, comparedType, elementKey, operator, values, chosen);
+    }
+  }
+
+  boolean usesIndex() {
+    return filters.stream().anyMatch(filter -> filter.index() != null);
+  }
 
   /** Returns the same restrictions with constants for the rows ({@link Values#evaluated}). */
   Restrictions withEvaluatedRows(ExecutionContext context) {

@@ -1,13 +1,20 @@
 package io.quorate.cql;
 
+import io.quorate.coordinator.index.ColumnIndex;
+import io.quorate.coordinator.index.IndexCondition;
+import io.quorate.coordinator.index.TextAnalyzer;
 import io.quorate.cql.parser.Relation.Operator;
 import io.quorate.protocol.types.ByteComparable;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.CqlType.MapType;
 import io.quorate.protocol.types.ElementCursor;
+import io.quorate.sstable.index.TermRange;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 final class RowFilter {
   private static final RowFilter NONE = new RowFilter(List.of());
 
+  /** Further conditions are only checked: each search takes a round trip. */
+  private static final int MAX_SEARCHES = 4;
+
   private final List<Condition> conditions;
 
   /**
@@ -23,6 +33,8 @@ final class RowFilter {
    *
    * @param values the values to compare with; empty for {@code IN}
    * @param alternatives the values of {@code IN}, each in the form that {@link #comparable} returns
+   * @param index finds the rows that may meet the condition; null if there is no such index
+   * @param pattern replaces the comparison of values for text in an index
    */
   private record Condition(
       int slot,
@@ -31,7 +43,9 @@ final class RowFilter {
       Operator operator,
       @Nullable Key key,
       List<byte[]> values,
-      SortedSet<byte[]> alternatives) {}
+      SortedSet<byte[]> alternatives,
+      @Nullable ColumnIndex index,
+      @Nullable TextPattern pattern) {}
 
   @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Key(byte[] bytes) {}
@@ -67,9 +81,65 @@ final class RowFilter {
               filter.operator(),
               key == null ? null : new Key(key),
               isIn ? List.of() : values,
-              alternatives(filter.comparedType(), isIn ? values : List.of())));
+              alternatives(filter.comparedType(), isIn ? values : List.of()),
+              filter.index(),
+              pattern(filter, values)));
     }
     return new RowFilter(conditions);
+  }
+
+  private static @Nullable TextPattern pattern(Restrictions.Filter filter, List<byte[]> values) {
+    ColumnIndex index = filter.index();
+    if (index == null) {
+      return null;
+    }
+    if (filter.operator() == Operator.LIKE) {
+      return TextPattern.like(index, values.getFirst());
+    }
+    return index.analyzer().equals(TextAnalyzer.NONE)
+        ? null
+        : TextPattern.equalTo(index, values.getFirst());
+  }
+
+  /**
+   * Returns the searches in indexes that find all rows which this filter accepts. Searches for one
+   * term come first, because they are the cheapest.
+   */
+  List<IndexCondition> searches() {
+    List<IndexCondition> searches = new ArrayList<>();
+    Map<ColumnIndex, TermRange> ranges = new LinkedHashMap<>();
+    for (Condition condition : conditions) {
+      ColumnIndex index = condition.index();
+      if (index == null) {
+        continue;
+      }
+      Operator operator = condition.operator();
+      if (!operator.isRange()) {
+        searches.add(new IndexCondition(index, terms(condition, index)));
+        continue;
+      }
+      byte[] value = condition.values().getFirst();
+      // An empty value shares its term with the least value.
+      boolean isInclusive = operator.isInclusive() || index.mayShareTerm(value);
+      TermRange range = ranges.getOrDefault(index, TermRange.ALL);
+      byte[] term = index.termOf(value);
+      ranges.put(
+          index,
+          operator.isLowerBound() ? range.from(term, isInclusive) : range.upTo(term, isInclusive));
+    }
+    ranges.forEach((index, range) -> searches.add(new IndexCondition(index, range)));
+    searches.sort(Comparator.comparing(search -> !search.terms().isOneTerm()));
+    return searches.subList(0, Math.min(searches.size(), MAX_SEARCHES));
+  }
+
+  private static TermRange terms(Condition condition, ColumnIndex index) {
+    if (condition.pattern() != null) {
+      return condition.pattern().terms();
+    }
+    byte[] value = condition.values().getFirst();
+    return condition.key() == null
+        ? TermRange.of(index.termOf(value))
+        : index.entry(condition.key().bytes(), value);
   }
 
   private static byte[] required(
@@ -127,15 +197,22 @@ final class RowFilter {
       case NOT_IN -> !condition.alternatives().contains(comparable(condition.type(), value));
       case NOT_EQUAL -> compare(condition, value, condition.values().get(0)) != 0;
       case IN -> condition.alternatives().contains(comparable(condition.type(), value));
-      case EQUAL -> compare(condition, value, condition.values().get(0)) == 0;
+      case EQUAL, LIKE -> matches(condition, value);
       case LESS -> compare(condition, value, condition.values().get(0)) < 0;
       case LESS_OR_EQUAL -> compare(condition, value, condition.values().get(0)) <= 0;
       case GREATER -> compare(condition, value, condition.values().get(0)) > 0;
       case GREATER_OR_EQUAL -> compare(condition, value, condition.values().get(0)) >= 0;
-      case LIKE, IS_NOT_NULL ->
+      case IS_NOT_NULL ->
           throw new IllegalStateException(
               "this operator was refused when the statement was prepared");
     };
+  }
+
+  private static boolean matches(Condition condition, byte[] value) {
+    TextPattern pattern = condition.pattern();
+    return pattern == null
+        ? compare(condition, value, condition.values().get(0)) == 0
+        : pattern.matches(value);
   }
 
   private static int compare(Condition condition, byte[] left, byte[] right) {
@@ -147,8 +224,7 @@ final class RowFilter {
     int which = condition.operator().isAboutKeys() ? 0 : perEntry - 1;
     ElementCursor cursor = ElementCursor.ofCollection(value, 0, value.length, perEntry);
     for (int i = 0; cursor.next(); i++) {
-      if (i % perEntry == which
-          && compare(condition, element(cursor), condition.values().get(0)) == 0) {
+      if (i % perEntry == which && matches(condition, element(cursor))) {
         return true;
       }
     }

@@ -58,6 +58,12 @@ record Schema(ClusterMetadata metadata, SystemTables system, @Nullable String cu
     return table;
   }
 
+  /** Returns the table that has an index; null if there is no such index. */
+  @Nullable TableMetadata tableOfIndex(QualifiedName index) {
+    KeyspaceMetadata keyspace = metadata.keyspace(keyspaceOf(index));
+    return keyspace == null ? null : keyspace.tableOfIndex(index.name());
+  }
+
   /** Adds the current keyspace to a table that was named without a keyspace. */
   Resource qualified(Resource resource) {
     return resource.kind() == Resource.Kind.TABLE && resource.keyspace().isEmpty()

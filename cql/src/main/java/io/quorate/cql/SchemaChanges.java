@@ -178,6 +178,8 @@ final class SchemaChanges {
             new MetadataChange.DropTable(keyspace, drop.table().name(), drop.ifExists()),
             new SchemaChange(Change.DROPPED, Target.TABLE, keyspace, drop.table().name()));
       }
+      case Statement.CreateIndex create -> createIndex(create, schema);
+      case Statement.DropIndex drop -> dropIndex(drop, schema);
       case Statement.CreateType create -> createType(create, schema);
       case Statement.AlterType alter -> alterType(alter, schema);
       case Statement.DropType drop -> {
@@ -364,11 +366,15 @@ final class SchemaChanges {
         };
     checkTimeToLive(after);
     checkMasks(after, schema);
+    return altering(before, after);
+  }
+
+  private static @Nullable Planned altering(TableMetadata before, TableMetadata after) {
     return after.equals(before)
         ? null
         : new Planned(
             new MetadataChange.AlterTable(before, after),
-            new SchemaChange(Change.UPDATED, Target.TABLE, keyspace, before.name()));
+            new SchemaChange(Change.UPDATED, Target.TABLE, before.keyspace(), before.name()));
   }
 
   private static void checkMasks(TableMetadata table, Schema schema) {
@@ -396,6 +402,38 @@ final class SchemaChanges {
       throw RequestException.wrongClock(coordinator);
     }
     return micros;
+  }
+
+  // ---- indexes
+
+  private @Nullable Planned createIndex(Statement.CreateIndex create, Schema schema) {
+    String keyspaceName = keyspace(create.table(), schema);
+    KeyspaceMetadata keyspace = schema.metadata().keyspace(keyspaceName);
+    if (keyspace == null) {
+      throw RequestException.invalid("Keyspace '" + keyspaceName + "' doesn't exist");
+    }
+    TableMetadata table = keyspace.table(create.table().name());
+    if (table == null) {
+      throw RequestException.invalid("Table '" + create.table().name() + "' doesn't exist");
+    }
+    if (!schema.metadata().isKnownToAll(Feature.INDEXES)) {
+      throw RequestException.invalid(
+          "An index can be created when all nodes run this version; upgrade the others first");
+    }
+    return altering(table, IndexDefinitions.added(keyspace, table, create));
+  }
+
+  private @Nullable Planned dropIndex(Statement.DropIndex drop, Schema schema) {
+    String keyspace = keyspace(drop.index(), schema);
+    TableMetadata table = schema.tableOfIndex(drop.index());
+    if (table == null && !drop.ifExists()) {
+      // The last quotation mark is Cassandra's.
+      throw RequestException.invalid(
+          "Index '" + keyspace + "." + drop.index().name() + "' doesn't exist'");
+    }
+    return table == null
+        ? null
+        : altering(table, IndexDefinitions.dropped(table, drop.index().name()));
   }
 
   // ---- types

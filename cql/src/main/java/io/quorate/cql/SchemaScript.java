@@ -78,6 +78,7 @@ public final class SchemaScript {
     }
     statements.add(Descriptions.createTable(table, first));
     statements.addAll(changes);
+    table.indexes().forEach(index -> statements.add(Descriptions.createIndex(table, index)));
   }
 
   /** Returns whether all user types within a type still exist. */

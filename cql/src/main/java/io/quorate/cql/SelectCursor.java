@@ -1,5 +1,6 @@
 package io.quorate.cql;
 
+import io.quorate.coordinator.index.IndexCondition;
 import io.quorate.sstable.row.Slice;
 import java.util.Arrays;
 import java.util.List;
@@ -26,6 +27,12 @@ abstract class SelectCursor {
   private final RowBuffer row;
   private final RowFilter filter;
   private final SelectedRows rows;
+
+  /** The searches in indexes that find the rows of the filter; empty if there are none. */
+  final List<IndexCondition> searches;
+
+  /** The time from which a page with a filter may end before it is full. Set when it is needed. */
+  private @Nullable Long lateNanos;
 
   /** The current partition. Its rows may arrive in several pieces, and on several pages. */
   private byte @Nullable [] partitionKey;
@@ -65,6 +72,7 @@ abstract class SelectCursor {
     this.row = new RowBuffer(plan.columns().size(), context);
     this.source = new RowSource(plan.slots(), row);
     this.filter = RowFilter.of(plan.restrictions().filters(), plan.filterSlots(), context);
+    this.searches = filter.isEmpty() ? List.of() : filter.searches();
     this.budget = new PageBudget(plan, context, last);
     if (last != null) {
       this.partitionKey = last.key();
@@ -188,7 +196,19 @@ abstract class SelectCursor {
 
   /** Returns whether the page ends after another short read. A page never ends within a group. */
   final boolean endsAfterShortRead() {
-    return group == null && budget.endsAfterShortRead();
+    return group == null && (filter.isEmpty() || isCostly()) && budget.endsAfterShortRead();
+  }
+
+  /**
+   * Returns whether a page with a filter has met many tombstones, or used a quarter of its time.
+   * Most reads with a filter are short, and clients expect full pages where that is possible.
+   */
+  private boolean isCostly() {
+    long nowNanos = context.nowNanos();
+    if (lateNanos == null) {
+      lateNanos = nowNanos + (execution.deadlineNanos - nowNanos) / 4;
+    }
+    return source.deletedRows() >= CHUNK_ROWS || nowNanos - lateNanos >= 0;
   }
 
   private void addToPage(RowBuffer result, byte @Nullable [] sortKey) {

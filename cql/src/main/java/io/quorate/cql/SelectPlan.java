@@ -48,6 +48,7 @@ record SelectPlan(
   boolean isUnindexedScan() {
     return !isByKey()
         && !restrictions.hasTokenRange()
+        && !restrictions.usesIndex()
         && (restrictsRows() || !restrictions.filters().isEmpty());
   }
 

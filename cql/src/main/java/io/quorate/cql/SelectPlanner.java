@@ -34,6 +34,11 @@ final class SelectPlanner {
     Restrictions restrictions =
         RestrictionAnalyzer.analyze(
             table, select.where(), expressions, purpose, selectsOnlyStatic(selection));
+    if (restrictions.usesIndex()
+        && !restrictions.partitionKey().values().stream().allMatch(Values.One.class::isInstance)) {
+      throw RequestException.invalid(
+          "Select on indexed columns and with IN clause for the PRIMARY KEY are not supported");
+    }
     List<Integer> filterSlots =
         restrictions.filters().stream().map(filter -> layout.slot(filter.column())).toList();
     if (select.distinct()) {
@@ -46,8 +51,7 @@ final class SelectPlanner {
     }
     Boolean reversed = isVirtual ? null : order(table, select, restrictions);
     if (!purpose.allowsFiltering()
-        && !isByKey(table, restrictions)
-        && !restrictions.clustering().isEmpty()) {
+        && IndexChoice.needsFiltering(restrictions, isByKey(table, restrictions))) {
       throw RequestException.invalid(RestrictionAnalyzer.NEEDS_FILTERING);
     }
     return new SelectPlan(
@@ -131,6 +135,10 @@ final class SelectPlanner {
       TableMetadata table, Statement.Select select, Restrictions restrictions) {
     if (select.orderBy().isEmpty()) {
       return null;
+    }
+    if (restrictions.usesIndex()) {
+      throw RequestException.invalid(
+          "ORDER BY with 2ndary indexes is not supported, except for ANN queries.");
     }
     if (!isByKey(table, restrictions)) {
       throw RequestException.invalid(

@@ -281,6 +281,7 @@ final class TableColumns {
       if (column.isPrimaryKey()) {
         throw RequestException.invalid("Cannot drop PRIMARY KEY column " + name);
       }
+      IndexDefinitions.refuseIfIndexed(before, column, "Cannot drop");
       after = after.withoutColumn(column, droppedAtMicros);
     }
     return after;
@@ -314,6 +315,7 @@ final class TableColumns {
                 + renaming.to()
                 + ", another column with that name already exists");
       }
+      IndexDefinitions.refuseIfIndexed(before, column, "Can't rename");
       columns.set(columns.indexOf(column), column.withName(renaming.to()));
     }
     return before.withColumns(columns);

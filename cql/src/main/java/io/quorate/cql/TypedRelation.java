@@ -94,7 +94,8 @@ record TypedRelation(
           "Multi-column slice restrictions cannot be used for filtering.");
     }
     if (columns.size() == 1) {
-      return List.of(new Restrictions.Filter(first(), comparedType, elementKey, operator, values));
+      return List.of(
+          new Restrictions.Filter(first(), comparedType, elementKey, operator, values, null));
     }
     if (operator != Operator.EQUAL) {
       throw RequestException.invalid("Multicolumn " + operator + " filters are not supported");
@@ -104,7 +105,7 @@ record TypedRelation(
       Expression tuple = ((Values.One) values).expression();
       Values field =
           new Values.One(column.name(), ColumnTuple.field(tuple, filters.size(), column.type()));
-      filters.add(new Restrictions.Filter(column, column.type(), null, operator, field));
+      filters.add(new Restrictions.Filter(column, column.type(), null, operator, field, null));
     }
     return filters;
   }

@@ -71,6 +71,8 @@ class AttackTest {
           "CREATE TYPE shop.t (x int)",
           "ALTER TYPE shop.t ADD y int",
           "DROP TYPE IF EXISTS shop.t",
+          "CREATE INDEX ON shop.orders (card) USING 'sai'",
+          "DROP INDEX shop.by_card",
           "CREATE ROLE boss WITH SUPERUSER = true",
           "ALTER ROLE admin WITH PASSWORD = 'mine'",
           "ALTER ROLE admin WITH GENERATED TOKEN",
@@ -119,6 +121,7 @@ class AttackTest {
     administer(
         "CREATE KEYSPACE shop WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}",
         "CREATE TABLE shop.orders (id int PRIMARY KEY, card text MASKED WITH mask_inner(0, 2))",
+        "CREATE INDEX by_card ON shop.orders (card)",
         "INSERT INTO shop.orders (id, card) VALUES (1, '4711')");
     create("nobody");
   }

@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -291,6 +292,10 @@ class CassandraAnswersTest {
         for (Step step : Transcript.parse(Files.readAllLines(TRANSCRIPTS.resolve(name)))) {
           answered.add(
               step.isRemark() ? step : step.answering(Transcript.answer(step, client::ask)));
+          if (step.statement().matches("CREATE (CUSTOM )?INDEX .*")) {
+            // Cassandra refuses reads until it has built the index.
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(250));
+          }
         }
         Files.write(TRANSCRIPTS.resolve(name), Transcript.lines(answered));
       }

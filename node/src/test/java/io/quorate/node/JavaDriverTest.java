@@ -392,7 +392,7 @@ class JavaDriverTest {
         .hasMessageContaining("Invalid STRING constant (a) for \"k\" of type int");
     assertThatThrownBy(() -> session.execute("CREATE TABLE app.mistakes (k int PRIMARY KEY)"))
         .isInstanceOf(AlreadyExistsException.class);
-    assertThatThrownBy(() -> session.execute("CREATE INDEX ON app.mistakes (v)"))
+    assertThatThrownBy(() -> session.execute("CREATE INDEX ON app.mistakes (missing)"))
         .isInstanceOf(InvalidQueryException.class);
   }
 

@@ -159,6 +159,8 @@ final class Transcript {
     List<String> lines = new ArrayList<>(send(step, request -> client.ask(request, warnings::add)));
     // Cassandra gives this advice now and then, depending on earlier connections.
     warnings.removeIf(warning -> warning.startsWith("`USE <keyspace>` with prepared statements"));
+    // Quorate stores all indexes alike, so this warning does not apply.
+    warnings.removeIf(warning -> warning.startsWith("SASI indexes are experimental"));
     for (String warning : warnings) {
       lines.add(WARNING + warning.replaceAll("(of size|by) \\d+", "$1 N"));
     }

@@ -25,6 +25,8 @@ statement
     | createTypeStatement
     | alterTypeStatement
     | dropTypeStatement
+    | createIndexStatement
+    | dropIndexStatement
     | describeStatement
     | roleStatement
     | unsupportedStatement
@@ -201,6 +203,16 @@ alterTypeStatement
 
 dropTypeStatement : DROP TYPE ifExists? tableName ;
 
+createIndexStatement
+    : CREATE CUSTOM? INDEX ifNotExists? name=identifier? ON tableName
+      '(' (indexTarget (',' indexTarget)*)? ')' (USING className=STRING)?
+      (WITH OPTIONS '=' mapLiteral)?
+    ;
+
+indexTarget : identifier | part=(KEYS | VALUES | ENTRIES | FULL) '(' identifier ')' ;
+
+dropIndexStatement : DROP INDEX ifExists? tableName ;
+
 properties : property (AND property)* ;
 
 property : identifier '=' (propertyValue | mapLiteral) ;
@@ -299,9 +311,7 @@ resource
 // ---- known statements that are not supported
 
 unsupportedStatement
-    : CREATE CUSTOM? what=INDEX anything
-    | DROP what=INDEX anything
-    | CREATE MATERIALIZED what=VIEW anything
+    : CREATE MATERIALIZED what=VIEW anything
     | ALTER MATERIALIZED what=VIEW anything
     | DROP MATERIALIZED what=VIEW anything
     | CREATE (OR REPLACE)? what=FUNCTION anything
@@ -364,7 +374,7 @@ unreserved
     : ACCESS | AGGREGATE | AGGREGATES | ALL | ANN | AS | BETWEEN | CAST | CIDRS | CLUSTER
     | CLUSTERING | COMPACT | CONTAINS | COUNT | COUNTER | CUSTOM | DATACENTERS | DEFAULT
     | DISTINCT | EXISTS | FILTERING | FROZEN | FUNCTION | FUNCTIONS | GENERATED
-    | GROUP | HASHED | IDENTITY | INTERNALS | JSON | KEY | KEYSPACES | LIKE | LIST | LOGIN
+    | GROUP | HASHED | IDENTITY | INTERNALS | JSON | KEY | KEYS | KEYSPACES | LIKE | LIST | LOGIN
     | MASKED | MBEAN | MBEANS | NODES | NOSUPERUSER | ONLY | OPTIONS
     | PARTITION | PASSWORD | PER | PERMISSION | PERMISSIONS | REPLACE | ROLE | ROLES
     | SELECT_MASKED | STATIC | STORAGE | SUPERUSER | TABLES | TIMEOUT | TIMESTAMP | TRIGGER
@@ -432,6 +442,7 @@ INTO : 'INTO' ;
 IS : 'IS' ;
 JSON : 'JSON' ;
 KEY : 'KEY' ;
+KEYS : 'KEYS' ;
 KEYSPACE : 'KEYSPACE' ;
 KEYSPACES : 'KEYSPACES' ;
 LIKE : 'LIKE' ;

@@ -226,6 +226,31 @@ public sealed interface Statement {
   record DropType(QualifiedName type, boolean ifExists) implements SchemaStatement {}
 
   /**
+   * A CREATE INDEX statement.
+   *
+   * @param name null if the index gets a generated name
+   * @param className the class after USING; null if there is none
+   */
+  record CreateIndex(
+      @Nullable String name,
+      QualifiedName table,
+      List<IndexTarget> targets,
+      boolean isCustom,
+      @Nullable String className,
+      Map<String, String> options,
+      boolean ifNotExists)
+      implements SchemaStatement {}
+
+  /**
+   * An indexed column.
+   *
+   * @param part keys, values, entries or full; null if only the column is named
+   */
+  record IndexTarget(String column, @Nullable String part) {}
+
+  record DropIndex(QualifiedName index, boolean ifExists) implements SchemaStatement {}
+
+  /**
    * A DESCRIBE statement.
    *
    * @param name null if the subject needs none

@@ -52,6 +52,11 @@ final class StatementBuilder {
           new Statement.DropType(
               table(tree.dropTypeStatement().tableName()),
               tree.dropTypeStatement().ifExists() != null);
+      case CqlParser.RULE_createIndexStatement -> createIndex(tree.createIndexStatement());
+      case CqlParser.RULE_dropIndexStatement ->
+          new Statement.DropIndex(
+              table(tree.dropIndexStatement().tableName()),
+              tree.dropIndexStatement().ifExists() != null);
       case CqlParser.RULE_describeStatement -> describe(tree.describeStatement());
       case CqlParser.RULE_roleStatement -> RoleStatementBuilder.statement(tree.roleStatement());
       case CqlParser.RULE_unsupportedStatement -> unsupported(tree.unsupportedStatement());
@@ -304,6 +309,24 @@ final class StatementBuilder {
       }
     }
     return properties;
+  }
+
+  private static Statement createIndex(CqlParser.CreateIndexStatementContext tree) {
+    List<Statement.IndexTarget> targets = new ArrayList<>();
+    for (CqlParser.IndexTargetContext target : tree.indexTarget()) {
+      targets.add(
+          new Statement.IndexTarget(
+              TermBuilder.name(target.identifier()),
+              target.part == null ? null : target.part.getText()));
+    }
+    return new Statement.CreateIndex(
+        tree.name == null ? null : TermBuilder.name(tree.name),
+        table(tree.tableName()),
+        List.copyOf(targets),
+        tree.CUSTOM() != null,
+        tree.className == null ? null : TermBuilder.unquoted(tree.className.getText()),
+        tree.mapLiteral() == null ? Map.of() : map(tree.mapLiteral()),
+        tree.ifNotExists() != null);
   }
 
   static Map<String, String> map(CqlParser.MapLiteralContext tree) {

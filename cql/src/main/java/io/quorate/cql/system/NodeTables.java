@@ -1,8 +1,11 @@
 package io.quorate.cql.system;
 
 import io.quorate.coordinator.Coordinator;
+import io.quorate.coordinator.index.ColumnIndex;
 import io.quorate.coordinator.metadata.ClusterMetadata;
+import io.quorate.coordinator.metadata.KeyspaceMetadata;
 import io.quorate.coordinator.metadata.NodeInfo;
+import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.environment.Endpoint;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.InvalidValueException;
@@ -54,13 +57,32 @@ final class NodeTables {
             this::peersV2),
         empty(
             "prepared_statements", "prepared_id blob PK, logged_keyspace text, query_string text"),
-        empty("IndexInfo", "table_name text PK, index_name text CK, value blob"),
+        VirtualTable.of(
+            SYSTEM,
+            "IndexInfo",
+            "table_name text PK, index_name text CK, value blob",
+            this::builtIndexes),
         empty(
             "built_views", "keyspace_name text PK, view_name text CK, status_replicated boolean"));
   }
 
   private static VirtualTable empty(String name, String columns) {
     return VirtualTable.of(SYSTEM, name, columns, rows -> {});
+  }
+
+  /** Lists the indexes that this node has built. As in Cassandra, table_name is the keyspace. */
+  private void builtIndexes(VirtualTable.Rows rows) {
+    for (KeyspaceMetadata keyspace : coordinator.metadata().keyspaces()) {
+      for (TableMetadata table : keyspace.tables().values()) {
+        for (ColumnIndex index : ColumnIndex.of(table)) {
+          if (coordinator.isBuilt(table, index)) {
+            rows.begin()
+                .set("table_name", keyspace.name())
+                .set("index_name", index.metadata().name());
+          }
+        }
+      }
+    }
   }
 
   private void local(VirtualTable.Rows rows) {

@@ -4,6 +4,7 @@ import io.quorate.coordinator.Coordinator;
 import io.quorate.coordinator.metadata.ColumnMask;
 import io.quorate.coordinator.metadata.ColumnMetadata;
 import io.quorate.coordinator.metadata.ColumnMetadata.Kind;
+import io.quorate.coordinator.metadata.IndexMetadata;
 import io.quorate.coordinator.metadata.KeyspaceMetadata;
 import io.quorate.coordinator.metadata.Replication;
 import io.quorate.coordinator.metadata.TableMetadata;
@@ -21,6 +22,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /** The tables with information about the schema: system_schema and system_virtual_schema. */
@@ -91,9 +93,12 @@ final class SchemaTables {
                 + " function_argument_values frozen<list<text>>, function_keyspace text,"
                 + " function_name text",
             rows -> tables().forEach(table -> masks(table, rows))),
-        empty(
+        VirtualTable.of(
+            SCHEMA,
             "indexes",
-            "table_name text CK, index_name text CK, kind text, options frozen<map<text, text>>"),
+            "keyspace_name text PK, table_name text CK, index_name text CK, kind text, options"
+                + " frozen<map<text, text>>",
+            rows -> tables().forEach(table -> indexes(table, rows))),
         empty(
             "triggers",
             "table_name text CK, trigger_name text CK, options frozen<map<text, text>>"),
@@ -256,6 +261,23 @@ final class SchemaTables {
               Instant.ofEpochMilli(Math.floorDiv(dropped.droppedAtMicros(), 1_000L)))
           .set("kind", dropped.column().kind().text())
           .set("type", dropped.column().type().toString());
+    }
+  }
+
+  private static void indexes(TableMetadata table, VirtualTable.Rows rows) {
+    for (IndexMetadata index : table.indexes()) {
+      boolean isCustom = !index.className().isEmpty();
+      Map<String, String> options = new TreeMap<>(index.options());
+      options.put("target", index.targetText(table));
+      if (isCustom) {
+        options.put("class_name", index.className());
+      }
+      rows.begin()
+          .set("keyspace_name", table.keyspace())
+          .set("table_name", table.name())
+          .set("index_name", index.name())
+          .set("kind", isCustom ? "CUSTOM" : "COMPOSITES")
+          .set("options", options);
     }
   }
 

@@ -92,8 +92,6 @@ class CqlTextTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "CREATE INDEX ON t (v) | CREATE INDEX",
-        "CREATE CUSTOM INDEX i ON t (v) USING 'sai' | CREATE CUSTOM INDEX",
         "CREATE MATERIALIZED VIEW v AS SELECT * FROM t | CREATE MATERIALIZED VIEW",
         "CREATE OR REPLACE FUNCTION f (a int) RETURNS int | CREATE OR REPLACE FUNCTION",
         "CREATE OR REPLACE AGGREGATE replace (int) | CREATE OR REPLACE AGGREGATE",

@@ -1,0 +1,96 @@
+package io.quorate.cql;
+
+import io.quorate.coordinator.index.ColumnIndex;
+import io.quorate.coordinator.index.TextAnalyzer;
+import io.quorate.coordinator.metadata.ColumnMetadata;
+import io.quorate.coordinator.metadata.IndexMetadata.Kind;
+import io.quorate.coordinator.metadata.IndexMetadata.Target;
+import io.quorate.cql.Restrictions.Filter;
+import io.quorate.cql.parser.Relation.Operator;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the secondary index for each relation of a SELECT. The rules are those of Cassandra, so
+ * that the same statements need ALLOW FILTERING. Immutable.
+ */
+record IndexChoice(List<ColumnIndex> indexes) {
+
+  /** Returns whether an index can find the rows for a relation, or for one of its columns. */
+  boolean supports(TypedRelation relation) {
+    boolean isEntry = relation.elementKey() != null;
+    return (relation.columns().size() == 1 || relation.operator() == Operator.EQUAL)
+        && relation.columns().stream()
+            .anyMatch(column -> choose(column, relation.operator(), isEntry) != null);
+  }
+
+  /** Returns a filter with the index that can find its rows, if there is one. */
+  Filter withIndex(Filter filter) {
+    return filter.with(choose(filter.column(), filter.operator(), filter.elementKey() != null));
+  }
+
+  private @Nullable ColumnIndex choose(ColumnMetadata column, Operator operator, boolean isEntry) {
+    return indexes.stream()
+        .filter(index -> index.column().equals(column) && supports(index, operator, isEntry))
+        .max(Comparator.comparing(IndexChoice::isSai))
+        .orElse(null);
+  }
+
+  private static boolean supports(ColumnIndex index, Operator operator, boolean isEntry) {
+    Target target = index.metadata().target();
+    boolean isText = ColumnIndex.isText(index.column().type());
+    return switch (operator) {
+      case CONTAINS -> target == Target.VALUES;
+      case CONTAINS_KEY -> target == Target.KEYS;
+      case EQUAL ->
+          isEntry
+              ? target == Target.ENTRIES
+              : (target == Target.SIMPLE || target == Target.FULL)
+                  && index.analyzer().split() == TextAnalyzer.Split.NONE;
+      case LIKE -> index.isOrdered() && isText;
+      default -> operator.isRange() && index.isOrdered() && !isText;
+    };
+  }
+
+  private static boolean isSai(ColumnIndex index) {
+    return index.metadata().kind() == Kind.SAI;
+  }
+
+  /**
+   * Returns whether a SELECT needs ALLOW FILTERING. It does not if it reads only wanted rows, or if
+   * all its filters are answered by storage-attached indexes, or by one other index.
+   *
+   * @param isByKey whether the statement names its partitions
+   */
+  static boolean needsFiltering(Restrictions restrictions, boolean isByKey) {
+    List<Filter> filters = restrictions.filters();
+    List<ColumnMetadata> filtered = filters.stream().map(Filter::column).toList();
+    boolean slicesCount =
+        !isByKey || filtered.stream().anyMatch(c -> c.kind() == ColumnMetadata.Kind.CLUSTERING);
+    if (slicesCount
+        && !restrictions.clustering().stream()
+            .allMatch(slice -> filtered.containsAll(slice.columns()))) {
+      return true;
+    }
+    if (filters.stream().allMatch(filter -> hasSai(filter, filters))) {
+      return false;
+    }
+    Filter first = filters.getFirst();
+    boolean hasOneIndex =
+        first.index() != null
+            && filters.stream().allMatch(filter -> Objects.equals(filter.index(), first.index()));
+    return !hasOneIndex || (filters.size() > 1 && !first.operator().isRange());
+  }
+
+  /** For a collection, one relation with an index is enough for all relations on the column. */
+  private static boolean hasSai(Filter filter, List<Filter> all) {
+    return (filter.column().isMultiCell() ? all : List.of(filter))
+        .stream()
+            .anyMatch(each ->
+                each.column().equals(filter.column())
+                    && each.index() != null
+                    && isSai(each.index()));
+  }
+}
