@@ -37,6 +37,7 @@ import io.quorate.sstable.EngineOptions;
 import io.quorate.sstable.ReadCommand;
 import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.TableSettings;
+import io.quorate.sstable.index.SecondaryIndex;
 import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.Mutation;
@@ -281,6 +282,10 @@ final class SimulatedReplicas {
           environment.shards().currentOrFirst().execute(stored);
         }
       }
+    }
+
+    void useIndexes(List<SecondaryIndex> indexes) {
+      await(done -> engine.useIndexes(TABLE_ID, indexes, done));
     }
 
     long deadline() {
