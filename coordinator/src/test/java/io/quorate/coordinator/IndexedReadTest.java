@@ -97,7 +97,8 @@ class IndexedReadTest {
       write(key, V, 5, peer(1));
       write(key, W, key % 50, peer(1));
     }
-    RangeRows first = ask(peer(1), ONE, RangePosition.startOf(Long.MIN_VALUE), is(V, 5), is(W, 7)).value();
+    RangeRows first =
+        ask(peer(1), ONE, RangePosition.startOf(Long.MIN_VALUE), is(V, 5), is(W, 7)).value();
 
     assertThat(first.partitions()).hasSize(12);
     assertThat(first.next()).isNull();

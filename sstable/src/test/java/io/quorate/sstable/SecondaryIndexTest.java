@@ -257,16 +257,9 @@ class SecondaryIndexTest {
   // ---- the engine
 
   private void start(long memtableBytes, ReadEffort effort) throws IOException {
-    EngineOptions options = new EngineOptions(
-        SyncMode.GROUP,
-        1_000,
-        1 << 20,
-        16 << 20,
-        memtableBytes,
-        3_600_000,
-        1 << 20,
-        0,
-        effort);
+    EngineOptions options =
+        new EngineOptions(
+            SyncMode.GROUP, 1_000, 1 << 20, 16 << 20, memtableBytes, 3_600_000, 1 << 20, 0, effort);
     fixture = new EngineFixture(options, 1);
     fixture.createTable(TABLE, TableSettings.DEFAULT);
   }

@@ -1,0 +1,187 @@
+package io.quorate.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.cql.ResponseReceiver;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Done;
+import io.quorate.environment.Environment;
+import io.quorate.environment.MemoryBudget;
+import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.QueryParameters;
+import io.quorate.protocol.Request;
+import io.quorate.protocol.Response;
+import io.quorate.raft.Role;
+import io.quorate.sstable.StorageEngine;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** One node in a simulated world, with one client session. */
+final class SimulatedNode {
+  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
+
+  /** The event that follows each statement. */
+  enum Between {
+    NOTHING,
+    FLUSH,
+    COMPACTION,
+    POWER_LOSS
+  }
+
+  private final SimulatedWorld world = new SimulatedWorld(1);
+  private final SimulatedHost host = world.addHost("10.0.0.1", 2);
+  private @Nullable Environment environment;
+  private @Nullable Node node;
+  private CqlServer.@Nullable Session session;
+
+  /** Starts the node, and creates and uses the keyspace {@code answers}. */
+  void begin() {
+    start();
+    assertThat(
+            ask(
+                new Request.Query(
+                    CassandraAnswersTest.KEYSPACE, QueryParameters.of(ConsistencyLevel.ONE))))
+        .isInstanceOf(Response.SchemaChanged.class);
+    use();
+  }
+
+  private void start() {
+    Environment booted = host.boot();
+    String yaml =
+        """
+        listen_address: 10.0.0.1
+        data_directory: /data
+        seeds: [10.0.0.1]
+        shards: 2
+        allow_anonymous: true
+        """;
+    NodeConfig config =
+        ConfigFile.parse("a.yaml", yaml, Path.of("/"), new Machine(256L << 20, 4L << 30, 2));
+    session = null;
+    environment = booted;
+    Node started =
+        new Node(
+            booted,
+            config,
+            new Node.Listener() {
+              @Override
+              public void ready() {
+                session =
+                    running()
+                        .parts()
+                        .queries()
+                        .newSession(
+                            new MemoryBudget(1 << 20).open(), new InetSocketAddress(0), null);
+              }
+
+              @Override
+              public void failed(String why) {
+                throw new AssertionError(why);
+              }
+            });
+    node = started;
+    started.start();
+    assertThat(world.runUntil(() -> session != null, PATIENCE_NANOS)).isTrue();
+  }
+
+  private void use() {
+    assertThat(ask(new Request.Query("USE answers", QueryParameters.of(ConsistencyLevel.ONE))))
+        .isInstanceOf(Response.SetKeyspace.class);
+  }
+
+  Response ask(Request request) {
+    return ask(request, warning -> {});
+  }
+
+  Response ask(Request request, Consumer<String> warnings) {
+    List<Response> answers = new ArrayList<>();
+    ResponseReceiver receiver =
+        new ResponseReceiver() {
+          @Override
+          public void warns(String warning) {
+            warnings.accept(warning);
+          }
+
+          @Override
+          public void accept(Response response) {
+            response.warnings().forEach(warnings);
+            answers.add(response);
+          }
+        };
+    CqlServer.Session open = Objects.requireNonNull(session);
+    Objects.requireNonNull(environment)
+        .shards()
+        .get(1)
+        .execute(() -> open.process(request, receiver));
+    world.runUntil(() -> !answers.isEmpty(), PATIENCE_NANOS);
+    assertThat(answers).as("answers to %s", request).hasSize(1);
+    return answers.getFirst();
+  }
+
+  void disturb(Between between) {
+    switch (between) {
+      case NOTHING -> {}
+      case FLUSH -> flush();
+      case COMPACTION -> {
+        flush();
+        forEachTable((engine, table, done) -> engine.maintenance().compact(table, done));
+      }
+      case POWER_LOSS -> {
+        long epoch = epoch();
+        host.crash();
+        start();
+        // The node serves clients before it leads the metadata ring again and has the last changes.
+        assertThat(world.runUntil(() -> leads() && epoch() >= epoch, PATIENCE_NANOS)).isTrue();
+        use();
+      }
+    }
+  }
+
+  private RunningNode running() {
+    return Objects.requireNonNull(Objects.requireNonNull(node).running());
+  }
+
+  private long epoch() {
+    return running().coordinator().metadata().epoch();
+  }
+
+  private boolean leads() {
+    return running().raft().status().role() == Role.LEADER;
+  }
+
+  private void flush() {
+    forEachTable(StorageEngine::flush);
+  }
+
+  private interface Work {
+    void begin(StorageEngine engine, UUID table, Answer<Done, IOException> answer);
+  }
+
+  private void forEachTable(Work work) {
+    StorageEngine engine = running().parts().engine();
+    List<UUID> tables = engine.tableIds();
+    AtomicInteger done = new AtomicInteger();
+    for (UUID table : tables) {
+      work.begin(
+          engine,
+          table,
+          Answer.of(
+              ended -> done.incrementAndGet(),
+              failure -> {
+                throw new AssertionError(failure);
+              }));
+    }
+    assertThat(world.runUntil(() -> done.get() == tables.size(), PATIENCE_NANOS)).isTrue();
+  }
+}
