@@ -12,9 +12,12 @@ import org.jspecify.annotations.Nullable;
  *       timestamp, then by local time.
  *   <li>Of two cells the one with the greater timestamp wins.
  *   <li>At equal timestamps a tombstone wins over a value; of two tombstones the one with the
- *       greater local time; of two values the greater in unsigned byte order, then the one that
- *       expires later (one that does not expire counts as 0), then the longer time to live.
- *   <li>Of two livenesses: the greater timestamp, then the later expiry, then the time to live.
+ *       greater local time; of two values the one that expires later (one that does not expire
+ *       counts as 0), then the one with the shorter time to live, which was written later, then the
+ *       greater in unsigned byte order. The expiry comes first, as in Cassandra: the tombstone of
+ *       an expired value wins over other values, so the value must win before, too.
+ *   <li>Of two livenesses: the greater timestamp, then the later expiry, then the shorter time to
+ *       live.
  *   <li>What has expired at {@code nowSeconds} is then turned from a value into a tombstone made
  *       when it expired. Liveness stays as it is, since it would uncover an older one.
  * </ol>
@@ -153,7 +156,7 @@ public final class RowMerger {
     }
     return order != 0
         ? order
-        : Integer.compare(left.livenessTtlSeconds(), right.livenessTtlSeconds());
+        : Integer.compare(right.livenessTtlSeconds(), left.livenessTtlSeconds());
   }
 
   private void mergeCells(Deletion covering, long nowSeconds, Purge purge) {
@@ -258,17 +261,18 @@ public final class RowMerger {
     if (left.isTombstone() || left.isComplexDeletion()) {
       return Long.compare(left.localSeconds(), right.localSeconds());
     }
-    int order =
-        Arrays.compareUnsigned(
-            left.bytes,
-            left.valueOffset(),
-            left.valueOffset() + left.valueLength(),
-            right.bytes,
-            right.valueOffset(),
-            right.valueOffset() + right.valueLength());
-    if (order == 0) {
-      order = Long.compare(left.expiresAtSeconds(), right.expiresAtSeconds());
+    if (left.expiresAtSeconds() != right.expiresAtSeconds()) {
+      return Long.compare(left.expiresAtSeconds(), right.expiresAtSeconds());
     }
-    return order != 0 ? order : Integer.compare(left.ttlSeconds(), right.ttlSeconds());
+    if (left.ttlSeconds() != right.ttlSeconds()) {
+      return Integer.compare(right.ttlSeconds(), left.ttlSeconds());
+    }
+    return Arrays.compareUnsigned(
+        left.bytes,
+        left.valueOffset(),
+        left.valueOffset() + left.valueLength(),
+        right.bytes,
+        right.valueOffset(),
+        right.valueOffset() + right.valueLength());
   }
 }

@@ -199,9 +199,9 @@ public final class ReferencePartition {
   private int compare(Version left, Version right) {
     int order = Long.compare(left.timestamp, right.timestamp);
     order = order != 0 ? order : Boolean.compare(left.tombstone, right.tombstone);
-    int values = Arrays.compareUnsigned(left.value, right.value);
-    order = order != 0 ? order : broken == Broken.TIES ? -values : values;
     order = order != 0 ? order : Long.compare(left.expiresAt, right.expiresAt);
-    return order != 0 ? order : Integer.compare(left.ttl, right.ttl);
+    order = order != 0 ? order : Integer.compare(right.ttl, left.ttl);
+    int values = Arrays.compareUnsigned(left.value, right.value);
+    return order != 0 ? order : broken == Broken.TIES ? -values : values;
   }
 }
