@@ -523,15 +523,12 @@ SELECT k, sum(n) FROM one WHERE k IN (3, 2) GROUP BY k LIMIT 1
 SELECT keyspace_name, count(*) FROM system_schema.tables WHERE keyspace_name = 'answers' GROUP BY keyspace_name
 -> keyspace_name text | count bigint
 -> 'answers' | 3
-=> INVALID GROUP BY on a system table is not supported yet
 SELECT table_name, count(*) FROM system_schema.columns WHERE keyspace_name = 'answers' GROUP BY table_name
 -> table_name text | count bigint
 -> 'one' | 2
 -> 't' | 6
 -> 'u' | 4
-=> INVALID GROUP BY on a system table is not supported yet
 SELECT table_name, count(*) FROM system_schema.columns WHERE keyspace_name = 'answers' GROUP BY table_name LIMIT 2
 -> table_name text | count bigint
 -> 'one' | 2
 -> 't' | 6
-=> INVALID GROUP BY on a system table is not supported yet

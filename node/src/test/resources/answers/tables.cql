@@ -11,10 +11,6 @@ SELECT column_name, clustering_order FROM system_schema.columns WHERE keyspace_n
 -> 'c' | 'desc'
 -> 'd' | 'asc'
 -> 'k' | 'none'
-=> column_name text | clustering_order text
-=> 'k' | 'none'
-=> 'c' | 'desc'
-=> 'd' | 'asc'
 CREATE TABLE f (k int, c int, d int, PRIMARY KEY (k, c, d)) WITH CLUSTERING ORDER BY (d DESC)
 -> INVALID Missing CLUSTERING ORDER for column c
 CREATE TABLE f (k int, c int, d int, PRIMARY KEY (k, c, d)) WITH CLUSTERING ORDER BY (d DESC, c ASC)

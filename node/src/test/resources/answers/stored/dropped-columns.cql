@@ -87,6 +87,7 @@ SELECT DISTINCT id FROM v WHERE id IN (1, 2, 4)
 SELECT count(*) FROM v
 -> count bigint
 -> 3
+-> WARNING Aggregation query used without partition key
 SELECT c FROM v WHERE id = 1 LIMIT 1
 -> c int
 -> 4
@@ -119,6 +120,7 @@ SELECT * FROM w
 SELECT count(*) FROM w
 -> count bigint
 -> 0
+-> WARNING Aggregation query used without partition key
 ALTER TABLE w ADD a int
 SELECT * FROM w
 -> id int | c int | a int | b int

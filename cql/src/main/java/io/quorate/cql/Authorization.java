@@ -92,6 +92,10 @@ final class Authorization {
       case Statement.AlterKeyspace alter -> require(access, ALTER, Resource.keyspace(alter.name()));
       case Statement.DropKeyspace drop -> require(access, DROP, Resource.keyspace(drop.name()));
       case Statement.CreateTable create -> require(access, CREATE, beside(create.table(), schema));
+      case Statement.CreateTableLike like -> {
+        require(access, SELECT, table(like.source(), schema));
+        require(access, CREATE, beside(like.table(), schema));
+      }
       case Statement.AlterTable alter -> require(access, ALTER, table(alter.table(), schema));
       case Statement.DropTable drop -> require(access, DROP, table(drop.table(), schema));
       case Statement.CreateType create -> require(access, CREATE, beside(create.type(), schema));

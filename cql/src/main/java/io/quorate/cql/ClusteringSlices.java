@@ -151,6 +151,7 @@ final class ClusteringSlices {
    */
   static void appendComponent(
       ColumnMetadata column, byte[] value, int offset, int length, ByteSink out) {
+    PartitionKeys.checkLength(length);
     try {
       RowKey.append(
           new RowKey.Column(column.type(), column.descending()), value, offset, length, out);

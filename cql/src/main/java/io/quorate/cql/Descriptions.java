@@ -3,6 +3,7 @@ package io.quorate.cql;
 import io.quorate.coordinator.metadata.ColumnMetadata;
 import io.quorate.coordinator.metadata.IndexMetadata;
 import io.quorate.coordinator.metadata.KeyspaceMetadata;
+import io.quorate.coordinator.metadata.Replication;
 import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.coordinator.metadata.TableOptions;
 import io.quorate.cql.parser.QualifiedName;
@@ -17,10 +18,13 @@ import io.quorate.protocol.types.Identifiers;
 import io.quorate.sstable.commitlog.SyncMode;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +69,7 @@ final class Descriptions {
       case TYPES ->
           names(
               schema.metadata().keyspaces().stream()
+                  .filter(keyspace -> isListed(keyspace.name(), schema))
                   .flatMap(keyspace -> keyspace.types().values().stream())
                   .map(Descriptions::entry));
       case FUNCTIONS, AGGREGATES -> names(Stream.empty());
@@ -73,13 +78,9 @@ final class Descriptions {
       case TABLE -> statements(withIndexes(table(required(describe), schema)));
       case TYPE -> statements(Stream.of(entry(type(required(describe), schema))));
       case INDEX -> statements(Stream.of(index(required(describe), schema)));
-      case MATERIALIZED_VIEW, FUNCTION, AGGREGATE ->
-          throw RequestException.invalid(
-              "'"
-                  + required(describe).name()
-                  + "' not found in keyspace '"
-                  + schema.keyspaceOf(required(describe))
-                  + "'");
+      case MATERIALIZED_VIEW -> throw notFound("Materialized view", describe, schema);
+      case FUNCTION -> throw notFound("User defined function", describe, schema);
+      case AGGREGATE -> throw notFound("User defined aggregate", describe, schema);
       case ANY -> any(required(describe), schema);
     };
   }
@@ -136,13 +137,46 @@ final class Descriptions {
         schema.metadata().keyspaces().stream()
             .flatMap(keyspace -> keyspace.tables().values().stream());
     return Stream.concat(ofUsers, schema.system().tables().stream().map(VirtualTable::metadata))
+        .filter(table -> isListed(table.keyspace(), schema))
         .map(table -> new Entry(table.keyspace(), "table", table.name(), ""));
+  }
+
+  /** Returns whether a list has the objects of a keyspace. After USE it has those of one only. */
+  private static boolean isListed(String keyspace, Schema schema) {
+    return schema.currentKeyspace() == null || keyspace.equals(schema.currentKeyspace());
+  }
+
+  /** Returns the keyspace of an object, which must exist. */
+  private static String keyspaceOf(QualifiedName name, Schema schema) {
+    return keyspace(new QualifiedName(null, schema.keyspaceOf(name)), schema).name();
+  }
+
+  private static RequestException notFound(String kind, Describe describe, Schema schema) {
+    QualifiedName name = required(describe);
+    return RequestException.invalid(
+        "%s '%s' not found in '%s'".formatted(kind, name.name(), keyspaceOf(name, schema)));
   }
 
   private static KeyspaceMetadata keyspace(@Nullable QualifiedName name, Schema schema) {
     String wanted = name != null ? name.name() : schema.currentKeyspace();
     if (wanted == null) {
       throw RequestException.invalid("No keyspace specified and no current keyspace");
+    }
+    if (schema.system().isSystem(wanted)) {
+      SortedMap<String, TableMetadata> tables = new TreeMap<>();
+      for (VirtualTable table : schema.system().tables()) {
+        if (table.metadata().keyspace().equals(wanted)) {
+          tables.put(table.metadata().name(), table.metadata());
+        }
+      }
+      return new KeyspaceMetadata(
+          wanted,
+          new Replication.Local(),
+          true,
+          SyncMode.DEFAULT,
+          tables,
+          new TreeMap<>(),
+          new TreeMap<>());
     }
     KeyspaceMetadata keyspace = schema.metadata().keyspace(wanted);
     if (keyspace == null) {
@@ -152,7 +186,7 @@ final class Descriptions {
   }
 
   private static TableMetadata table(QualifiedName name, Schema schema) {
-    String keyspace = schema.keyspaceOf(name);
+    String keyspace = keyspaceOf(name, schema);
     VirtualTable virtual = schema.system().table(keyspace, name.name());
     TableMetadata table =
         virtual != null ? virtual.metadata() : schema.metadata().table(keyspace, name.name());
@@ -164,7 +198,7 @@ final class Descriptions {
   }
 
   private static UserType type(QualifiedName name, Schema schema) {
-    String keyspace = schema.keyspaceOf(name);
+    String keyspace = keyspaceOf(name, schema);
     KeyspaceMetadata found = schema.metadata().keyspace(keyspace);
     UserType type = found == null ? null : found.type(name.name());
     if (type == null) {
@@ -176,10 +210,10 @@ final class Descriptions {
 
   /** Describes a keyspace with this name if there is one, otherwise a table, index or type. */
   private static Response.Rows any(QualifiedName name, Schema schema) {
-    if (name.keyspace() == null && schema.metadata().keyspace(name.name()) != null) {
+    if (name.keyspace() == null && schema.hasKeyspace(name.name())) {
       return statements(all(keyspace(name, schema)));
     }
-    String keyspace = schema.keyspaceOf(name);
+    String keyspace = keyspaceOf(name, schema);
     KeyspaceMetadata found = schema.metadata().keyspace(keyspace);
     boolean isTable =
         schema.system().table(keyspace, name.name()) != null
@@ -269,7 +303,12 @@ final class Descriptions {
   }
 
   private static Entry entry(TableMetadata table) {
-    return new Entry(table.keyspace(), "table", table.name(), createTable(table, table.columns()));
+    List<ColumnMetadata> columns = new ArrayList<>(table.columns());
+    // Among the static columns, and among the regular ones, those with one cell come first.
+    columns.sort(
+        Comparator.comparing(ColumnMetadata::kind)
+            .thenComparing(each -> each.type().isMultiCell()));
+    return new Entry(table.keyspace(), "table", table.name(), createTable(table, columns));
   }
 
   private static Stream<Entry> withIndexes(TableMetadata table) {
@@ -356,26 +395,26 @@ final class Descriptions {
 
   private static void options(TableOptions options, StringBuilder out) {
     List<String> lines =
-        new ArrayList<>(
-            List.of(
-                "additional_write_policy = " + quoted(options.additionalWritePolicy()),
-                "bloom_filter_fp_chance = " + options.bloomFilterFpChance(),
-                "caching = " + map(options.caching()),
-                "cdc = " + options.cdc(),
-                "comment = " + quoted(options.comment()),
-                "compaction = " + map(options.compaction()),
-                "compression = " + map(options.compression()),
-                "crc_check_chance = " + options.crcCheckChance(),
-                "default_time_to_live = " + options.defaultTimeToLiveSeconds(),
-                "gc_grace_seconds = " + options.gcGraceSeconds(),
-                "max_index_interval = " + options.maxIndexInterval(),
-                "memtable_flush_period_in_ms = " + options.memtableFlushPeriodMillis(),
-                "min_index_interval = " + options.minIndexInterval(),
-                "read_repair = " + quoted(options.readRepair()),
-                "speculative_retry = " + quoted(options.speculativeRetry())));
-    if (!options.memtable().isEmpty()) {
-      lines.add("memtable = " + quoted(options.memtable()));
-    }
+        List.of(
+            "additional_write_policy = " + quoted(options.additionalWritePolicy()),
+            "allow_auto_snapshot = true",
+            "bloom_filter_fp_chance = " + options.bloomFilterFpChance(),
+            "caching = " + map(options.caching()),
+            "cdc = " + options.cdc(),
+            "comment = " + quoted(options.comment()),
+            "compaction = " + map(options.fullCompaction()),
+            "compression = " + map(options.fullCompression()),
+            "memtable = " + quoted(options.memtable().isEmpty() ? "default" : options.memtable()),
+            "crc_check_chance = " + options.crcCheckChance(),
+            "default_time_to_live = " + options.defaultTimeToLiveSeconds(),
+            "extensions = {}",
+            "gc_grace_seconds = " + options.gcGraceSeconds(),
+            "incremental_backups = true",
+            "max_index_interval = " + options.maxIndexInterval(),
+            "memtable_flush_period_in_ms = " + options.memtableFlushPeriodMillis(),
+            "min_index_interval = " + options.minIndexInterval(),
+            "read_repair = " + quoted(options.readRepair()),
+            "speculative_retry = " + quoted(options.speculativeRetry()));
     out.append(String.join("\n    AND ", lines));
   }
 

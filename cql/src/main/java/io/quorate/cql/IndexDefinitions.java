@@ -176,6 +176,23 @@ final class IndexDefinitions {
     return name;
   }
 
+  /** Returns a new table with the indexes of its source. A name that is taken is replaced. */
+  static TableMetadata copied(
+      TableMetadata source, KeyspaceMetadata keyspace, TableMetadata empty) {
+    TableMetadata table = empty;
+    List<IndexMetadata> indexes = new ArrayList<>();
+    for (IndexMetadata index : source.indexes()) {
+      ColumnMetadata column = RestrictionAnalyzer.column(table, source.column(index).name());
+      boolean isFree =
+          keyspace.tableOfIndex(index.name()) == null && table.index(index.name()) == null;
+      String name = isFree ? index.name() : freeName(keyspace, table, column);
+      indexes.add(
+          new IndexMetadata(name, column.id(), index.target(), index.className(), index.options()));
+      table = table.withIndexes(indexes);
+    }
+    return table;
+  }
+
   /** Returns the table without an index. */
   static TableMetadata dropped(TableMetadata table, String name) {
     return table.withIndexes(

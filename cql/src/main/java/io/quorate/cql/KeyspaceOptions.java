@@ -6,7 +6,8 @@ import io.quorate.coordinator.metadata.Replication;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.ErrorDetails;
 import io.quorate.sstable.commitlog.SyncMode;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -21,13 +22,14 @@ record KeyspaceOptions(
   /** No cluster has so many nodes in a data centre. A higher factor is a mistake. */
   private static final int MAX_FACTOR = 1_000;
 
-  static KeyspaceOptions of(Map<String, Object> properties, ClusterMetadata metadata) {
+  static KeyspaceOptions of(
+      String keyspace, Map<String, Object> properties, ClusterMetadata metadata) {
     Replication replication = null;
     Boolean durableWrites = null;
     SyncMode commitLogSync = null;
     for (Map.Entry<String, Object> property : properties.entrySet()) {
       switch (property.getKey()) {
-        case "replication" -> replication = replication(property.getValue(), metadata);
+        case "replication" -> replication = replication(keyspace, property.getValue(), metadata);
         case "durable_writes" ->
             durableWrites = TableProperties.bool("durable_writes", property.getValue());
         case "commitlog_sync" -> commitLogSync = commitLogSync(property.getValue());
@@ -41,6 +43,29 @@ record KeyspaceOptions(
     return new KeyspaceOptions(replication, durableWrites, commitLogSync);
   }
 
+  /** Returns a warning for each replication factor that exceeds the number of nodes. */
+  List<String> warnings(String keyspace, ClusterMetadata metadata) {
+    List<String> warnings = new ArrayList<>();
+    Map<String, String> factors =
+        new TreeMap<>(replication == null ? Map.of() : replication.asMap());
+    factors.remove("class");
+    boolean isSimple = replication instanceof Replication.Simple;
+    factors.forEach((datacenter, factor) -> {
+      long nodes =
+          metadata.nodes().stream()
+              .filter(node ->
+                  !node.tokens().isEmpty() && (isSimple || node.datacenter().equals(datacenter)))
+              .count();
+      if (Integer.parseInt(factor) > nodes) {
+        warnings.add(
+            "Your replication factor %s for keyspace %s is higher than the number of nodes %d%s"
+                .formatted(
+                    factor, keyspace, nodes, isSimple ? "" : " for datacenter " + datacenter));
+      }
+    });
+    return warnings;
+  }
+
   private static SyncMode commitLogSync(Object value) {
     SyncMode sync = SyncMode.named(String.valueOf(value));
     if (sync == null) {
@@ -50,30 +75,33 @@ record KeyspaceOptions(
     return sync;
   }
 
-  private static Replication replication(Object value, ClusterMetadata metadata) {
-    if (!(value instanceof Map<?, ?> given)) {
-      throw RequestException.config("Invalid value for property 'replication'. It should be a map");
-    }
-    Map<String, String> options = new LinkedHashMap<>();
-    given.forEach((key, text) -> options.put(String.valueOf(key), String.valueOf(text)));
+  private static Replication replication(String keyspace, Object value, ClusterMetadata metadata) {
+    Map<String, String> options = TableProperties.map("replication", value);
     String strategy = options.remove("class");
     if (strategy == null) {
       throw RequestException.config("Missing replication strategy class");
     }
+    // An existing keyspace would lose replicas without notice if it got the default.
+    if (options.isEmpty() && metadata.keyspace(keyspace) == null) {
+      options.put("replication_factor", "1");
+    }
     String name = strategy.substring(strategy.lastIndexOf('.') + 1);
     return switch (name) {
-      case "SimpleStrategy" -> simple(options);
-      case "NetworkTopologyStrategy" -> networkTopology(options, metadata);
+      case "SimpleStrategy" -> simple(keyspace, options);
+      case "NetworkTopologyStrategy" -> networkTopology(keyspace, options, metadata);
       case "LocalStrategy", "EverywhereStrategy" ->
-          throw RequestException.config(
+          throw RequestException.invalid(
               "Unable to use given strategy class: " + name + " is reserved for internal use.");
       default ->
           throw RequestException.config(
-              "Unable to find replication strategy class '" + strategy + "'");
+              "Unable to find replication strategy class '"
+                  + (strategy.equals(name) ? "org.apache.cassandra.locator." : "")
+                  + strategy
+                  + "'");
     };
   }
 
-  private static Replication simple(Map<String, String> options) {
+  private static Replication simple(String keyspace, Map<String, String> options) {
     String factor = options.remove("replication_factor");
     if (factor == null) {
       throw RequestException.config(
@@ -83,14 +111,15 @@ record KeyspaceOptions(
       throw RequestException.config(
           "Unrecognized strategy option {"
               + options.keySet().iterator().next()
-              + "} passed to SimpleStrategy");
+              + "} passed to SimpleStrategy for keyspace "
+              + keyspace);
     }
     return new Replication.Simple(factor(factor));
   }
 
   /** {@code replication_factor} applies to every data centre without a factor of its own. */
   private static Replication networkTopology(
-      Map<String, String> options, ClusterMetadata metadata) {
+      String keyspace, Map<String, String> options, ClusterMetadata metadata) {
     SortedMap<String, Integer> factors = new TreeMap<>();
     String common = options.remove("replication_factor");
     if (common != null) {
@@ -104,7 +133,10 @@ record KeyspaceOptions(
               || metadata.nodes().stream().anyMatch(node -> node.datacenter().equals(datacenter));
       if (!isKnown) {
         throw RequestException.config(
-            "Unrecognized strategy option {" + datacenter + "} passed to NetworkTopologyStrategy");
+            "Unrecognized strategy option {"
+                + datacenter
+                + "} passed to NetworkTopologyStrategy for keyspace "
+                + keyspace);
       }
       factors.put(datacenter, factor(factor));
     });
@@ -123,7 +155,7 @@ record KeyspaceOptions(
       throw RequestException.config("Replication factor must be numeric; found " + text);
     }
     if (factor < 0) {
-      throw RequestException.config("Replication factor must be non-negative; found " + text);
+      throw RequestException.config("Replication factor must be non-negative, found " + text);
     }
     if (factor > MAX_FACTOR) {
       throw RequestException.config(

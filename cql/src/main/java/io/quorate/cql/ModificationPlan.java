@@ -157,7 +157,9 @@ record ModificationPlan(
       case DELETED_ROWS -> deleteRows(context, writer, timestampMicros);
       case STATIC_ROW -> writeStaticRow(context, writer, changes);
       case ROWS -> {
-        writeStaticRow(context, writer, changes);
+        if (!staticOperations.isEmpty() && !namesNoRow(context)) {
+          writeStaticRow(context, writer, changes);
+        }
         writeRows(context, writer, changes, timestampMicros);
       }
     }
@@ -167,6 +169,17 @@ record ModificationPlan(
     context.changeSize().check(writer.sizeBytes());
     context.changeSize().add(writer.sizeBytes());
     return new TableMutation(table, writer.finish(), isIncrement());
+  }
+
+  /** Returns whether a clustering column has an {@code IN} without values. */
+  private boolean namesNoRow(ExecutionContext context) {
+    for (ClusteringRestriction restriction : restrictions.clustering()) {
+      Values values = restriction.equal();
+      if (values != null && !values.isOne() && values.evaluate(context).isEmpty()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Returns whether the statement adds to counters. Others on the same tables delete. */
@@ -307,7 +320,8 @@ record ModificationPlan(
     }
     long micros = BigEndian.readLong(slot.bytes, slot.offset);
     if (micros == Long.MIN_VALUE) {
-      throw RequestException.invalid("Out of bound timestamp: " + micros);
+      throw RequestException.invalid(
+          "Out of bound timestamp, must be in [" + -Long.MAX_VALUE + ", " + Long.MAX_VALUE + "]");
     }
     return micros;
   }

@@ -8,6 +8,7 @@ import io.quorate.cql.RestrictionAnalyzer.Purpose;
 import io.quorate.cql.parser.Relation;
 import io.quorate.cql.parser.Statement;
 import io.quorate.cql.parser.Statement.Assignment;
+import io.quorate.cql.parser.SyntaxException;
 import io.quorate.cql.parser.Term;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.types.CqlType;
@@ -63,7 +64,7 @@ final class ModificationPlanner {
         column.kind() == Kind.STATIC ? staticOperations : rowOperations;
     for (ColumnOperation other : operations) {
       if (other.column().equals(column) && !(other.isPartial() && operation.isPartial())) {
-        throw RequestException.invalid("Multiple incompatible setting of column " + column.name());
+        throw new SyntaxException("Multiple incompatible setting of column " + column.name());
       }
     }
     operations.add(operation);
@@ -354,10 +355,7 @@ final class ModificationPlanner {
   // ---- DELETE
 
   private ModificationPlan delete(Statement.Delete delete) {
-    if (delete.attributes().timeToLive() != null) {
-      throw RequestException.invalid("TTL cannot be used with DELETE");
-    }
-    delete.deletions().forEach(deletion -> add(operation(deletion)));
+    delete.deletions().stream().distinct().forEach(deletion -> add(operation(deletion)));
     Restrictions restrictions =
         RestrictionAnalyzer.analyze(
             table, delete.where(), expressions, Purpose.DELETE, isOnlyStatic(delete));

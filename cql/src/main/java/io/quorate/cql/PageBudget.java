@@ -31,13 +31,10 @@ final class PageBudget {
   PageBudget(SelectPlan plan, ExecutionContext context, @Nullable PagingState last) {
     boolean isAggregate = plan.aggregatesAll();
     int pageSize = context.parameters().pageSize();
-    long limit = SelectPlan.limit(plan.limit(), "LIMIT", context);
+    long limit = SelectPlan.limit(plan.limit(), context);
     this.isPaged = pageSize > 0 && !isAggregate;
     this.onPage = isPaged ? pageSize : SelectPlan.NO_LIMIT;
-    this.perPartition =
-        plan.distinct()
-            ? 1
-            : SelectPlan.limit(plan.perPartitionLimit(), "PER PARTITION LIMIT", context);
+    this.perPartition = plan.distinct() ? 1 : SelectPlan.limit(plan.perPartitionLimit(), context);
     this.inPartition = last == null ? perPartition : last.remainingInPartition();
     // An aggregate is one row, whatever the number of rows that it is computed from.
     this.inAll = isAggregate ? SelectPlan.NO_LIMIT : limit;

@@ -21,9 +21,13 @@ final class PartitionKeys {
     if (values.size() == 1) {
       return checked(values.get(0));
     }
+    int length = 0;
+    for (byte[] value : values) {
+      length += value.length;
+      checkLength(length);
+    }
     ByteSink out = new ByteSink();
     for (byte[] value : values) {
-      checkLength(value.length);
       out.writeShort(value.length);
       out.write(value);
       out.writeByte(0);
@@ -39,7 +43,7 @@ final class PartitionKeys {
     return key;
   }
 
-  private static void checkLength(int length) {
+  static void checkLength(int length) {
     if (length > MAX_LENGTH) {
       throw RequestException.invalid(
           "Key length of " + length + " is longer than maximum of " + MAX_LENGTH);

@@ -4,6 +4,7 @@ import io.quorate.coordinator.metadata.ColumnMetadata;
 import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.cql.parser.CqlText;
 import io.quorate.cql.parser.Statement;
+import io.quorate.cql.parser.Term;
 import io.quorate.cql.system.VirtualTable;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.ResultMetadata;
@@ -106,6 +107,10 @@ final class Planner {
     }
     if (batch.kind() == Statement.Batch.Kind.COUNTER && batch.attributes().timestamp() != null) {
       throw RequestException.invalid("Cannot provide custom timestamp for counter BATCH");
+    }
+    if (batch.modifications().isEmpty()
+        && batch.attributes().timestamp() instanceof Term.Marker marker) {
+      markers.bind(marker, new ColumnSpec("", "", "[timestamp]", Scalar.BIGINT));
     }
     List<ModificationPlan> plans = new ArrayList<>();
     for (Statement.Modification modification : batch.modifications()) {

@@ -29,8 +29,6 @@ final class RestrictionAnalyzer {
   enum Purpose {
     SELECT,
     SELECT_FILTERING,
-    /** A virtual table, of which all rows are read anyway. */
-    SELECT_VIRTUAL,
     /** An UPDATE, or the key columns of an INSERT. */
     UPDATE,
     DELETE;
@@ -40,7 +38,7 @@ final class RestrictionAnalyzer {
     }
 
     boolean allowsFiltering() {
-      return this == SELECT_FILTERING || this == SELECT_VIRTUAL;
+      return this == SELECT_FILTERING;
     }
   }
 
@@ -184,9 +182,6 @@ final class RestrictionAnalyzer {
   private void addToken(Relation relation) {
     checkTokenColumns(
         relation.target().columns().stream().map(name -> column(table, name)).toList());
-    if (purpose == Purpose.SELECT_VIRTUAL) {
-      throw RequestException.notYet("token() on a virtual table");
-    }
     ColumnSpec receiver =
         new ColumnSpec(table.keyspace(), table.name(), "partition key token", Scalar.BIGINT);
     Operator operator = relation.operator();
@@ -286,9 +281,7 @@ final class RestrictionAnalyzer {
   private Map<Integer, Values> partitionKey() {
     List<ColumnMetadata> missing = new ArrayList<>(table.partitionKey());
     missing.removeAll(columns(onPartitionKey));
-    if (missing.isEmpty()
-        && onPartitionKey.stream().allMatch(TypedRelation::isEquality)
-        && purpose != Purpose.SELECT_VIRTUAL) {
+    if (missing.isEmpty() && onPartitionKey.stream().allMatch(TypedRelation::isEquality)) {
       Map<Integer, Values> values = new TreeMap<>();
       onPartitionKey.forEach(each -> values.put(each.first().position(), each.values()));
       return values;
@@ -343,9 +336,7 @@ final class RestrictionAnalyzer {
     int next = 0;
     for (List<TypedRelation> relations : onClustering.values()) {
       TypedRelation one = relations.getFirst();
-      if (one.first().position() == next
-          && (one.isEquality() || one.isSlice())
-          && purpose != Purpose.SELECT_VIRTUAL) {
+      if (one.first().position() == next && (one.isEquality() || one.isSlice())) {
         leading.add(ClusteringRestriction.of(relations));
         relations.stream().filter(indexes::supports).forEach(indexed::add);
         next += one.isSlice() ? 0 : one.columns().size();

@@ -6,8 +6,10 @@ import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.cql.parser.Relation;
 import io.quorate.protocol.types.BigEndian;
 import io.quorate.protocol.types.CqlType;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -144,7 +146,7 @@ record Restrictions(
    * Returns a test for the tokens of named partitions. As in Cassandra, a range whose start is
    * after its end wraps around the ring here, although it is empty in a scan.
    */
-  private LongPredicate tokenTest(ExecutionContext context) {
+  LongPredicate tokenTest(ExecutionContext context) {
     TokenBound lower = lowerToken;
     TokenBound upper = upperToken;
     long start = lower == null ? Long.MIN_VALUE : lower.token(context);
@@ -156,7 +158,9 @@ record Restrictions(
     return start > end ? afterStart.or(beforeEnd) : afterStart.and(beforeEnd);
   }
 
-  /** The partition keys, in the order of the values. Every key column must be restricted. */
+  /**
+   * The partition keys, each once, in the order of the values. Every key column must be restricted.
+   */
   List<byte[]> keys(int keyColumns, ExecutionContext context) {
     if (hasTokenRange()) {
       LongPredicate test = tokenTest(context);
@@ -187,10 +191,13 @@ record Restrictions(
       combinations = extended;
     }
     List<byte[]> keys = new ArrayList<>(combinations.size());
+    Set<ByteBuffer> seen = new HashSet<>();
     long bytes = 0;
     for (List<byte[]> combination : combinations) {
       byte[] key = PartitionKeys.encode(combination);
-      keys.add(key);
+      if (seen.add(ByteBuffer.wrap(key))) {
+        keys.add(key);
+      }
       bytes += key.length;
       checkSize(keys.size(), bytes, "partitions");
     }

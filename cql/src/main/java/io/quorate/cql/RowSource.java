@@ -140,6 +140,21 @@ final class RowSource {
     return rowKey(current);
   }
 
+  /** The part of the current row's key that has its first clustering columns. */
+  byte[] rowKeyPrefix(int columnCount) {
+    fillClustering();
+    ByteSink prefix = new ByteSink();
+    for (int i = 0, start = 0; i < columnCount; start = clusteringEnds[i++]) {
+      RowKey.append(
+          slots.clustering().get(i),
+          clusteringValues.array(),
+          start,
+          clusteringEnds[i] - start,
+          prefix);
+    }
+    return prefix.toByteArray();
+  }
+
   private byte[] rowKey(int index) {
     int offset = positions[index * 4];
     return Arrays.copyOfRange(fragment.bytes(), offset, offset + positions[index * 4 + 1]);

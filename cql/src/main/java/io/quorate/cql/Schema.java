@@ -7,6 +7,7 @@ import io.quorate.coordinator.roles.Resource;
 import io.quorate.cql.parser.QualifiedName;
 import io.quorate.cql.system.SystemTables;
 import io.quorate.cql.system.VirtualTable;
+import io.quorate.protocol.types.CqlType.UserType;
 import io.quorate.protocol.types.TypeParser;
 import org.jspecify.annotations.Nullable;
 
@@ -95,7 +96,11 @@ record Schema(ClusterMetadata metadata, SystemTables system, @Nullable String cu
                 + "; user types can only be used in the keyspace they are defined"
                 + " in");
       }
-      return found == null ? null : found.type(name);
+      UserType type = found == null ? null : found.type(name);
+      if (type == null) {
+        throw RequestException.invalid("Unknown type " + keyspace + "." + name);
+      }
+      return type;
     };
   }
 }

@@ -33,8 +33,10 @@ import io.quorate.protocol.types.TypeParser;
 import io.quorate.protocol.types.TypeSize;
 import io.quorate.sstable.commitlog.SyncMode;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -171,6 +173,7 @@ final class SchemaChanges {
             new SchemaChange(Change.DROPPED, Target.KEYSPACE, drop.name(), ""));
       }
       case Statement.CreateTable create -> createTable(create, schema);
+      case Statement.CreateTableLike like -> createTableLike(like, schema);
       case Statement.AlterTable alter -> alterTable(alter, schema);
       case Statement.DropTable drop -> {
         String keyspace = keyspace(drop.table(), schema);
@@ -193,7 +196,7 @@ final class SchemaChanges {
 
   private void notSystem(String keyspace) {
     if (system.isSystem(keyspace)) {
-      throw RequestException.invalid(keyspace + " keyspace is not user-modifiable.");
+      throw RequestException.unauthorized(keyspace + " keyspace is not user-modifiable.");
     }
   }
 
@@ -206,11 +209,15 @@ final class SchemaChanges {
   // ---- keyspaces
 
   private Planned createKeyspace(Statement.CreateKeyspace create, Schema schema) {
-    notSystem(create.name());
-    checkName("Keyspace", create.name());
-    KeyspaceOptions options = KeyspaceOptions.of(create.properties(), schema.metadata());
+    if (system.isSystem(create.name())) {
+      throw RequestException.invalid(
+          "System keyspace '" + create.name() + "' is not user-modifiable");
+    }
+    checkKeyspaceName(create.name());
+    KeyspaceOptions options =
+        KeyspaceOptions.of(create.name(), create.properties(), schema.metadata());
     if (options.replication() == null) {
-      throw RequestException.config("Missing mandatory option 'replication'");
+      throw RequestException.invalid("Missing mandatory option 'replication'");
     }
     return new Planned(
         new MetadataChange.CreateKeyspace(
@@ -220,7 +227,8 @@ final class SchemaChanges {
                 options.durableWrites() == null || options.durableWrites(),
                 Objects.requireNonNullElse(options.commitLogSync(), SyncMode.DEFAULT)),
             create.ifNotExists()),
-        new SchemaChange(Change.CREATED, Target.KEYSPACE, create.name(), ""));
+        new SchemaChange(Change.CREATED, Target.KEYSPACE, create.name(), ""),
+        options.warnings(create.name(), schema.metadata()));
   }
 
   private @Nullable Planned alterKeyspace(Statement.AlterKeyspace alter, Schema schema) {
@@ -232,7 +240,8 @@ final class SchemaChanges {
       }
       throw RequestException.invalid("Keyspace '" + alter.name() + "' doesn't exist");
     }
-    KeyspaceOptions options = KeyspaceOptions.of(alter.properties(), schema.metadata());
+    KeyspaceOptions options =
+        KeyspaceOptions.of(alter.name(), alter.properties(), schema.metadata());
     Replication replication = options.replication();
     MetadataChange.AlterKeyspace change =
         new MetadataChange.AlterKeyspace(
@@ -241,7 +250,10 @@ final class SchemaChanges {
             options.durableWrites() == null ? old.durableWrites() : options.durableWrites(),
             Objects.requireNonNullElse(options.commitLogSync(), old.commitLogSync()));
     checkNodes(schema.metadata(), change);
-    return new Planned(change, new SchemaChange(Change.UPDATED, Target.KEYSPACE, alter.name(), ""));
+    return new Planned(
+        change,
+        new SchemaChange(Change.UPDATED, Target.KEYSPACE, alter.name(), ""),
+        options.warnings(alter.name(), schema.metadata()));
   }
 
   /**
@@ -269,17 +281,16 @@ final class SchemaChanges {
     }
   }
 
-  private static void checkName(String what, String name) {
+  private static void checkKeyspaceName(String name) {
     if (!name.matches("\\w+")) {
       throw RequestException.invalid(
-          "%s name must not be empty and must contain alphanumeric or underscore characters only"
-                  .formatted(what)
+          "Keyspace name must not be empty and must contain alphanumeric or underscore characters only"
               + " (got \""
               + name
               + "\")");
     }
     if (name.length() > MAX_NAME_LENGTH) {
-      throw RequestException.invalid(tooLong(what, name, MAX_NAME_LENGTH));
+      throw RequestException.invalid(tooLong("Keyspace", name, MAX_NAME_LENGTH));
     }
   }
 
@@ -305,35 +316,71 @@ final class SchemaChanges {
 
   // ---- tables
 
-  private Planned createTable(Statement.CreateTable create, Schema schema) {
+  private @Nullable Planned createTable(Statement.CreateTable create, Schema schema) {
     String keyspace = keyspace(create.table(), schema);
     checkTableName(keyspace, create.table().name());
     if (schema.metadata().keyspace(keyspace) == null) {
       throw RequestException.invalid("Keyspace '" + keyspace + "' doesn't exist");
     }
+    if (create.ifNotExists() && schema.metadata().table(keyspace, create.table().name()) != null) {
+      return null;
+    }
     if (create.compactStorage()) {
       throw RequestException.notYet("COMPACT STORAGE");
     }
-    TableOptions options = TableProperties.apply(create.properties(), TableOptions.DEFAULT);
+    TableOptions options = TableProperties.ofNewTable(create.properties());
     List<ColumnMetadata> columns = TableColumns.of(create, keyspace, schema.userTypes(keyspace));
+    return creating(
+        newTable(keyspace, create.table(), columns, options), create.ifNotExists(), schema);
+  }
+
+  private Planned createTableLike(Statement.CreateTableLike like, Schema schema) {
+    String keyspace = keyspace(like.table(), schema);
+    checkTableName(keyspace, like.table().name());
+    String sourceKeyspace = keyspace(like.source(), schema);
+    KeyspaceMetadata from = existing("Source", sourceKeyspace, schema);
+    TableMetadata source = from.table(like.source().name());
+    if (source == null) {
+      throw RequestException.invalid(
+          "Source Table '" + sourceKeyspace + "." + like.source().name() + "' doesn't exist");
+    }
+    KeyspaceMetadata to = existing("Target", keyspace, schema);
     TableMetadata table =
-        new TableMetadata(
-            random.nextUuid(),
+        newTable(
             keyspace,
-            create.table().name(),
-            columns,
-            List.of(),
-            columns.size(),
-            options);
+            like.table(),
+            TableColumns.copied(source, from, to),
+            TableProperties.apply(like.properties(), source.options()));
+    return creating(
+        like.withIndexes() ? IndexDefinitions.copied(source, to, table) : table,
+        like.ifNotExists(),
+        schema);
+  }
+
+  private static KeyspaceMetadata existing(String role, String name, Schema schema) {
+    KeyspaceMetadata keyspace = schema.metadata().keyspace(name);
+    if (keyspace == null) {
+      throw RequestException.invalid(role + " Keyspace '" + name + "' doesn't exist");
+    }
+    return keyspace;
+  }
+
+  private TableMetadata newTable(
+      String keyspace, QualifiedName name, List<ColumnMetadata> columns, TableOptions options) {
+    return new TableMetadata(
+        random.nextUuid(), keyspace, name.name(), columns, List.of(), columns.size(), options);
+  }
+
+  private static Planned creating(TableMetadata table, boolean ifNotExists, Schema schema) {
     if (table.isCounter() && !schema.metadata().isKnownToAll(Feature.COUNTERS)) {
       throw RequestException.invalid(
           "A table with counters can be created once all nodes run a version that supports them");
     }
-    checkTimeToLive(table);
+    checkOptions(table, schema);
     checkMasks(table, schema);
     return new Planned(
-        new MetadataChange.CreateTable(table, create.ifNotExists()),
-        new SchemaChange(Change.CREATED, Target.TABLE, keyspace, table.name()));
+        new MetadataChange.CreateTable(table, ifNotExists),
+        new SchemaChange(Change.CREATED, Target.TABLE, table.keyspace(), table.name()));
   }
 
   private @Nullable Planned alterTable(Statement.AlterTable alter, Schema schema) {
@@ -361,10 +408,14 @@ final class SchemaChanges {
               throw RequestException.invalid("Altering column types is no longer supported");
           case Statement.MaskColumn mask ->
               TableColumns.masked(before, mask, schema.userTypes(keyspace));
-          case Statement.SetOptions set ->
-              before.withOptions(TableProperties.apply(set.properties(), before.options()));
+          case Statement.SetOptions set -> {
+            if (set.properties().containsKey("id")) {
+              throw RequestException.config("Cannot alter table id.");
+            }
+            yield before.withOptions(TableProperties.apply(set.properties(), before.options()));
+          }
         };
-    checkTimeToLive(after);
+    checkOptions(after, schema);
     checkMasks(after, schema);
     return altering(before, after);
   }
@@ -384,7 +435,13 @@ final class SchemaChanges {
     }
   }
 
-  private static void checkTimeToLive(TableMetadata table) {
+  private static void checkOptions(TableMetadata table, Schema schema) {
+    if (StorageOptions.areNew(table.options())
+        && !schema.metadata().isKnownToAll(Feature.ALL_STORAGE_OPTIONS)) {
+      throw RequestException.config(
+          "These options of compaction or compression can be used when all nodes run this version;"
+              + " upgrade the others first");
+    }
     if (table.isCounter() && table.options().defaultTimeToLiveSeconds() > 0) {
       throw RequestException.invalid("Cannot set default_time_to_live on a table with counters");
     }
@@ -440,7 +497,9 @@ final class SchemaChanges {
 
   private Planned createType(Statement.CreateType create, Schema schema) {
     String keyspace = keyspace(create.type(), schema);
-    checkName("Type", create.type().name());
+    if (create.type().name().length() > MAX_TABLE_NAME_LENGTH) {
+      throw RequestException.invalid(tooLong("Type", create.type().name(), MAX_TABLE_NAME_LENGTH));
+    }
     List<String> names = new ArrayList<>();
     List<CqlType> types = new ArrayList<>();
     long size = 0;
@@ -562,30 +621,27 @@ final class SchemaChanges {
       }
       case Statement.RenameFields rename -> {
         for (Statement.Renaming renaming : rename.renamings()) {
-          int at = names.indexOf(renaming.from());
-          if (at < 0) {
+          int at = before.fieldIndex(renaming.from());
+          if (at >= 0) {
+            names.set(at, renaming.to());
+          } else if (!rename.ifExists()) {
             throw RequestException.invalid(
-                "Unkown field "
-                    + renaming.from()
-                    + " in user type "
-                    + keyspace
-                    + "."
-                    + before.name());
+                "Unkown field %s in user type %s.%s"
+                    .formatted(renaming.from(), keyspace, before.name()));
           }
-          if (names.contains(renaming.to())) {
-            throw RequestException.invalid(
-                "Duplicate field name "
-                    + renaming.to()
-                    + " in type "
-                    + keyspace
-                    + "."
-                    + before.name());
+        }
+        Set<String> seen = new HashSet<>();
+        for (String name : names) {
+          if (!seen.add(name)) {
+            throw RequestException.invalid("Duplicate field name " + name + " in type " + keyspace);
           }
-          names.set(at, renaming.to());
+        }
+        if (names.equals(before.fieldNames())) {
+          return null;
         }
       }
       case Statement.AlterFieldType field ->
-          throw RequestException.invalid("Alter types is no longer supported");
+          throw RequestException.invalid("Altering field types is no longer supported");
     }
     boolean isGrowable =
         before.isGrowable()

@@ -145,7 +145,7 @@ abstract class SelectCursor {
         stoppedInside = !budget.isPartitionFull();
         return;
       }
-      addRow(rows.isSorted() ? source.rowKey() : null);
+      addRow(rows.isSorted() ? source.rowKeyPrefix(plan.orderedColumns()) : null);
       if (budget.isPageFull() || group != null) {
         resumeAfter = source.rowKey();
       }

@@ -65,7 +65,7 @@ final class SelectExecution {
     this.deadlineNanos = deadlineNanos;
     this.knownMetadata = knownMetadata;
     this.answer = answer;
-    boolean isSorted = plan.ordered() && keys.size() > 1;
+    boolean isSorted = plan.orderedColumns() > 0 && keys.size() > 1;
     if (isSorted && context.parameters().pageSize() > 0) {
       throw RequestException.invalid(
           "Cannot page queries with both ORDER BY and a IN restriction on the partition key; you"

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param slots the columns to read
  * @param filterSlots the slot of the column of each filter
  * @param reversed whether the rows are returned in reverse of the stored order
- * @param ordered whether the statement has an ORDER BY, so that partitions must be merged
+ * @param orderedColumns the number of clustering columns up to the last one of ORDER BY, by which
+ *     the rows of several partitions are sorted; 0 without ORDER BY
  */
 record SelectPlan(
     TableMetadata table,
@@ -23,7 +24,7 @@ record SelectPlan(
     ColumnSlots slots,
     List<Integer> filterSlots,
     boolean distinct,
-    boolean ordered,
+    int orderedColumns,
     boolean reversed,
     @Nullable Expression limit,
     @Nullable Expression perPartitionLimit) {
@@ -57,7 +58,7 @@ record SelectPlan(
     return !restrictions.clustering().isEmpty();
   }
 
-  static long limit(@Nullable Expression expression, String name, ExecutionContext context) {
+  static long limit(@Nullable Expression expression, ExecutionContext context) {
     if (expression == null) {
       return NO_LIMIT;
     }
@@ -67,11 +68,11 @@ record SelectPlan(
       return NO_LIMIT;
     }
     if (slot.isNull() || slot.length != Integer.BYTES) {
-      throw RequestException.invalid("Invalid null value of " + name);
+      throw RequestException.invalid("Invalid null value of limit");
     }
     int rows = BigEndian.readInt(slot.bytes, slot.offset);
     if (rows <= 0) {
-      throw RequestException.invalid(name + " must be strictly positive");
+      throw RequestException.invalid("LIMIT must be strictly positive");
     }
     return rows;
   }

@@ -7,6 +7,7 @@ import io.quorate.cql.parser.Statement;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.TypeParser;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -20,17 +21,13 @@ final class SelectPlanner {
       ExpressionBuilder expressions,
       TypeParser.UserTypes userTypes,
       boolean isVirtual) {
-    if (isVirtual && !select.groupBy().isEmpty()) {
-      throw RequestException.notYet("GROUP BY on a system table");
-    }
     RowBuffer.Layout layout = new RowBuffer.Layout();
     Selection selection = Selection.of(table, select, layout, expressions, userTypes);
+    // All rows of a virtual table are computed anyway, so a filter costs nothing more.
     RestrictionAnalyzer.Purpose purpose =
-        isVirtual
-            ? RestrictionAnalyzer.Purpose.SELECT_VIRTUAL
-            : select.allowFiltering()
-                ? RestrictionAnalyzer.Purpose.SELECT_FILTERING
-                : RestrictionAnalyzer.Purpose.SELECT;
+        select.allowFiltering() || isVirtual
+            ? RestrictionAnalyzer.Purpose.SELECT_FILTERING
+            : RestrictionAnalyzer.Purpose.SELECT;
     Restrictions restrictions =
         RestrictionAnalyzer.analyze(
             table, select.where(), expressions, purpose, selectsOnlyStatic(selection));
@@ -49,7 +46,7 @@ final class SelectPlanner {
     if (select.perPartitionLimit() != null && selection.isAggregate() && grouping == null) {
       throw RequestException.invalid("PER PARTITION LIMIT is not allowed with aggregate queries.");
     }
-    Boolean reversed = isVirtual ? null : order(table, select, restrictions);
+    Boolean reversed = order(table, select, restrictions);
     if (!purpose.allowsFiltering()
         && IndexChoice.needsFiltering(restrictions, isByKey(table, restrictions))) {
       throw RequestException.invalid(RestrictionAnalyzer.NEEDS_FILTERING);
@@ -62,7 +59,9 @@ final class SelectPlanner {
         ColumnSlots.of(table, layout.columns()),
         filterSlots,
         select.distinct(),
-        reversed != null,
+        reversed == null
+            ? 0
+            : 1 + RestrictionAnalyzer.column(table, select.orderBy().getLast().column()).position(),
         reversed != null && reversed,
         select.limit() == null ? null : expressions.build(select.limit(), spec(table, "[limit]")),
         select.perPartitionLimit() == null
@@ -97,7 +96,13 @@ final class SelectPlanner {
               + " static columns.");
     }
     List<ColumnMetadata> selected =
-        select.selectors().isEmpty() ? table.columns() : selection.selected();
+        new ArrayList<>(select.selectors().isEmpty() ? table.columns() : selection.selected());
+    if (restrictions.hasPartitionKeyIn()) {
+      // The rows of several partitions would be sorted by these columns.
+      select
+          .orderBy()
+          .forEach(each -> selected.add(RestrictionAnalyzer.column(table, each.column())));
+    }
     for (ColumnMetadata column : selected) {
       if (belongsToRows(column)) {
         throw RequestException.invalid(

@@ -124,7 +124,7 @@ final class SelectedRows extends ResultRows {
   private void addSorted() {
     Comparator<SortedRow> order = Comparator.comparing(SortedRow::rowKey, Arrays::compareUnsigned);
     toSort.sort(plan.reversed() ? order.reversed() : order);
-    long limit = SelectPlan.limit(plan.limit(), "LIMIT", context);
+    long limit = SelectPlan.limit(plan.limit(), context);
     toSort.stream().limit(limit).forEach(sorted -> add(sorted.values()));
   }
 }

@@ -2,19 +2,24 @@ package io.quorate.cql;
 
 import io.quorate.coordinator.metadata.ColumnMetadata;
 import io.quorate.coordinator.metadata.ColumnMetadata.Kind;
+import io.quorate.coordinator.metadata.KeyspaceMetadata;
 import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.cql.parser.Statement;
 import io.quorate.cql.parser.Term;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.CqlType.Scalar;
+import io.quorate.protocol.types.CqlType.UserType;
 import io.quorate.protocol.types.StoredValues;
 import io.quorate.protocol.types.TypeParser;
 import io.quorate.protocol.types.TypeSize;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Computes the columns for CREATE TABLE and ALTER TABLE. Stateless. */
@@ -38,14 +43,7 @@ final class TableColumns {
       }
       statics.put(column.name(), column.isStatic());
     }
-    if (create.partitionKey().isEmpty()) {
-      throw RequestException.invalid(
-          "No PRIMARY KEY specifed for table '"
-              + keyspace
-              + "."
-              + table
-              + "' (exactly one required)");
-    }
+    checkPrimaryKey(create);
     Map<String, Boolean> descending = clusteringOrder(create);
     List<ColumnMetadata> columns = new ArrayList<>();
     for (int i = 0; i < create.partitionKey().size(); i++) {
@@ -82,16 +80,44 @@ final class TableColumns {
     return columns;
   }
 
+  private static void checkPrimaryKey(Statement.CreateTable create) {
+    String table = create.table().name();
+    if (create.primaryKeyCount() != 1) {
+      throw RequestException.invalid(
+          (create.primaryKeyCount() == 0
+                  ? "No PRIMARY KEY specifed"
+                  : "Multiple PRIMARY KEY specified")
+              + " for table '"
+              + table
+              + "' (exactly one required)");
+    }
+    Set<String> seen = new HashSet<>();
+    for (List<String> names : List.of(create.partitionKey(), create.clustering())) {
+      for (String name : names) {
+        if (!seen.add(name)) {
+          throw RequestException.invalid(
+              "Duplicate column '" + name + "' in PRIMARY KEY clause for table '" + table + "'");
+        }
+      }
+    }
+  }
+
   private static Map<String, Boolean> clusteringOrder(Statement.CreateTable create) {
     Map<String, Boolean> descending = new LinkedHashMap<>();
     for (Statement.Ordering ordering : create.clusteringOrder()) {
-      if (!create.clustering().contains(ordering.column())) {
+      if (descending.put(ordering.column(), ordering.descending()) != null) {
         throw RequestException.invalid(
-            "Only clustering key columns can be defined in CLUSTERING ORDER directive: "
-                + ordering.column()
-                + " are not clustering columns");
+            "Duplicate column '%s' in CLUSTERING ORDER BY clause for table '%s'"
+                .formatted(ordering.column(), create.table().name()));
       }
-      descending.put(ordering.column(), ordering.descending());
+    }
+    Set<String> others = new LinkedHashSet<>(descending.keySet());
+    create.clustering().forEach(others::remove);
+    if (!others.isEmpty()) {
+      throw RequestException.invalid(
+          "Only clustering key columns can be defined in CLUSTERING ORDER directive: "
+              + others
+              + " are not clustering columns");
     }
     if (!descending.isEmpty()) {
       List<String> ordered = List.copyOf(descending.keySet());
@@ -131,10 +157,10 @@ final class TableColumns {
     if (type.isMultiCell()) {
       throw RequestException.invalid(
           "Invalid non-frozen "
-              + (type.isCollection() ? "collection" : "user-defined")
-              + " type \""
-              + type
-              + "\" for PRIMARY KEY column '"
+              + (type instanceof UserType user
+                  ? "user-defined type \"" + user.keyspace() + "." + user + "\""
+                  : "collection type " + type)
+              + " for PRIMARY KEY column '"
               + name
               + "'");
     }
@@ -263,7 +289,7 @@ final class TableColumns {
   static TableMetadata dropped(
       TableMetadata before, Statement.DropColumns drop, long droppedAtMicros) {
     TableMetadata after = before;
-    for (String name : drop.columns()) {
+    for (String name : new LinkedHashSet<>(drop.columns())) {
       ColumnMetadata column = after.column(name);
       if (column == null) {
         if (drop.ifExists()) {
@@ -288,36 +314,63 @@ final class TableColumns {
   }
 
   static TableMetadata renamed(TableMetadata before, Statement.RenameColumns rename) {
-    List<ColumnMetadata> columns = new ArrayList<>(before.columns());
+    TableMetadata after = before;
     for (Statement.Renaming renaming : rename.renamings()) {
-      ColumnMetadata column = before.column(renaming.from());
-      if (column == null) {
-        if (rename.ifExists()) {
-          continue;
-        }
-        throw RequestException.invalid(
-            "Column "
-                + renaming.from()
-                + " was not found in table '"
-                + before.keyspace()
-                + "."
-                + before.name()
-                + "'");
+      if (rename.ifExists() && after.column(renaming.from()) == null) {
+        continue;
       }
+      ColumnMetadata column = RestrictionAnalyzer.column(after, renaming.from());
       if (!column.isPrimaryKey()) {
         throw RequestException.invalid("Cannot rename non PRIMARY KEY column " + renaming.from());
       }
-      if (before.column(renaming.to()) != null) {
+      if (after.column(renaming.to()) != null) {
         throw RequestException.invalid(
-            "Cannot rename column "
-                + renaming.from()
-                + " to "
-                + renaming.to()
-                + ", another column with that name already exists");
+            "Cannot rename column %s to %s in table '%s'; another column with that name already exists"
+                .formatted(renaming.from(), renaming.to(), before));
       }
-      IndexDefinitions.refuseIfIndexed(before, column, "Can't rename");
+      IndexDefinitions.refuseIfIndexed(after, column, "Can't rename");
+      List<ColumnMetadata> columns = new ArrayList<>(after.columns());
       columns.set(columns.indexOf(column), column.withName(renaming.to()));
+      after = after.withColumns(columns);
     }
-    return before.withColumns(columns);
+    return after;
+  }
+
+  /** Returns the columns of a table for a new table, with the user types of its keyspace. */
+  static List<ColumnMetadata> copied(
+      TableMetadata source, KeyspaceMetadata from, KeyspaceMetadata to) {
+    for (UserType type : from.types().values()) {
+      if (source.columns().stream().anyMatch(column -> column.type().mentions(type))) {
+        checkSameType(type, to);
+      }
+    }
+    List<ColumnMetadata> columns = new ArrayList<>();
+    for (ColumnMetadata each : source.columns()) {
+      CqlType type = SchemaChanges.parse(each.type().toString(), (keyspace, name) -> to.type(name));
+      columns.add(
+          new ColumnMetadata(
+                  each.name(),
+                  type,
+                  each.kind(),
+                  each.position(),
+                  each.descending(),
+                  columns.size())
+              .withMask(each.mask()));
+    }
+    return columns;
+  }
+
+  private static void checkSameType(UserType type, KeyspaceMetadata to) {
+    UserType other = to.type(type.name());
+    if (other == null) {
+      throw RequestException.invalid(
+          "UDTs %s do not exist in target keyspace '%s'.".formatted(type.name(), to.name()));
+    }
+    if (!other.fieldNames().equals(type.fieldNames())
+        || !other.fieldTypes().toString().equals(type.fieldTypes().toString())) {
+      throw RequestException.invalid(
+          "Target keyspace '%s' has same UDT name '%s' as source keyspace '%s' but with different structure."
+              .formatted(to.name(), type.name(), type.keyspace()));
+    }
   }
 }

@@ -3,23 +3,40 @@ package io.quorate.cql;
 import io.quorate.coordinator.metadata.TableOptions;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.ErrorDetails;
-import io.quorate.sstable.CompressionSettings;
-import io.quorate.sstable.compaction.CompactionSettings;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.Objects;
 
 /** The properties in {@code CREATE TABLE} and {@code ALTER TABLE ... WITH}. Stateless. */
 final class TableProperties {
   private TableProperties() {}
+
+  private static final double MIN_FALSE_POSITIVES = 6.71e-5;
 
   static TableOptions apply(Map<String, Object> properties, TableOptions base) {
     TableOptions options = base;
     for (Map.Entry<String, Object> property : properties.entrySet()) {
       options = apply(property.getKey(), property.getValue(), options);
     }
+    int least = options.minIndexInterval();
+    boolean setsIntervals =
+        properties.keySet().stream().anyMatch(name -> name.endsWith("_interval"));
+    if (setsIntervals && options.maxIndexInterval() < least) {
+      throw RequestException.config(
+          "max_index_interval must be greater than or equal to min_index_interval (%d) (got %d)"
+              .formatted(least, options.maxIndexInterval()));
+    }
     return options;
+  }
+
+  /** Returns the options of a new table. Leveled tables have a coarser filter, as in Cassandra. */
+  static TableOptions ofNewTable(Map<String, Object> properties) {
+    TableOptions options = apply(properties, TableOptions.DEFAULT);
+    boolean isLeveled = options.compaction().getOrDefault("class", "").contains("Leveled");
+    return isLeveled && !properties.containsKey("bloom_filter_fp_chance")
+        ? apply("bloom_filter_fp_chance", "0.1", options)
+        : options;
   }
 
   private static TableOptions apply(String name, Object value, TableOptions o) {
@@ -43,22 +60,23 @@ final class TableProperties {
       case "comment" -> comment = text(name, value);
       case "bloom_filter_fp_chance" -> {
         bloomFilterFpChance = number(name, value);
-        if (bloomFilterFpChance <= 0 || bloomFilterFpChance > 1) {
+        if (!(bloomFilterFpChance > MIN_FALSE_POSITIVES && bloomFilterFpChance <= 1)) {
           throw RequestException.config(
-              name + " must be larger than 0.0 and less than or equal to 1.0 (got " + value + ")");
+              "%s must be larger than %s and less than or equal to 1.0 (got %s)"
+                  .formatted(name, MIN_FALSE_POSITIVES, bloomFilterFpChance));
         }
       }
-      case "caching" -> caching = map(name, value);
+      case "caching" -> caching = caching(map(name, value));
       case "cdc" -> cdc = bool(name, value);
-      case "compaction" -> compaction = checked(map(name, value), CompactionSettings::new);
-      case "compression" -> compression = checked(map(name, value), CompressionSettings::of);
+      case "compaction" -> compaction = StorageOptions.compaction(map(name, value));
+      case "compression" -> compression = StorageOptions.compression(map(name, value));
       case "crc_check_chance" -> {
         crcCheckChance = number(name, value);
-        if (crcCheckChance < 0 || crcCheckChance > 1) {
+        if (!(crcCheckChance >= 0 && crcCheckChance <= 1)) {
           throw RequestException.config(
               name
                   + " must be larger than or equal to 0 and smaller than or equal to 1.0 (got "
-                  + value
+                  + crcCheckChance
                   + ")");
         }
       }
@@ -67,13 +85,18 @@ final class TableProperties {
       case "memtable_flush_period_in_ms" -> flushPeriod = whole(name, value, 0, Integer.MAX_VALUE);
       case "min_index_interval" -> minIndexInterval = whole(name, value, 1, Integer.MAX_VALUE);
       case "max_index_interval" -> maxIndexInterval = whole(name, value, 1, Integer.MAX_VALUE);
-      case "memtable" -> memtable = text(name, value);
-      case "read_repair" -> readRepair = text(name, value).toUpperCase(java.util.Locale.ROOT);
-      case "speculative_retry" -> speculativeRetry = text(name, value);
-      case "additional_write_policy" -> additionalWritePolicy = text(name, value);
-      case "extensions", "allow_auto_snapshot", "incremental_backups", "id" -> {
-        // Cassandra accepts these properties, and its tools write them into scripts. They are
-        // ignored.
+      case "memtable" -> memtable = memtable(text(name, value));
+      case "read_repair" -> readRepair = readRepair(text(name, value));
+      case "speculative_retry" -> speculativeRetry = RetryPolicies.normal(text(name, value));
+      case "additional_write_policy" ->
+          additionalWritePolicy = RetryPolicies.normal(text(name, value));
+      // Cassandra's tools write the next four properties into scripts. They have no effect.
+      case "allow_auto_snapshot", "incremental_backups" -> bool(name, value);
+      case "extensions" -> map(name, value);
+      case "id" -> {
+        if (!text(name, value).matches("\\p{XDigit}{8}(-\\p{XDigit}{4}){4}\\p{XDigit}{8}")) {
+          throw RequestException.config("Invalid table id");
+        }
       }
       default ->
           throw new RequestException(
@@ -98,15 +121,45 @@ final class TableProperties {
         additionalWritePolicy);
   }
 
-  /** Lets the storage engine check its options, and returns them. */
-  private static Map<String, String> checked(
-      Map<String, String> options, Consumer<Map<String, String>> read) {
-    try {
-      read.accept(options);
-      return options;
-    } catch (IllegalArgumentException e) {
-      throw RequestException.config(String.valueOf(e.getMessage()));
+  private static Map<String, String> caching(Map<String, String> options) {
+    String keys = Objects.requireNonNullElse(options.remove("keys"), "NONE");
+    String rows = Objects.requireNonNullElse(options.remove("rows_per_partition"), "NONE");
+    if (!keys.matches("(?i)ALL|NONE")) {
+      throw RequestException.config(
+          "Invalid value '%s' for caching sub-option 'keys': only 'ALL' and 'NONE' are allowed"
+              .formatted(keys));
     }
+    if (!rows.matches("(?i)ALL|NONE|[0-9]{1,10}")) {
+      throw RequestException.config(
+          "Invalid value '%s' for caching sub-option 'rows_per_partition': only 'ALL', 'NONE', and integer values are allowed"
+              .formatted(rows));
+    }
+    if (!options.isEmpty()) {
+      throw RequestException.config(
+          "Invalid caching sub-options %s: only 'keys' and 'rows_per_partition' are allowed"
+              .formatted(options.keySet()));
+    }
+    return Map.of(
+        "keys",
+        keys.toUpperCase(Locale.ROOT),
+        "rows_per_partition",
+        rows.matches("0+") ? "NONE" : rows.toUpperCase(Locale.ROOT));
+  }
+
+  /** Accepts the names that Cassandra's own configuration file defines. */
+  private static String memtable(String name) {
+    if (!name.matches("default|skiplist|trie")) {
+      throw RequestException.config("Memtable configuration \"" + name + "\" not found.");
+    }
+    return name.equals("default") ? "" : name;
+  }
+
+  private static String readRepair(String value) {
+    if (!value.matches("(?i)BLOCKING|NONE")) {
+      throw RequestException.config(
+          "Invalid value " + value + " for option 'read_repair': must be BLOCKING or NONE");
+    }
+    return value.toUpperCase(Locale.ROOT);
   }
 
   private static String text(String name, Object value) {
@@ -123,7 +176,7 @@ final class TableProperties {
         new ErrorDetails.None());
   }
 
-  private static Map<String, String> map(String name, Object value) {
+  static Map<String, String> map(String name, Object value) {
     if (!(value instanceof Map<?, ?> given)) {
       throw wrongKind(name, "map");
     }
@@ -167,7 +220,12 @@ final class TableProperties {
     }
     if (number < least || number > most) {
       throw RequestException.config(
-          name + " must be between " + least + " and " + most + " (got " + number + ")");
+          "%s must be %s than or equal to %d (got %d)"
+              .formatted(
+                  name,
+                  number < least ? "greater" : "less",
+                  number < least ? least : most,
+                  number));
     }
     return number;
   }

@@ -10,7 +10,8 @@
  *   <li>{@code Planner}: checks a statement against the schema and creates a {@code Plan}, which is
  *       cached in a {@code PreparedStatement}. {@code ModificationPlanner} and {@code
  *       ModificationPlan} are for writes, {@code SelectPlanner}, {@code Selection} and {@code
- *       SelectPlan} for reads, {@code RestrictionAnalyzer} and {@code Restrictions} for WHERE.
+ *       SelectPlan} for reads, {@code TypedRelation}, {@code RestrictionAnalyzer} and {@code
+ *       Restrictions} for WHERE.
  *   <li>{@code Expression}: a checked term that waits for the values of markers. {@code Functions}:
  *       the scalar functions. {@code JsonRow}, {@code JsonDecoder}, {@code JsonReader}: JSON from
  *       clients.
@@ -23,7 +24,8 @@
  *       filters them, and {@code SelectedRows} collects, aggregates or sorts them. With a {@code
  *       Grouping}, it gets one row for each {@code Group}.
  *   <li>{@code SchemaChanges}, {@code TableColumns}, {@code TableProperties}, {@code
- *       KeyspaceOptions}: schema changes. {@code Descriptions}: DESCRIBE.
+ *       KeyspaceOptions}: schema changes. {@code StorageOptions} and {@code RetryPolicies} check
+ *       table options. {@code Descriptions}: DESCRIBE.
  *   <li>{@link io.quorate.cql.Guardrails}: warnings and errors for expensive statements.
  *   <li>{@code Authorization}: the permissions that statements need. {@code Masks}: hides the
  *       values of masked columns.

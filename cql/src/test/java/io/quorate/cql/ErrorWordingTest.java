@@ -87,16 +87,13 @@ class ErrorWordingTest {
         "DELETE FROM t WHERE v = 1 | Some partition key parts are missing: k",
         "CREATE TABLE t (k int PRIMARY KEY) | Cannot add already existing table \"t\" to keyspace"
             + " \"ks\"",
-        "CREATE TABLE n (k int) | No PRIMARY KEY specifed for table 'ks.n' (exactly one required)",
+        "CREATE TABLE n (k int) | No PRIMARY KEY specifed for table 'n' (exactly one required)",
         "CREATE TABLE n (k list<int> PRIMARY KEY) | Invalid non-frozen collection type"
-            + " \"list<int>\" for PRIMARY KEY column 'k'",
-        "CREATE TABLE n (k int PRIMARY KEY, v foo) | Unknown type foo",
+            + " list<int> for PRIMARY KEY column 'k'",
+        "CREATE TABLE n (k int PRIMARY KEY, v foo) | Unknown type ks.foo",
         "CREATE TABLE n (k int PRIMARY KEY) WITH foo = 1 | Unknown property 'foo'",
         "CREATE TABLE n (k int PRIMARY KEY) WITH compaction = {'class': 'Nope'} | Unable to find"
-            + " compaction strategy class 'Nope'",
-        "CREATE TABLE n (k int PRIMARY KEY) WITH compaction = {'class':"
-            + " 'LeveledCompactionStrategy', 'min_threshold': '4'} | Properties specified"
-            + " [min_threshold] are not understood by LeveledCompactionStrategy",
+            + " compaction strategy class 'org.apache.cassandra.db.compaction.Nope'",
         "CREATE TABLE n (k int PRIMARY KEY) WITH compaction = {'class':"
             + " 'UnifiedCompactionStrategy', 'scaling_parameters': 'T4, X1'} | 'T4, X1' is not"
             + " allowed for scaling_parameters; expected are numbers, or T and L with a number of"
@@ -104,9 +101,6 @@ class ErrorWordingTest {
         "ALTER TABLE t WITH compaction = {'class': 'TimeWindowCompactionStrategy',"
             + " 'compaction_window_unit': 'weeks'} | 'weeks' is not allowed for"
             + " compaction_window_unit; expected is one of MINUTES, HOURS, DAYS",
-        "ALTER TABLE t WITH compression = {'class': 'DeflateCompressor'} | Could not find"
-            + " compressor 'DeflateCompressor'; there are LZ4Compressor, ZstdCompressor and"
-            + " NoopCompressor",
         "ALTER TABLE t WITH compression = {'class': 'LZ4Compressor', 'chunk_length_in_kb': 5} |"
             + " chunk_length_in_kb must be a power of 2",
         "CREATE TABLE n (k counter PRIMARY KEY, v int) | counter type is not supported for PRIMARY"

@@ -11,6 +11,7 @@ import io.quorate.environment.Answer;
 import io.quorate.environment.Endpoint;
 import io.quorate.protocol.Response;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -29,6 +30,27 @@ class SystemTablesTest {
     cql.run(
         "CREATE TABLE t (k int, c text, v map<text, int>, PRIMARY KEY (k, c)) WITH CLUSTERING"
             + " ORDER BY (c DESC) AND comment = 'it''s'");
+  }
+
+  @Test
+  void optionsThatAnOlderNodeCannotReadWaitForItsUpgrade() {
+    cql.run("DROP TABLE t"); // a node can be registered only while there are no tables
+    String snappy =
+        "CREATE TABLE u (k int PRIMARY KEY) WITH compression = {'class': 'SnappyCompressor'}";
+    Endpoint address = new Endpoint("127.0.0.3", 7000);
+    change(
+        new MetadataChange.RegisterNode(
+            new NodeInfo(
+                new UUID(9, 9),
+                address,
+                address,
+                "datacenter1",
+                "rack1",
+                "5.0.9",
+                List.of(300L),
+                new TreeSet<>(List.of(Feature.CONDITIONAL_UPDATES)))));
+    assertThat(cql.error(snappy)).endsWith("upgrade the others first");
+    cql.run(snappy.replace("Snappy", "Zstd"));
   }
 
   private void register(UUID id, String host, long token) {
@@ -115,8 +137,8 @@ class SystemTablesTest {
                 "SELECT column_name, kind, position, clustering_order, type FROM"
                     + " system_schema.columns WHERE keyspace_name = 'ks' AND table_name = 't'"))
         .containsExactly(
-            "'k' 'partition_key' 0 'none' 'int'",
             "'c' 'clustering' 0 'desc' 'text'",
+            "'k' 'partition_key' 0 'none' 'int'",
             "'v' 'regular' -1 'none' 'map<text, int>'");
     assertThat(cql.rows("SELECT comment FROM system_schema.tables WHERE keyspace_name = 'ks'"))
         .containsExactly("'it''s'");

@@ -66,6 +66,7 @@ class AttackTest {
           "ALTER KEYSPACE shop WITH durable_writes = false",
           "DROP KEYSPACE shop",
           "CREATE TABLE shop.t (k int PRIMARY KEY)",
+          "CREATE TABLE shop.t LIKE shop.orders",
           "ALTER TABLE shop.orders ALTER card DROP MASKED",
           "DROP TABLE shop.orders",
           "CREATE TYPE shop.t (x int)",

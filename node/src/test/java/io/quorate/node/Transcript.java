@@ -48,6 +48,7 @@ import org.jspecify.annotations.Nullable;
  * DROP TABLE v
  * -> INVALID table v does not exist
  * => CONFIG_ERROR what is v?         the answer of Quorate, where it differs for a good reason
+ * => done                            the same, for a success without a result
  * // a remark
  * </pre>
  */
@@ -59,6 +60,7 @@ final class Transcript {
   private static final String ANSWER = "-> ";
   private static final String OWN_ANSWER = "=> ";
   static final String WARNING = "WARNING ";
+  private static final String DONE = "done";
   private static final String REMARK = "//";
 
   private Transcript() {}
@@ -89,6 +91,9 @@ final class Transcript {
 
     /** The answer that Quorate has to give. */
     List<String> expected() {
+      if (ownAnswer.equals(List.of(DONE))) {
+        return List.of();
+      }
       return ownAnswer.isEmpty() ? answer : ownAnswer;
     }
   }
@@ -255,7 +260,8 @@ final class Transcript {
   /**
    * Encodes values as a client sends them. The elements of a set keep their written order and may
    * repeat. A tuple or user type is written {@code (a, b)}, with or without its last fields. Any
-   * type has the values {@code null}, {@code unset} and {@code empty} (no bytes).
+   * type has the values {@code null}, {@code unset} and {@code empty} (no bytes). {@code 'x' * 9}
+   * repeats a text.
    */
   private static List<byte @Nullable []> values(String text, List<ColumnSpec> markers) {
     Sent sent = new Sent(text);
@@ -360,7 +366,8 @@ final class Transcript {
       if (accept('\'')) {
         int start = at;
         at = text.indexOf('\'', start) + 1;
-        return text.substring(start, at - 1);
+        String quoted = text.substring(start, at - 1);
+        return accept('*') ? quoted.repeat(Integer.parseInt(word())) : quoted;
       }
       int start = at;
       while (at < text.length() && ",:)]}".indexOf(text.charAt(at)) < 0) {

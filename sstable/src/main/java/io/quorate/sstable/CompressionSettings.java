@@ -33,8 +33,8 @@ public record CompressionSettings(Compression compression, int blockBytes) {
     if (Integer.bitCount(kib) != 1) {
       throw new IllegalArgumentException("chunk_length_in_kb must be a power of 2");
     }
-    in.whole("compression_level", 3, 3, 3);
     // Accepted without effect. A block that shrinks by less than an eighth is stored uncompressed.
+    in.whole("compression_level", 3, -(1 << 17), 22);
     in.whole("lz4_high_compressor_level", 9, 1, 17);
     in.choice("lz4_compressor_type", "fast", "fast", "high");
     in.real("min_compress_ratio", 0, 0, Double.MAX_VALUE);
@@ -44,12 +44,12 @@ public record CompressionSettings(Compression compression, int blockBytes) {
         enabled ? compressionOf(compressor) : Compression.NONE, kib << 10);
   }
 
-  /** The compression for the name of a Cassandra class. */
+  /** The compression for the name of a Cassandra class, or the most similar one. */
   private static Compression compressionOf(String name) {
     return switch (name.substring(name.lastIndexOf('.') + 1)) {
       case "", "NoopCompressor" -> Compression.NONE;
-      case "LZ4Compressor" -> Compression.LZ4;
-      case "ZstdCompressor" -> Compression.ZSTD;
+      case "LZ4Compressor", "SnappyCompressor" -> Compression.LZ4;
+      case "ZstdCompressor", "DeflateCompressor" -> Compression.ZSTD;
       default ->
           throw new IllegalArgumentException(
               "Could not find compressor '"

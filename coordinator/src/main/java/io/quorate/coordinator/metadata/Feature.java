@@ -74,6 +74,9 @@ public final class Feature {
   /** Tables have secondary indexes, and nodes search them for each other. */
   public static final String INDEXES = "indexes";
 
+  /** Tables can name Snappy, Deflate and some further options of Cassandra that have no effect. */
+  public static final String ALL_STORAGE_OPTIONS = "all-storage-options";
+
   /** The features that this build supports. */
   public static final SortedSet<String> KNOWN =
       Collections.unmodifiableSortedSet(
@@ -93,6 +96,7 @@ public final class Feature {
                   CANARIES,
                   REPAIRS,
                   REPAIR_ROUNDS,
+                  ALL_STORAGE_OPTIONS,
                   ROUNDS_IN_ORDER,
                   ROLES,
                   INDEXES)));

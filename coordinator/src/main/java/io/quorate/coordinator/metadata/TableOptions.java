@@ -26,15 +26,20 @@ public record TableOptions(
     String speculativeRetry,
     String additionalWritePolicy) {
 
+  /** The package of Cassandra's compaction strategies. */
+  public static final String STRATEGIES = "org.apache.cassandra.db.compaction.";
+
+  /** The package of Cassandra's compressors. */
+  public static final String COMPRESSORS = "org.apache.cassandra.io.compress.";
+
   public static final TableOptions DEFAULT =
       new TableOptions(
           "",
           0.01,
           Map.of("keys", "ALL", "rows_per_partition", "NONE"),
           false,
-          Map.of("class", "org.apache.cassandra.db.compaction.UnifiedCompactionStrategy"),
-          Map.of(
-              "chunk_length_in_kb", "4", "class", "org.apache.cassandra.io.compress.LZ4Compressor"),
+          Map.of("class", STRATEGIES + "UnifiedCompactionStrategy"),
+          Map.of("chunk_length_in_kb", "4", "class", COMPRESSORS + "LZ4Compressor"),
           1.0,
           0,
           864_000,
@@ -50,6 +55,47 @@ public record TableOptions(
     caching = sorted(caching);
     compaction = sorted(compaction);
     compression = sorted(compression);
+  }
+
+  /** Returns {@code compaction} as clients see it: with the full class name and the thresholds. */
+  public Map<String, String> fullCompaction() {
+    Map<String, String> full = new TreeMap<>(compaction);
+    String name = className(STRATEGIES, compaction);
+    full.put("class", name);
+    if (!name.contains("Unified")) {
+      full.putIfAbsent("min_threshold", "4");
+      full.putIfAbsent("max_threshold", "32");
+    }
+    return full;
+  }
+
+  /** Returns {@code compression} as clients see it: with the full class name and the block size. */
+  public Map<String, String> fullCompression() {
+    if (compression.isEmpty() || "false".equalsIgnoreCase(compression.get("enabled"))) {
+      return Map.of("enabled", "false");
+    }
+    Map<String, String> full = new TreeMap<>(compression);
+    full.remove("enabled");
+    // Tables of early builds can have these options of Cassandra 2.
+    rename(full, "sstable_compression", "class");
+    rename(full, "chunk_length_kb", "chunk_length_in_kb");
+    full.remove("crc_check_chance");
+    full.put("class", className(COMPRESSORS, full));
+    DEFAULT.compression.forEach(full::putIfAbsent);
+    return full;
+  }
+
+  private static void rename(Map<String, String> options, String from, String to) {
+    String value = options.remove(from);
+    if (value != null) {
+      options.putIfAbsent(to, value);
+    }
+  }
+
+  /** Returns the option {@code class}. A name without a package gets the usual one. */
+  public static String className(String usualPackage, Map<String, String> options) {
+    String name = options.getOrDefault("class", "");
+    return name.contains(".") ? name : usualPackage + name;
   }
 
   private static Map<String, String> sorted(Map<String, String> map) {

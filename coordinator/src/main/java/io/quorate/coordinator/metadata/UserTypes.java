@@ -10,6 +10,7 @@ import io.quorate.protocol.types.CqlType.UserType;
 import io.quorate.protocol.types.CqlType.VectorType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Finds and replaces user types inside other types. */
@@ -79,19 +80,24 @@ final class UserTypes {
 
   /** Describes a table or type that uses the user type; null if there is none. */
   static @Nullable String findUse(KeyspaceMetadata keyspace, String typeName) {
-    for (TableMetadata table : keyspace.tables().values()) {
-      for (ColumnMetadata column : table.columns()) {
-        if (in(column.type()).stream().anyMatch(used -> used.name().equals(typeName))) {
-          return "table " + keyspace.name() + "." + table.name();
-        }
-      }
+    Predicate<CqlType> uses =
+        type -> in(type).stream().anyMatch(used -> used.name().equals(typeName));
+    List<String> types =
+        keyspace.types().values().stream()
+            .filter(uses)
+            .map(UserType::name)
+            .filter(name -> !name.equals(typeName))
+            .limit(10)
+            .toList();
+    if (!types.isEmpty()) {
+      return "user types " + String.join(", ", types);
     }
-    for (UserType type : keyspace.types().values()) {
-      if (!type.name().equals(typeName)
-          && in(type).stream().anyMatch(used -> used.name().equals(typeName))) {
-        return "user type " + keyspace.name() + "." + type.name();
-      }
-    }
-    return null;
+    List<String> tables =
+        keyspace.tables().values().stream()
+            .filter(table -> table.columns().stream().map(ColumnMetadata::type).anyMatch(uses))
+            .map(TableMetadata::name)
+            .limit(10)
+            .toList();
+    return tables.isEmpty() ? null : "tables " + String.join(", ", tables);
   }
 }

@@ -149,10 +149,14 @@ alterKeyspaceStatement : ALTER (KEYSPACE | SCHEMA) ifExists? identifier WITH pro
 dropKeyspaceStatement : DROP (KEYSPACE | SCHEMA) ifExists? identifier ;
 
 createTableStatement
-    : CREATE (TABLE | COLUMNFAMILY) ifNotExists? tableName
+    : CREATE (TABLE | COLUMNFAMILY) ifNotExists? name=tableName
       '(' tableElement (',' tableElement?)* ')'
       (WITH tableProperty (AND tableProperty)*)?
+    | CREATE (TABLE | COLUMNFAMILY) ifNotExists? name=tableName LIKE source=tableName
+      (WITH likeOption (AND likeOption)*)?
     ;
+
+likeOption : INDEXES | property ;
 
 tableElement
     : identifier type STATIC? mask? (PRIMARY KEY)?               # columnElement
@@ -319,6 +323,7 @@ unsupportedStatement
     | CREATE (OR REPLACE)? what=AGGREGATE anything
     | DROP what=AGGREGATE anything
     | (CREATE | DROP) what=TRIGGER anything
+    | ALTER (TABLE | COLUMNFAMILY) ifExists? tableName DROP COMPACT what=STORAGE
     ;
 
 anything : ~';'* ;
@@ -374,7 +379,7 @@ unreserved
     : ACCESS | AGGREGATE | AGGREGATES | ALL | ANN | AS | BETWEEN | CAST | CIDRS | CLUSTER
     | CLUSTERING | COMPACT | CONTAINS | COUNT | COUNTER | CUSTOM | DATACENTERS | DEFAULT
     | DISTINCT | EXISTS | FILTERING | FROZEN | FUNCTION | FUNCTIONS | GENERATED
-    | GROUP | HASHED | IDENTITY | INTERNALS | JSON | KEY | KEYS | KEYSPACES | LIKE | LIST | LOGIN
+    | GROUP | HASHED | IDENTITY | INDEXES | INTERNALS | JSON | KEY | KEYS | KEYSPACES | LIKE | LIST | LOGIN
     | MASKED | MBEAN | MBEANS | NODES | NOSUPERUSER | ONLY | OPTIONS
     | PARTITION | PASSWORD | PER | PERMISSION | PERMISSIONS | REPLACE | ROLE | ROLES
     | SELECT_MASKED | STATIC | STORAGE | SUPERUSER | TABLES | TIMEOUT | TIMESTAMP | TRIGGER
@@ -435,6 +440,7 @@ IDENTITY : 'IDENTITY' ;
 IF : 'IF' ;
 IN : 'IN' ;
 INDEX : 'INDEX' ;
+INDEXES : 'INDEXES' ;
 INFINITY : 'INFINITY' ;
 INSERT : 'INSERT' ;
 INTERNALS : 'INTERNALS' ;

@@ -163,10 +163,20 @@ public sealed interface Statement {
       QualifiedName table,
       boolean ifNotExists,
       List<ColumnDefinition> columns,
+      int primaryKeyCount,
       List<String> partitionKey,
       List<String> clustering,
       List<Ordering> clusteringOrder,
       boolean compactStorage,
+      Map<String, Object> properties)
+      implements SchemaStatement {}
+
+  /** {@code CREATE TABLE table LIKE source}. The properties replace those of the source. */
+  record CreateTableLike(
+      QualifiedName table,
+      QualifiedName source,
+      boolean ifNotExists,
+      boolean withIndexes,
       Map<String, Object> properties)
       implements SchemaStatement {}
 
@@ -219,7 +229,7 @@ public sealed interface Statement {
 
   record AddField(boolean ifNotExists, ColumnDefinition field) implements TypeChange {}
 
-  record RenameFields(List<Renaming> renamings) implements TypeChange {}
+  record RenameFields(boolean ifExists, List<Renaming> renamings) implements TypeChange {}
 
   record AlterFieldType(String field) implements TypeChange {}
 

@@ -6,11 +6,14 @@ import io.quorate.cql.parser.Statement.ColumnDefinition;
 import io.quorate.cql.parser.Statement.Describe;
 import io.quorate.cql.parser.Statement.Modification;
 import io.quorate.cql.parser.Statement.Ordering;
+import io.quorate.protocol.types.CqlType.Scalar;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.antlr.v4.runtime.ParserRuleContext;
 import org.jspecify.annotations.Nullable;
 
@@ -239,6 +242,10 @@ final class StatementBuilder {
   }
 
   private Statement.Delete delete(CqlParser.DeleteStatementContext tree) {
+    Attributes attributes = attributes(tree.usingClause());
+    if (attributes.timeToLive() != null) {
+      throw new SyntaxException("TTL cannot be used with DELETE");
+    }
     List<Statement.Deletion> deletions = new ArrayList<>();
     for (CqlParser.DeletionContext deletion : tree.deletion()) {
       deletions.add(
@@ -257,7 +264,7 @@ final class StatementBuilder {
     return new Statement.Delete(
         table(tree.tableName()),
         List.copyOf(deletions),
-        attributes(tree.usingClause()),
+        attributes,
         where(tree.whereClause()),
         conditions(tree.ifClause()));
   }
@@ -338,25 +345,34 @@ final class StatementBuilder {
   }
 
   private Statement createTable(CqlParser.CreateTableStatementContext tree) {
+    if (tree.source != null) {
+      return new Statement.CreateTableLike(
+          table(tree.name),
+          table(tree.source),
+          tree.ifNotExists() != null,
+          tree.likeOption().stream().anyMatch(option -> option.INDEXES() != null),
+          properties(
+              tree.likeOption().stream()
+                  .map(option -> option.property())
+                  .filter(Objects::nonNull)
+                  .toList()));
+    }
     List<ColumnDefinition> columns = new ArrayList<>();
     List<String> partitionKey = new ArrayList<>();
     List<String> clustering = new ArrayList<>();
-    boolean hasKey = false;
+    int keys = 0;
     for (CqlParser.TableElementContext element : tree.tableElement()) {
       if (element instanceof CqlParser.ColumnElementContext column) {
         String name = TermBuilder.name(column.identifier());
         columns.add(
             new ColumnDefinition(
-                name,
-                TermBuilder.text(column.type()),
-                column.STATIC() != null,
-                terms.mask(column.mask())));
+                name, type(column.type()), column.STATIC() != null, terms.mask(column.mask())));
         if (column.PRIMARY() != null) {
-          hasKey = oneKey(hasKey);
+          keys++;
           partitionKey.add(name);
         }
       } else if (element instanceof CqlParser.PrimaryKeyElementContext key) {
-        hasKey = oneKey(hasKey);
+        keys++;
         partitionKey.addAll(names(key.partitionKey().identifier()));
         clustering.addAll(names(key.identifier()));
       }
@@ -366,7 +382,7 @@ final class StatementBuilder {
     boolean compact = false;
     for (CqlParser.TablePropertyContext property : tree.tableProperty()) {
       if (property instanceof CqlParser.ClusteringOrderPropertyContext clusteringOrder) {
-        clusteringOrder.ordering().forEach(ordering -> order.add(ordering(ordering)));
+        clusteringOrder.ordering().forEach(ordering -> order.add(clusteringOrder(ordering)));
       } else if (property instanceof CqlParser.PlainPropertyContext plainProperty) {
         plain.add(plainProperty.property());
       } else {
@@ -374,9 +390,10 @@ final class StatementBuilder {
       }
     }
     return new Statement.CreateTable(
-        table(tree.tableName()),
+        table(tree.name),
         tree.ifNotExists() != null,
         List.copyOf(columns),
+        keys,
         List.copyOf(partitionKey),
         List.copyOf(clustering),
         List.copyOf(order),
@@ -384,11 +401,41 @@ final class StatementBuilder {
         properties(plain));
   }
 
-  private static boolean oneKey(boolean hasKey) {
-    if (hasKey) {
-      throw new SyntaxException("Multiple PRIMARY KEY specifed (exactly one required)");
+  private static Ordering clusteringOrder(CqlParser.OrderingContext tree) {
+    if (tree.ASC() == null && tree.DESC() == null) {
+      throw new SyntaxException("CLUSTERING ORDER needs ASC or DESC after " + tree.getText());
     }
-    return true;
+    return ordering(tree);
+  }
+
+  /** Returns the text of a column's type, after checking the number of its arguments. */
+  private static String type(CqlParser.TypeContext tree) {
+    if (tree.FROZEN() != null && isNative(type(tree.type()))) {
+      throw new SyntaxException(
+          "frozen<> is only allowed on collections, tuples, and user-defined types (got "
+              + tree.type().getText()
+              + ")");
+    }
+    int arguments = tree.typeArgument().size();
+    boolean fits =
+        switch (tree.getStart().getText().toLowerCase(Locale.ROOT)) {
+          case "list", "set" -> arguments == 1;
+          case "map", "vector" -> arguments == 2;
+          case "tuple" -> true;
+          default -> false;
+        };
+    if (arguments > 0 && !fits) {
+      throw new SyntaxException("Wrong number of arguments in type " + tree.getText());
+    }
+    tree.typeArgument().stream()
+        .filter(each -> each.type() != null)
+        .forEach(each -> type(each.type()));
+    return TermBuilder.text(tree);
+  }
+
+  private static boolean isNative(String type) {
+    return type.equalsIgnoreCase("varchar")
+        || Stream.of(Scalar.values()).anyMatch(scalar -> type.equalsIgnoreCase(scalar.toString()));
   }
 
   private Statement alterTable(CqlParser.AlterTableStatementContext tree) {
@@ -405,7 +452,7 @@ final class StatementBuilder {
         columns.add(
             new ColumnDefinition(
                 TermBuilder.name(column.identifier()),
-                TermBuilder.text(column.type()),
+                type(column.type()),
                 column.STATIC() != null,
                 terms.mask(column.mask())));
       }
@@ -444,10 +491,14 @@ final class StatementBuilder {
 
   private static ColumnDefinition field(CqlParser.FieldDefinitionContext tree) {
     return new ColumnDefinition(
-        TermBuilder.name(tree.identifier()), TermBuilder.text(tree.type()), false, null);
+        TermBuilder.name(tree.identifier()), type(tree.type()), false, null);
   }
 
   private static Statement createType(CqlParser.CreateTypeStatementContext tree) {
+    String name = tree.tableName().name.getText();
+    if (isNative(name) || name.matches("(?i)byte|complex|enum|interval|macaddr|bitstring")) {
+      throw new SyntaxException("Invalid (reserved) user type name " + name);
+    }
     return new Statement.CreateType(
         table(tree.tableName()),
         tree.ifNotExists() != null,
@@ -455,18 +506,20 @@ final class StatementBuilder {
   }
 
   private static Statement alterType(CqlParser.AlterTypeStatementContext tree) {
-    Statement.TypeChange change;
-    if (tree.ADD() != null) {
-      change = new Statement.AddField(tree.ifNotExists() != null, field(tree.fieldDefinition()));
-    } else if (tree.RENAME() != null) {
-      change = new Statement.RenameFields(renamings(tree.renaming()));
-    } else {
-      change = new Statement.AlterFieldType(TermBuilder.name(tree.identifier()));
-    }
     boolean ifExists =
         !tree.ifExists().isEmpty()
             && tree.ifExists(0).getStart().getTokenIndex()
                 < tree.tableName().getStart().getTokenIndex();
+    Statement.TypeChange change;
+    if (tree.ADD() != null) {
+      change = new Statement.AddField(tree.ifNotExists() != null, field(tree.fieldDefinition()));
+    } else if (tree.RENAME() != null) {
+      change =
+          new Statement.RenameFields(
+              tree.ifExists().size() > (ifExists ? 1 : 0), renamings(tree.renaming()));
+    } else {
+      change = new Statement.AlterFieldType(TermBuilder.name(tree.identifier()));
+    }
     return new Statement.AlterType(table(tree.tableName()), ifExists, change);
   }
 
@@ -515,6 +568,9 @@ final class StatementBuilder {
 
   /** Returns the words that name the statement, such as {@code CREATE MATERIALIZED VIEW}. */
   private static Statement unsupported(CqlParser.UnsupportedStatementContext tree) {
+    if (tree.STORAGE() != null) {
+      return new Statement.Unsupported("DROP COMPACT STORAGE");
+    }
     StringBuilder words = new StringBuilder();
     for (int i = 0; i < tree.getChildCount(); i++) {
       if (tree.getChild(i) instanceof CqlParser.AnythingContext) {

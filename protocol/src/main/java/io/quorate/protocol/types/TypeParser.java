@@ -91,8 +91,9 @@ public final class TypeParser {
       }
       case "set" -> {
         CqlType element = only(insideFrozen);
-        refuse(element, "sets");
-        yield withNested(new SetType(element, insideFrozen), element);
+        SetType set = new SetType(element, insideFrozen);
+        refuseDurations(element, "inside sets", set);
+        yield withNested(set, element);
       }
       case "map" -> {
         expect('<');
@@ -100,8 +101,9 @@ public final class TypeParser {
         expect(',');
         CqlType value = type(insideFrozen);
         expect('>');
-        refuse(key, "map keys");
-        yield withNested(withNested(new MapType(key, value, insideFrozen), key), value);
+        MapType map = new MapType(key, value, insideFrozen);
+        refuseDurations(key, "as map keys", map);
+        yield withNested(withNested(map, key), value);
       }
       case "tuple" -> tuple();
       case "vector" -> vector();
@@ -187,9 +189,9 @@ public final class TypeParser {
     return collection;
   }
 
-  private static void refuse(CqlType element, String where) {
+  private static void refuseDurations(CqlType element, String where, CqlType collection) {
     if (element.mentions(Scalar.DURATION)) {
-      throw new InvalidTypeException("Durations are not allowed inside " + where);
+      throw new InvalidTypeException("Durations are not allowed " + where + ": " + collection);
     }
   }
 

@@ -49,7 +49,7 @@ class TypeParserTest {
         "list<list<int>> | Non-frozen collections are not allowed inside collections:"
             + " list<list<int>>",
         "list<address> | Non-frozen UDTs are not allowed inside collections: list<address>",
-        "set<duration> | Durations are not allowed inside sets",
+        "set<duration> | Durations are not allowed inside sets: set<duration>",
         "nothing | Unknown type nothing",
         "list<int | Invalid type at character 8 of list<int",
         "int> | Invalid type at character 3 of int>",

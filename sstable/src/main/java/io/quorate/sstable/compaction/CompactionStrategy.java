@@ -37,6 +37,7 @@ public sealed interface CompactionStrategy permits SizeTiered, Leveled, TimeWind
     in.text("class", name);
     in.flag("enabled", true);
     in.flag("log_all", false);
+    in.choice("provide_overlapping_tombstones", "NONE", "NONE", "ROW", "CELL"); // no effect
     TombstoneRule.read(strategy, in);
     in.flag(CompactionSettings.ONLY_PURGE_REPAIRED, true);
     CompactionStrategy read =

@@ -19,6 +19,7 @@ record Leveled(long tableBytes, int fanout) implements CompactionStrategy {
           "single_sstable_uplevel cannot be switched off: an SSTable that overlaps nothing on the"
               + " next level is moved there as it is");
     }
+    SizeTiered.read(in); // Cassandra has these options for level 0; here they have no effect
     return new Leveled(
         in.wholeLong("sstable_size_in_mb", 160, 1, 1 << 20) << 20,
         in.whole("fanout_size", 10, 2, 1_000));
