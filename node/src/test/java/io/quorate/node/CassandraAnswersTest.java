@@ -120,6 +120,17 @@ class CassandraAnswersTest {
     return QueryParameters.of(ConsistencyLevel.ONE, values);
   }
 
+  /** Not a test: writes transcripts without answers, for seeds such as {@code -Dseeds=21-100}. */
+  @Test
+  @EnabledIfSystemProperty(named = "seeds", matches = "\\d+-\\d+")
+  void generate() throws IOException {
+    String[] seeds = System.getProperty("seeds").split("-", 2);
+    Path directory = Files.createDirectories(TRANSCRIPTS.resolve("generated"));
+    for (int seed = Integer.parseInt(seeds[0]); seed <= Integer.parseInt(seeds[1]); seed++) {
+      Files.write(directory.resolve(seed + ".cql"), RandomStatements.transcript(seed));
+    }
+  }
+
   /** Not a test: writes the answers of a running Cassandra into the transcripts. */
   @Test
   @EnabledIfSystemProperty(named = "cassandra", matches = ".+")
