@@ -96,6 +96,12 @@ public final class BenchCommand implements Callable<Integer> {
   private int sliceRows = 100;
 
   @Option(
+      names = "--index",
+      paramLabel = "KIND",
+      description = "for tagged and search: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE})")
+  private Workload.Index index = Workload.Index.SAI;
+
+  @Option(
       names = "--requests",
       paramLabel = "N",
       description = "stop after this number of requests")
@@ -236,6 +242,9 @@ public final class BenchCommand implements Callable<Integer> {
     try (Session session = builder.build()) {
       if (!noSetup) {
         Workload.createSchema(session, keyspace, replication);
+        if (kind == Workload.Kind.TAGGED || kind == Workload.Kind.SEARCH) {
+          Workload.createTagged(session, keyspace, index);
+        }
       }
       Measurements measured;
       Workload workload = workload(session);
@@ -287,7 +296,15 @@ public final class BenchCommand implements Callable<Integer> {
             ? new KeyChooser.Uniform(keys)
             : KeyChooser.Zipfian.of(keys);
     return new Workload(
-        kind, chooser, consistency, valueBytes, compressiblePercent, sliceRows, keyspace, session);
+        kind,
+        chooser,
+        consistency,
+        valueBytes,
+        compressiblePercent,
+        sliceRows,
+        keyspace,
+        index,
+        session);
   }
 
   private Measurements run(Session session, Workload workload) {

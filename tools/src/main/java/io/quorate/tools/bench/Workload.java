@@ -5,6 +5,7 @@ import io.quorate.client.Session;
 import io.quorate.client.Statement;
 import io.quorate.protocol.ConsistencyLevel;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.SplittableRandom;
@@ -30,8 +31,25 @@ final class Workload {
     /** Updates a row with {@code IF EXISTS}. */
     CONDITIONAL,
     /** Adds 1 to a counter. */
-    COUNTER
+    COUNTER,
+    /** Writes rows with a tag, which may have an index. Ten keys have the same tag. */
+    TAGGED,
+    /** Reads the ten rows with a tag through the index. */
+    SEARCH
   }
+
+  /** The secondary index on the tags. Each choice has a table of its own. */
+  enum Index {
+    SAI,
+    PLAIN,
+    NONE;
+
+    String table(String keyspace) {
+      return keyspace + ".tagged_" + name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  private static final int ROWS_PER_TAG = 10;
 
   private static final int KEY_BYTES = 16;
 
@@ -56,6 +74,7 @@ final class Workload {
       int compressiblePercent,
       int sliceRows,
       String keyspace,
+      Index index,
       Session session) {
     this.kind = kind;
     this.keys = keys;
@@ -63,27 +82,34 @@ final class Workload {
     this.sliceRows = sliceRows;
     this.valueBytes = valueBytes;
     this.randomBytes = valueBytes - (int) ((long) valueBytes * compressiblePercent / 100);
-    this.load = session.prepare(loadText(kind, keyspace));
+    this.load = session.prepare(loadText(kind, keyspace, index));
     this.write =
         kind == Kind.CONDITIONAL
             ? session.prepare("UPDATE " + keyspace + ".rows SET value = ? WHERE key = ? IF EXISTS")
             : load;
-    this.read = session.prepare(readText(kind, keyspace, sliceRows));
+    this.read = session.prepare(readText(kind, keyspace, index, sliceRows));
   }
 
-  private static String loadText(Kind kind, String keyspace) {
+  private static String loadText(Kind kind, String keyspace, Index index) {
     return switch (kind) {
       case SLICE -> "INSERT INTO " + keyspace + ".slices (key, seq, value) VALUES (?, ?, ?)";
       case COUNTER -> "UPDATE " + keyspace + ".counters SET n = n + 1 WHERE key = ?";
+      case TAGGED, SEARCH ->
+          "INSERT INTO " + index.table(keyspace) + " (key, tag, value) VALUES (?, ?, ?)";
       default -> "INSERT INTO " + keyspace + ".rows (key, value) VALUES (?, ?)";
     };
   }
 
-  private static String readText(Kind kind, String keyspace, int sliceRows) {
+  private static String readText(Kind kind, String keyspace, Index index, int sliceRows) {
     return switch (kind) {
       case SLICE ->
           "SELECT seq, value FROM " + keyspace + ".slices WHERE key = ? LIMIT " + sliceRows;
       case COUNTER -> "SELECT n FROM " + keyspace + ".counters WHERE key = ?";
+      case SEARCH ->
+          "SELECT key, value FROM "
+              + index.table(keyspace)
+              + " WHERE tag = ?"
+              + (index == Index.NONE ? " ALLOW FILTERING" : "");
       default -> "SELECT value FROM " + keyspace + ".rows WHERE key = ?";
     };
   }
@@ -107,6 +133,17 @@ final class Workload {
         "CREATE TABLE IF NOT EXISTS " + keyspace + ".counters (key blob PRIMARY KEY, n counter)");
   }
 
+  /** Creates the table with tags and its index if they do not exist. */
+  static void createTagged(Session session, String keyspace, Index index) {
+    String table = index.table(keyspace);
+    session.execute(
+        "CREATE TABLE IF NOT EXISTS " + table + " (key blob PRIMARY KEY, tag text, value blob)");
+    if (index != Index.NONE) {
+      String using = index == Index.SAI ? " USING 'sai'" : "";
+      session.execute("CREATE INDEX IF NOT EXISTS ON " + table + " (tag)" + using);
+    }
+  }
+
   /** Returns the number of writes that fill the tables. */
   static long loadCount(Kind kind, long keyCount, int sliceRows) {
     return kind == Kind.SLICE ? keyCount * sliceRows : keyCount;
@@ -121,6 +158,7 @@ final class Workload {
         yield bind(load, keyBytes(index / sliceRows), sequence, value).idempotent();
       }
       case COUNTER -> increment(index);
+      case TAGGED, SEARCH -> tagged(index, value);
       default -> bind(load, keyBytes(index), value).idempotent();
     };
   }
@@ -134,7 +172,17 @@ final class Workload {
       case MIXED -> random.nextBoolean() ? write(key, random) : read(key);
       case CONDITIONAL -> bind(write, value(random, valueBytes, randomBytes), keyBytes(key));
       case COUNTER -> increment(key);
+      case TAGGED -> tagged(key, value(random, valueBytes, randomBytes));
+      case SEARCH -> bind(read, tag(key)).withPageSize(-1).idempotent();
     };
+  }
+
+  private Statement tagged(long key, byte[] value) {
+    return bind(load, keyBytes(key), tag(key), value).idempotent();
+  }
+
+  private static byte[] tag(long key) {
+    return ("tag-" + key / ROWS_PER_TAG).getBytes(StandardCharsets.US_ASCII);
   }
 
   private Statement read(long key) {
