@@ -37,7 +37,8 @@ class BenchCommandTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"write", "read", "mixed", "slice", "conditional", "counter"})
+  @ValueSource(
+      strings = {"write", "read", "mixed", "slice", "conditional", "counter", "tagged", "search"})
   void everyRequestOfAWorkloadIsAnswered(String workload) {
     String printed =
         bench(workload, "--prepare", "--keys", "20", "--slice-rows", "3", "--requests", "100");

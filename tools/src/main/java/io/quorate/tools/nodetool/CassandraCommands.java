@@ -165,6 +165,11 @@ public final class CassandraCommands {
         "there is nothing to tune");
     add(
         all,
+        "rebuild_index",
+        "an index is part of each SSTable, and a node builds missing parts by itself; 'nodetool"
+            + " tasks list' shows a build");
+    add(
+        all,
         "enableoldprotocolversions disableoldprotocolversions",
         "versions 4 and 5 of the native protocol are always accepted");
   }
@@ -172,9 +177,8 @@ public final class CassandraCommands {
   private static void missing(Map<String, String> all) {
     add(
         all,
-        "rebuild_index viewbuildstatus getconcurrentviewbuilders setconcurrentviewbuilders"
-            + " reloadtriggers",
-        "there are no indexes, views and triggers yet");
+        "viewbuildstatus getconcurrentviewbuilders setconcurrentviewbuilders reloadtriggers",
+        "there are no views and triggers yet");
     add(
         all,
         "enableauditlog disableauditlog getauditlog",

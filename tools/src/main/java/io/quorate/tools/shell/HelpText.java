@@ -37,9 +37,11 @@ final class HelpText {
       """
       SELECT
         SELECT * | column, ... FROM table
-            [WHERE column = value AND ...] [ORDER BY column [DESC]]
-            [PER PARTITION LIMIT n] [LIMIT n] [ALLOW FILTERING]
-        WHERE names the whole partition key, or else ALLOW FILTERING reads all rows.
+            [WHERE column = value AND ...] [GROUP BY column, ...]
+            [ORDER BY column [DESC]] [PER PARTITION LIMIT n] [LIMIT n]
+            [ALLOW FILTERING]
+        WHERE names the whole partition key or a column with an index. Otherwise
+        it needs ALLOW FILTERING, which reads all rows.
       Example:
         SELECT item, amount FROM shop.orders WHERE customer = 'anna' LIMIT 10;
 
@@ -128,6 +130,18 @@ final class HelpText {
         DROP TABLE [IF EXISTS] table
       Example:
         DROP TABLE shop.orders;
+
+      CREATE INDEX
+        CREATE INDEX [IF NOT EXISTS] [name] ON table (column) [USING 'sai']
+        Then WHERE can name the column without the partition key. With 'sai', it
+        also finds ranges of numbers and times, and combines several indexes.
+      Example:
+        CREATE INDEX by_item ON shop.orders (item) USING 'sai';
+
+      DROP INDEX
+        DROP INDEX [IF EXISTS] name
+      Example:
+        DROP INDEX shop.by_item;
 
       CREATE TYPE
         CREATE TYPE [IF NOT EXISTS] name (field type, ...)

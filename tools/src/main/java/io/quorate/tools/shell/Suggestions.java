@@ -36,9 +36,7 @@ final class Suggestions {
           "?",
           "AGGREGATE",
           "COLUMNFAMILY",
-          "CUSTOM",
           "FUNCTION",
-          "INDEX",
           "MATERIALIZED",
           "SERIAL",
           "TRIGGER",
@@ -171,6 +169,9 @@ final class Suggestions {
         default -> List.of();
       };
     }
+    if (cursor.before().stream().limit(3).anyMatch("INDEX"::equalsIgnoreCase)) {
+      return namesOfIndex(last);
+    }
     if (clause().equals("WITH")) {
       return last.equals("WITH") || last.equals("AND") ? options() : List.of();
     }
@@ -193,6 +194,16 @@ final class Suggestions {
             default -> columns();
           };
     };
+  }
+
+  /** Returns the table or the columns for {@code CREATE INDEX ON table (column)}. */
+  private List<String> namesOfIndex(String last) {
+    List<String> before = cursor.before();
+    int bracket = before.indexOf("(");
+    if (bracket > 0) {
+      return columnsOf(before.get(bracket - 1));
+    }
+    return last.equals("ON") ? tables() : List.of();
   }
 
   private boolean isAboutRoles() {

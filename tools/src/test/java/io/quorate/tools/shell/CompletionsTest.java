@@ -90,6 +90,9 @@ class CompletionsTest {
     assertThat(complete("CREATE TABLE shop.t (a int PRIMARY KEY) WITH |"))
         .contains("compaction", "gc_grace_seconds", "CLUSTERING")
         .doesNotContain("id", "table_name");
+    assertThat(complete("CREATE IN|")).contains("INDEX");
+    assertThat(complete("CREATE INDEX ON shop.|")).contains("shop.orders");
+    assertThat(complete("CREATE INDEX ON shop.orders (|")).contains("placed");
     assertThat(complete("CREATE KEYSPACE k WITH |"))
         .containsExactlyInAnyOrder("commitlog_sync", "durable_writes", "replication");
   }

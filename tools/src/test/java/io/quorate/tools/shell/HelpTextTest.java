@@ -43,7 +43,8 @@ class HelpTextTest {
   void aPartOfANameIsEnough() {
     assertThat(HelpText.of("batch")).isEqualTo(HelpText.of("BEGIN  BATCH"));
     assertThat(HelpText.of("drop"))
-        .isEqualTo("HELP DROP KEYSPACE\nHELP DROP TABLE\nHELP DROP TYPE\nHELP DROP ROLE\n");
+        .isEqualTo(
+            "HELP DROP KEYSPACE\nHELP DROP TABLE\nHELP DROP INDEX\nHELP DROP TYPE\nHELP DROP ROLE\n");
     assertThatThrownBy(() -> HelpText.of("x")).hasMessageStartingWith("there is no help for X");
   }
 }
