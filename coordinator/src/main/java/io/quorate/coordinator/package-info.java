@@ -15,6 +15,9 @@
  *   <li>{@code ReadCoordination}: one read of one partition. {@code LocalRead}: the answer of this
  *       node, when it is enough.
  *   <li>{@code RangeCoordination}: one read of partitions in the order of the ring.
+ *   <li>{@code IndexedRead}: one read through secondary indexes. An {@code IndexLookup} sends an
+ *       {@code IndexRequest} to the replicas, and {@code CandidateLists} intersects the answers for
+ *       several conditions. The package {@code index} computes the terms.
  *   <li>{@code CausalRequest}: one request of a client with a causal context, which must return
  *       nothing older than the client has read or written. {@code SeenReplicas}: the replicas that
  *       it needs for this.

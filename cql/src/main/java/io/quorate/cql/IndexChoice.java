@@ -10,6 +10,8 @@ import io.quorate.cql.parser.Relation.Operator;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,7 +76,13 @@ record IndexChoice(List<ColumnIndex> indexes) {
             .allMatch(slice -> filtered.containsAll(slice.columns()))) {
       return true;
     }
-    if (filters.stream().allMatch(filter -> hasSai(filter, filters))) {
+    // For a collection, one relation with an index is enough for all relations on the column.
+    Set<ColumnMetadata> collections =
+        filters.stream()
+            .filter(filter -> hasSai(filter) && filter.column().isMultiCell())
+            .map(Filter::column)
+            .collect(Collectors.toSet());
+    if (filters.stream().allMatch(each -> hasSai(each) || collections.contains(each.column()))) {
       return false;
     }
     Filter first = filters.getFirst();
@@ -84,13 +92,7 @@ record IndexChoice(List<ColumnIndex> indexes) {
     return !hasOneIndex || (filters.size() > 1 && !first.operator().isRange());
   }
 
-  /** For a collection, one relation with an index is enough for all relations on the column. */
-  private static boolean hasSai(Filter filter, List<Filter> all) {
-    return (filter.column().isMultiCell() ? all : List.of(filter))
-        .stream()
-            .anyMatch(each ->
-                each.column().equals(filter.column())
-                    && each.index() != null
-                    && isSai(each.index()));
+  private static boolean hasSai(Filter filter) {
+    return filter.index() != null && isSai(filter.index());
   }
 }

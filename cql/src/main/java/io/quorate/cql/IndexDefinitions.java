@@ -14,8 +14,10 @@ import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.CqlType.TupleType;
 import io.quorate.protocol.types.CqlType.UserType;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Checks {@code CREATE INDEX}, and the changes of columns that have indexes. Stateless. */
@@ -103,8 +105,9 @@ final class IndexDefinitions {
               : "Only CUSTOM indexes support multiple columns");
     }
     List<String> names = targets.stream().map(IndexTarget::column).toList();
+    Set<String> seen = new HashSet<>();
     for (String name : names) {
-      if (names.indexOf(name) != names.lastIndexOf(name)) {
+      if (!seen.add(name)) {
         throw RequestException.invalid("Duplicate column '" + name + "' in index target list");
       }
     }

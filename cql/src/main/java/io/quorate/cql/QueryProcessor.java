@@ -51,6 +51,9 @@ public final class QueryProcessor {
   /** Smaller results are not counted, because counting costs two atomic operations. */
   private static final int LARGE_ANSWER_BYTES = 8 << 10;
 
+  private static final int SCANS_PER_SHARD = 4;
+  private static final int SEARCHES_PER_SHARD = 16;
+
   private static final int MAX_BATCH_STATEMENTS = 65_535;
 
   private final Coordinator coordinator;
@@ -70,6 +73,9 @@ public final class QueryProcessor {
 
   /** One queue per shard, by index. */
   private final List<ScanQueue> scans;
+
+  /** The same for scans through indexes. Most are short, and must not wait for the long ones. */
+  private final List<ScanQueue> searches;
 
   /**
    * Creates the query processor of a node.
@@ -95,7 +101,8 @@ public final class QueryProcessor {
     this.largeRequests = largeRequests;
     this.maxStatementLength = maxStatementLength;
     this.timeouts = timeouts;
-    this.scans = shards.all().stream().map(shard -> new ScanQueue()).toList();
+    this.scans = shards.all().stream().map(shard -> new ScanQueue(SCANS_PER_SHARD)).toList();
+    this.searches = shards.all().stream().map(shard -> new ScanQueue(SEARCHES_PER_SHARD)).toList();
     this.services =
         new ExecutionContext.NodeServices(
             coordinator, clock, random, new TimeUuids(clock, random), guardrails);
@@ -457,7 +464,7 @@ public final class QueryProcessor {
       ResponseReceiver answer) {
     refuseCausality(context, "A read without a partition key");
     long deadlineNanos = deadlineNanos(timeouts.rangeMillis());
-    scans
+    (plan.restrictions().usesIndex() ? searches : scans)
         .get(shards.currentOrFirst().index())
         .add(
             last -> {

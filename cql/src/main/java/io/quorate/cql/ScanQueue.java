@@ -10,7 +10,7 @@ import java.util.function.Consumer;
  * thousands of scans. Belongs to one shard.
  */
 final class ScanQueue {
-  private static final int MAX_RUNNING = 4;
+  private final int maxRunning;
 
   private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
   private int running;
@@ -30,6 +30,10 @@ final class ScanQueue {
 
   private record Waiting(Scan scan, Consumer<Response> answer) {}
 
+  ScanQueue(int maxRunning) {
+    this.maxRunning = maxRunning;
+  }
+
   /** Starts a scan now, or when others have ended. */
   void add(Scan scan, Consumer<Response> answer) {
     waiting.add(new Waiting(scan, answer));
@@ -42,7 +46,7 @@ final class ScanQueue {
     }
     starting = true;
     RuntimeException bug = null;
-    while (running < MAX_RUNNING && !waiting.isEmpty()) {
+    while (running < maxRunning && !waiting.isEmpty()) {
       Waiting next = waiting.remove();
       running++;
       try {

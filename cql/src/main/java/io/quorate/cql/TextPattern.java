@@ -15,7 +15,7 @@ import java.util.Arrays;
 record TextPattern(ColumnIndex index, byte[] word, boolean isOpenAtStart, boolean isOpenAtEnd) {
 
   /** A search for a part of a word takes time for each of its bytes, at each position. */
-  private static final int MAX_PART_BYTES = 1_024;
+  private static final int MAX_PART_BYTES = 255;
 
   /** Returns the pattern for {@code = text}. */
   static TextPattern equalTo(ColumnIndex index, byte[] text) {

@@ -27,6 +27,8 @@
  *       KeyspaceOptions}: schema changes. {@code StorageOptions} and {@code RetryPolicies} check
  *       table options. {@code Descriptions}: DESCRIBE.
  *   <li>{@link io.quorate.cql.Guardrails}: warnings and errors for expensive statements.
+ *   <li>{@code IndexDefinitions}, {@code IndexOptions}: check CREATE INDEX. {@code IndexChoice}:
+ *       the index for each relation. {@code TextPattern}: LIKE, and text that an index normalises.
  *   <li>{@code Authorization}: the permissions that statements need. {@code Masks}: hides the
  *       values of masked columns.
  *   <li>{@code RoleChanges}, {@code RolePlanner}, {@code RoleSettings}: CREATE ROLE, GRANT and the

@@ -5,8 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.function.IntUnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -30,6 +30,9 @@ public record TextAnalyzer(
 
   private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{M}\\p{N}_]++");
   private static final Pattern ACCENTS = Pattern.compile("(?<=\\p{IsLatin})\\p{M}++");
+
+  /** No language has such text (Unicode annex 15), and it takes quadratic time to normalise. */
+  private static final Pattern TOO_MANY_MARKS = Pattern.compile("\\p{M}{31}");
 
   /** Latin letters that Unicode does not split into a letter and an accent. */
   private static final String UNSPLIT = "ßæÆœŒøØłŁđĐðÐþÞħĦı";
@@ -134,13 +137,20 @@ public record TextAnalyzer(
     String changed =
         switch (letters) {
           case UNCHANGED -> text;
-          case LOWER_CASE -> text.toLowerCase(Locale.ROOT);
-          case UPPER_CASE -> text.toUpperCase(Locale.ROOT);
+          case LOWER_CASE -> mapped(text, c -> Character.toLowerCase(Character.toUpperCase(c)));
+          case UPPER_CASE -> mapped(text, Character::toUpperCase);
         };
-    if (isAscii) {
-      return withoutAccents(changed);
+    if (!(isAscii || composes) || TOO_MANY_MARKS.matcher(changed).find()) {
+      return changed;
     }
-    return composes ? Normalizer.normalize(changed, Normalizer.Form.NFC) : changed;
+    return isAscii ? withoutAccents(changed) : Normalizer.normalize(changed, Normalizer.Form.NFC);
+  }
+
+  /** Changes each character alone. {@link String#toLowerCase} takes quadratic time for some. */
+  private static String mapped(String text, IntUnaryOperator change) {
+    StringBuilder out = new StringBuilder(text.length());
+    text.codePoints().map(change).forEach(out::appendCodePoint);
+    return out.toString();
   }
 
   private static String withoutAccents(String text) {

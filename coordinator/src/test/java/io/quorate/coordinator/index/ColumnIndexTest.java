@@ -1,0 +1,130 @@
+package io.quorate.coordinator.index;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.coordinator.metadata.ColumnMetadata;
+import io.quorate.coordinator.metadata.ColumnMetadata.Kind;
+import io.quorate.coordinator.metadata.IndexMetadata;
+import io.quorate.coordinator.metadata.IndexMetadata.Target;
+import io.quorate.coordinator.metadata.TableMetadata;
+import io.quorate.coordinator.metadata.TableOptions;
+import io.quorate.protocol.types.BigEndian;
+import io.quorate.protocol.types.CqlType.MapType;
+import io.quorate.protocol.types.CqlType.Scalar;
+import io.quorate.sstable.row.FragmentReader;
+import io.quorate.sstable.row.FragmentWriter;
+import io.quorate.sstable.row.RowReader;
+import io.quorate.sstable.row.StoreKey;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** If this breaks, stored indexes miss rows after an upgrade, or one write stops a node. */
+class ColumnIndexTest {
+  private static final TableMetadata TABLE =
+      new TableMetadata(
+          new UUID(1, 1),
+          "ks",
+          "t",
+          List.of(
+              new ColumnMetadata("k", Scalar.INT, Kind.PARTITION_KEY, 0, false, 0),
+              new ColumnMetadata("k2", Scalar.TEXT, Kind.PARTITION_KEY, 1, false, 1),
+              new ColumnMetadata("c", Scalar.DECIMAL, Kind.CLUSTERING, 0, true, 2),
+              new ColumnMetadata("n", Scalar.INT, Kind.REGULAR, -1, false, 3),
+              new ColumnMetadata("t", Scalar.TEXT, Kind.REGULAR, -1, false, 4),
+              new ColumnMetadata(
+                  "m", new MapType(Scalar.TEXT, Scalar.VARINT, false), Kind.REGULAR, -1, false, 5)),
+          List.of(),
+          6,
+          TableOptions.DEFAULT);
+
+  private static final Map<String, String> FOLDING =
+      Map.of("case_sensitive", "false", "ascii", "true");
+
+  private static ColumnIndex sai(int column, Target target, Map<String, String> options) {
+    return new ColumnIndex(TABLE, new IndexMetadata("i", column, target, "sai", options));
+  }
+
+  @Test
+  void signaturesAndTermsAreThoseInExistingFiles() {
+    ColumnIndex number = sai(3, Target.SIMPLE, Map.of());
+    assertThat(number.signature()).isEqualTo("ordered simple 3 int");
+    assertThat(terms(number, BigEndian.ofInt(5))).containsExactly("80000005");
+    assertThat(terms(number, new byte[0])).containsExactly("00000000");
+
+    ColumnIndex text = sai(4, Target.SIMPLE, FOLDING);
+    assertThat(text.signature()).isEqualTo("hashed simple 4 text NONE 0 LOWER_CASE false true");
+    assertThat(terms(text, "Łódź".getBytes(UTF_8)))
+        .isEqualTo(terms(sai(4, Target.SIMPLE, Map.of()), "lodz".getBytes(UTF_8)))
+        .containsExactly("733dcd9cbb4546fb");
+  }
+
+  @Test
+  @Timeout(20)
+  void noTextTakesQuadraticTime() {
+    TextAnalyzer analyzer = sai(4, Target.SIMPLE, FOLDING).analyzer();
+    for (String part : List.of("Σ", "İ", "\u0301\u0316")) {
+      assertThat(analyzer.words(("a" + part.repeat(1 << 20)).getBytes(UTF_8))).hasSize(1);
+    }
+  }
+
+  @Test
+  void keysAndValuesThatAreNotOfTheirTypesThrowNothing() {
+    Random random = new Random(1);
+    List<ColumnIndex> indexes = new ArrayList<>();
+    for (int column = 0; column < 5; column++) {
+      indexes.add(sai(column, Target.SIMPLE, Map.of()));
+    }
+    List.of(Target.KEYS, Target.VALUES, Target.ENTRIES)
+        .forEach(target -> indexes.add(sai(5, target, Map.of())));
+    int terms = 0;
+    for (int i = 0; i < 100_000; i++) {
+      ColumnIndex index = indexes.get(random.nextInt(indexes.size()));
+      byte[] rowKey = bytes(random);
+      rowKey[0] = 0x40;
+      byte[] path = random.nextBoolean() ? null : bytes(random);
+      FragmentWriter row = new FragmentWriter().begin().beginRow(rowKey);
+      row.cell(index.column().id(), path, 1, bytes(random));
+      terms += terms(index, bytes(random), row.endRow().finish()).size();
+    }
+    assertThat(terms).isPositive();
+  }
+
+  private static byte[] bytes(Random random) {
+    byte[] bytes = new byte[1 + random.nextInt(10)];
+    for (int i = 0; i < bytes.length; i++) {
+      bytes[i] = (byte) (random.nextBoolean() ? random.nextInt(3) : random.nextInt(256));
+    }
+    return bytes;
+  }
+
+  private static List<String> terms(ColumnIndex index, byte[] value) {
+    FragmentWriter row = new FragmentWriter().begin().beginRow(new byte[] {0x40});
+    return terms(
+        index, new byte[1], row.cell(index.column().id(), null, 1, value).endRow().finish());
+  }
+
+  private static List<String> terms(ColumnIndex index, byte[] partitionKey, byte[] fragment) {
+    FragmentReader rows = new FragmentReader().reset(fragment);
+    rows.next();
+    byte[] partition = StoreKey.partition(0, partitionKey);
+    byte[] key = Arrays.copyOf(partition, partition.length + rows.keyLength());
+    System.arraycopy(fragment, rows.keyOffset(), key, partition.length, rows.keyLength());
+    List<String> terms = new ArrayList<>();
+    index.terms(
+        key,
+        0,
+        key.length,
+        rows.row(new RowReader()),
+        (bytes, offset, length) ->
+            terms.add(HexFormat.of().formatHex(bytes, offset, offset + length)));
+    return terms;
+  }
+}
