@@ -14,7 +14,6 @@ import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.ReadResult;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -136,16 +135,20 @@ final class RangeCoordination extends TimeoutWheel.Entry {
   /** Returns the last token of a range up to which all rows have the replicas of the first. */
   static long lastWithSameReplicas(
       ClusterMetadata metadata, String keyspace, long first, long last) {
-    Set<NodeInfo> owners = new HashSet<>(metadata.replicas(keyspace, first));
-    Set<NodeInfo> others = new HashSet<>(metadata.otherReplicas(keyspace, first));
+    List<NodeInfo> owners = metadata.replicas(keyspace, first);
+    List<NodeInfo> others = metadata.otherReplicas(keyspace, first);
     long end = metadata.lastTokenOfRange(first);
     while (end < last
         && end != Long.MAX_VALUE
-        && owners.equals(new HashSet<>(metadata.replicas(keyspace, end + 1)))
-        && others.equals(new HashSet<>(metadata.otherReplicas(keyspace, end + 1)))) {
+        && areSame(owners, metadata.replicas(keyspace, end + 1))
+        && areSame(others, metadata.otherReplicas(keyspace, end + 1))) {
       end = metadata.lastTokenOfRange(end + 1);
     }
     return Math.min(end, last);
+  }
+
+  private static boolean areSame(List<NodeInfo> some, List<NodeInfo> others) {
+    return some.size() == others.size() && some.containsAll(others);
   }
 
   private RequestQuorum quorum(long token) {
