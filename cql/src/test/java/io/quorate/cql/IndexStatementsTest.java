@@ -1,0 +1,108 @@
+package io.quorate.cql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.coordinator.metadata.ChangeOutcome;
+import io.quorate.coordinator.metadata.ClusterMetadata;
+import io.quorate.coordinator.metadata.Feature;
+import io.quorate.coordinator.metadata.MetadataChange;
+import io.quorate.coordinator.metadata.MetadataCodec;
+import io.quorate.coordinator.metadata.NodeInfo;
+import io.quorate.coordinator.metadata.TableMetadata;
+import io.quorate.environment.Endpoint;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** If this breaks, an index is lost in a restart or a backup, or reaches a node that is too old. */
+class IndexStatementsTest {
+  private static final String SASI = " USING 'org.apache.cassandra.index.sasi.SASIIndex'";
+
+  private final Cql cql = new Cql();
+
+  IndexStatementsTest() {
+    register(Feature.KNOWN);
+    cql.run("CREATE TABLE t (k int PRIMARY KEY, v text, m map<int, int>)");
+  }
+
+  private void register(Set<String> features) {
+    Endpoint address = new Endpoint("127.0.0.3", 7000);
+    NodeInfo node =
+        new NodeInfo(
+            new UUID(9, 9),
+            address,
+            address,
+            "dc",
+            "rack",
+            "5.0.9",
+            List.of(300L),
+            new TreeSet<>(features));
+    ChangeOutcome outcome = cql.coordinator.metadata.apply(new MetadataChange.RegisterNode(node));
+    cql.coordinator.metadata = ((ChangeOutcome.Applied) outcome).metadata();
+  }
+
+  private static TableMetadata table(ClusterMetadata metadata, String name) {
+    return Objects.requireNonNull(metadata.table("ks", name));
+  }
+
+  @Test
+  void anIndexWaitsUntilAllNodesAreUpgraded() {
+    register(Set.of(Feature.CONDITIONAL_UPDATES));
+    assertThat(cql.error("CREATE INDEX ON t (v)")).contains("upgrade the others first");
+    register(Feature.KNOWN);
+    cql.run("CREATE INDEX ON t (v)");
+  }
+
+  @Test
+  void indexesSurviveASnapshotOfTheMetadataAndAnExportOfTheSchema() {
+    cql.run("CREATE INDEX ON t (keys(m))");
+    cql.run("CREATE INDEX \"ByV\" ON t (v) USING 'sai' WITH OPTIONS = {'ascii': 'true'}");
+    ClusterMetadata metadata = cql.coordinator.metadata;
+    assertThat(table(metadata, "t").indexes()).hasSize(2);
+
+    ClusterMetadata decoded = MetadataCodec.decode(MetadataCodec.encode(metadata));
+    assertThat(table(decoded, "t")).isEqualTo(table(metadata, "t"));
+
+    Cql other = new Cql();
+    other.run("DROP KEYSPACE ks");
+    for (String statement : SchemaScript.of(metadata.keyspaces()).split("\n\n", -1)) {
+      other.run(statement);
+    }
+    assertThat(table(other.coordinator.metadata, "t").indexes())
+        .isEqualTo(table(metadata, "t").indexes());
+  }
+
+  @Test
+  void twoTablesCannotGetTheSameNameAtTheSameTime() {
+    cql.run("CREATE TABLE u (k int PRIMARY KEY, v text)");
+    cql.run("CREATE INDEX same ON t (v)");
+    ClusterMetadata metadata = cql.coordinator.metadata;
+    TableMetadata u = table(metadata, "u");
+
+    MetadataChange planned =
+        new MetadataChange.AlterTable(u, u.withIndexes(table(metadata, "t").indexes()));
+    assertThat(metadata.apply(planned)).isInstanceOf(ChangeOutcome.Conflict.class);
+  }
+
+  @Test
+  void indexesOptionsAndPatternsAreBounded() {
+    String columns =
+        IntStream.rangeClosed(0, 100)
+            .mapToObj(i -> "c" + i + " int")
+            .collect(Collectors.joining(", "));
+    cql.run("CREATE TABLE wide (k int PRIMARY KEY, " + columns + ")");
+    IntStream.range(0, 100).forEach(i -> cql.run("CREATE INDEX ON wide (c" + i + ")"));
+    assertThat(cql.error("CREATE INDEX ON wide (c100)")).contains("has 100 indexes");
+
+    String sasi = "CREATE CUSTOM INDEX ON t (v)" + SASI + " WITH OPTIONS = ";
+    assertThat(cql.error(sasi + "{'a': '" + "x".repeat(70_000) + "'}")).contains("at most 4096");
+    cql.run(sasi + "{'mode': 'CONTAINS'}");
+    assertThat(cql.error("SELECT * FROM t WHERE v LIKE '%" + "x".repeat(256) + "%'"))
+        .contains("at most 255 bytes");
+  }
+}
