@@ -102,9 +102,9 @@ final class RestrictionAnalyzer {
           "Undefined column name "
               + Identifiers.quoteIfNeeded(name)
               + " in table "
-              + table.keyspace()
+              + Identifiers.quoteIfNeeded(table.keyspace())
               + "."
-              + table.name());
+              + Identifiers.quoteIfNeeded(table.name()));
     }
     return column;
   }

@@ -31,8 +31,7 @@ final class SelectPlanner {
     Restrictions restrictions =
         RestrictionAnalyzer.analyze(
             table, select.where(), expressions, purpose, selectsOnlyStatic(selection));
-    if (restrictions.usesIndex()
-        && !restrictions.partitionKey().values().stream().allMatch(Values.One.class::isInstance)) {
+    if (restrictions.usesIndex() && restrictions.hasPartitionKeyIn()) {
       throw RequestException.invalid(
           "Select on indexed columns and with IN clause for the PRIMARY KEY are not supported");
     }

@@ -131,7 +131,7 @@ record TypedRelation(
         relation.value() instanceof Term.InList list ? list.elements() : List.of(relation.value());
     List<Values.One> values = new ArrayList<>();
     for (Term term : terms) {
-      if (term instanceof Term.Marker marker
+      if ((term instanceof Term.Hint hint ? hint.term() : term) instanceof Term.Marker marker
           && column.kind() == ColumnMetadata.Kind.PARTITION_KEY
           && !relation.operator().isAboutElements()) {
         expressions.markers().givesPartitionKey(marker, column.name());

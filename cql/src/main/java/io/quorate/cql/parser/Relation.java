@@ -1,5 +1,6 @@
 package io.quorate.cql.parser;
 
+import io.quorate.protocol.types.Identifiers;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -20,7 +21,7 @@ public record Relation(Target target, Operator operator, Term value) {
 
     @Override
     public String toString() {
-      return name;
+      return Identifiers.quoteIfNeeded(name);
     }
   }
 
@@ -28,7 +29,9 @@ public record Relation(Target target, Operator operator, Term value) {
   public record Columns(List<String> columns) implements Target {
     @Override
     public String toString() {
-      return columns.stream().collect(Collectors.joining(", ", "(", ")"));
+      return columns.stream()
+          .map(Identifiers::quoteIfNeeded)
+          .collect(Collectors.joining(", ", "(", ")"));
     }
   }
 
@@ -49,7 +52,7 @@ public record Relation(Target target, Operator operator, Term value) {
 
     @Override
     public String toString() {
-      return name + "[" + key + "]";
+      return Identifiers.quoteIfNeeded(name) + "[" + key + "]";
     }
   }
 
