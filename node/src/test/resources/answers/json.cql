@@ -7,7 +7,7 @@ SELECT ascii_v, to_json(ascii_v) FROM v WHERE k = 1
 -> 'abc' | '"abc"'
 INSERT INTO v JSON '{"k": 1, "ascii_v": "é"}'
 -> INVALID Error decoding JSON value for ascii_v: Invalid ASCII character in string literal: java.nio.charset.UnmappableCharacterException: Input length = 1
-=> INVALID Error decoding JSON value for ascii_v: Invalid byte for ascii: -61
+=> INVALID Error decoding JSON value for ascii_v: Invalid ASCII character in string literal
 INSERT INTO v JSON '{"k": 1, "ascii_v": 1}'
 -> INVALID Error decoding JSON value for ascii_v: Expected an ascii string, but got a Integer: 1
 INSERT INTO v JSON '{"k": 1, "text_v": "a\"b\u00e9\n"}'
@@ -90,10 +90,8 @@ SELECT varint_v, to_json(varint_v) FROM v WHERE k = 1
 -> 12 | '12'
 INSERT INTO v JSON '{"k": 1, "varint_v": 1.5}'
 -> INVALID Error decoding JSON value for varint_v: Value '1.5' is not a valid representation of a varint value
-=> INVALID Error decoding JSON value for varint_v: Unable to make BigInteger from '1.5'
 INSERT INTO v JSON '{"k": 1, "varint_v": true}'
 -> INVALID Error decoding JSON value for varint_v: Value 'true' is not a valid representation of a varint value
-=> INVALID Error decoding JSON value for varint_v: Expected a varint value, but got a Boolean: true
 INSERT INTO v JSON '{"k": 1, "decimal_v": 1.25}'
 SELECT decimal_v, to_json(decimal_v) FROM v WHERE k = 1
 -> decimal_v decimal | system.to_json(decimal_v) text
@@ -120,10 +118,8 @@ SELECT decimal_v, to_json(decimal_v) FROM v WHERE k = 1
 => 0.1234567890123456789012 | '0.1234567890123456789012'
 INSERT INTO v JSON '{"k": 1, "decimal_v": "x"}'
 -> INVALID Error decoding JSON value for decimal_v: Value 'x' is not a valid representation of a decimal value
-=> INVALID Error decoding JSON value for decimal_v: Unable to make BigDecimal from 'x'
 INSERT INTO v JSON '{"k": 1, "decimal_v": true}'
 -> INVALID Error decoding JSON value for decimal_v: Value 'true' is not a valid representation of a decimal value
-=> INVALID Error decoding JSON value for decimal_v: Expected a decimal value, but got a Boolean: true
 INSERT INTO v JSON '{"k": 1, "double_v": 1.5}'
 SELECT double_v, to_json(double_v) FROM v WHERE k = 1
 -> double_v double | system.to_json(double_v) text
@@ -192,13 +188,10 @@ SELECT blob_v, to_json(blob_v) FROM v WHERE k = 1
 -> 0x | '"0x"'
 INSERT INTO v JSON '{"k": 1, "blob_v": "cafe"}'
 -> INVALID Error decoding JSON value for blob_v: Value 'cafe' is not a valid blob representation: String representation of blob is missing 0x prefix: cafe
-=> INVALID Error decoding JSON value for blob_v: A blob must start with 0x: cafe
 INSERT INTO v JSON '{"k": 1, "blob_v": "0xc"}'
 -> INVALID Error decoding JSON value for blob_v: Value '0xc' is not a valid blob representation: cannot parse 'c' as hex bytes
-=> INVALID Error decoding JSON value for blob_v: An hex string representing bytes must have an even length of hex digits
 INSERT INTO v JSON '{"k": 1, "blob_v": "0xzz"}'
 -> INVALID Error decoding JSON value for blob_v: Value '0xzz' is not a valid blob representation: cannot parse 'zz' as hex bytes
-=> INVALID Error decoding JSON value for blob_v: An hex string representing bytes must have an even length of hex digits
 INSERT INTO v JSON '{"k": 1, "blob_v": 1}'
 -> INVALID Error decoding JSON value for blob_v: Value '1' is not a valid blob representation: class java.lang.Integer cannot be cast to class java.lang.String (java.lang.Integer and java.lang.String are in module java.base of loader 'bootstrap')
 => INVALID Error decoding JSON value for blob_v: Expected a string representation of a blob, but got a Integer: 1
@@ -216,7 +209,6 @@ SELECT timeuuid_v, to_json(timeuuid_v) FROM v WHERE k = 1
 -> 6bddc89a-5644-11e4-97fc-56847afe9799 | '"6bddc89a-5644-11e4-97fc-56847afe9799"'
 INSERT INTO v JSON '{"k": 1, "timeuuid_v": "6bddc89a-5644-41e4-97fc-56847afe9799"}'
 -> INVALID Error decoding JSON value for timeuuid_v: TimeUUID supports only version 1 UUIDs
-=> INVALID Error decoding JSON value for timeuuid_v: Invalid version for TimeUUID type.
 INSERT INTO v JSON '{"k": 1, "timeuuid_v": 1}'
 -> INVALID Error decoding JSON value for timeuuid_v: Expected a string representation of a timeuuid, but got a Integer: 1
 INSERT INTO v JSON '{"k": 1, "inet_v": "10.0.0.1"}'
@@ -235,7 +227,6 @@ SELECT date_v, to_json(date_v) FROM v WHERE k = 1
 -> '2024-02-29' | '"2024-02-29"'
 INSERT INTO v JSON '{"k": 1, "date_v": "2023-02-29"}'
 -> INVALID Error decoding JSON value for date_v: Unable to coerce '2023-02-29' to a formatted date (long)
-=> INVALID Error decoding JSON value for date_v: Unable to coerce '2023-02-29' to a date (Text '2023-02-29' could not be parsed: Invalid date 'February 29' as '2023' is not a leap year)
 INSERT INTO v JSON '{"k": 1, "date_v": 1}'
 -> INVALID Error decoding JSON value for date_v: Expected a string representation of a date value, but got a Integer: 1
 INSERT INTO v JSON '{"k": 1, "time_v": "01:02:03.004"}'
@@ -244,7 +235,6 @@ SELECT time_v, to_json(time_v) FROM v WHERE k = 1
 -> '01:02:03.004000000' | '"01:02:03.004000000"'
 INSERT INTO v JSON '{"k": 1, "time_v": "25:00:00"}'
 -> INVALID Error decoding JSON value for time_v: (TimeType) Unable to coerce '25:00:00' to a formatted time (long)
-=> INVALID Error decoding JSON value for time_v: Unable to coerce '25:00:00' to a time (Text '25:00:00' could not be parsed: Invalid value for HourOfDay (valid values 0 - 23): 25)
 INSERT INTO v JSON '{"k": 1, "time_v": 1}'
 -> INVALID Error decoding JSON value for time_v: Expected a string representation of a time value, but got a Integer: 1
 INSERT INTO v JSON '{"k": 1, "timestamp_v": "2024-01-02 03:04:05.678Z"}'
@@ -538,7 +528,6 @@ UPDATE t SET v = from_json('{') WHERE k = 5 AND c = 1
 => FUNCTION_FAILURE execution of 'system.from_json[text]' failed: Could not decode JSON string: error at line 1, column 2
 UPDATE t SET v = from_json(1) WHERE k = 5 AND c = 1
 -> INVALID Function system.from_json requires an argument of type text, but found argument 1 of type int
-=> INVALID Invalid INTEGER constant (1) for "arg0(system.from_json)" of type text
 UPDATE t SET v = from_json() WHERE k = 5 AND c = 1
 -> INVALID Invalid number of arguments for function system.from_json(text)
 SELECT from_json("Mixed") FROM t

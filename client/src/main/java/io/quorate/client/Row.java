@@ -5,7 +5,6 @@ import io.quorate.protocol.types.CqlDuration;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.CqlType.TupleType;
 import io.quorate.protocol.types.CqlType.UserType;
-import io.quorate.protocol.types.CqlType.VectorType;
 import io.quorate.protocol.types.ElementCursor;
 import io.quorate.protocol.types.JavaValues;
 import java.math.BigDecimal;
@@ -277,10 +276,7 @@ public final class Row {
   /** Checks the types of the elements, or of the keys and values. */
   private void checkParts(String name, Class<?>... wanted) {
     ColumnSpec column = columns.get(index(name));
-    List<CqlType> parts =
-        column.type() instanceof VectorType vector
-            ? List.of(vector.element())
-            : column.type().parts();
+    List<CqlType> parts = column.type().parts();
     if (parts.size() != wanted.length) {
       throw new IllegalArgumentException(
           "column "

@@ -38,7 +38,7 @@ public record RequestFailure(
   }
 
   /** Too few replicas have answered in time. */
-  static RequestFailure readTimeout(
+  public static RequestFailure readTimeout(
       ConsistencyLevel level, int received, int required, boolean dataPresent) {
     return new RequestFailure(
         ErrorCode.READ_TIMEOUT,

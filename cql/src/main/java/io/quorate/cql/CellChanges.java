@@ -4,6 +4,8 @@ import io.quorate.sstable.row.FragmentWriter;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -13,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A column such as {@code int} has one cell. A collection has a cell for each element. The
  * <em>path</em> of such a cell identifies the element: the key of a map entry, for example. The row
  * format wants the deletion of the whole collection first, and then the cells sorted by path. So
- * the changes of a collection are kept until {@link #end}. Of two changes with one path, the later
- * one counts.
+ * the changes of a collection are kept until {@link #end}. Two operations on one path have the same
+ * timestamp, so they are merged as replicas would: a deletion wins, or else the greater value.
  *
  * <p>Reused for all columns of a statement; not thread-safe.
  */
@@ -28,6 +30,12 @@ final class CellChanges {
   private final Map<byte[], Change> byPath = new TreeMap<>(Arrays::compareUnsigned);
   private long deletedUpToMicros;
   private int columnId;
+  private int operation;
+
+  /** The stored rows and the key of the current row, if an operation needs them. */
+  private @Nullable StoredLists stored;
+
+  private byte @Nullable [] rowKey;
 
   /** The sum of the amounts to add to a counter; null for other columns. */
   private @Nullable Long increment;
@@ -35,7 +43,15 @@ final class CellChanges {
   private static final long NOTHING_DELETED = Long.MIN_VALUE;
 
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  private record Change(byte @Nullable [] value) {}
+  private record Change(int operation, byte @Nullable [] value) {
+    Change merge(Change later) {
+      boolean stays =
+          operation != later.operation
+              && (value == null
+                  || (later.value != null && Arrays.compareUnsigned(value, later.value) > 0));
+      return stays ? this : later;
+    }
+  }
 
   /**
    * Creates a collector.
@@ -47,6 +63,30 @@ final class CellChanges {
     this.timestampMicros = timestampMicros;
     this.ttlSeconds = ttlSeconds;
     this.nowSeconds = nowSeconds;
+  }
+
+  void changeLists(StoredLists lists) {
+    stored = lists;
+  }
+
+  boolean changesLists() {
+    return stored != null;
+  }
+
+  void beginRow(byte[] key) {
+    rowKey = key;
+  }
+
+  void beginOperation() {
+    operation++;
+  }
+
+  /** Returns the elements of the column's list by path, after the earlier operations. */
+  NavigableMap<byte[], byte[]> list() {
+    NavigableMap<byte[], byte[]> elements =
+        Objects.requireNonNull(stored).elements(Objects.requireNonNull(rowKey), columnId);
+    byPath.forEach((path, change) -> elements.compute(path, (same, old) -> change.value()));
+    return elements;
   }
 
   void begin(int column) {
@@ -71,12 +111,16 @@ final class CellChanges {
     } else if (path == null) {
       value(null, value.bytes, value.offset, value.length);
     } else {
-      byPath.put(path, new Change(value.copy()));
+      change(path, value.copy());
     }
   }
 
   void put(byte[] path, byte[] value) {
-    byPath.put(path, new Change(value));
+    change(path, value);
+  }
+
+  private void change(byte[] path, byte @Nullable [] value) {
+    byPath.merge(path, new Change(operation, value), Change::merge);
   }
 
   /** Adds to a counter. The leader of the partition will store the total. */
@@ -88,7 +132,7 @@ final class CellChanges {
     if (path == null) {
       writer.tombstone(columnId, null, timestampMicros, nowSeconds);
     } else {
-      byPath.put(path, new Change(null));
+      change(path, null);
     }
   }
 

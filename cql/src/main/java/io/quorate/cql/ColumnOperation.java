@@ -10,11 +10,16 @@ import io.quorate.protocol.types.CqlType.MapType;
 import io.quorate.protocol.types.CqlType.SetType;
 import io.quorate.protocol.types.CqlType.UserType;
 import io.quorate.protocol.types.ElementCursor;
+import io.quorate.protocol.types.NormalForm;
+import io.quorate.protocol.types.Parts;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** The change of one column in each row that a statement writes. Immutable. */
 sealed interface ColumnOperation {
@@ -120,12 +125,60 @@ sealed interface ColumnOperation {
     }
   }
 
+  /** {@code l = l - values}: all elements that are equal to one of the values. */
+  record RemoveValues(ColumnMetadata column, Expression values) implements ColumnOperation {
+    @Override
+    public void apply(ExecutionContext context, CellChanges changes) {
+      byte[] list = values.bytes(context);
+      if (list == null) {
+        return;
+      }
+      Set<byte[]> removed = new TreeSet<>(Arrays::compareUnsigned);
+      Parts.split(column.type(), list).forEach(value -> removed.add(Objects.requireNonNull(value)));
+      CqlType type = column.type().parts().getFirst();
+      changes
+          .list()
+          .forEach((path, value) -> {
+            // The type may have got new fields since the element was stored.
+            if (removed.contains(NormalForm.of(type, value, 0, value.length))) {
+              changes.remove(path);
+            }
+          });
+    }
+  }
+
+  /** {@code l[index] = value}. */
+  record SetAtIndex(ColumnMetadata column, Expression index, Expression value)
+      implements ColumnOperation {
+    @Override
+    public void apply(ExecutionContext context, CellChanges changes) {
+      byte[] path =
+          pathAt(Objects.requireNonNull(index.bytes(context)), changes, "set an element on");
+      ValueSlot slot = changes.slot();
+      value.evaluate(context, slot);
+      if (!slot.isUnset()) {
+        changes.set(path, slot);
+      }
+    }
+  }
+
+  /** {@code DELETE l[index]}. */
+  record DeleteAtIndex(ColumnMetadata column, Expression index) implements ColumnOperation {
+    @Override
+    public void apply(ExecutionContext context, CellChanges changes) {
+      byte[] given = index.bytes(context);
+      if (given != null) {
+        changes.remove(pathAt(given, changes, "delete an element from"));
+      }
+    }
+  }
+
   /** {@code m[key] = value}. */
   record PutEntry(ColumnMetadata column, Expression key, Expression value)
       implements ColumnOperation {
     @Override
     public void apply(ExecutionContext context, CellChanges changes) {
-      byte[] path = keyPath(column, key, context);
+      byte[] path = keyPath(key, context);
       ValueSlot slot = changes.slot();
       value.evaluate(context, slot);
       if (!slot.isUnset()) {
@@ -162,7 +215,7 @@ sealed interface ColumnOperation {
   record DeleteEntry(ColumnMetadata column, Expression key) implements ColumnOperation {
     @Override
     public void apply(ExecutionContext context, CellChanges changes) {
-      changes.remove(keyPath(column, key, context));
+      changes.remove(keyPath(key, context));
     }
   }
 
@@ -174,19 +227,33 @@ sealed interface ColumnOperation {
     }
   }
 
-  private static byte[] keyPath(ColumnMetadata column, Expression key, ExecutionContext context) {
-    byte[] bytes = key.bytes(context);
-    if (bytes == null) {
-      throw RequestException.invalid("Invalid null map key for column " + column.name());
+  private static byte[] keyPath(Expression key, ExecutionContext context) {
+    return ByteComparable.encode(key.type(), Objects.requireNonNull(key.bytes(context)));
+  }
+
+  /** Returns the path of the element of a list that has an index. */
+  private static byte[] pathAt(byte[] encodedIndex, CellChanges changes, String action) {
+    if (encodedIndex.length == 0) {
+      throw RequestException.invalid("Invalid empty value for list index");
     }
-    return ByteComparable.encode(key.type(), bytes);
+    int index = BigEndian.readInt(encodedIndex, 0);
+    List<byte[]> paths = List.copyOf(changes.list().keySet());
+    if (paths.isEmpty()) {
+      throw RequestException.invalid("Attempted to " + action + " a list which is null");
+    }
+    if (index < 0 || index >= paths.size()) {
+      throw RequestException.invalid(
+          "List index " + index + " out of bound, list has size " + paths.size());
+    }
+    return paths.get(index);
   }
 
   private static byte[] element(ElementCursor cursor) {
-    if (cursor.isNull()) {
+    byte[] element = cursor.copy();
+    if (element == null) {
       throw RequestException.invalid("null is not supported inside collections");
     }
-    return Arrays.copyOfRange(cursor.bytes(), cursor.offset(), cursor.offset() + cursor.length());
+    return element;
   }
 
   /** The path of a field of a user type: its position in two bytes. */
@@ -240,12 +307,10 @@ sealed interface ColumnOperation {
     return !(this instanceof Assign) && !(this instanceof DeleteColumn);
   }
 
-  /** The type of the value in {@code c - value}, or null if the column does not support it. */
-  static @Nullable CqlType removedType(CqlType type) {
-    return switch (type) {
-      case SetType set -> new SetType(set.element(), true);
-      case MapType map -> new SetType(map.key(), true);
-      default -> null;
-    };
+  /** Returns whether the operation needs the stored elements of its list. */
+  default boolean readsList() {
+    return this instanceof RemoveValues
+        || this instanceof SetAtIndex
+        || this instanceof DeleteAtIndex;
   }
 }

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param clusteringSlots the slot of each clustering column, or {@link #NO_SLOT}
  * @param slotByColumnId the slot of each static or regular column, or {@link #NO_SLOT}
  * @param isMultiCell by slot, whether the column's value is stored as several cells
+ * @param keepsCellTimes whether the statement needs the times of the cells of such values
  * @param hiddenUpToMicros by column id, the time up to which cells are hidden because the column
  *     was dropped; null if the table has no dropped columns
  */
@@ -29,10 +30,15 @@ record ColumnSlots(
     boolean needsClustering,
     int[] slotByColumnId,
     boolean[] isMultiCell,
+    boolean keepsCellTimes,
     long @Nullable [] hiddenUpToMicros) {
   static final int NO_SLOT = -1;
 
   static ColumnSlots of(TableMetadata table, List<ColumnMetadata> columns) {
+    return of(table, columns, false);
+  }
+
+  static ColumnSlots of(TableMetadata table, List<ColumnMetadata> columns, boolean keepsCellTimes) {
     int greatestId = -1;
     for (ColumnMetadata column : columns) {
       greatestId = Math.max(greatestId, column.id());
@@ -67,6 +73,7 @@ record ColumnSlots(
         needsClustering,
         slotByColumnId,
         isMultiCell,
+        keepsCellTimes,
         table.dropped().isEmpty() ? null : hiddenUpToMicros(table));
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.cql;
 
+import io.quorate.cql.functions.ScalarFunction;
 import io.quorate.cql.parser.Relation;
 import io.quorate.cql.parser.Term;
 import io.quorate.protocol.ColumnSpec;
@@ -7,8 +8,8 @@ import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.CqlType.ListType;
 import io.quorate.protocol.types.CqlType.TupleType;
 import io.quorate.protocol.types.ElementCursor;
+import io.quorate.protocol.types.Parts;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +35,9 @@ record ColumnTuple(List<ColumnSpec> columns, ExpressionBuilder expressions) {
     CqlType element = columns.getFirst().type();
     CqlType list = new ListType(element, true);
     return new Values.Listed(
-        name(), element, converted(tuples, list, (context, given) -> onlyFields(list, given[0])));
+        name(),
+        element,
+        converted(tuples, list, (context, given) -> onlyFields(list, given.getFirst())));
   }
 
   private Values.One one(Term term) {
@@ -59,7 +62,7 @@ record ColumnTuple(List<ColumnSpec> columns, ExpressionBuilder expressions) {
 
   /** Returns an expression for one field of a tuple. */
   static Expression field(Expression tuple, int index, CqlType type) {
-    return converted(tuple, type, (context, given) -> field(given[0], index));
+    return converted(tuple, type, (context, given) -> field(given.getFirst(), index));
   }
 
   private String name() {
@@ -74,43 +77,36 @@ record ColumnTuple(List<ColumnSpec> columns, ExpressionBuilder expressions) {
     return expressions.build(term, Markers.as(columns.getFirst(), name, type));
   }
 
-  private static Expression converted(Expression given, CqlType result, Function.Body body) {
+  private static Expression converted(Expression given, CqlType result, ScalarFunction.Body body) {
     return new Expression.Applied(
-        new Function("field", List.of(given.type()), result, true, body), List.of(given));
+        result, new ScalarFunction("field", List.of(given.type()), result, body), List.of(given));
   }
 
-  private static byte @Nullable [] field(@Nullable Object tuple, int index) {
-    if (!(tuple instanceof byte[] bytes)) {
+  private static byte @Nullable [] field(byte @Nullable [] tuple, int index) {
+    if (tuple == null) {
       return null;
     }
-    ElementCursor cursor = ElementCursor.ofTuple(bytes, 0, bytes.length);
+    ElementCursor cursor = ElementCursor.ofTuple(tuple, 0, tuple.length);
     for (int i = 0; i <= index; i++) {
       if (!cursor.next()) {
         return null;
       }
     }
-    return current(cursor);
+    return cursor.copy();
   }
 
-  private static byte @Nullable [] onlyFields(CqlType list, @Nullable Object tuples) {
-    if (!(tuples instanceof byte[] bytes)) {
+  private static byte @Nullable [] onlyFields(CqlType list, byte @Nullable [] tuples) {
+    if (tuples == null) {
       return null;
     }
     List<byte @Nullable []> fields = new ArrayList<>();
-    ElementCursor cursor = ElementCursor.ofCollection(bytes, 0, bytes.length, 1);
-    while (cursor.next()) {
-      byte[] field = field(current(cursor), 0);
+    for (byte[] tuple : Parts.split(list, tuples)) {
+      byte[] field = field(tuple, 0);
       if (field == null) {
         return null;
       }
       fields.add(field);
     }
-    return Expression.Composite.encode(list, fields);
-  }
-
-  private static byte @Nullable [] current(ElementCursor cursor) {
-    return cursor.isNull()
-        ? null
-        : Arrays.copyOfRange(cursor.bytes(), cursor.offset(), cursor.offset() + cursor.length());
+    return Parts.join(list, fields);
   }
 }

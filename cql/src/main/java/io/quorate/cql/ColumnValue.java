@@ -2,21 +2,18 @@ package io.quorate.cql;
 
 import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.coordinator.roles.Permission;
+import io.quorate.cql.functions.ScalarFunction;
 import io.quorate.protocol.types.BigEndian;
-import io.quorate.protocol.types.ByteComparable;
 import io.quorate.protocol.types.ByteSink;
 import io.quorate.protocol.types.CqlType;
-import io.quorate.protocol.types.CqlType.MapType;
 import io.quorate.protocol.types.CqlType.Scalar;
-import io.quorate.protocol.types.ElementCursor;
 import io.quorate.protocol.types.JavaValues;
 import io.quorate.protocol.types.ValueFormat;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The value of a selector for a row. Created when the statement is planned; immutable. */
-sealed interface ColumnValue {
+interface ColumnValue {
 
   CqlType type();
 
@@ -45,34 +42,6 @@ sealed interface ColumnValue {
     }
   }
 
-  record Timestamp(int slot) implements ColumnValue {
-    @Override
-    public CqlType type() {
-      return Scalar.BIGINT;
-    }
-
-    @Override
-    public byte @Nullable [] bytes(RowBuffer row) {
-      return row.isNull(slot) ? null : BigEndian.ofLong(row.timestampsMicros[slot]);
-    }
-  }
-
-  /** The remaining time to live in seconds. */
-  record TimeToLive(int slot) implements ColumnValue {
-    @Override
-    public CqlType type() {
-      return Scalar.INT;
-    }
-
-    @Override
-    public byte @Nullable [] bytes(RowBuffer row) {
-      long expiresAt = row.expiresAtSeconds[slot];
-      return row.isNull(slot) || expiresAt == 0
-          ? null
-          : BigEndian.ofInt((int) (expiresAt - row.nowSeconds));
-    }
-  }
-
   record Token() implements ColumnValue {
     @Override
     public CqlType type() {
@@ -94,7 +63,20 @@ sealed interface ColumnValue {
     }
   }
 
-  record Applied(Function function, List<ColumnValue> arguments) implements ColumnValue {
+  /** The value of a marker. It is null if the marker is unset. */
+  record Given(Expression expression) implements ColumnValue {
+    @Override
+    public CqlType type() {
+      return expression.type();
+    }
+
+    @Override
+    public byte @Nullable [] bytes(RowBuffer row) {
+      return expression.bytes(row.context());
+    }
+  }
+
+  record Applied(ScalarFunction function, List<ColumnValue> arguments) implements ColumnValue {
     @Override
     public CqlType type() {
       return function.result();
@@ -102,11 +84,15 @@ sealed interface ColumnValue {
 
     @Override
     public byte @Nullable [] bytes(RowBuffer row) {
-      @Nullable Object[] values = new Object[arguments.size()];
-      for (int i = 0; i < values.length; i++) {
-        values[i] = arguments.get(i).bytes(row);
-      }
-      return function.apply(row.context(), values);
+      return values(arguments, row).passTo(function, row.context());
+    }
+  }
+
+  /** A collection, tuple, vector or user type that consists of other values. */
+  record Composite(CqlType type, List<ColumnValue> parts) implements ColumnValue {
+    @Override
+    public byte[] bytes(RowBuffer row) {
+      return values(parts, row).join(type);
     }
   }
 
@@ -124,54 +110,11 @@ sealed interface ColumnValue {
     }
   }
 
-  record Cast(CqlType type, ColumnValue of) implements ColumnValue {
+  /** The same bytes with the type of a hint, as in {@code (blob) name}. */
+  record Retyped(CqlType type, ColumnValue of) implements ColumnValue {
     @Override
     public byte @Nullable [] bytes(RowBuffer row) {
-      return Casts.cast(of.type(), type, of.bytes(row));
-    }
-  }
-
-  /** A field of a user type. */
-  record Field(CqlType type, ColumnValue of, int index) implements ColumnValue {
-    @Override
-    public byte @Nullable [] bytes(RowBuffer row) {
-      byte[] value = of.bytes(row);
-      if (value == null) {
-        return null;
-      }
-      ElementCursor cursor = ElementCursor.ofTuple(value, 0, value.length);
-      for (int i = 0; cursor.next(); i++) {
-        if (i == index) {
-          return element(cursor);
-        }
-      }
-      return null;
-    }
-  }
-
-  /** The value for a key of a map. */
-  @SuppressWarnings("ArrayRecordComponent") // never compared
-  record Entry(MapType map, ColumnValue of, byte[] key) implements ColumnValue {
-    @Override
-    public CqlType type() {
-      return map.value();
-    }
-
-    @Override
-    public byte @Nullable [] bytes(RowBuffer row) {
-      byte[] value = of.bytes(row);
-      if (value == null) {
-        return null;
-      }
-      ElementCursor cursor = ElementCursor.ofCollection(value, 0, value.length, 2);
-      while (cursor.next()) {
-        byte[] candidate = element(cursor);
-        cursor.next();
-        if (candidate != null && ByteComparable.compare(map.key(), candidate, key) == 0) {
-          return element(cursor);
-        }
-      }
-      return null;
+      return of.bytes(row);
     }
   }
 
@@ -190,15 +133,19 @@ sealed interface ColumnValue {
         ValueFormat.quoteName(names.get(i), out);
         out.append(": ");
         ColumnValue column = columns.get(i);
-        out.append(ValueFormat.toJson(column.type(), column.bytes(row)));
+        byte[] value = column.bytes(row);
+        boolean isEmpty = value != null && value.length == 0 && column.type() != Scalar.BLOB;
+        out.append(isEmpty ? "\"\"" : ValueFormat.toJson(column.type(), value));
       }
       return JavaValues.encode(Scalar.TEXT, out.append('}').toString());
     }
   }
 
-  private static byte @Nullable [] element(ElementCursor cursor) {
-    return cursor.isNull()
-        ? null
-        : Arrays.copyOfRange(cursor.bytes(), cursor.offset(), cursor.offset() + cursor.length());
+  private static ComputedValues values(List<ColumnValue> columns, RowBuffer row) {
+    ComputedValues values = new ComputedValues();
+    for (ColumnValue column : columns) {
+      values.add(column.bytes(row));
+    }
+    return values;
   }
 }

@@ -265,19 +265,25 @@ final class ConditionalStatement implements SerialStatement {
           }
         }
       }
-      return new Applied(change(timestampMicros, nowSeconds, ids, size));
+      return new Applied(change(fragment, timestampMicros, nowSeconds, ids, size));
     } catch (RequestException | InvalidValueException e) {
       return new Refused(RequestFailure.invalid(String.valueOf(e.getMessage())));
     }
   }
 
-  private byte[] change(long timestampMicros, long nowSeconds, ElementIds ids, ChangeSize size) {
+  private byte[] change(
+      byte[] fragment, long timestampMicros, long nowSeconds, ElementIds ids, ChangeSize size) {
+    StoredLists stored = null;
+    if (parts.stream().anyMatch(part -> part.plan().readsLists())) {
+      stored = new StoredLists(table, nowSeconds);
+      stored.add(fragment);
+    }
     List<TableMutation> changes = new ArrayList<>();
     FragmentWriter writer = new FragmentWriter();
     for (Part part : parts) {
       ExecutionContext at =
           context.withValues(part.values()).at(timestampMicros, nowSeconds, ids, size);
-      byte[] change = part.plan().change(key, at, writer);
+      byte[] change = part.plan().change(key, stored, at, writer);
       if (change.length > 0) {
         changes.add(new TableMutation(table, change));
       }

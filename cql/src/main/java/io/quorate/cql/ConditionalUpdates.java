@@ -4,6 +4,7 @@ import io.quorate.coordinator.RequestFailure;
 import io.quorate.coordinator.SerialStatement;
 import io.quorate.coordinator.metadata.ClusterMetadata;
 import io.quorate.coordinator.metadata.Feature;
+import io.quorate.cql.functions.TimeUuids;
 import io.quorate.environment.Answer;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.ConsistencyLevel;

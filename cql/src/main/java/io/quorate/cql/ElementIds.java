@@ -1,5 +1,6 @@
 package io.quorate.cql;
 
+import io.quorate.cql.functions.TimeUuids;
 import java.util.UUID;
 
 /**

@@ -3,12 +3,15 @@ package io.quorate.cql;
 import io.quorate.coordinator.Coordinator;
 import io.quorate.coordinator.roles.Access;
 import io.quorate.coordinator.tracing.Trace;
+import io.quorate.cql.functions.ScalarFunction;
+import io.quorate.cql.functions.TimeUuids;
 import io.quorate.environment.Clock;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.Randomness;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.CausalContext;
 import io.quorate.protocol.QueryParameters;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * The context of one execution of a statement: bound values, time, and the services for functions.
  * Owned by one shard at a time. It may be passed to another shard that executes the statement.
  */
-final class ExecutionContext {
+final class ExecutionContext implements ScalarFunction.Context {
   private final NodeServices node;
   private final MemoryBudget.Account memory;
   private final Access access;
@@ -221,15 +224,24 @@ final class ExecutionContext {
     return node.coordinator();
   }
 
-  Clock clock() {
+  @Override
+  public Clock clock() {
     return node.clock();
   }
 
-  Randomness random() {
+  @Override
+  public Randomness random() {
     return node.random();
   }
 
-  TimeUuids timeUuids() {
+  @Override
+  public long token(List<byte[]> key) {
+    boolean isEmpty = key.size() == 1 && key.getFirst().length == 0;
+    return isEmpty ? Long.MIN_VALUE : coordinator().token(PartitionKeys.encode(key));
+  }
+
+  @Override
+  public TimeUuids timeUuids() {
     return node.timeUuids();
   }
 

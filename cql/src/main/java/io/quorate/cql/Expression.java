@@ -1,12 +1,11 @@
 package io.quorate.cql;
 
+import io.quorate.cql.functions.ScalarFunction;
 import io.quorate.protocol.BoundValues;
-import io.quorate.protocol.types.ByteSink;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.InvalidValueException;
 import io.quorate.protocol.types.NormalForm;
 import io.quorate.protocol.types.ValueCheck;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +26,18 @@ sealed interface Expression {
     ValueSlot slot = new ValueSlot();
     evaluate(context, slot);
     return slot.copy();
+  }
+
+  /**
+   * Returns an expression with the same value, which refuses the request if that is missing.
+   *
+   * @param ifNull the error for a null value; null to accept it
+   * @param ifUnset the error for an unset value; null to accept it
+   */
+  default Expression refusing(@Nullable String ifNull, @Nullable String ifUnset) {
+    boolean passes =
+        this instanceof Constant constant && (constant.value != null || ifNull == null);
+    return passes ? this : new Checked(this, ifNull, ifUnset);
   }
 
   /** A value that is known when the statement is prepared. */
@@ -87,20 +98,20 @@ sealed interface Expression {
     }
   }
 
-  /** A function call. Null arguments are passed on as null. */
-  record Applied(Function function, List<Expression> arguments) implements Expression {
-    @Override
-    public CqlType type() {
-      return function.result();
-    }
-
+  /**
+   * A function call.
+   *
+   * @param type the type of the receiver, which the result fits
+   */
+  record Applied(CqlType type, ScalarFunction function, List<Expression> arguments)
+      implements Expression {
     @Override
     public void evaluate(ExecutionContext context, ValueSlot out) {
-      @Nullable Object[] values = new Object[arguments.size()];
-      for (int i = 0; i < values.length; i++) {
-        values[i] = arguments.get(i).bytes(context);
+      byte[] result = values(arguments, context).passTo(function, context);
+      if (result != null && !type.equals(function.result())) {
+        ValueCheck.check(type, result, 0, result.length); // not every bigint is a time
       }
-      out.set(function.apply(context, values));
+      out.set(result);
     }
   }
 
@@ -108,50 +119,33 @@ sealed interface Expression {
   record Composite(CqlType type, List<Expression> parts) implements Expression {
     @Override
     public void evaluate(ExecutionContext context, ValueSlot out) {
-      List<byte @Nullable []> values = new ArrayList<>(parts.size());
-      for (Expression part : parts) {
-        byte[] value = part.bytes(context);
-        boolean mayBeNull = type.kind() == CqlType.Kind.TUPLE || type.kind() == CqlType.Kind.USER;
-        if (value == null && !mayBeNull) {
-          throw RequestException.invalid("null is not supported inside collections");
-        }
-        values.add(value);
-      }
-      out.set(encode(type, values));
+      out.set(values(parts, context).join(type));
+    }
+  }
+
+  /** The result of {@link #refusing}. */
+  record Checked(Expression value, @Nullable String ifNull, @Nullable String ifUnset)
+      implements Expression {
+    @Override
+    public CqlType type() {
+      return value.type();
     }
 
-    static byte[] encode(CqlType type, List<byte @Nullable []> parts) {
-      ByteSink out = new ByteSink();
-      switch (type.kind()) {
-        case LIST, SET -> {
-          out.writeInt(parts.size());
-          parts.forEach(part -> write(part, out));
-        }
-        case MAP -> {
-          out.writeInt(parts.size() / 2);
-          parts.forEach(part -> write(part, out));
-        }
-        case TUPLE, USER -> parts.forEach(part -> write(part, out));
-        case VECTOR ->
-            parts.forEach(part -> {
-              if (part != null) {
-                out.write(part);
-              }
-            });
-        case SCALAR -> throw new IllegalStateException("a scalar has no parts");
+    @Override
+    public void evaluate(ExecutionContext context, ValueSlot out) {
+      value.evaluate(context, out);
+      String error = out.isNull() ? ifNull : out.isUnset() ? ifUnset : null;
+      if (error != null) {
+        throw RequestException.invalid(error);
       }
-      byte[] value = out.toByteArray();
-      return NormalForm.isNormal(type, value, 0, value.length)
-          ? value
-          : NormalForm.of(type, value, 0, value.length);
     }
+  }
 
-    private static void write(byte @Nullable [] part, ByteSink out) {
-      if (part == null) {
-        out.writeInt(-1);
-      } else {
-        out.writeValue(part, 0, part.length);
-      }
+  private static ComputedValues values(List<Expression> expressions, ExecutionContext context) {
+    ComputedValues values = new ComputedValues();
+    for (Expression expression : expressions) {
+      values.add(expression.bytes(context));
     }
+    return values;
   }
 }

@@ -1,5 +1,9 @@
 package io.quorate.cql;
 
+import io.quorate.cql.functions.Function;
+import io.quorate.cql.functions.Functions;
+import io.quorate.cql.functions.Match;
+import io.quorate.cql.functions.ScalarFunction;
 import io.quorate.cql.parser.Term;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.types.CqlType;
@@ -10,12 +14,12 @@ import io.quorate.protocol.types.CqlType.SetType;
 import io.quorate.protocol.types.CqlType.TupleType;
 import io.quorate.protocol.types.CqlType.UserType;
 import io.quorate.protocol.types.CqlType.VectorType;
-import io.quorate.protocol.types.InvalidTypeException;
-import io.quorate.protocol.types.InvalidValueException;
 import io.quorate.protocol.types.Literals;
+import io.quorate.protocol.types.Parts;
 import io.quorate.protocol.types.TypeParser;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,19 +28,22 @@ import org.jspecify.annotations.Nullable;
  */
 final class ExpressionBuilder {
   private final Markers markers;
-  private final TypeParser.UserTypes userTypes;
+  private final TermTypes types;
 
-  /** The types of the partition key columns, which are the arguments of {@code token()}. */
-  private final List<CqlType> keyTypes;
-
+  /**
+   * @param keyTypes the types of the partition key, which are the arguments of {@code token()}
+   */
   ExpressionBuilder(Markers markers, TypeParser.UserTypes userTypes, List<CqlType> keyTypes) {
     this.markers = markers;
-    this.userTypes = userTypes;
-    this.keyTypes = keyTypes;
+    this.types = new TermTypes(userTypes, new Functions(keyTypes), null);
   }
 
   Markers markers() {
     return markers;
+  }
+
+  TermTypes types() {
+    return types;
   }
 
   /**
@@ -50,282 +57,227 @@ final class ExpressionBuilder {
       case Term.Marker marker -> markers.bind(marker, receiver);
       case Term.Hint hint -> hint(hint, receiver);
       case Term.Call call -> call(call, receiver);
-      case Term.ListOf list -> list(list, receiver);
-      case Term.SetOf set -> set(set, receiver);
+      case Term.ListOf list -> list(list.elements(), receiver);
+      case Term.SetOf set -> set(set.elements(), receiver);
       case Term.MapOf map -> map(map, receiver);
       case Term.Fields fields -> fields(fields, receiver);
-      case Term.TupleOf tuple -> tuple(tuple, receiver);
+      case Term.TupleOf tuple -> tuple(tuple.elements(), receiver);
       case Term.InList in ->
           throw RequestException.invalid("Invalid list of values for " + receiver.name());
+      case Term.OfRow ofRow -> throw new IllegalStateException(term + " is not in a selection");
     };
   }
 
-  private static Expression literal(Term.Literal literal, ColumnSpec receiver) {
+  private Expression literal(Term.Literal literal, ColumnSpec receiver) {
     CqlType type = receiver.type();
     if (literal.kind() == Term.LiteralKind.NULL) {
       return Expression.Constant.of(type, null);
     }
-    if (!(type instanceof Scalar scalar) || !accepts(scalar, literal.kind())) {
+    if (type instanceof TupleType tuple && TermTypes.accepts(type, literal.kind())) {
+      return Expression.Constant.of(type, Literals.parse(tuple, literal.text()));
+    }
+    if (!TermTypes.accepts(type, literal.kind())) {
       throw RequestException.invalid(
-          "Invalid "
-              + literal.kind()
-              + " constant ("
-              + literal.text()
-              + ") for \""
-              + receiver.name()
-              + "\" of type "
-              + type);
+          "Invalid %s constant (%s) for \"%s\" of type %s"
+              .formatted(literal.kind(), literal.text(), receiver.name(), type));
     }
-    try {
-      return Expression.Constant.of(type, Literals.parse(scalar, literal.text()));
-    } catch (InvalidValueException e) {
-      throw RequestException.invalid(String.valueOf(e.getMessage()));
+    if (type == Scalar.TIMESTAMP && literal.text().equalsIgnoreCase("now")) {
+      return call(new Term.Call("current_timestamp", List.of()), receiver);
     }
-  }
-
-  private static boolean accepts(Scalar type, Term.LiteralKind kind) {
-    return switch (kind) {
-      case STRING ->
-          switch (type) {
-            case ASCII, TEXT, INET, TIMESTAMP, DATE, TIME -> true;
-            default -> false;
-          };
-      case INTEGER ->
-          type.isNumeric()
-              || type == Scalar.DATE
-              || type == Scalar.TIME
-              || type == Scalar.TIMESTAMP;
-      case FLOAT -> type == Scalar.FLOAT || type == Scalar.DOUBLE || type == Scalar.DECIMAL;
-      case BOOLEAN -> type == Scalar.BOOLEAN;
-      case DURATION -> type == Scalar.DURATION;
-      case UUID -> type == Scalar.UUID || type == Scalar.TIMEUUID;
-      case HEX -> type == Scalar.BLOB;
-      case NULL -> true;
-    };
+    return Expression.Constant.of(type, Literals.parse((Scalar) type, literal.text()));
   }
 
   private Expression hint(Term.Hint hint, ColumnSpec receiver) {
-    CqlType type = type(hint.type());
-    if (!Functions.fits(receiver.type(), type)) {
+    CqlType type = types.parse(hint.type());
+    if (types.match(hint.term(), type) == Match.NONE) {
+      throw RequestException.invalid("Cannot cast value " + hint.term() + " to type " + type);
+    }
+    if (Match.of(type, receiver.type()) == Match.NONE) {
       throw RequestException.invalid(
           "Cannot assign value " + hint + " to " + receiver.name() + " of type " + receiver.type());
     }
-    return build(hint.term(), Markers.as(receiver, receiver.name(), type));
-  }
-
-  private CqlType type(String text) {
-    try {
-      return TypeParser.parse(text, userTypes);
-    } catch (InvalidTypeException e) {
-      throw RequestException.invalid(String.valueOf(e.getMessage()));
-    }
+    return build(hint.term(), receiver);
   }
 
   private Expression call(Term.Call call, ColumnSpec receiver) {
-    Function function =
-        Functions.isFromJson(call.function()) ? fromJson(call, receiver) : resolve(call);
-    if (!Functions.fits(receiver.type(), function.result())) {
+    if (!(types.function(call, receiver.type()) instanceof ScalarFunction function)) {
+      throw RequestException.invalid("Aggregation function are not supported in the where clause");
+    }
+    if (Match.of(function.result(), receiver.type()) == Match.NONE) {
       throw RequestException.invalid(
-          "Type error: cannot assign result of function system."
-              + function.name()
-              + " (type "
-              + function.result()
-              + ") to "
-              + receiver.name()
-              + " (type "
-              + receiver.type()
-              + ")");
+          "Type error: cannot assign result of function system.%s (type %s) to %s (type %s)"
+              .formatted(function.name(), function.result(), receiver.name(), receiver.type()));
     }
     List<Expression> arguments = new ArrayList<>();
     for (int i = 0; i < call.arguments().size(); i++) {
+      // A frozen type has its elements sorted, as the function needs them.
+      CqlType type = function.parameters().get(i).freeze();
+      String name = "arg" + i + "(system." + function.name() + ")";
       arguments.add(
-          build(
-              call.arguments().get(i),
-              Markers.as(
-                  receiver,
-                  "arg" + i + "(system." + function.name() + ")",
-                  function.parameters().get(i))));
+          argument(build(call.arguments().get(i), Markers.as(receiver, name, type)), function));
     }
-    return new Expression.Applied(function, List.copyOf(arguments));
+    return new Expression.Applied(receiver.type(), function, List.copyOf(arguments));
   }
 
-  /** Returns {@code from_json}, whose result has the type of its receiver. */
-  private static Function fromJson(Term.Call call, ColumnSpec receiver) {
-    if (call.arguments().size() != 1) {
-      throw RequestException.invalid(
-          "Invalid number of arguments for function system.from_json(text)");
-    }
-    return Functions.fromJson(receiver.type());
-  }
-
-  private Function resolve(Term.Call call) {
-    if (call.function().equals("token")) {
-      if (call.arguments().size() != keyTypes.size()) {
-        throw RequestException.invalid(
-            "Invalid number of arguments in call to function token: "
-                + keyTypes.size()
-                + " required but "
-                + call.arguments().size()
-                + " provided");
-      }
-      return Functions.token(keyTypes);
-    }
-    if (Functions.named(call.function()).isEmpty()) {
-      throw RequestException.invalid("Unknown function '" + call.function() + "'");
-    }
-    List<@Nullable CqlType> types = new ArrayList<>();
-    call.arguments().forEach(argument -> types.add(exactType(argument)));
-    Function function = Functions.find(call.function(), types);
-    if (function == null) {
-      throw RequestException.invalid(
-          "Invalid call to function "
-              + call.function()
-              + ", none of its type signatures match: "
-              + call);
-    }
-    return function;
-  }
-
-  /** Returns the type of a term, or null if it depends on the receiver. */
-  private @Nullable CqlType exactType(Term term) {
-    if (term instanceof Term.Hint hint) {
-      return type(hint.type());
-    }
-    if (term instanceof Term.Call call && !Functions.isFromJson(call.function())) {
-      return resolve(call).result();
-    }
-    return null;
-  }
-
-  private static RequestException wrongLiteral(String what, ColumnSpec receiver) {
-    return RequestException.invalid(
-        "Invalid " + what + " literal for " + receiver.name() + " of type " + receiver.type());
+  /** Returns an argument of a function, which must not be unset. */
+  static Expression argument(Expression value, Function function) {
+    return value.refusing(
+        null, "Invalid unset value for argument in call to function " + function.name());
   }
 
   /** Returns a value that consists of parts. It is a constant if all parts are. */
   Expression composite(CqlType type, List<Expression> parts) {
-    boolean isConstant =
-        parts.stream()
-            .allMatch(part ->
-                part instanceof Expression.Constant constant
-                    && (constant.value() != null
-                        || type.kind() == CqlType.Kind.TUPLE
-                        || type.kind() == CqlType.Kind.USER));
-    if (!isConstant) {
-      return new Expression.Composite(type, List.copyOf(parts));
+    List<Expression> checked = new ArrayList<>();
+    for (Expression part : parts) {
+      checked.add(part(type, checked.size(), part));
     }
     List<byte @Nullable []> values = new ArrayList<>();
-    for (Expression part : parts) {
-      Expression.Constant.Value value = ((Expression.Constant) part).value();
-      values.add(value == null ? null : value.bytes());
-    }
-    return Expression.Constant.of(type, Expression.Composite.encode(type, values));
-  }
-
-  private Expression list(Term.ListOf list, ColumnSpec receiver) {
-    if (receiver.type() instanceof VectorType vector) {
-      if (list.elements().size() != vector.dimension()) {
-        throw RequestException.invalid(
-            "Invalid vector literal for "
-                + receiver.name()
-                + " of type "
-                + vector
-                + "; expected "
-                + vector.dimension()
-                + " elements, but given "
-                + list.elements().size());
+    for (Expression part : checked) {
+      if (!(part instanceof Expression.Constant constant)) {
+        return new Expression.Composite(type, List.copyOf(checked));
       }
-      return all(vector, vector.element(), list.elements(), receiver);
+      values.add(constant.value() == null ? null : constant.value().bytes());
     }
-    if (!(receiver.type() instanceof ListType type)) {
-      throw wrongLiteral("list", receiver);
-    }
-    return all(type, type.element(), list.elements(), receiver);
+    return Expression.Constant.of(type, Parts.join(type, values));
   }
 
-  private Expression all(CqlType type, CqlType element, List<Term> terms, ColumnSpec receiver) {
-    ColumnSpec each = Markers.as(receiver, "value(" + receiver.name() + ")", element);
+  /** Returns a part of a value that refuses to be null or unset, where the type requires it. */
+  private static Expression part(CqlType type, int index, Expression part) {
+    if (part instanceof Expression.Constant constant && constant.value() != null) {
+      return part;
+    }
+    return switch (type) {
+      case TupleType tuple ->
+          part.refusing(null, "Invalid unset value for tuple field number " + index);
+      case UserType user when user.isFrozen() ->
+          part.refusing(
+              null,
+              "Invalid unset value for field '%s' of user defined type %s"
+                  .formatted(user.fieldNames().get(index), user.name()));
+      case UserType user -> part;
+      default -> {
+        String message =
+            "null is not supported inside " + (type.isCollection() ? "collections" : "vectors");
+        yield part.refusing(message, message);
+      }
+    };
+  }
+
+  private static RequestException wrongLiteral(String kind, ColumnSpec receiver) {
+    return RequestException.invalid(
+        "Invalid " + kind + " literal for " + receiver.name() + " of type " + receiver.type());
+  }
+
+  /**
+   * Converts a part of a literal.
+   *
+   * @param kind the kind of the literal, such as {@code map}
+   * @param part the description of the part for the error, such as {@code key 'a'}
+   */
+  private Expression part(
+      Term term, ColumnSpec receiver, String kind, ColumnSpec whole, Supplier<String> part) {
+    boolean isMisplacedList =
+        term instanceof Term.ListOf
+            && !(receiver.type() instanceof ListType || receiver.type() instanceof VectorType);
+    if (!isMisplacedList && types.match(term, receiver.type()) == Match.NONE) {
+      throw RequestException.invalid(
+          "Invalid %s literal for %s: %s is not of type %s"
+              .formatted(kind, whole.name(), part.get(), receiver.type()));
+    }
+    return build(term, receiver);
+  }
+
+  /** Converts the elements of a collection or vector, or the keys and values of a map in turn. */
+  private Expression elements(String kind, List<Term> terms, ColumnSpec receiver) {
+    CqlType type = receiver.type();
+    ColumnSpec key = Markers.as(receiver, "key(" + receiver.name() + ")", type.parts().getFirst());
+    ColumnSpec value =
+        Markers.as(receiver, "value(" + receiver.name() + ")", type.parts().getLast());
     List<Expression> parts = new ArrayList<>();
     for (Term term : terms) {
-      parts.add(build(term, each));
+      boolean isKey = type instanceof MapType && parts.size() % 2 == 0;
+      parts.add(
+          part(
+              term, isKey ? key : value, kind, receiver, () -> (isKey ? "key " : "value ") + term));
     }
     return composite(type, parts);
   }
 
-  private Expression set(Term.SetOf set, ColumnSpec receiver) {
-    if (receiver.type() instanceof SetType type) {
-      return all(type, type.element(), set.elements(), receiver);
+  private Expression list(List<Term> elements, ColumnSpec receiver) {
+    if (receiver.type() instanceof ListType) {
+      return elements("list", elements, receiver);
     }
-    boolean isEmptyMap = set.elements().isEmpty() && receiver.type() instanceof MapType;
-    if (isEmptyMap || (set.elements().isEmpty() && receiver.type() instanceof UserType)) {
-      return composite(receiver.type(), List.of());
+    if (!(receiver.type() instanceof VectorType vector)) {
+      throw RequestException.invalid(
+          "Unexpected receiver type '" + receiver.type() + "'; only list and vector are expected");
     }
-    throw wrongLiteral("set", receiver);
+    if (elements.size() != vector.dimension()) {
+      throw RequestException.invalid(
+          "Invalid vector literal for %s of type %s; expected %d elements, but given %d"
+              .formatted(receiver.name(), vector, vector.dimension(), elements.size()));
+    }
+    return elements("vector", elements, receiver);
+  }
+
+  private Expression set(List<Term> elements, ColumnSpec receiver) {
+    boolean isEmptyMap = elements.isEmpty() && receiver.type() instanceof MapType;
+    if (!isEmptyMap && !(receiver.type() instanceof SetType)) {
+      throw wrongLiteral("set", receiver);
+    }
+    return elements("set", elements, receiver);
   }
 
   private Expression map(Term.MapOf map, ColumnSpec receiver) {
-    if (!(receiver.type() instanceof MapType type)) {
+    if (!(receiver.type() instanceof MapType)) {
       throw wrongLiteral("map", receiver);
     }
-    ColumnSpec key = Markers.as(receiver, "key(" + receiver.name() + ")", type.key());
-    ColumnSpec value = Markers.as(receiver, "value(" + receiver.name() + ")", type.value());
-    List<Expression> parts = new ArrayList<>();
-    for (Term.Entry entry : map.entries()) {
-      parts.add(build(entry.key(), key));
-      parts.add(build(entry.value(), value));
-    }
-    return composite(type, parts);
+    return elements("map", map.parts(), receiver);
   }
 
   private Expression fields(Term.Fields fields, ColumnSpec receiver) {
     if (!(receiver.type() instanceof UserType type)) {
       throw wrongLiteral("user type", receiver);
     }
-    @Nullable Expression[] byIndex = new Expression[type.fieldNames().size()];
-    for (Term.Field field : fields.fields()) {
-      int index = type.fieldIndex(field.name());
-      if (index < 0) {
-        throw RequestException.invalid(
-            "Unknown field '" + field.name() + "' in value of user defined type " + type.name());
-      }
-      byIndex[index] =
-          build(
-              field.value(),
-              Markers.as(
-                  receiver, receiver.name() + "." + field.name(), type.fieldTypes().get(index)));
-    }
     List<Expression> parts = new ArrayList<>();
-    for (int i = 0; i < byIndex.length; i++) {
-      Expression part = byIndex[i];
-      parts.add(part != null ? part : Expression.Constant.of(type.fieldTypes().get(i), null));
+    type.fieldTypes().forEach(field -> parts.add(Expression.Constant.of(field, null)));
+    for (Term.Field field : fields.fields()) {
+      int index = fieldIndex(type, field);
+      ColumnSpec spec =
+          Markers.as(receiver, receiver.name() + "." + field.name(), type.fieldTypes().get(index));
+      parts.set(
+          index, part(field.value(), spec, "user type", receiver, () -> "field " + field.name()));
     }
     return composite(type, parts);
   }
 
-  private Expression tuple(Term.TupleOf tuple, ColumnSpec receiver) {
-    if (!(receiver.type() instanceof TupleType type)) {
-      if (tuple.elements().size() == 1) {
-        return build(tuple.elements().get(0), receiver);
-      }
-      throw wrongLiteral("tuple", receiver);
-    }
-    if (tuple.elements().size() > type.fieldTypes().size()) {
+  /** Returns the position of a field of a literal in its type. */
+  static int fieldIndex(UserType type, Term.Field field) {
+    int index = type.fieldIndex(field.name());
+    if (index < 0) {
       throw RequestException.invalid(
-          "Invalid tuple literal for "
-              + receiver.name()
-              + ": too many elements. Type "
-              + type
-              + " expects "
-              + type.fieldTypes().size()
-              + " but got "
-              + tuple.elements().size());
+          "Unknown field '" + field.name() + "' in value of user defined type " + type.name());
+    }
+    return index;
+  }
+
+  private Expression tuple(List<Term> fields, ColumnSpec receiver) {
+    if (!(receiver.type() instanceof TupleType type)) {
+      if (fields.size() == 1) {
+        return build(fields.getFirst(), receiver);
+      }
+      throw wrongLiteral("tuple type", receiver);
     }
     List<Expression> parts = new ArrayList<>();
-    for (int i = 0; i < tuple.elements().size(); i++) {
-      parts.add(
-          build(
-              tuple.elements().get(i),
-              Markers.as(receiver, receiver.name() + "[" + i + "]", type.fieldTypes().get(i))));
+    for (Term field : fields) {
+      int index = parts.size();
+      if (index == type.fieldTypes().size()) {
+        throw RequestException.invalid(
+            "Invalid tuple literal for %s: too many elements. Type %s expects %d but got %d"
+                .formatted(receiver.name(), type, index, fields.size()));
+      }
+      ColumnSpec spec =
+          Markers.as(receiver, receiver.name() + "[" + index + "]", type.fieldTypes().get(index));
+      parts.add(part(field, spec, "tuple", receiver, () -> "component " + index));
     }
     return composite(type, parts);
   }

@@ -1,23 +1,28 @@
 package io.quorate.cql;
 
+import java.util.Arrays;
 import java.util.List;
 
 /** The aggregates of the rows of one group so far. Owned by its execution. */
 final class Group {
-  private final List<Integer> slots;
+  private final List<ColumnValue> columns;
   private final byte[][] key;
   private final List<Aggregate.State> aggregates;
 
   /** Begins the group of a row, but does not add the row. */
   Group(Grouping grouping, Selection selection, RowBuffer first) {
-    this.slots = grouping.slots();
-    this.key = slots.stream().map(first::copy).toArray(byte[][]::new);
+    this.columns = grouping.key();
+    this.key = columns.stream().map(column -> column.bytes(first)).toArray(byte[][]::new);
     this.aggregates = selection.beginAggregates();
   }
 
   boolean includes(RowBuffer row) {
     for (int i = 0; i < key.length; i++) {
-      if (!row.has(slots.get(i), key[i])) {
+      boolean isEqual =
+          columns.get(i) instanceof ColumnValue.Plain plain
+              ? row.has(plain.slot(), key[i])
+              : Arrays.equals(columns.get(i).bytes(row), key[i]);
+      if (!isEqual) {
         return false;
       }
     }

@@ -2,6 +2,7 @@ package io.quorate.cql;
 
 import io.quorate.coordinator.metadata.ColumnMetadata;
 import io.quorate.coordinator.metadata.TableMetadata;
+import io.quorate.cql.functions.JsonDecoder;
 import io.quorate.protocol.types.InvalidValueException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;

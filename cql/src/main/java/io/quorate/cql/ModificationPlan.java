@@ -92,11 +92,33 @@ record ModificationPlan(
     return keys.get(0);
   }
 
-  /** Returns the mutation of one partition; empty if there is nothing to write. */
-  byte[] change(byte[] key, ExecutionContext context, FragmentWriter writer) {
+  /** Returns whether the statement needs the stored elements of lists. */
+  boolean readsLists() {
+    return readsLists(rowOperations) || readsLists(staticOperations);
+  }
+
+  private static boolean readsLists(List<ColumnOperation> operations) {
+    for (int i = 0; i < operations.size(); i++) {
+      if (operations.get(i).readsList()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Returns the mutation of one partition; empty if there is nothing to write.
+   *
+   * @param stored its rows; null unless the statement {@link #readsLists}
+   */
+  byte[] change(
+      byte[] key, @Nullable StoredLists stored, ExecutionContext context, FragmentWriter writer) {
     long timestampMicros = timestampMicros(context);
     CellChanges changes =
         new CellChanges(writer, timestampMicros, ttlSeconds(context), context.nowSeconds());
+    if (stored != null) {
+      changes.changeLists(stored);
+    }
     TableMutation change = mutation(key, context, writer, changes, timestampMicros);
     return change == null ? new byte[0] : change.mutation();
   }
@@ -192,7 +214,9 @@ record ModificationPlan(
   private void writeStaticRow(
       ExecutionContext context, FragmentWriter writer, CellChanges changes) {
     if (!staticOperations.isEmpty()) {
-      writer.beginRow(RowKey.staticRow());
+      byte[] rowKey = RowKey.staticRow();
+      writer.beginRow(rowKey);
+      changes.beginRow(rowKey);
       apply(staticOperations, context, writer, changes);
       writer.endRow();
     }
@@ -204,19 +228,23 @@ record ModificationPlan(
       return;
     }
     int ttlSeconds = marksRow ? ttlSeconds(context) : 0;
-    ByteSink single = singleRowKey(context);
+    ByteSink single = changes.changesLists() ? null : singleRowKey(context);
     if (single != null) {
       writer.beginRow(single.array(), 0, single.length());
       writeRow(context, writer, changes, timestampMicros, ttlSeconds);
       return;
     }
     List<byte[]> rowKeys =
-        new ArrayList<>(ClusteringSlices.prefixes(restrictions.clustering(), context));
+        new ArrayList<>(
+            table.clustering().isEmpty()
+                ? List.of(RowKey.onlyRow())
+                : ClusteringSlices.prefixes(restrictions.clustering(), context));
     rowKeys.sort(Arrays::compareUnsigned);
     byte[] before = null;
     for (byte[] rowKey : rowKeys) {
       if (!Arrays.equals(rowKey, before)) {
         writer.beginRow(rowKey);
+        changes.beginRow(rowKey);
         writeRow(context, writer, changes, timestampMicros, ttlSeconds);
       }
       before = rowKey;
@@ -275,6 +303,7 @@ record ModificationPlan(
         changes.begin(id);
         current = id;
       }
+      changes.beginOperation();
       operation.apply(context, changes);
       context.changeSize().check(writer.sizeBytes());
     }

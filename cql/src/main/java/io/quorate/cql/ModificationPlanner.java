@@ -12,17 +12,12 @@ import io.quorate.cql.parser.SyntaxException;
 import io.quorate.cql.parser.Term;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.types.CqlType;
-import io.quorate.protocol.types.CqlType.ListType;
-import io.quorate.protocol.types.CqlType.MapType;
 import io.quorate.protocol.types.CqlType.Scalar;
-import io.quorate.protocol.types.CqlType.SetType;
-import io.quorate.protocol.types.CqlType.UserType;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -31,12 +26,14 @@ import org.jspecify.annotations.Nullable;
 final class ModificationPlanner {
   private final TableMetadata table;
   private final ExpressionBuilder expressions;
+  private final OperationBuilder operations;
   private final List<ColumnOperation> staticOperations = new ArrayList<>();
   private final List<ColumnOperation> rowOperations = new ArrayList<>();
 
   ModificationPlanner(TableMetadata table, ExpressionBuilder expressions) {
     this.table = table;
     this.expressions = expressions;
+    this.operations = new OperationBuilder(table, expressions);
   }
 
   ModificationPlan plan(Statement.Modification statement) {
@@ -60,14 +57,13 @@ final class ModificationPlanner {
 
   private void add(ColumnOperation operation) {
     ColumnMetadata column = operation.column();
-    List<ColumnOperation> operations =
-        column.kind() == Kind.STATIC ? staticOperations : rowOperations;
-    for (ColumnOperation other : operations) {
+    List<ColumnOperation> ofRow = column.kind() == Kind.STATIC ? staticOperations : rowOperations;
+    for (ColumnOperation other : ofRow) {
       if (other.column().equals(column) && !(other.isPartial() && operation.isPartial())) {
         throw new SyntaxException("Multiple incompatible setting of column " + column.name());
       }
     }
-    operations.add(operation);
+    ofRow.add(operation);
   }
 
   private static List<ColumnOperation> byColumn(List<ColumnOperation> operations) {
@@ -198,7 +194,14 @@ final class ModificationPlanner {
 
   private ModificationPlan update(Statement.Update update) {
     // The markers are numbered already. This order only decides which error is reported first.
-    update.assignments().forEach(assignment -> add(operation(assignment)));
+    Set<List<String>> fields = new HashSet<>();
+    for (Assignment assignment : update.assignments()) {
+      if (assignment.operation() == Assignment.Operation.SET_FIELD
+          && !fields.add(List.of(assignment.column(), String.valueOf(assignment.key())))) {
+        throw new SyntaxException("Multiple incompatible setting of column " + assignment.column());
+      }
+      add(operations.of(assignment));
+    }
     boolean onlyStatic = isOnlyStatic(update);
     Restrictions restrictions =
         RestrictionAnalyzer.analyze(table, update.where(), expressions, Purpose.UPDATE, onlyStatic);
@@ -215,147 +218,16 @@ final class ModificationPlanner {
         .anyMatch(each -> RestrictionAnalyzer.column(table, each.column()).kind() != Kind.STATIC);
   }
 
-  private ColumnOperation operation(Assignment assignment) {
-    ColumnMetadata column = RestrictionAnalyzer.column(table, assignment.column());
-    if (column.isPrimaryKey()) {
-      throw RequestException.invalid("PRIMARY KEY part " + column.name() + " found in SET part");
-    }
-    CqlType type = column.type();
-    if (type == Scalar.COUNTER) {
-      return increment(column, assignment);
-    }
-    return switch (assignment.operation()) {
-      case SET ->
-          new ColumnOperation.Assign(column, expressions.build(assignment.value(), spec(column)));
-      case APPEND -> {
-        requireCollection(column, "+", assignment.value());
-        yield new ColumnOperation.Append(
-            column, expressions.build(assignment.value(), spec(column)));
-      }
-      case PREPEND -> {
-        if (!(type instanceof ListType) || type.isFrozen()) {
-          throw invalidOperation(column, "+");
-        }
-        yield new ColumnOperation.Prepend(
-            column, expressions.build(assignment.value(), spec(column)));
-      }
-      case REMOVE -> {
-        requireCollection(column, "-", assignment.value());
-        CqlType removed = ColumnOperation.removedType(type);
-        if (removed == null) {
-          throw RequestException.notYet("Removing values from list " + column.name());
-        }
-        yield new ColumnOperation.Remove(
-            column,
-            expressions.build(
-                assignment.value(), Markers.as(spec(column), column.name(), removed)));
-      }
-      case SET_ELEMENT -> setElement(column, assignment);
-      case SET_FIELD -> setField(column, assignment);
-    };
-  }
-
-  private static RequestException invalidOperation(ColumnMetadata column, String operator) {
-    return RequestException.invalid(
-        "Invalid operation ("
-            + column.name()
-            + " = "
-            + column.name()
-            + " "
-            + operator
-            + " ...) for "
-            + (column.type().isCollection() ? "frozen" : "non")
-            + " collection column "
-            + column.name());
-  }
-
-  private ColumnOperation increment(ColumnMetadata column, Assignment assignment) {
-    if (assignment.value() instanceof Term.Literal literal
-        && literal.kind() == Term.LiteralKind.NULL) {
-      throw RequestException.invalid("Invalid null value for counter increment/decrement");
-    }
-    return switch (assignment.operation()) {
-      case APPEND, REMOVE ->
-          new ColumnOperation.Increment(
-              column,
-              expressions.build(assignment.value(), spec(column)),
-              assignment.operation() == Assignment.Operation.REMOVE);
-      case SET ->
-          throw RequestException.invalid(
-              "Cannot set the value of counter column "
-                  + column.name()
-                  + " (counters can only be incremented/decremented, not set)");
-      case PREPEND ->
-          throw RequestException.invalid(
-              "Invalid operation (%1$s = %2$s - %1$s) for non list column %1$s"
-                  .formatted(column.name(), assignment.value()));
-      case SET_ELEMENT -> throw invalidOperation(column, "[]");
-      case SET_FIELD -> setField(column, assignment);
-    };
-  }
-
-  private static void requireCollection(ColumnMetadata column, String operator, Term value) {
-    if (!column.type().isCollection()) {
-      throw RequestException.invalid(
-          "Invalid operation (%1$s = %1$s %2$s %3$s) for non counter column %1$s"
-              .formatted(column.name(), operator, value));
-    }
-    if (column.type().isFrozen()) {
-      throw invalidOperation(column, operator);
-    }
-  }
-
-  private ColumnOperation setElement(ColumnMetadata column, Assignment assignment) {
-    if (column.type() instanceof ListType list && !list.isFrozen()) {
-      throw RequestException.notYet("Setting an element of list " + column.name() + " by index");
-    }
-    Term key = assignment.key();
-    if (!(column.type() instanceof MapType map) || map.isFrozen() || key == null) {
-      throw invalidOperation(column, "[]");
-    }
-    ColumnSpec spec = spec(column);
-    return new ColumnOperation.PutEntry(
-        column,
-        expressions.build(key, Markers.as(spec, "key(" + column.name() + ")", map.key())),
-        expressions.build(
-            assignment.value(), Markers.as(spec, "value(" + column.name() + ")", map.value())));
-  }
-
-  private ColumnOperation setField(ColumnMetadata column, Assignment assignment) {
-    String field = ((Term.Literal) Objects.requireNonNull(assignment.key())).text();
-    int index = fieldIndex(column, field);
-    CqlType type = ((UserType) column.type()).fieldTypes().get(index);
-    return new ColumnOperation.SetField(
-        column,
-        index,
-        expressions.build(
-            assignment.value(), Markers.as(spec(column), column.name() + "." + field, type)));
-  }
-
-  private static int fieldIndex(ColumnMetadata column, String field) {
-    if (!(column.type() instanceof UserType user) || user.isFrozen()) {
-      throw RequestException.invalid(
-          "Invalid operation ("
-              + column.name()
-              + "."
-              + field
-              + " = ...) for "
-              + (column.type() instanceof UserType ? "frozen UDT" : "non-UDT")
-              + " column "
-              + column.name());
-    }
-    int index = user.fieldIndex(field);
-    if (index < 0) {
-      throw RequestException.invalid(
-          "UDT column " + column.name() + " does not have a field named " + field);
-    }
-    return index;
-  }
-
   // ---- DELETE
 
   private ModificationPlan delete(Statement.Delete delete) {
-    delete.deletions().stream().distinct().forEach(deletion -> add(operation(deletion)));
+    List<ColumnOperation> deletions = delete.deletions().stream().map(operations::of).toList();
+    // The deletion of a whole column makes the others of that column needless.
+    Set<ColumnMetadata> deleted = new HashSet<>();
+    deletions.stream()
+        .filter(deletion -> !deletion.isPartial() && deleted.add(deletion.column()))
+        .forEach(this::add);
+    deletions.stream().filter(deletion -> !deleted.contains(deletion.column())).forEach(this::add);
     Restrictions restrictions =
         RestrictionAnalyzer.analyze(
             table, delete.where(), expressions, Purpose.DELETE, isOnlyStatic(delete));
@@ -389,40 +261,5 @@ final class ModificationPlanner {
       throw RequestException.invalid("Range deletions are not supported for specific columns");
     }
     return Target.ROWS;
-  }
-
-  private ColumnOperation operation(Statement.Deletion deletion) {
-    ColumnMetadata column = RestrictionAnalyzer.column(table, deletion.column());
-    if (column.isPrimaryKey()) {
-      throw RequestException.invalid(
-          "Invalid identifier "
-              + column.name()
-              + " for deletion (should not be a PRIMARY KEY"
-              + " part)");
-    }
-    Term element = deletion.element();
-    if (element != null) {
-      if (column.type() instanceof ListType) {
-        throw RequestException.notYet("Deleting an element of list " + column.name() + " by index");
-      }
-      ColumnSpec key =
-          switch (column.type()) {
-            case MapType map when !map.isFrozen() ->
-                Markers.as(spec(column), "key(" + column.name() + ")", map.key());
-            case SetType set when !set.isFrozen() ->
-                Markers.as(spec(column), "value(" + column.name() + ")", set.element());
-            default ->
-                throw RequestException.invalid(
-                    "Invalid deletion operation for "
-                        + (column.type().isCollection() ? "frozen" : "non")
-                        + " collection column "
-                        + column.name());
-          };
-      return new ColumnOperation.DeleteEntry(column, expressions.build(element, key));
-    }
-    String field = deletion.field();
-    return field != null
-        ? new ColumnOperation.DeleteField(column, fieldIndex(column, field))
-        : new ColumnOperation.DeleteColumn(column);
   }
 }

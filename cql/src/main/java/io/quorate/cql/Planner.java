@@ -81,12 +81,7 @@ final class Planner {
     @Nullable VirtualTable virtual = schema.virtualTable(select.table());
     TableMetadata table = virtual != null ? virtual.metadata() : schema.table(select.table());
     SelectPlan plan =
-        SelectPlanner.plan(
-            table,
-            select,
-            expressions(table, schema, markers),
-            schema.userTypes(table.keyspace()),
-            virtual != null);
+        SelectPlanner.plan(table, select, expressions(table, schema, markers), virtual != null);
     return virtual != null ? new Plan.ReadVirtual(plan, virtual) : new Plan.Read(plan);
   }
 

@@ -8,6 +8,7 @@ import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.coordinator.roles.Access;
 import io.quorate.coordinator.roles.Permission;
 import io.quorate.coordinator.tracing.Trace;
+import io.quorate.cql.functions.TimeUuids;
 import io.quorate.cql.parser.Statement;
 import io.quorate.cql.parser.SyntaxException;
 import io.quorate.cql.system.SystemTables;
@@ -235,14 +236,34 @@ public final class QueryProcessor {
       decide(statements, values, true, context, answer);
       return;
     }
-    List<TableMutation> mutations = new ArrayList<>();
+    List<ReadBeforeWrite.Part> parts = new ArrayList<>(statements.size());
     for (int i = 0; i < statements.size(); i++) {
       BoundValues values = checked(statements.get(i), request.statements().get(i).values());
-      mutations.addAll(modifications.get(i).mutations(context.withValues(values), client.writer()));
+      parts.add(new ReadBeforeWrite.Part(modifications.get(i), context.withValues(values)));
     }
-    boolean logged = request.kind() == Request.Batch.Kind.LOGGED;
-    services.guardrails().checkBatch(mutations, logged, context);
-    write(mutations, logged, context, answer);
+    writeBatch(parts, request.kind() == Request.Batch.Kind.LOGGED, context, client, answer);
+  }
+
+  private void writeBatch(
+      List<ReadBeforeWrite.Part> parts,
+      boolean logged,
+      ExecutionContext context,
+      ClientState client,
+      ResponseReceiver answer) {
+    Consumer<List<TableMutation>> write =
+        mutations -> {
+          services.guardrails().checkBatch(mutations, logged, context);
+          write(mutations, logged, context, answer);
+        };
+    if (parts.stream().anyMatch(part -> part.plan().readsLists())) {
+      ReadBeforeWrite.start(parts, deadlineNanos(answer, timeouts.writeMillis()), answer, write);
+      return;
+    }
+    List<TableMutation> mutations = new ArrayList<>();
+    for (ReadBeforeWrite.Part part : parts) {
+      mutations.addAll(part.plan().mutations(part.context(), client.writer()));
+    }
+    write.accept(mutations);
   }
 
   /**
@@ -272,16 +293,7 @@ public final class QueryProcessor {
               back,
               () -> {
                 T planned = orAnswerBug(back, planning);
-                shard.execute(() ->
-                    guarded(
-                        answer,
-                        () ->
-                            orAnswerBug(
-                                answer,
-                                () -> {
-                                  then.accept(planned);
-                                  return planned;
-                                })));
+                shard.execute(() -> answering(answer, () -> then.accept(planned)));
               }));
     }
   }
@@ -303,6 +315,19 @@ public final class QueryProcessor {
           new Response.Failure(ErrorCode.SERVER_ERROR, "Internal error; see the log of the node"));
       throw bug;
     }
+  }
+
+  /** Runs a later step of a request, and answers the client if it ends with a refusal or a bug. */
+  static void answering(Consumer<Response> answer, Runnable step) {
+    guarded(
+        answer,
+        () ->
+            orAnswerBug(
+                answer,
+                () -> {
+                  step.run();
+                  return step;
+                }));
   }
 
   private static void checkBatchSize(int statements) {
@@ -390,16 +415,21 @@ public final class QueryProcessor {
               context,
               deadlineNanos(timeouts.readMillis()),
               answer);
+      case Plan.Write write when write.modification().readsLists() ->
+          ReadBeforeWrite.start(
+              List.of(new ReadBeforeWrite.Part(write.modification(), context)),
+              deadlineNanos(answer, timeouts.writeMillis()),
+              answer,
+              mutations -> write(mutations, false, context, answer));
       case Plan.Write write ->
           write(write.modification().mutations(context, client.writer()), false, context, answer);
       case Plan.WriteBatch batch -> {
         checkBatchSize(batch.modifications().size());
-        List<TableMutation> mutations = new ArrayList<>();
-        for (ModificationPlan modification : batch.modifications()) {
-          mutations.addAll(modification.mutations(context, client.writer()));
-        }
-        services.guardrails().checkBatch(mutations, batch.logged(), context);
-        write(mutations, batch.logged(), context, answer);
+        List<ReadBeforeWrite.Part> parts =
+            batch.modifications().stream()
+                .map(modification -> new ReadBeforeWrite.Part(modification, context))
+                .toList();
+        writeBatch(parts, batch.logged(), context, client, answer);
       }
       case Plan.Direct direct ->
           direct(direct.statement(), schema(statement.keyspace()), context, client, answer);

@@ -4,7 +4,11 @@ import io.quorate.coordinator.metadata.ColumnMetadata;
 import io.quorate.protocol.types.ByteSink;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +25,9 @@ final class RowBuffer {
 
   /** The expiry of each value; 0 if it does not expire. */
   final long[] expiresAtSeconds;
+
+  /** The cells of each value that has several, by slot. Only if the statement needs them. */
+  private @Nullable Map<Integer, List<CellTime.@Nullable Cell>> cells;
 
   long token;
   final long nowSeconds;
@@ -54,6 +61,18 @@ final class RowBuffer {
     } else {
       set(slot, value, 0, value.length);
     }
+  }
+
+  void setCells(int slot, List<CellTime.@Nullable Cell> ofSlot) {
+    if (cells == null) {
+      cells = new HashMap<>();
+    }
+    cells.put(slot, ofSlot);
+  }
+
+  /** Returns the cells of a collection or user type. A virtual table has none. */
+  List<CellTime.@Nullable Cell> cells(int slot) {
+    return cells == null ? Collections.emptyList() : Objects.requireNonNull(cells.get(slot));
   }
 
   void clear(int slot) {
@@ -91,6 +110,16 @@ final class RowBuffer {
   /** Assigns slots to columns while a statement is planned. */
   static final class Layout {
     private final List<ColumnMetadata> columns = new ArrayList<>();
+    private boolean keepsCellTimes;
+
+    /** Asks for the times of each cell of collections and user types. */
+    void keepCellTimes() {
+      keepsCellTimes = true;
+    }
+
+    boolean keepsCellTimes() {
+      return keepsCellTimes;
+    }
 
     int slot(ColumnMetadata column) {
       int known = columns.indexOf(column);

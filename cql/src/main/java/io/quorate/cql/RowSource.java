@@ -15,8 +15,10 @@ import io.quorate.protocol.types.CqlType.UserType;
 import io.quorate.protocol.types.RowKey;
 import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.RowReader;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the rows of a fragment one by one, in either direction, into a {@link RowBuffer}. Values
@@ -251,6 +253,8 @@ final class RowSource {
   private final class CollectionBuilder {
     final int slot;
     private final CqlType type;
+    private final @Nullable List<CellTime.@Nullable Cell> cells =
+        slots.keepsCellTimes() ? new ArrayList<>() : null;
     private int count;
     private int nextField;
     private long total;
@@ -282,6 +286,10 @@ final class RowSource {
         default -> throw new IllegalStateException(type + " is stored as one cell");
       }
       count++;
+      if (cells != null) {
+        long expiresAtSeconds = body.isExpiring() ? body.expiresAtSeconds() : 0;
+        cells.add(new CellTime.Cell(body.timestampMicros(), expiresAtSeconds));
+      }
     }
 
     /**
@@ -313,6 +321,9 @@ final class RowSource {
     private void nulls(int until) {
       for (; nextField < until; nextField++) {
         collections.writeInt(-1);
+        if (cells != null) {
+          cells.add(null);
+        }
       }
     }
 
@@ -325,6 +336,9 @@ final class RowSource {
         collections.overwriteInt(0, count);
       }
       row.set(slot, collections.toByteArray());
+      if (cells != null) {
+        row.setCells(slot, cells);
+      }
     }
   }
 }

@@ -28,6 +28,7 @@ import io.quorate.protocol.SchemaChange.Target;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.CqlType.UserType;
+import io.quorate.protocol.types.CqlType.VectorType;
 import io.quorate.protocol.types.InvalidTypeException;
 import io.quorate.protocol.types.TypeParser;
 import io.quorate.protocol.types.TypeSize;
@@ -378,6 +379,7 @@ final class SchemaChanges {
     }
     checkOptions(table, schema);
     checkMasks(table, schema);
+    table.columns().forEach(column -> checkVectors(column.type(), schema));
     return new Planned(
         new MetadataChange.CreateTable(table, ifNotExists),
         new SchemaChange(Change.CREATED, Target.TABLE, table.keyspace(), table.name()));
@@ -417,6 +419,7 @@ final class SchemaChanges {
         };
     checkOptions(after, schema);
     checkMasks(after, schema);
+    after.columns().forEach(column -> checkVectors(column.type(), schema));
     return altering(before, after);
   }
 
@@ -433,6 +436,23 @@ final class SchemaChanges {
       throw RequestException.invalid(
           "Columns can be masked when all nodes run this version; upgrade the others first");
     }
+  }
+
+  /** Refuses vectors that older nodes could not read in the metadata. */
+  private static void checkVectors(CqlType type, Schema schema) {
+    if (schema.metadata().isKnownToAll(Feature.ALL_VECTORS)) {
+      return;
+    }
+    if (type instanceof VectorType vector
+        && (!(vector.element() instanceof Scalar)
+            || vector.fixedLengthBytes() == CqlType.VARIABLE_LENGTH
+            || vector.dimension() > 8_192)) {
+      throw RequestException.invalid(
+          "The type "
+              + type
+              + " can be used when all nodes run this version; upgrade the others first");
+    }
+    type.parts().forEach(part -> checkVectors(part, schema));
   }
 
   private static void checkOptions(TableMetadata table, Schema schema) {
@@ -509,6 +529,7 @@ final class SchemaChanges {
             "Duplicate field name '" + field.name() + "' in type '" + create.type().name() + "'");
       }
       CqlType type = fieldType(field, schema.userTypes(keyspace));
+      checkVectors(type, schema);
       size += TypeSize.of(type);
       checkSize("Type " + keyspace + "." + create.type().name(), size);
       checkDepth("Type " + keyspace + "." + create.type().name(), TypeSize.depth(type) + 1);
@@ -616,6 +637,7 @@ final class SchemaChanges {
         }
         refuseIfUsedInKeys(found, before, newField);
         checkSizesWith(found, before, type);
+        checkVectors(type, schema);
         names.add(add.field().name());
         types.add(type);
       }

@@ -6,7 +6,6 @@ import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.cql.parser.Statement;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.types.CqlType.Scalar;
-import io.quorate.protocol.types.TypeParser;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,10 +18,9 @@ final class SelectPlanner {
       TableMetadata table,
       Statement.Select select,
       ExpressionBuilder expressions,
-      TypeParser.UserTypes userTypes,
       boolean isVirtual) {
     RowBuffer.Layout layout = new RowBuffer.Layout();
-    Selection selection = Selection.of(table, select, layout, expressions, userTypes);
+    Selection selection = Selection.of(table, select, layout, expressions);
     // All rows of a virtual table are computed anyway, so a filter costs nothing more.
     RestrictionAnalyzer.Purpose purpose =
         select.allowFiltering() || isVirtual
@@ -41,7 +39,9 @@ final class SelectPlanner {
       checkDistinct(table, select, selection, restrictions);
     }
     Grouping grouping =
-        select.groupBy().isEmpty() ? null : Grouping.of(table, select, restrictions, layout);
+        select.groupBy().isEmpty()
+            ? null
+            : Grouping.of(table, select, restrictions, layout, expressions);
     if (select.perPartitionLimit() != null && selection.isAggregate() && grouping == null) {
       throw RequestException.invalid("PER PARTITION LIMIT is not allowed with aggregate queries.");
     }
@@ -55,7 +55,7 @@ final class SelectPlanner {
         restrictions,
         selection,
         grouping,
-        ColumnSlots.of(table, layout.columns()),
+        ColumnSlots.of(table, layout.columns(), layout.keepsCellTimes()),
         filterSlots,
         select.distinct(),
         reversed == null

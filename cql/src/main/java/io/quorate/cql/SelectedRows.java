@@ -36,6 +36,7 @@ final class SelectedRows extends ResultRows {
   private record SortedRow(byte[] rowKey, List<byte @Nullable []> values) {}
 
   SelectedRows(SelectPlan plan, ExecutionContext context, boolean isSorted) {
+    plan.selection().checkInputs(context);
     this.plan = plan;
     this.context = context;
     this.isSorted = isSorted;

@@ -80,6 +80,7 @@ final class VirtualExecution {
 
   private static Response.Rows run(
       SelectPlan plan, List<VirtualTable.Row> virtualRows, ExecutionContext context) {
+    plan.selection().checkInputs(context);
     VirtualExecution execution = new VirtualExecution(plan, context);
     execution.partitions(virtualRows).forEach(execution::addPartition);
     return execution.response();

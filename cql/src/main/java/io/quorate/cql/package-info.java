@@ -12,10 +12,16 @@
  *       ModificationPlan} are for writes, {@code SelectPlanner}, {@code Selection} and {@code
  *       SelectPlan} for reads, {@code TypedRelation}, {@code RestrictionAnalyzer} and {@code
  *       Restrictions} for WHERE.
- *   <li>{@code Expression}: a checked term that waits for the values of markers. {@code Functions}:
- *       the scalar functions. {@code JsonRow}, {@code JsonDecoder}, {@code JsonReader}: JSON from
- *       clients.
- *   <li>{@code CellChanges}, {@code ColumnOperation}: the changes of a column in a write.
+ *   <li>{@code TermTypes}: infers the types of terms. {@code ExpressionBuilder} converts a term to
+ *       an {@code Expression}, which waits for the values of markers. {@code JsonRow}: the values
+ *       of an INSERT JSON. {@code functions}: the functions and operators. {@code ComputedValues}:
+ *       their arguments.
+ *   <li>{@code ColumnValueBuilder}: converts a selected term to a {@code ColumnValue}, which waits
+ *       for a row. A {@code ValuePart} is a field, element or slice, a {@code CellTime} a write
+ *       time or TTL, and an {@code Aggregate} the result of many rows.
+ *   <li>{@code OperationBuilder}, {@code ColumnOperation}, {@code CellChanges}: the changes of a
+ *       column in a write. {@code ReadBeforeWrite} reads the {@code StoredLists} for changes by
+ *       index or by value.
  *   <li>{@code SelectExecution}: executes one page of a SELECT. A {@code KeyCursor} reads the
  *       partitions of certain {@code PartitionKey}s, a {@code RangeCursor} those of a token range.
  *       {@code PageBudget} says how many rows the page may still have, and {@code PagingState} is

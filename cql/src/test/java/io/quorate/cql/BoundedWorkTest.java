@@ -34,6 +34,13 @@ class BoundedWorkTest {
         "cast(v as text)",
         "tojson(v)",
         "tojson(l)",
+        "v * v",
+        "v + 1",
+        "d / 3",
+        "d % 7",
+        "1 / d",
+        "round(d)",
+        "log(v)",
       })
   void hugeExponentsAreNotExpandedToDigits(String selector) {
     cql.run("CREATE TABLE n (k int PRIMARY KEY, d decimal, v varint, l list<frozen<set<varint>>>)");
@@ -52,6 +59,53 @@ class BoundedWorkTest {
   }
 
   @Test
+  void calculationsHaveLimits() {
+    cql.run("CREATE TABLE n (k int PRIMARY KEY, d decimal, v varint)");
+    cql.execute(
+        "INSERT INTO n (k, d, v) VALUES (1, ?, ?)",
+        new BigDecimal("1E1000000000"),
+        BigInteger.TEN.pow(3_000));
+    assertThat(cql.rows("SELECT CAST(d + 1 AS double), d * 2 FROM n"))
+        .containsExactly("Infinity 2.0E+1000000000");
+    assertThat(cql.error("SELECT d * d * d FROM n")).contains("'decimal * decimal' failed");
+    assertThat(cql.error("SELECT v * v * v * v FROM n")).contains("more than 10000 digits");
+    assertThat(cql.error("SELECT exp(d) FROM n")).contains("at most 100 digits");
+    assertThat(cql.error("SELECT log(v) FROM n")).contains("at most 100 digits");
+    assertThat(cql.error("SELECT exp((varint) 1000000) FROM n")).contains("at most 23000");
+    assertThat(cql.rows("SELECT floor((timestamp) 9000000000000000000, 1mo2000000000d) FROM n"))
+        .hasSize(1);
+  }
+
+  @Test
+  void shortSelectorsCannotMakeHugeValues() {
+    cql.run("CREATE TABLE t (k int PRIMARY KEY, s text)");
+    cql.execute("INSERT INTO t (k, s) VALUES (1, ?)", "\"".repeat(1 << 20));
+    for (String selector :
+        List.of(
+            "[" + "s, ".repeat(10_000) + "s]",
+            "s + ".repeat(80) + "s",
+            "to_json(".repeat(40) + "s" + ")".repeat(40))) {
+      assertThat(cql.error("SELECT " + selector + " FROM t")).contains("more than 16777216 bytes");
+    }
+    assertThat(
+            cql.error(
+                "SELECT mask_default((vector<tuple<vector<int, 999999>>, 999999>) null) FROM t"))
+        .contains("too large");
+  }
+
+  /** Each operator has more than 80 signatures, which must not be tried in all combinations. */
+  @Test
+  void typesOfLongCalculationsAreFoundQuickly() {
+    cql.run("CREATE TABLE t (k int PRIMARY KEY, b bigint, l list<int>)");
+    cql.run("INSERT INTO t (k, b) VALUES (1, " + "1 + ".repeat(80) + "1)");
+    assertThat(cql.rows("SELECT b" + " * 1".repeat(80) + " FROM t")).containsExactly("81");
+    assertThat(cql.error("UPDATE t SET l = [" + "1 + 1, ".repeat(20_001) + "1] WHERE k = 1"))
+        .contains("at most 20000 operators");
+    assertThat(cql.error("DELETE " + "l[0], ".repeat(100) + "l[0] FROM t WHERE k = 1"))
+        .contains("at most 100 times");
+  }
+
+  @Test
   void jsonHasLimits() {
     cql.run("CREATE TABLE j (k int PRIMARY KEY, l list<frozen<list<int>>>, v varint)");
     String thousand = "[" + "1,".repeat(999) + "1]";
@@ -61,7 +115,8 @@ class BoundedWorkTest {
         .contains("more than 100000 values");
     assertThat(insertJson("l", "[".repeat(100_000))).contains("nested too deeply");
     assertThat(insertJson("v", "1".repeat(1_000_000))).contains("too long");
-    assertThat(insertJson("v", '"' + "1".repeat(1_000_000) + '"')).contains("too long");
+    assertThat(insertJson("v", '"' + "1".repeat(1_000_000) + '"'))
+        .contains("not a valid representation");
   }
 
   private String insertJson(String column, String value) {

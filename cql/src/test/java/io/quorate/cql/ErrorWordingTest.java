@@ -59,7 +59,7 @@ class ErrorWordingTest {
             + " queries must request all the partition key columns (missing k)",
         "SELECT DISTINCT x FROM two WHERE x = 1 ALLOW FILTERING | SELECT DISTINCT"
             + " queries must request all the partition key columns (missing y)",
-        "SELECT writetime(k) FROM t | Cannot use selection function writeTime on PRIMARY KEY part"
+        "SELECT writetime(k) FROM t | Cannot use selection function writetime on PRIMARY KEY part"
             + " k",
         "SELECT nofunction(k) FROM t | Unknown function 'nofunction'",
         "SELECT max(CAST(count(*) AS int)) FROM t | aggregate functions cannot be used as arguments"
@@ -72,7 +72,7 @@ class ErrorWordingTest {
         "INSERT INTO t (k) VALUES (1, 2) | Unmatched column names/values",
         "INSERT INTO two (x, y, v) VALUES (1, 1, 5) | Invalid INTEGER constant (5) for \"v\" of"
             + " type text",
-        "INSERT INTO t (k, a, b, m) VALUES (1, 1, 1, [1]) | Invalid list literal for m of type"
+        "INSERT INTO t (k, a, b, m) VALUES (1, 1, 1, {1}) | Invalid set literal for m of type"
             + " map<text, int>",
         "UPDATE t SET k = 1 WHERE a = 1 | PRIMARY KEY part k found in SET part",
         "UPDATE t SET v = 1 WHERE k = 1 AND a = 1 | Some clustering keys are missing: b",

@@ -385,7 +385,7 @@ class QueryProcessorTest {
     timeline();
     assertThat(cql.rows("SELECT CAST(count(*) AS text), CAST(avg(v) AS double) FROM t WHERE k = 1"))
         .containsExactly("'6' 20.0");
-    assertThat(cql.rows("SELECT blobasint(intasblob(max(v))), k, 'x' FROM t WHERE k = 1"))
+    assertThat(cql.rows("SELECT blobasint(intasblob(max(v))), k, (text) 'x' FROM t WHERE k = 1"))
         .containsExactly("30 1 'x'");
     assertThat(cql.rows("SELECT max(blobasint(intasblob(v))), intasblob(k) FROM t WHERE k = 1"))
         .containsExactly("30 0x00000001");

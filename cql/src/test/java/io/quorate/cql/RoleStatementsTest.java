@@ -65,6 +65,21 @@ class RoleStatementsTest {
     }
   }
 
+  @Test
+  void partsOfMaskedValuesAreMaskedToo() {
+    cql.run("CREATE TABLE m (k int PRIMARY KEY, m map<int, int> MASKED WITH mask_replace({9: 9}))");
+    cql.run("INSERT INTO m (k, m) VALUES (1, {1: 2, 3: 4}) USING TIMESTAMP 7");
+    cql.run("GRANT SELECT ON m TO anna");
+    ClientState client =
+        new ClientState(
+            new MemoryBudget(1 << 20).open(),
+            new Login(anna(), "", InetAddress.getLoopbackAddress(), "dc", new RoleUsage(0)));
+    String select =
+        "SELECT m[1], m[2..], [m], collection_count(m), writetime(m), writetime(m[1]) FROM ks.m";
+    assertThat(cql.rows(select)).containsExactly("2 {3: 4} [{1: 2, 3: 4}] 2 [7, 7] 7");
+    assertThat(Cql.rows(ask(client, select))).containsExactly("null {9: 9} [{9: 9}] 1 null null");
+  }
+
   /** Otherwise its changes would keep a concurrent {@code DROP ROLE} in conflict. */
   @Test
   void aRoleCannotChangeItselfWithoutPause() {

@@ -3,7 +3,11 @@ package io.quorate.cql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.metadata.ChangeOutcome;
+import io.quorate.coordinator.metadata.ClusterMetadata;
+import io.quorate.coordinator.metadata.Feature;
 import io.quorate.coordinator.metadata.MetadataChange;
+import io.quorate.coordinator.metadata.NodeInfo;
+import io.quorate.environment.Endpoint;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.ErrorDetails;
@@ -12,6 +16,8 @@ import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.CqlType.UserType;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -168,5 +174,32 @@ class SchemaChangesTest {
     return IntStream.range(0, count)
         .mapToObj(i -> "f" + i + " " + type)
         .collect(Collectors.joining(", "));
+  }
+
+  @Test
+  void vectorsThatOlderNodesCannotReadWaitForTheUpgrade() {
+    Endpoint address = new Endpoint("127.0.0.3", 7000);
+    NodeInfo older =
+        new NodeInfo(
+            new UUID(9, 9),
+            address,
+            address,
+            "datacenter1",
+            "rack1",
+            "5.0.9",
+            List.of(300L),
+            new TreeSet<>(List.of(Feature.CONDITIONAL_UPDATES)));
+    ClusterMetadata alone = cql.coordinator.metadata;
+    cql.coordinator.metadata =
+        ((ChangeOutcome.Applied) alone.apply(new MetadataChange.RegisterNode(older))).metadata();
+    cql.run("CREATE TABLE v (k int PRIMARY KEY, v vector<float, 8192>)");
+    cql.run("CREATE TYPE u (v vector<int, 2>)");
+    List<String> changes =
+        List.of(
+            "CREATE TABLE w (k int PRIMARY KEY, v list<vector<text, 2>>)",
+            "ALTER TABLE v ADD w vector<float, 8193>",
+            "CREATE TYPE x (v vector<vector<int, 2>, 2>)",
+            "ALTER TYPE u ADD w vector<tinyint, 2>");
+    changes.forEach(change -> assertThat(cql.error(change)).contains("upgrade the others first"));
   }
 }

@@ -18,13 +18,16 @@ import io.quorate.protocol.types.CqlType.SetType;
 import io.quorate.protocol.types.CqlType.TupleType;
 import io.quorate.protocol.types.CqlType.UserType;
 import io.quorate.protocol.types.Literals;
+import io.quorate.protocol.types.Parts;
 import io.quorate.protocol.types.ValueFormat;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -198,7 +201,8 @@ final class Transcript {
     return switch (response) {
       case Response.Failure failure when failure.code() == ErrorCode.SYNTAX_ERROR ->
           List.of("SYNTAX_ERROR"); // the message depends on the grammar
-      case Response.Failure failure -> List.of(failure.code() + " " + failure.message());
+      case Response.Failure failure ->
+          List.of(failure.code() + " " + withSortedSignatures(failure.message()));
       case Response.Prepared prepared ->
           List.of(
               "markers "
@@ -210,6 +214,14 @@ final class Transcript {
       case Response.Rows rows -> rows(rows);
       default -> List.of();
     };
+  }
+
+  /** Cassandra lists the signatures of a function in another order after each start. */
+  private static String withSortedSignatures(String message) {
+    return Pattern.compile("(?<=signatures: ).*-> \\w+")
+        .matcher(message)
+        .replaceAll(list ->
+            join(", ", Stream.of(list.group().split(", (?=system)", -1)).sorted().toList()));
   }
 
   private static String join(String separator, List<?> values) {
@@ -236,7 +248,8 @@ final class Transcript {
           "tuple<" + join(", ", tuple.fieldTypes().stream().map(Transcript::name).toList()) + ">";
       case UserType user -> user.name();
       case Scalar scalar -> scalar.toString();
-      case CqlType.VectorType vector -> vector.toString();
+      case CqlType.VectorType vector ->
+          "vector<" + name(vector.element()) + ", " + vector.dimension() + ">";
     };
   }
 
@@ -260,8 +273,8 @@ final class Transcript {
   /**
    * Encodes values as a client sends them. The elements of a set keep their written order and may
    * repeat. A tuple or user type is written {@code (a, b)}, with or without its last fields. Any
-   * type has the values {@code null}, {@code unset} and {@code empty} (no bytes). {@code 'x' * 9}
-   * repeats a text.
+   * type has the values {@code null}, {@code unset} and {@code empty} (no bytes), and can be
+   * written as its bytes: {@code 0x01}. {@code 'x' * 9} repeats a text.
    */
   private static List<byte @Nullable []> values(String text, List<ColumnSpec> markers) {
     Sent sent = new Sent(text);
@@ -305,6 +318,9 @@ final class Transcript {
       if (text.startsWith("unset", at) || text.startsWith("empty", at)) {
         return word().equals("unset") ? BoundValues.UNSET_VALUE : new byte[0];
       }
+      if (text.startsWith("0x", at)) {
+        return Literals.parse(Scalar.BLOB, word());
+      }
       ByteSink out = new ByteSink();
       switch (type) {
         case Scalar scalar -> {
@@ -315,7 +331,11 @@ final class Transcript {
         case MapType map -> elements('{', '}', List.of(map.key(), map.value()), out);
         case TupleType tuple -> fields(tuple.fieldTypes(), out);
         case UserType user -> fields(user.fieldTypes(), out);
-        case CqlType.VectorType vector -> throw new IllegalArgumentException("a vector");
+        case CqlType.VectorType vector -> {
+          elements('[', ']', List.of(vector.element()), out);
+          return Parts.join(
+              vector, Parts.split(new ListType(vector.element(), true), out.toByteArray()));
+        }
       }
       return out.toByteArray();
     }

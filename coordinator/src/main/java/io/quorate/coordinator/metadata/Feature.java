@@ -77,6 +77,9 @@ public final class Feature {
   /** Tables can name Snappy, Deflate and some further options of Cassandra that have no effect. */
   public static final String ALL_STORAGE_OPTIONS = "all-storage-options";
 
+  /** Vectors have elements of any type, and more than 8,192 dimensions. */
+  public static final String ALL_VECTORS = "all-vectors";
+
   /** The features that this build supports. */
   public static final SortedSet<String> KNOWN =
       Collections.unmodifiableSortedSet(
@@ -93,6 +96,7 @@ public final class Feature {
                   COUNTERS,
                   BATCH_LOG_COPIES,
                   REPLICATION_IN_STEPS,
+                  ALL_VECTORS,
                   CANARIES,
                   REPAIRS,
                   REPAIR_ROUNDS,

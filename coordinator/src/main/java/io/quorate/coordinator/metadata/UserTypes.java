@@ -27,7 +27,7 @@ final class UserTypes {
   private static void collect(CqlType type, List<UserType> found) {
     switch (type) {
       case Scalar scalar -> {}
-      case VectorType vector -> {}
+      case VectorType vector -> collect(vector.element(), found);
       case ListType list -> collect(list.element(), found);
       case SetType set -> collect(set.element(), found);
       case MapType map -> {
@@ -46,7 +46,8 @@ final class UserTypes {
   static CqlType replace(CqlType type, UserType replacement) {
     return switch (type) {
       case Scalar scalar -> scalar;
-      case VectorType vector -> vector;
+      case VectorType vector ->
+          new VectorType(replace(vector.element(), replacement), vector.dimension());
       case ListType list -> new ListType(replace(list.element(), replacement), list.isFrozen());
       case SetType set -> new SetType(replace(set.element(), replacement), set.isFrozen());
       case MapType map ->

@@ -49,16 +49,30 @@ selection : '*' | aliasedSelector (',' aliasedSelector)* ;
 aliasedSelector : selector (AS alias=identifier)? ;
 
 selector
-    : COUNT '(' ('*' | INTEGER) ')'                              # countAll
-    | CAST '(' selector AS type ')'                              # castSelector
-    | functionName '(' (selector (',' selector)*)? ')'           # callSelector
+    : operand                                                    # operandSelector
     | selector '.' identifier                                    # fieldSelector
     | selector '[' term ']'                                      # elementSelector
-    | identifier                                                 # columnSelector
-    | literalTerm                                                # literalSelector
+    | selector '[' (from=term '..' to=term? | '..' to=term) ']'  # sliceSelector
+    | '-' selector                                               # negatedSelector
+    | selector op=('*' | '/' | '%') selector                     # operationSelector
+    | selector op=('+' | '-') selector                           # operationSelector
     ;
 
-ordering : identifier (ASC | DESC)? (ANN OF term)? ;
+operand
+    : COUNT '(' '*' ')'                                          # countOperand
+    | CAST '(' selector AS type ')'                              # castOperand
+    | functionName '(' (selector (',' selector)*)? ')'           # callOperand
+    | identifier                                                 # columnOperand
+    | literalTerm                                                # literalOperand
+    | bindMarker                                                 # markerOperand
+    | '(' type ')' operand                                       # hintOperand
+    | '(' selector (',' selector)* ')'                           # tupleOperand
+    | '[' (selector (',' selector)*)? ']'                        # listOperand
+    | '{' (selector (',' selector)*)? '}'                        # setOperand
+    | '{' selector ':' selector (',' selector ':' selector)* '}' # mapOperand
+    ;
+
+ordering : identifier (ANN OF term)? (ASC | DESC)? ;
 
 limitValue : INTEGER | bindMarker ;
 
@@ -104,10 +118,9 @@ updateStatement
     ;
 
 assignment
-    : identifier '=' term                                        # setAssignment
+    : identifier '=' term ('+' source=identifier)?               # setAssignment
     | identifier '=' source=identifier op=('+' | '-') term       # addAssignment
     | identifier '=' source=identifier INTEGER                   # counterAssignment
-    | identifier '=' term '+' source=identifier                  # prependAssignment
     | identifier op=('+=' | '-=') term                           # shortAssignment
     | identifier '[' key=term ']' '=' value=term                 # elementAssignment
     | identifier '.' field=identifier '=' term                   # fieldAssignment
@@ -334,9 +347,13 @@ term
     : literalTerm                                                # simpleTerm
     | bindMarker                                                 # markerTerm
     | '(' type ')' term                                          # hintTerm
+    | CAST '(' term AS type ')'                                  # castTerm
     | functionName '(' (term (',' term)*)? ')'                   # callTerm
     | collectionTerm                                             # collection
     | '(' term (',' term)* ')'                                   # tupleTerm
+    | '-' term                                                   # negatedTerm
+    | term op=('*' | '/' | '%') term                             # operationTerm
+    | term op=('+' | '-') term                                   # operationTerm
     ;
 
 literalTerm
@@ -526,17 +543,24 @@ HEX : '0X' HEXDIGIT* ;
 
 DURATION
     : '-'? (DIGITS UNIT)+
-    | '-'? 'P' (DIGITS 'Y')? (DIGITS 'M')? (DIGITS 'D')? ('T' (DIGITS 'H')? (DIGITS 'M')? (DIGITS 'S')?)?
-      {getText().matches(".*[0-9].*")}?
-    | '-'? 'P' DIGITS 'W'
+    | ISO_DURATION {getText().matches(".*[0-9].*")}?
     ;
 
 INTEGER : '-'? DIGITS ;
 
-FLOAT : '-'? DIGITS ('.' [0-9]*)? ('E' [+-]? DIGITS)? ;
+// The slice 1..3 has two integers, and 1...3 begins with the float 1.
+FLOAT
+    : '-'? DIGITS ('.' DIGITS | '.' {_input.LA(1) != '.' || _input.LA(2) == '.'}?)? ('E' [+-]? DIGITS)?
+    ;
 
 IDENTIFIER : [A-Z] [A-Z0-9_]* ;
 
+// In lower case, p1d is a name.
+fragment ISO_DURATION options { caseInsensitive = false; }
+    : '-'? 'P' (DIGITS 'Y')? (DIGITS 'M')? (DIGITS 'D')? ('T' (DIGITS 'H')? (DIGITS 'M')? (DIGITS 'S')?)?
+    | '-'? 'P' DIGITS 'W'
+    | '-'? 'P' DIGITS '-' DIGITS '-' DIGITS 'T' DIGITS ':' DIGITS ':' DIGITS
+    ;
 fragment DIGITS : [0-9]+ ;
 fragment HEXDIGIT : [0-9A-F] ;
 fragment HEX4 : HEXDIGIT HEXDIGIT HEXDIGIT HEXDIGIT ;

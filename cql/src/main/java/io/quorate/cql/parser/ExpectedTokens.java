@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * errors and to complete words.
  *
  * <p>Example: {@code SELECT a} can be followed by the words {@code FROM} and {@code AS}, and by the
- * symbols {@code , . [ (}.
+ * symbols {@code , . [ (} and the operators.
  *
  * @param words keywords. Those that can also be names are left out where a name can follow
  * @param acceptsName whether the name of a table, column or another object can follow

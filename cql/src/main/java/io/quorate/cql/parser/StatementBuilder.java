@@ -80,16 +80,20 @@ final class StatementBuilder {
 
   // ---- SELECT
 
-  private Statement.Select select(CqlParser.SelectStatementContext tree) {
-    List<Selector.Aliased> selectors = new ArrayList<>();
+  private Statement select(CqlParser.SelectStatementContext tree) {
+    if (tree.ordering().stream().anyMatch(ordering -> ordering.ANN() != null)) {
+      return new Statement.Unsupported("Vector search (ORDER BY ... ANN OF)");
+    }
+    SelectorBuilder selection = new SelectorBuilder(terms);
+    List<Selector> selectors = new ArrayList<>();
     for (CqlParser.AliasedSelectorContext aliased : tree.selection().aliasedSelector()) {
       selectors.add(
-          new Selector.Aliased(
-              terms.selector(aliased.selector()),
+          new Selector(
+              selection.selector(aliased.selector()),
               aliased.alias == null ? null : TermBuilder.name(aliased.alias)));
     }
-    List<Selector> groupBy = new ArrayList<>();
-    tree.groupBy.forEach(selector -> groupBy.add(terms.selector(selector)));
+    List<Term> groupBy = new ArrayList<>();
+    tree.groupBy.forEach(selector -> groupBy.add(selection.selector(selector)));
     return new Statement.Select(
         table(tree.tableName()),
         tree.JSON() != null,
@@ -105,7 +109,7 @@ final class StatementBuilder {
 
   private static Ordering ordering(CqlParser.OrderingContext tree) {
     if (tree.ANN() != null) {
-      throw new SyntaxException("ORDER BY ANN OF is not supported yet");
+      throw new SyntaxException("A clustering order cannot have ANN OF");
     }
     return new Ordering(TermBuilder.name(tree.identifier()), tree.DESC() != null);
   }
@@ -178,12 +182,16 @@ final class StatementBuilder {
 
   private Assignment assignment(CqlParser.AssignmentContext tree) {
     return switch (tree) {
-      case CqlParser.SetAssignmentContext set ->
-          new Assignment(
-              TermBuilder.name(set.identifier()),
-              Assignment.Operation.SET,
-              null,
-              terms.term(set.term()));
+      case CqlParser.SetAssignmentContext set -> {
+        if (set.source != null) {
+          sameColumn(set.identifier(0), set.source);
+        }
+        yield new Assignment(
+            TermBuilder.name(set.identifier(0)),
+            set.source == null ? Assignment.Operation.SET : Assignment.Operation.PREPEND,
+            null,
+            terms.term(set.term()));
+      }
       case CqlParser.AddAssignmentContext add -> {
         sameColumn(add.identifier(0), add.source);
         yield new Assignment(
@@ -201,14 +209,6 @@ final class StatementBuilder {
             Assignment.Operation.APPEND,
             null,
             new Term.Literal(Term.LiteralKind.INTEGER, counter.INTEGER().getText()));
-      }
-      case CqlParser.PrependAssignmentContext prepend -> {
-        sameColumn(prepend.identifier(0), prepend.source);
-        yield new Assignment(
-            TermBuilder.name(prepend.source),
-            Assignment.Operation.PREPEND,
-            null,
-            terms.term(prepend.term()));
       }
       case CqlParser.ShortAssignmentContext shortForm ->
           new Assignment(

@@ -1,11 +1,30 @@
 package io.quorate.cql.parser;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A value in a parsed statement. */
 public sealed interface Term {
+
+  /** The terms directly inside this one that a selection computes for each row. */
+  default List<Term> parts() {
+    return switch (this) {
+      case ListOf list -> list.elements();
+      case SetOf set -> set.elements();
+      case TupleOf tuple -> tuple.elements();
+      case MapOf map ->
+          map.entries().stream().flatMap(entry -> Stream.of(entry.key(), entry.value())).toList();
+      case Call call -> call.arguments();
+      case Hint hint -> List.of(hint.term());
+      case Cast cast -> List.of(cast.term());
+      case Part part -> List.of(part.of());
+      case CellTime time -> List.of(time.of());
+      case Literal _, Marker _, Column _, Fields _, InList _ -> List.of();
+    };
+  }
 
   /** The form of a literal. Its value also depends on the type of its column. */
   enum LiteralKind {
@@ -36,7 +55,7 @@ public sealed interface Term {
   record Marker(int index, @Nullable String name) implements Term {
     @Override
     public String toString() {
-      return name == null ? "?" : ":" + name;
+      return "?";
     }
   }
 
@@ -99,11 +118,16 @@ public sealed interface Term {
     }
   }
 
-  /** A function call. {@code function} is in lower case unless it was quoted. */
+  /**
+   * A function call, or an operator.
+   *
+   * @param function the name, with its keyspace if it has one. It is in lower case unless it was
+   *     quoted
+   */
   record Call(String function, List<Term> arguments) implements Term {
     @Override
     public String toString() {
-      return function + joined(arguments, "(", ")");
+      return function.replaceFirst("\\.(_\\w+)", ".\"$1\"") + joined(arguments, "(", ")");
     }
   }
 
@@ -111,7 +135,72 @@ public sealed interface Term {
   record Hint(String type, Term term) implements Term {
     @Override
     public String toString() {
-      return "(" + type + ")" + term;
+      return "(" + type.replace(",", ", ") + ")" + term;
+    }
+  }
+
+  /** A term that only a selection can have. */
+  sealed interface OfRow extends Term {}
+
+  record Column(String name) implements OfRow {
+    @Override
+    public String toString() {
+      return name;
+    }
+  }
+
+  /** {@code CAST(term AS type)} in a selection. Elsewhere it is a {@link Call}. */
+  record Cast(Term term, String type) implements OfRow {}
+
+  /** The write time or the remaining time to live of a column, or of a part of it. */
+  record CellTime(Kind kind, Term of) implements OfRow {
+    /** The function. */
+    public enum Kind {
+      WRITETIME,
+      MAXWRITETIME,
+      TTL;
+
+      @Override
+      public String toString() {
+        return name().toLowerCase(Locale.ROOT);
+      }
+    }
+  }
+
+  /** A field, element or slice of a value. */
+  sealed interface Part extends OfRow {
+    Term of();
+
+    /** The text after the whole value, such as {@code .street}. */
+    String suffix();
+  }
+
+  record FieldOf(Term of, String name) implements Part {
+    /** The whole value without parentheses. */
+    public Term owner() {
+      return of instanceof TupleOf tuple && tuple.elements().size() == 1
+          ? tuple.elements().getFirst()
+          : of;
+    }
+
+    @Override
+    public String suffix() {
+      return "." + name;
+    }
+  }
+
+  record ElementOf(Term of, Term key) implements Part {
+    @Override
+    public String suffix() {
+      return "[" + key + "]";
+    }
+  }
+
+  /** The entries of a set or map between two keys. An open end is null. */
+  record SliceOf(Term of, @Nullable Term from, @Nullable Term to) implements Part {
+    @Override
+    public String suffix() {
+      return "[" + (from == null ? "" : from) + ".." + (to == null ? "" : to) + "]";
     }
   }
 

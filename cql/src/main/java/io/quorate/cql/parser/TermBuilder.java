@@ -1,17 +1,29 @@
 package io.quorate.cql.parser;
 
+import io.quorate.cql.functions.Arithmetic;
+import io.quorate.cql.functions.Functions;
+import io.quorate.protocol.types.CqlType.Scalar;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.antlr.v4.runtime.ParserRuleContext;
 import org.antlr.v4.runtime.tree.ParseTree;
 import org.jspecify.annotations.Nullable;
 
-/** Converts parse trees to terms, selectors and relations. Used for one statement. */
+/** Converts parse trees to terms and relations. Used for one statement. */
 final class TermBuilder {
+  /** Limits the time to plan a statement. The type of each call is found by trying many types. */
+  private static final int MAX_CALLS = 20_000;
+
+  private static final Pattern TYPE_FORMS =
+      Pattern.compile("(list|set) type|map type type|vector type number|tuple( type)++");
+
+  private int callCount;
+
   /** The index of each marker, by the index of its first token. */
   private final Map<Integer, Integer> markerByToken = new TreeMap<>();
 
@@ -44,7 +56,36 @@ final class TermBuilder {
 
   /** The text of a type without blanks. */
   static String text(CqlParser.TypeContext tree) {
+    checkArguments(tree);
     return tree.getText();
+  }
+
+  /** Checks the arguments of a type. The grammar allows any, because its names are not keywords. */
+  private static void checkArguments(CqlParser.TypeContext tree) {
+    if (tree.type() != null) {
+      if (isScalar(tree.type())) {
+        throw new SyntaxException(
+            "frozen<> is only allowed on collections, tuples, and user-defined types (got %s)"
+                .formatted(tree.type().getText()));
+      }
+      checkArguments(tree.type());
+    }
+    StringBuilder form = new StringBuilder(tree.getStart().getText().toLowerCase(Locale.ROOT));
+    for (CqlParser.TypeArgumentContext argument : tree.typeArgument()) {
+      form.append(argument.type() == null ? " number" : " type");
+      if (argument.type() != null) {
+        checkArguments(argument.type());
+      }
+    }
+    if (!tree.typeArgument().isEmpty() && !TYPE_FORMS.matcher(form).matches()) {
+      throw new SyntaxException("The type " + tree.getText() + " has wrong arguments");
+    }
+  }
+
+  private static boolean isScalar(CqlParser.TypeContext tree) {
+    String name = tree.getChildCount() == 1 ? tree.getText() : "";
+    return name.equalsIgnoreCase("varchar")
+        || Stream.of(Scalar.values()).anyMatch(type -> type.toString().equalsIgnoreCase(name));
   }
 
   /** The value of a property without quotes. */
@@ -79,7 +120,7 @@ final class TermBuilder {
     return new Term.Literal(Term.LiteralKind.INTEGER, tree.getText());
   }
 
-  private Term.Marker marker(CqlParser.BindMarkerContext tree) {
+  Term.Marker marker(CqlParser.BindMarkerContext tree) {
     Integer index = markerByToken.get(tree.getStart().getTokenIndex());
     if (index == null) {
       throw new IllegalStateException("a bind marker has no number");
@@ -93,7 +134,12 @@ final class TermBuilder {
       case CqlParser.MarkerTermContext marker -> marker(marker.bindMarker());
       case CqlParser.HintTermContext hint -> new Term.Hint(text(hint.type()), term(hint.term()));
       case CqlParser.CallTermContext call ->
-          new Term.Call(function(call.functionName()), terms(call.term()));
+          call(function(call.functionName()), terms(call.term()));
+      case CqlParser.CastTermContext cast ->
+          call("system." + Functions.CAST + scalarName(cast.type()), List.of(term(cast.term())));
+      case CqlParser.NegatedTermContext negated -> negation(term(negated.term()));
+      case CqlParser.OperationTermContext operation ->
+          operation(operation.op.getText(), terms(operation.term()));
       case CqlParser.CollectionContext collection -> collection(collection.collectionTerm());
       case CqlParser.TupleTermContext tuple -> new Term.TupleOf(terms(tuple.term()));
       default -> throw new IllegalStateException("unknown form of term");
@@ -106,22 +152,53 @@ final class TermBuilder {
       return null;
     }
     String function = tree.DEFAULT() != null ? "mask_default" : function(tree.functionName());
-    return new Term.Call(function, terms(tree.term()));
+    return new Term.Call(Functions.plain(function), terms(tree.term()));
   }
 
   private List<Term> terms(List<CqlParser.TermContext> trees) {
     return trees.stream().map(this::term).toList();
   }
 
-  private static String function(CqlParser.FunctionNameContext tree) {
-    if (tree.identifier().size() == 2 || (tree.TOKEN() != null && tree.identifier().size() == 1)) {
-      String keyspace = name(tree.identifier(0));
-      if (!keyspace.equals("system")) {
-        throw new SyntaxException(
-            "User-defined functions are not supported yet: " + tree.getText());
-      }
+  /** Returns the name of a function, with its keyspace if it is written. */
+  static String function(CqlParser.FunctionNameContext tree) {
+    List<String> names = new ArrayList<>(names(tree.identifier()));
+    if (tree.TOKEN() != null) {
+      names.add(Functions.TOKEN);
     }
-    return tree.TOKEN() != null ? "token" : name(tree.identifier(tree.identifier().size() - 1));
+    return String.join(".", names);
+  }
+
+  Term.Call call(String function, List<Term> arguments) {
+    if (++callCount > MAX_CALLS) {
+      throw new SyntaxException(
+          "A statement may have at most " + MAX_CALLS + " operators and calls of functions");
+    }
+    return new Term.Call(function, arguments);
+  }
+
+  Term operation(String operator, List<Term> operands) {
+    return call("system." + Arithmetic.function(operator), operands);
+  }
+
+  Term negation(Term operand) {
+    return call("system." + Arithmetic.NEGATION, List.of(operand));
+  }
+
+  /** Returns the name of the type of a cast. */
+  static String scalarName(CqlParser.TypeContext tree) {
+    if (!isScalar(tree)) {
+      throw new SyntaxException("Values cannot be cast to " + tree.getText());
+    }
+    return tree.getText().toLowerCase(Locale.ROOT);
+  }
+
+  /** Returns the map with some keys and values in turn. */
+  static Term map(List<Term> parts) {
+    List<Term.Entry> entries = new ArrayList<>();
+    for (int i = 0; i < parts.size(); i += 2) {
+      entries.add(new Term.Entry(parts.get(i), parts.get(i + 1)));
+    }
+    return new Term.MapOf(List.copyOf(entries));
   }
 
   private Term collection(CqlParser.CollectionTermContext tree) {
@@ -129,13 +206,7 @@ final class TermBuilder {
       case CqlParser.ListTermContext list -> new Term.ListOf(terms(list.term()));
       case CqlParser.EmptyTermContext empty -> new Term.SetOf(List.of());
       case CqlParser.SetTermContext set -> new Term.SetOf(terms(set.term()));
-      case CqlParser.MapTermContext map -> {
-        List<Term.Entry> entries = new ArrayList<>();
-        for (int i = 0; i < map.term().size(); i += 2) {
-          entries.add(new Term.Entry(term(map.term(i)), term(map.term(i + 1))));
-        }
-        yield new Term.MapOf(List.copyOf(entries));
-      }
+      case CqlParser.MapTermContext map -> map(terms(map.term()));
       case CqlParser.UserTypeTermContext user -> {
         List<Term.Field> fields = new ArrayList<>();
         for (int i = 0; i < user.term().size(); i++) {
@@ -147,7 +218,7 @@ final class TermBuilder {
     };
   }
 
-  Term.Literal literal(CqlParser.LiteralTermContext tree) {
+  static Term.Literal literal(CqlParser.LiteralTermContext tree) {
     String text = tree.getText();
     if (tree.STRING() != null) {
       return new Term.Literal(Term.LiteralKind.STRING, unquoted(text));
@@ -165,29 +236,14 @@ final class TermBuilder {
       kind = Term.LiteralKind.HEX;
     } else if (tree.NULL() != null) {
       kind = Term.LiteralKind.NULL;
+      text = "NULL";
     } else {
+      if (tree.FLOAT() == null) {
+        text = tree.NAN() != null ? "NaN" : text.startsWith("-") ? "-Infinity" : "Infinity";
+      }
       kind = Term.LiteralKind.FLOAT;
     }
     return new Term.Literal(kind, text);
-  }
-
-  Selector selector(CqlParser.SelectorContext tree) {
-    return switch (tree) {
-      case CqlParser.CountAllContext count -> new Selector.CountAll();
-      case CqlParser.CastSelectorContext cast ->
-          new Selector.Cast(selector(cast.selector()), text(cast.type()));
-      case CqlParser.CallSelectorContext call ->
-          new Selector.Call(
-              function(call.functionName()), call.selector().stream().map(this::selector).toList());
-      case CqlParser.FieldSelectorContext field ->
-          new Selector.Field(selector(field.selector()), name(field.identifier()));
-      case CqlParser.ElementSelectorContext element ->
-          new Selector.Element(selector(element.selector()), term(element.term()));
-      case CqlParser.ColumnSelectorContext column -> new Selector.Column(name(column.identifier()));
-      case CqlParser.LiteralSelectorContext literal ->
-          new Selector.Literal(literal(literal.literalTerm()));
-      default -> throw new IllegalStateException("unknown form of selector");
-    };
   }
 
   /** Returns one relation, or the two ends of a {@code BETWEEN}. */

@@ -1,8 +1,9 @@
 /**
  * The CQL parser. {@link io.quorate.cql.parser.CqlText} applies the grammar (Cql.g4) and returns a
  * {@link io.quorate.cql.parser.Statement}, which consists of {@link io.quorate.cql.parser.Term}s,
- * {@link io.quorate.cql.parser.Relation}s and {@link io.quorate.cql.parser.Selector}s. The parser
- * does not know the schema: names and types are text. All values are immutable. {@link
+ * {@link io.quorate.cql.parser.Relation}s and {@link io.quorate.cql.parser.Selector}s. A selection
+ * and all other values share the terms, but not the rules of the grammar. The parser does not know
+ * the schema: names and types are text. All values are immutable. {@link
  * io.quorate.cql.parser.ExpectedTokens} lists what can follow an incomplete statement.
  */
 @NullMarked

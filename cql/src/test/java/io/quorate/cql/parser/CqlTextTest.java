@@ -118,7 +118,7 @@ class CqlTextTest {
         (Statement.Select)
             CqlText.parse("SELECT Abc, \"Abc\", \"a\"\"b\" FROM Ks.\"T\"").statement();
     assertThat(select.selectors())
-        .extracting(Selector.Aliased::columnName)
+        .extracting(selector -> selector.term().toString())
         .containsExactly("abc", "Abc", "a\"b");
     assertThat(select.table()).isEqualTo(new QualifiedName("ks", "T"));
   }

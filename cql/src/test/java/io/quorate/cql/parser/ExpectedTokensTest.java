@@ -14,7 +14,7 @@ class ExpectedTokensTest {
   void onlyTokensThatCanFollowAreReturned() {
     assertThat(after("SELECT *").words()).containsExactly("FROM");
     assertThat(after("SELECT a").words()).containsExactly("AS", "FROM");
-    assertThat(after("SELECT a").symbols()).contains(",").doesNotContain("*", ")");
+    assertThat(after("SELECT a").symbols()).contains(",", "*").doesNotContain("=", ")");
     assertThat(after("SELECT * FROM t").words())
         .containsExactly("ALLOW", "GROUP", "LIMIT", "ORDER", "PER", "WHERE");
     assertThat(after("").words()).contains("SELECT", "INSERT", "CREATE").doesNotContain("FROM");

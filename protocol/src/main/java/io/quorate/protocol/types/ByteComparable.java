@@ -35,7 +35,7 @@ import java.util.List;
  * map                      (40 | key | 40 | value)* | 38
  * tuple                    for each field of the type 40 | value, or 3C null, or 3E empty
  * user type                the same up to the last field that is not null | 38
- * vector                   its elements
+ * vector                   its elements; if their lengths vary, each after 40, or 3E for an empty one
  * </pre>
  *
  * <p>A user type can get new fields while keys contain its values. An old value then has the same
@@ -80,14 +80,7 @@ public final class ByteComparable {
       case MAP -> entries((MapType) type, bytes, offset, length, out);
       case TUPLE -> fields(((TupleType) type).fieldTypes(), bytes, offset, length, out);
       case USER -> userType((UserType) type, bytes, offset, length, out);
-      case VECTOR -> {
-        VectorType vector = (VectorType) type;
-        int size = vector.element().fixedLengthBytes();
-        expectLength(vector, length, size * vector.dimension());
-        for (int i = 0; i < vector.dimension(); i++) {
-          encode(vector.element(), bytes, offset + i * size, size, out);
-        }
-      }
+      case VECTOR -> vector((VectorType) type, bytes, offset, length, out);
     }
   }
 
@@ -112,12 +105,9 @@ public final class ByteComparable {
     }
   }
 
-  /**
-   * Compares two values of a type. An empty value sorts first if the type defines no order for it.
-   */
+  /** Compares two values of a type. An empty value sorts first. */
   public static int compare(CqlType type, byte[] left, byte[] right) {
-    boolean emptyIsOrdinary = type.fixedLengthBytes() == CqlType.VARIABLE_LENGTH;
-    if (!emptyIsOrdinary && (left.length == 0 || right.length == 0)) {
+    if (left.length == 0 || right.length == 0) {
       return Integer.compare(left.length, right.length);
     }
     return Arrays.compareUnsigned(encode(type, left), encode(type, right));
@@ -253,6 +243,21 @@ public final class ByteComparable {
     out.writeByte(END);
   }
 
+  private static void vector(VectorType type, byte[] bytes, int offset, int length, ByteSink out) {
+    boolean isFixed = type.fixedLengthBytes() != CqlType.VARIABLE_LENGTH;
+    if (isFixed) {
+      expectLength(type, length, type.fixedLengthBytes());
+    }
+    ElementCursor cursor = ElementCursor.of(type, bytes, offset, length);
+    while (cursor.next()) {
+      if (isFixed) {
+        encode(type.element(), bytes, cursor.offset(), cursor.length(), out);
+      } else {
+        marked(type.element(), cursor, out);
+      }
+    }
+  }
+
   private static void entries(MapType type, byte[] bytes, int offset, int length, ByteSink out) {
     ElementCursor cursor = ElementCursor.ofCollection(bytes, offset, length, 2);
     while (cursor.next()) {
@@ -325,14 +330,7 @@ public final class ByteComparable {
         case MAP -> entries((MapType) type, at);
         case TUPLE -> fields(((TupleType) type).fieldTypes(), at);
         case USER -> userType((UserType) type, at);
-        case VECTOR -> {
-          VectorType vector = (VectorType) type;
-          int next = at;
-          for (int i = 0; i < vector.dimension(); i++) {
-            next = decode(vector.element(), next);
-          }
-          yield next;
-        }
+        case VECTOR -> vector((VectorType) type, at);
       };
     }
 
@@ -487,6 +485,25 @@ public final class ByteComparable {
       }
       out.overwriteInt(countAt, count);
       return at + 1;
+    }
+
+    private int vector(VectorType type, int start) {
+      int at = start;
+      if (type.fixedLengthBytes() != CqlType.VARIABLE_LENGTH) {
+        for (int i = 0; i < type.dimension(); i++) {
+          at = decode(type.element(), at);
+        }
+        return at;
+      }
+      ByteSink element = new ByteSink();
+      Decoder elements = new Decoder(bytes, element);
+      for (int i = 0; i < type.dimension(); i++) {
+        element.clear();
+        at = elements.marked(type.element(), at);
+        Vints.write(element.length() - Integer.BYTES, out);
+        out.write(element.array(), Integer.BYTES, element.length() - Integer.BYTES);
+      }
+      return at;
     }
 
     private int entries(MapType type, int start) {

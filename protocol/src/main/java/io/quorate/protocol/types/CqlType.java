@@ -84,7 +84,8 @@ public sealed interface CqlType {
     UUID(16),
     VARINT(VARIABLE_LENGTH);
 
-    private static final Set<Scalar> WITHOUT_EMPTY = Set.of(DATE, SMALLINT, TIME, TINYINT);
+    private static final Set<Scalar> WITHOUT_EMPTY =
+        Set.of(DATE, DURATION, SMALLINT, TIME, TINYINT);
 
     private final int fixedLengthBytes;
     private final String text = name().toLowerCase(Locale.ROOT);
@@ -353,10 +354,10 @@ public sealed interface CqlType {
     }
   }
 
-  /** A fixed number of non-null elements with a fixed length, stored without length prefixes. */
+  /** A fixed number of elements, none of which is null. */
   record VectorType(CqlType element, int dimension) implements CqlType {
-    /** The element types that Cassandra stores in a vector without a length. */
-    private static final Set<CqlType> ELEMENTS =
+    /** The scalars that a vector stores without a length. As in Cassandra, four are missing. */
+    private static final Set<CqlType> WITHOUT_LENGTH =
         Set.of(
             Scalar.BIGINT,
             Scalar.BOOLEAN,
@@ -367,19 +368,26 @@ public sealed interface CqlType {
             Scalar.TIMEUUID,
             Scalar.UUID);
 
-    private static final int MAX_DIMENSION = 8_192;
+    /** The limit for the elements of a vector, including those of vectors in it. */
+    private static final int MAX_ELEMENTS = 1 << 20;
 
     public VectorType {
-      if (!ELEMENTS.contains(element)) {
-        throw new InvalidTypeException("vectors of " + element + " are not supported yet");
-      }
-      if (dimension < 1 || dimension > MAX_DIMENSION) {
+      if (dimension < 1) {
         throw new InvalidTypeException(
-            "vectors may only have between 1 and "
-                + MAX_DIMENSION
-                + " dimensions, not "
-                + dimension);
+            "vectors may only have positive dimensions; given " + dimension);
       }
+      if (element == Scalar.COUNTER) {
+        throw new InvalidTypeException("Counters are not allowed inside vectors");
+      }
+      long elements = dimension;
+      for (CqlType type = element; type instanceof VectorType inner; type = inner.element()) {
+        elements *= inner.dimension();
+      }
+      if (elements > MAX_ELEMENTS) {
+        throw new InvalidTypeException(
+            "vectors may have at most " + MAX_ELEMENTS + " elements; given " + elements);
+      }
+      element = element.freeze();
     }
 
     @Override
@@ -399,7 +407,19 @@ public sealed interface CqlType {
 
     @Override
     public int fixedLengthBytes() {
-      return element.fixedLengthBytes() * dimension;
+      boolean mayBeFixed = element instanceof VectorType || WITHOUT_LENGTH.contains(element);
+      int each = mayBeFixed ? element.fixedLengthBytes() : VARIABLE_LENGTH;
+      return each == VARIABLE_LENGTH ? VARIABLE_LENGTH : each * dimension;
+    }
+
+    @Override
+    public List<CqlType> parts() {
+      return List.of(element);
+    }
+
+    @Override
+    public boolean mentions(CqlType other) {
+      return equals(other) || element.mentions(other);
     }
 
     @Override

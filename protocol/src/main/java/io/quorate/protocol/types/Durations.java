@@ -1,5 +1,9 @@
 package io.quorate.protocol.types;
 
+import io.quorate.protocol.types.CqlType.Scalar;
+import java.math.BigInteger;
+import java.util.List;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -7,8 +11,8 @@ import java.util.regex.Pattern;
  * The encoding of durations as bytes and text.
  *
  * <pre>
- * duration := vint months | vint days | vint nanos
- * vint     := zigzag, then 1-9 bytes: as many leading one bits as bytes follow the first
+ * bytes := months | days | nanos, each in zigzag form as one of the {@link Vints}
+ * text  := 1y2mo3w4d5h6m7s8ms9us10ns | P1Y2M3DT4H5M6S | P3W | P0001-02-03T04:05:06
  * </pre>
  *
  * <p>Native protocol v5, section 6.8.
@@ -16,51 +20,106 @@ import java.util.regex.Pattern;
 final class Durations {
   private Durations() {}
 
-  private static final Pattern UNITS =
-      Pattern.compile(
-          "(-)?(?:(\\d+)y)?(?:(\\d+)mo)?(?:(\\d+)w)?(?:(\\d+)d)?(?:(\\d+)h)?(?:(\\d+)m)?"
-              + "(?:(\\d+)s)?(?:(\\d+)ms)?(?:(\\d+)(?:us|µs))?(?:(\\d+)ns)?",
-          Pattern.CASE_INSENSITIVE);
-  private static final Pattern ISO =
-      Pattern.compile(
-          "(-)?P(?:(\\d+)Y)?(?:(\\d+)M)?(?:(\\d+)W)?(?:(\\d+)D)?"
-              + "(?:T(?:(\\d+)H)?(?:(\\d+)M)?(?:(\\d+)S)?)?");
+  /**
+   * A unit of the text.
+   *
+   * @param part the index of months, days or nanoseconds
+   * @param size the number of those in the unit
+   */
+  private record Unit(String symbol, String name, int part, long size) {}
 
-  private static final long[] NANOS_PER_UNIT = {
-    3_600_000_000_000L, 60_000_000_000L, 1_000_000_000L, 1_000_000L, 1_000L, 1L
-  };
+  private static final List<String> PARTS = List.of("months", "days", "nanoseconds");
+
+  private static final List<Unit> UNITS =
+      List.of(
+          new Unit("y", "years", 0, 12),
+          new Unit("mo", "months", 0, 1),
+          new Unit("w", "weeks", 1, 7),
+          new Unit("d", "days", 1, 1),
+          new Unit("h", "hours", 2, 3_600_000_000_000L),
+          new Unit("m", "minutes", 2, 60_000_000_000L),
+          new Unit("s", "seconds", 2, 1_000_000_000L),
+          new Unit("ms", "milliseconds", 2, 1_000_000L),
+          new Unit("us", "microseconds", 2, 1_000L),
+          new Unit("ns", "nanoseconds", 2, 1));
+
+  private static final List<String> SYMBOLS = UNITS.stream().map(Unit::symbol).toList();
+
+  private static final Pattern AMOUNT =
+      Pattern.compile("\\G(\\d{1,40})(y|mo|w|d|h|s|ms|us|µs|ns|m)", Pattern.CASE_INSENSITIVE);
+
+  /** The forms of ISO 8601. The group with number n is the amount of the n-th unit. */
+  private static final List<Pattern> ISO =
+      List.of(
+          Pattern.compile(
+              "P(?:(\\d+)Y)?(?:(\\d+)M)?()(?:(\\d+)D)?(?:T(?:(\\d+)H)?(?:(\\d+)M)?(?:(\\d+)S)?)?"),
+          Pattern.compile("P()()(\\d+)W"),
+          Pattern.compile("P(\\d{4})-(\\d\\d)-()(\\d\\d)T(\\d\\d):(\\d\\d):(\\d\\d)"));
 
   static CqlDuration parse(String text) {
-    Matcher matcher = (text.contains("P") ? ISO : UNITS).matcher(text);
-    if (!matcher.matches() || text.isEmpty() || text.equals("-") || text.endsWith("P")) {
-      throw new InvalidValueException("Unable to convert '" + text + "' to a duration");
-    }
-    try {
-      long months = Math.addExact(Math.multiplyExact(number(matcher, 2), 12), number(matcher, 3));
-      long days = Math.addExact(Math.multiplyExact(number(matcher, 4), 7), number(matcher, 5));
-      long nanos = 0;
-      for (int group = 6; group <= matcher.groupCount(); group++) {
-        nanos =
-            Math.addExact(
-                nanos, Math.multiplyExact(number(matcher, group), NANOS_PER_UNIT[group - 6]));
-      }
-      int sign = matcher.group(1) == null ? 1 : -1;
-      return new CqlDuration(
-          sign * Math.toIntExact(months), sign * Math.toIntExact(days), sign * nanos);
-    } catch (ArithmeticException | NumberFormatException e) {
-      throw new InvalidValueException("Invalid duration, it is too long: " + text, e);
-    }
+    int sign = text.startsWith("-") ? -1 : 1;
+    String unsigned = text.substring(sign < 0 ? 1 : 0);
+    long[] parts = parts(unsigned.startsWith("P") ? withUnits(unsigned) : unsigned);
+    return new CqlDuration(sign * (int) parts[0], sign * (int) parts[1], sign * parts[2]);
   }
 
-  private static long number(Matcher matcher, int group) {
-    String digits = matcher.group(group);
-    return digits == null ? 0 : Long.parseLong(digits);
+  /** Converts {@code P1DT2H} to {@code 1d2h}. */
+  private static String withUnits(String iso) {
+    for (Pattern form : ISO) {
+      Matcher matcher = form.matcher(iso);
+      if (matcher.matches()) {
+        StringBuilder text = new StringBuilder();
+        for (int i = 0; i < matcher.groupCount(); i++) {
+          String amount = matcher.group(i + 1);
+          text.append(amount == null || amount.isEmpty() ? "0" : amount).append(SYMBOLS.get(i));
+        }
+        return text.toString();
+      }
+    }
+    throw malformed(iso);
+  }
+
+  private static long[] parts(String text) {
+    long[] parts = new long[PARTS.size()];
+    Matcher matcher = AMOUNT.matcher(text);
+    int last = -1;
+    int end = -1;
+    while (matcher.find()) {
+      int index = SYMBOLS.indexOf(matcher.group(2).toLowerCase(Locale.ROOT).replace('µ', 'u'));
+      Unit unit = UNITS.get(index);
+      if (index <= last) {
+        throw new InvalidValueException(
+            "Invalid duration. The "
+                + UNITS.get(last).name()
+                + (index == last
+                    ? " are specified multiple times"
+                    : " should be after " + unit.name()));
+      }
+      long limit = unit.part() == 2 ? Long.MAX_VALUE : Integer.MAX_VALUE;
+      BigInteger amount = new BigInteger(matcher.group(1));
+      if (amount.compareTo(BigInteger.valueOf((limit - parts[unit.part()]) / unit.size())) > 0) {
+        throw new InvalidValueException(
+            "Invalid duration. The total number of %s must be less or equal to %s"
+                .formatted(PARTS.get(unit.part()), limit));
+      }
+      parts[unit.part()] += amount.longValue() * unit.size();
+      last = index;
+      end = matcher.end();
+    }
+    if (end != text.length()) {
+      throw malformed(text);
+    }
+    return parts;
+  }
+
+  private static InvalidValueException malformed(String text) {
+    return new InvalidValueException("Unable to convert '" + text + "' to a duration");
   }
 
   static void encode(CqlDuration duration, ByteSink out) {
-    writeVint(duration.months(), out);
-    writeVint(duration.days(), out);
-    writeVint(duration.nanos(), out);
+    writeSigned(duration.months(), out);
+    writeSigned(duration.days(), out);
+    writeSigned(duration.nanos(), out);
   }
 
   static CqlDuration decode(byte[] bytes, int offset, int length) {
@@ -68,52 +127,32 @@ final class Durations {
       throw new InvalidValueException("Expected at least 3 bytes for a duration (" + length + ")");
     }
     int end = offset + length;
-    int daysAt = offset + vintLength(bytes, offset, end);
-    int nanosAt = daysAt + vintLength(bytes, daysAt, end);
-    if (nanosAt + vintLength(bytes, nanosAt, end) != end) {
+    int daysAt = offset + Vints.length(bytes, offset, end, Scalar.DURATION);
+    int nanosAt = daysAt + Vints.length(bytes, daysAt, end, Scalar.DURATION);
+    if (nanosAt + Vints.length(bytes, nanosAt, end, Scalar.DURATION) != end) {
       throw new InvalidValueException("Unexpected extraneous bytes after duration value");
     }
-    long months = readVint(bytes, offset);
-    long days = readVint(bytes, daysAt);
-    if (months != (int) months || days != (int) days) {
+    return new CqlDuration(
+        readInt(bytes, offset, "months"),
+        readInt(bytes, daysAt, "days"),
+        readSigned(bytes, nanosAt));
+  }
+
+  private static int readInt(byte[] bytes, int at, String part) {
+    long value = readSigned(bytes, at);
+    if (value != (int) value) {
       throw new InvalidValueException(
-          "The duration months and days must be 32 bits integers but were " + months + ", " + days);
+          "The duration " + part + " must be a 32 bits integer but was: " + value);
     }
-    return new CqlDuration((int) months, (int) days, readVint(bytes, nanosAt));
+    return (int) value;
   }
 
-  private static void writeVint(long value, ByteSink out) {
-    long zigzag = (value << 1) ^ (value >> 63);
-    int bits = 64 - Long.numberOfLeadingZeros(zigzag | 1);
-    int extra = bits > 56 ? 8 : (bits - 1) / 7;
-    if (extra == 8) {
-      out.writeByte(0xFF);
-      out.writeLong(zigzag);
-      return;
-    }
-    out.writeByte((int) (zigzag >>> (8 * extra)) | (0xFF00 >>> extra & 0xFF));
-    for (int i = extra - 1; i >= 0; i--) {
-      out.writeByte((int) (zigzag >>> (8 * i)));
-    }
+  private static void writeSigned(long value, ByteSink out) {
+    Vints.write((value << 1) ^ (value >> 63), out);
   }
 
-  private static int vintLength(byte[] bytes, int at, int end) {
-    if (at >= end) {
-      throw new InvalidValueException("Not enough bytes to read a duration");
-    }
-    int length = 1 + Integer.numberOfLeadingZeros(~(bytes[at] << 24 | 0x00FFFFFF) | 0x00800000);
-    if (length > end - at) {
-      throw new InvalidValueException("Not enough bytes to read a duration");
-    }
-    return length;
-  }
-
-  private static long readVint(byte[] bytes, int at) {
-    int extra = vintLength(bytes, at, bytes.length) - 1;
-    long zigzag = extra == 8 ? 0 : bytes[at] & (0xFF >>> extra);
-    for (int i = 1; i <= extra; i++) {
-      zigzag = zigzag << 8 | (bytes[at + i] & 0xFF);
-    }
+  private static long readSigned(byte[] bytes, int at) {
+    long zigzag = Vints.read(bytes, at);
     return (zigzag >>> 1) ^ -(zigzag & 1);
   }
 }

@@ -64,7 +64,12 @@ public final class ExactNumbers {
     return (long) checked(number).precision() - number.scale();
   }
 
-  private static void checkDigits(long digits) {
+  /**
+   * Checks the number of digits that a calculation would need.
+   *
+   * @throws InvalidValueException if they are too many
+   */
+  public static void checkDigits(long digits) {
     if (digits > MAX_DIGITS) {
       throw tooLong();
     }

@@ -193,10 +193,10 @@ public final class JavaValues {
   private static List<@Nullable Object> vector(
       VectorType type, byte[] bytes, int offset, int length) {
     ValueCheck.check(type, bytes, offset, length);
-    int size = type.element().fixedLengthBytes();
+    ElementCursor cursor = ElementCursor.of(type, bytes, offset, length);
     List<@Nullable Object> elements = new ArrayList<>(type.dimension());
-    for (int i = 0; i < type.dimension(); i++) {
-      elements.add(decode(type.element(), bytes, offset + i * size, size));
+    while (cursor.next()) {
+      elements.add(element(type.element(), cursor));
     }
     return Collections.unmodifiableList(elements);
   }
@@ -234,7 +234,7 @@ public final class JavaValues {
                 "A " + vector + " cannot be made of " + elements.size() + " elements");
           }
           for (Object element : elements) {
-            encode(vector.element(), notNull(element), out);
+            Parts.writeElement(vector, encode(vector.element(), notNull(element)), out);
           }
         }
       }

@@ -1,32 +1,23 @@
 package io.quorate.protocol.types;
 
 import io.quorate.protocol.types.CqlType.Scalar;
+import io.quorate.protocol.types.CqlType.TupleType;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
-import java.time.DateTimeException;
-import java.time.Instant;
-import java.time.LocalDate;
-import java.time.LocalTime;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Parses scalar values from the text of literals, without quotes. */
 public final class Literals {
   private Literals() {}
-
-  private static final Pattern TIMESTAMP =
-      Pattern.compile(
-          "(\\d{4,}-\\d{1,2}-\\d{1,2})"
-              + "(?:[ T](\\d{1,2}:\\d{2}(?::\\d{2}(?:\\.\\d{1,9})?)?))?"
-              + " ?([Zz]|[+-]\\d{2}(?::?\\d{2})?|[A-Za-z][A-Za-z0-9/_+-]*)?");
 
   /** The length of the longest address, an IPv6 address that ends with an IPv4 address. */
   private static final int MAX_IP_LENGTH = 45;
@@ -44,35 +35,56 @@ public final class Literals {
    * @throws InvalidValueException with the same message as in Cassandra
    */
   public static byte[] parse(Scalar type, String text) {
+    if (text.isEmpty() && type.allowsEmpty() && type != Scalar.BLOB && type != Scalar.BOOLEAN) {
+      return new byte[0];
+    }
     try {
       return JavaValues.encode(type, object(type, text));
     } catch (NumberFormatException | ArithmeticException e) {
-      throw new InvalidValueException(
-          "Unable to make " + typeName(type) + " from '" + text + "'", e);
-    } catch (DateTimeException e) {
-      throw new InvalidValueException(
-          "Unable to coerce '" + text + "' to a " + type + " (" + e.getMessage() + ")", e);
+      throw new InvalidValueException(unableToMake(type) + " from '" + text + "'", e);
     }
   }
 
-  private static String typeName(Scalar type) {
+  /**
+   * Parses a tuple of scalars in the form {@code 1:text:@}. The field {@code @} is null. A
+   * backslash before {@code :} or {@code @} makes it a part of the field.
+   *
+   * @throws InvalidValueException with the same message as in Cassandra
+   */
+  public static byte[] parse(TupleType type, String text) {
+    String[] fields = text.isEmpty() ? new String[0] : text.split("(?<!\\\\):", -1);
+    if (fields.length > type.parts().size()) {
+      throw new InvalidValueException(
+          "Invalid tuple literal: too many elements. Type %s expects %d but got %d"
+              .formatted(type, type.parts().size(), fields.length));
+    }
+    List<byte @Nullable []> parts = new ArrayList<>();
+    for (String field : fields) {
+      Scalar scalar = (Scalar) type.parts().get(parts.size());
+      parts.add(field.equals("@") ? null : parse(scalar, field.replaceAll("\\\\([:@])", "$1")));
+    }
+    return Parts.join(type, parts);
+  }
+
+  private static String unableToMake(Scalar type) {
     return switch (type) {
-      case TINYINT -> "byte";
-      case SMALLINT -> "short";
-      case BIGINT, COUNTER -> "long";
-      case VARINT -> "BigInteger";
-      case DECIMAL -> "BigDecimal";
-      default -> type.toString();
+      case TINYINT -> "Unable to make byte";
+      case SMALLINT -> "Unable to make short";
+      case BIGINT, COUNTER -> "Unable to make long";
+      case VARINT -> "unable to make int";
+      case DECIMAL -> "unable to make BigDecimal";
+      default -> "Unable to make " + type;
     };
   }
 
   private static Object object(Scalar type, String text) {
     return switch (type) {
-      case ASCII, TEXT -> text;
+      case ASCII -> ascii(text);
+      case TEXT -> text;
       case BIGINT, COUNTER -> Long.valueOf(text);
       case BLOB -> blob(text);
       case BOOLEAN -> bool(text);
-      case DATE -> date(text);
+      case DATE -> TimeLiterals.date(text);
       case DECIMAL -> new BigDecimal(digits(text));
       case DOUBLE -> Double.valueOf(special(text));
       case DURATION -> Durations.parse(text);
@@ -80,12 +92,20 @@ public final class Literals {
       case INET -> inet(text);
       case INT -> Integer.valueOf(text);
       case SMALLINT -> Short.valueOf(text);
-      case TIME -> time(text);
-      case TIMESTAMP -> timestamp(text);
-      case TIMEUUID, UUID -> uuid(text);
+      case TIME -> TimeLiterals.time(text);
+      case TIMESTAMP -> TimeLiterals.timestamp(text);
+      case TIMEUUID -> timeUuid(text);
+      case UUID -> uuid(text);
       case TINYINT -> Byte.valueOf(text);
       case VARINT -> new BigInteger(digits(text));
     };
+  }
+
+  private static String ascii(String text) {
+    if (text.chars().anyMatch(c -> c > 127)) {
+      throw new InvalidValueException("Invalid ASCII character in string literal");
+    }
+    return text;
   }
 
   /** Limits the length of a number, because the cost of parsing grows faster than the length. */
@@ -108,13 +128,13 @@ public final class Literals {
 
   private static ByteBuffer blob(String text) {
     if (!text.startsWith("0x") && !text.startsWith("0X")) {
-      throw new InvalidValueException("A blob must start with 0x: " + text);
+      throw new InvalidValueException(
+          "String representation of blob is missing 0x prefix: " + text);
     }
     try {
       return ByteBuffer.wrap(HexFormat.of().parseHex(text, 2, text.length()));
     } catch (IllegalArgumentException e) {
-      throw new InvalidValueException(
-          "An hex string representing bytes must have an even length of hex digits", e);
+      throw new InvalidValueException("cannot parse '" + text.substring(2) + "' as hex bytes", e);
     }
   }
 
@@ -128,49 +148,6 @@ public final class Literals {
     throw new InvalidValueException("Unable to make boolean from '" + text + "'");
   }
 
-  private static boolean isInteger(String text) {
-    int digits = text.startsWith("-") ? 1 : 0;
-    return text.length() > digits && text.chars().skip(digits).allMatch(c -> c >= '0' && c <= '9');
-  }
-
-  private static LocalDate date(String text) {
-    if (isInteger(text)) {
-      return LocalDate.ofEpochDay(Long.parseLong(text) - (1L << 31));
-    }
-    return LocalDate.parse(text);
-  }
-
-  private static LocalTime time(String text) {
-    return isInteger(text) ? LocalTime.ofNanoOfDay(Long.parseLong(text)) : LocalTime.parse(text);
-  }
-
-  private static Instant timestamp(String text) {
-    if (isInteger(text)) {
-      return Instant.ofEpochMilli(Long.parseLong(text));
-    }
-    if (text.equalsIgnoreCase("now")) {
-      throw new InvalidValueException("Unable to parse a date/time from 'now': use now()");
-    }
-    Matcher matcher = TIMESTAMP.matcher(text);
-    if (!matcher.matches()) {
-      throw new InvalidValueException("Unable to parse a date/time from '" + text + "'");
-    }
-    String[] ymd = matcher.group(1).split("-", -1);
-    LocalDate date =
-        LocalDate.of(Integer.parseInt(ymd[0]), Integer.parseInt(ymd[1]), Integer.parseInt(ymd[2]));
-    String clock = matcher.group(2);
-    LocalTime time =
-        clock == null
-            ? LocalTime.MIDNIGHT
-            : LocalTime.parse(clock.indexOf(':') == 1 ? "0" + clock : clock);
-    String zone = matcher.group(3);
-    ZoneId zoneId =
-        zone == null
-            ? ZoneOffset.UTC
-            : zone.equalsIgnoreCase("z") ? ZoneOffset.UTC : ZoneId.of(zone);
-    return date.atTime(time).atZone(zoneId).toInstant();
-  }
-
   private static InetAddress inet(String text) {
     // Only literal addresses are accepted, because a host name would cause a DNS lookup. The JDK
     // also treats 999.1.1.1 as a host name.
@@ -182,6 +159,14 @@ public final class Literals {
     } catch (UnknownHostException e) {
       throw new InvalidValueException("Unable to make inet address from '" + text + "'", e);
     }
+  }
+
+  private static UUID timeUuid(String text) {
+    UUID uuid = uuid(text);
+    if (uuid.version() != 1) {
+      throw new InvalidValueException("TimeUUID supports only version 1 UUIDs");
+    }
+    return uuid;
   }
 
   private static UUID uuid(String text) {

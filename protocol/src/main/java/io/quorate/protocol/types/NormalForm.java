@@ -5,6 +5,7 @@ import io.quorate.protocol.types.CqlType.MapType;
 import io.quorate.protocol.types.CqlType.SetType;
 import io.quorate.protocol.types.CqlType.TupleType;
 import io.quorate.protocol.types.CqlType.UserType;
+import io.quorate.protocol.types.CqlType.VectorType;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +31,8 @@ public final class NormalForm {
   /** Returns whether values of a type may need to be normalized. */
   public static boolean isNeededBy(CqlType type) {
     return switch (type.kind()) {
-      case SCALAR, VECTOR -> false;
+      case SCALAR -> false;
+      case VECTOR -> isNeededBy(((VectorType) type).element());
       case LIST -> isNeededBy(((ListType) type).element());
       case SET -> type.isFrozen() || isNeededBy(((SetType) type).element());
       case MAP ->
@@ -51,7 +53,8 @@ public final class NormalForm {
   /** Returns whether a value is in normal form already. Nearly all values are. */
   public static boolean isNormal(CqlType type, byte[] bytes, int offset, int length) {
     return switch (type.kind()) {
-      case SCALAR, VECTOR -> true;
+      case SCALAR -> true;
+      case VECTOR -> !isNeededBy(type) || areNormal((VectorType) type, bytes, offset, length);
       case LIST -> {
         CqlType element = ((ListType) type).element();
         yield !isNeededBy(element) || areNormal(element, element, bytes, offset, length, 1, false);
@@ -67,6 +70,16 @@ public final class NormalForm {
       case TUPLE -> areNormal(((TupleType) type).fieldTypes(), bytes, offset, length);
       case USER -> areNormal(((UserType) type).fieldTypes(), bytes, offset, length);
     };
+  }
+
+  private static boolean areNormal(VectorType type, byte[] bytes, int offset, int length) {
+    ElementCursor cursor = ElementCursor.of(type, bytes, offset, length);
+    while (cursor.next()) {
+      if (!isNormal(type.element(), cursor)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private static boolean areNormal(List<CqlType> fields, byte[] bytes, int offset, int length) {
@@ -122,7 +135,15 @@ public final class NormalForm {
 
   private static void write(CqlType type, byte[] bytes, int offset, int length, ByteSink out) {
     switch (type.kind()) {
-      case SCALAR, VECTOR -> out.write(bytes, offset, length);
+      case SCALAR -> out.write(bytes, offset, length);
+      case VECTOR -> {
+        VectorType vector = (VectorType) type;
+        ElementCursor cursor = ElementCursor.of(vector, bytes, offset, length);
+        while (cursor.next()) {
+          byte[] element = of(vector.element(), bytes, cursor.offset(), cursor.length());
+          Parts.writeElement(vector, element, out);
+        }
+      }
       case LIST -> {
         CqlType element = ((ListType) type).element();
         ElementCursor cursor = ElementCursor.ofCollection(bytes, offset, length, 1);

@@ -6,6 +6,7 @@ import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.CqlType.SetType;
 import io.quorate.protocol.types.CqlType.TupleType;
 import io.quorate.protocol.types.CqlType.UserType;
+import io.quorate.protocol.types.CqlType.VectorType;
 import java.util.List;
 
 /** The type changes of a column after which its stored values can still be read. */
@@ -32,7 +33,12 @@ public final class StoredValues {
     }
     return switch (stored.kind()) {
       case SCALAR -> canBeRead((Scalar) stored, (Scalar) as, inKey);
-      case VECTOR -> stored.equals(as);
+      case VECTOR -> {
+        VectorType before = (VectorType) stored;
+        VectorType after = (VectorType) as;
+        yield before.dimension() == after.dimension()
+            && canBeRead(before.element(), after.element(), inKey);
+      }
       case LIST -> canBeRead(((ListType) stored).element(), ((ListType) as).element(), inKey);
       case SET -> canBeRead(((SetType) stored).element(), ((SetType) as).element(), true);
       case MAP ->

@@ -6,20 +6,16 @@ import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.CqlType.SetType;
 import io.quorate.protocol.types.CqlType.TupleType;
 import io.quorate.protocol.types.CqlType.UserType;
-import io.quorate.protocol.types.CqlType.VectorType;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * The encoding of types (native protocol v5, section 4.2.5.2).
  *
  * <pre>
  * type := u16 id, then for
- *   0000 custom  string: the class name; used for vectors, the only custom type known here
+ *   0000 custom  string: one of the {@link ClassNames}; used for vectors
  *   0020 list    type                 0021 map    type | type              0022 set  type
  *   0030 user    string keyspace | string name | u16 n | n times: string name | type
  *   0031 tuple   u16 n | n times: type
@@ -38,14 +34,6 @@ public final class TypeCode {
   private static final int USER = 0x0030;
   private static final int TUPLE = 0x0031;
   private static final int LEGACY_VARCHAR = 0x000A;
-
-  private static final String MARSHAL = "org.apache.cassandra.db.marshal.";
-  private static final Pattern VECTOR =
-      Pattern.compile(
-          Pattern.quote(MARSHAL)
-              + "VectorType\\(\\s*"
-              + Pattern.quote(MARSHAL)
-              + "(\\w+)Type\\s*,\\s*(\\d{1,5})\\s*\\)");
 
   private static int code(Scalar type) {
     return switch (type) {
@@ -109,36 +97,17 @@ public final class TypeCode {
         }
       }
       case VECTOR -> {
-        VectorType vector = (VectorType) type;
         out.writeShort(CUSTOM);
-        string(
-            MARSHAL
-                + "VectorType("
-                + MARSHAL
-                + marshalName((Scalar) vector.element())
-                + "Type , "
-                + vector.dimension()
-                + ")",
-            out);
+        string(ClassNames.of(type), out);
       }
     }
   }
 
-  private static String marshalName(Scalar element) {
-    return switch (element) {
-      case BIGINT -> "Long";
-      case INT -> "Int32";
-      case TIMEUUID -> "TimeUUID";
-      case UUID -> "UUID";
-      default -> {
-        String name = element.toString();
-        yield name.substring(0, 1).toUpperCase(Locale.ROOT) + name.substring(1);
-      }
-    };
-  }
-
   private static void string(String text, ByteSink out) {
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+    if (bytes.length > 0xFFFF) {
+      throw new InvalidTypeException("The name of a type is too long for the protocol");
+    }
     out.writeShort(bytes.length);
     out.write(bytes);
   }
@@ -177,7 +146,7 @@ public final class TypeCode {
       int id = unsignedShort();
       switch (id) {
         case CUSTOM -> {
-          return custom(string());
+          return ClassNames.parse(string());
         }
         case LIST -> {
           return new ListType(read(depth + 1), false);
@@ -225,22 +194,6 @@ public final class TypeCode {
         types.add(read(depth + 1));
       }
       return new UserType(keyspace, name, names, types, false);
-    }
-
-    private static CqlType custom(String className) {
-      Matcher matcher = VECTOR.matcher(className);
-      if (matcher.matches()) {
-        for (Scalar scalar : Scalar.values()) {
-          if (scalar.fixedLengthBytes() != CqlType.VARIABLE_LENGTH
-              && marshalName(scalar).equals(matcher.group(1))) {
-            return new VectorType(scalar, Integer.parseInt(matcher.group(2)));
-          }
-        }
-      }
-      if (className.equals("org.apache.cassandra.db.marshal.DurationType")) {
-        return Scalar.DURATION; // as Cassandra sends it in version 4 of the protocol
-      }
-      throw new InvalidTypeException("Unknown custom type " + className);
     }
 
     private int unsignedShort() {

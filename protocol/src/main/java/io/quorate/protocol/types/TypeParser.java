@@ -71,6 +71,9 @@ public final class TypeParser {
 
   private CqlType type(boolean insideFrozen) {
     skipBlanks();
+    if (accept('\'')) {
+      return className();
+    }
     boolean quoted = peek() == '"';
     String word = word();
     String name = quoted ? word : word.toLowerCase(Locale.ROOT);
@@ -114,6 +117,16 @@ public final class TypeParser {
     };
   }
 
+  /** Parses the rest of the name of a scalar's class in Cassandra: {@code 'Int32Type'}. */
+  private CqlType className() {
+    int end = text.indexOf('\'', position);
+    if (end < 0 || !(ClassNames.parse(text.substring(position, end)) instanceof Scalar scalar)) {
+      throw unexpected();
+    }
+    position = end + 1;
+    return scalar;
+  }
+
   private CqlType frozen() {
     expect('<');
     CqlType type = type(true);
@@ -147,14 +160,15 @@ public final class TypeParser {
     CqlType element = type(true);
     expect(',');
     skipBlanks();
+    int sign = accept('-') ? -1 : 1;
     int start = position;
     while (position < text.length() && Character.isDigit(text.charAt(position))) {
       position++;
     }
-    if (start == position || position - start > 6) {
+    if (start == position || position - start > 9) {
       throw unexpected();
     }
-    int dimension = Integer.parseInt(text, start, position, 10);
+    int dimension = sign * Integer.parseInt(text, start, position, 10);
     expect('>');
     return new VectorType(element, dimension);
   }
@@ -190,7 +204,7 @@ public final class TypeParser {
   }
 
   private static void refuseDurations(CqlType element, String where, CqlType collection) {
-    if (element.mentions(Scalar.DURATION)) {
+    if (element == Scalar.DURATION) {
       throw new InvalidTypeException("Durations are not allowed " + where + ": " + collection);
     }
   }

@@ -7,7 +7,9 @@ import io.quorate.protocol.types.CqlType.SetType;
 import io.quorate.protocol.types.CqlType.TupleType;
 import io.quorate.protocol.types.CqlType.UserType;
 import io.quorate.protocol.types.CqlType.VectorType;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 
 /** Checks that bytes are a valid value of a type. Every value from a client is checked here. */
 public final class ValueCheck {
@@ -23,11 +25,11 @@ public final class ValueCheck {
   public static void check(CqlType type, byte[] bytes, int offset, int length) {
     switch (type.kind()) {
       case SCALAR -> scalar((Scalar) type, bytes, offset, length);
-      case LIST -> collection(((ListType) type).element(), "list", bytes, offset, length);
-      case SET -> collection(((SetType) type).element(), "set", bytes, offset, length);
+      case LIST -> collection(type, ((ListType) type).element(), bytes, offset, length);
+      case SET -> collection(type, ((SetType) type).element(), bytes, offset, length);
       case MAP -> map((MapType) type, bytes, offset, length);
       case TUPLE -> fields(((TupleType) type).fieldTypes(), "tuple", bytes, offset, length);
-      case USER -> fields(((UserType) type).fieldTypes(), "user type", bytes, offset, length);
+      case USER -> fields(((UserType) type).fieldTypes(), "UDT", bytes, offset, length);
       case VECTOR -> vector((VectorType) type, bytes, offset, length);
     }
   }
@@ -43,13 +45,20 @@ public final class ValueCheck {
       case BIGINT, COUNTER -> expect(length == 8, "Expected 8 or 0 byte long (%d)", length);
       case BOOLEAN -> expect(length == 1, "Expected 1 or 0 byte value (%d)", length);
       case DATE -> expect(length == 4, "Expected 4 byte long for date (%d)", length);
-      case DECIMAL ->
-          expect(length > 4, "Expected 0 or at least 5 bytes for a decimal (%d)", length);
+      case DECIMAL -> {
+        expect(length >= 4, "Expected 0 or at least 4 bytes (%d)", length);
+        expect(length > 4, "Expected digits after the scale of a decimal (%d)", length);
+      }
       case DOUBLE -> expect(length == 8, "Expected 8 or 0 byte value for a double (%d)", length);
       case DURATION -> Durations.decode(bytes, offset, length);
       case FLOAT -> expect(length == 4, "Expected 4 or 0 byte value for a float (%d)", length);
-      case INET ->
-          expect(length == 4 || length == 16, "Expected 4 or 16 byte inetaddress; got %d", length);
+      case INET -> {
+        if (length != 4 && length != 16) {
+          throw new InvalidValueException(
+              "Expected 4 or 16 byte inetaddress; got "
+                  + HexFormat.of().formatHex(bytes, offset, offset + Math.min(length, 100)));
+        }
+      }
       case INT -> expect(length == 4, "Expected 4 or 0 byte int (%d)", length);
       case SMALLINT -> expect(length == 2, "Expected 2 bytes for a smallint (%d)", length);
       case TIME -> {
@@ -125,27 +134,27 @@ public final class ValueCheck {
   }
 
   private static void collection(
-      CqlType element, String what, byte[] bytes, int offset, int length) {
-    ElementCursor cursor = ElementCursor.ofCollection(bytes, offset, length, 1);
+      CqlType type, CqlType element, byte[] bytes, int offset, int length) {
+    ElementCursor cursor = ElementCursor.of(type, bytes, offset, length);
     while (cursor.next()) {
-      element(element, what, cursor);
+      element(element, cursor);
     }
-    expectEnd(cursor, what);
+    expectEnd(cursor, type);
   }
 
   private static void map(MapType type, byte[] bytes, int offset, int length) {
-    ElementCursor cursor = ElementCursor.ofCollection(bytes, offset, length, 2);
+    ElementCursor cursor = ElementCursor.of(type, bytes, offset, length);
     while (cursor.next()) {
-      element(type.key(), "map", cursor);
+      element(type.key(), cursor);
       cursor.next();
-      element(type.value(), "map", cursor);
+      element(type.value(), cursor);
     }
-    expectEnd(cursor, "map");
+    expectEnd(cursor, type);
   }
 
-  private static void element(CqlType type, String what, ElementCursor cursor) {
+  private static void element(CqlType type, ElementCursor cursor) {
     if (cursor.isNull()) {
-      throw new InvalidValueException("null is not supported inside collections: " + what);
+      throw new InvalidValueException("Null value read when not allowed");
     }
     check(type, cursor.bytes(), cursor.offset(), cursor.length());
   }
@@ -159,33 +168,28 @@ public final class ValueCheck {
       }
     }
     if (!cursor.isAtEnd()) {
-      throw new InvalidValueException(
-          "Invalid remaining data after end of "
-              + what
-              + " value: expected "
-              + types.size()
-              + " fields");
+      throw new InvalidValueException("Invalid remaining data after end of " + what + " value");
     }
   }
 
   private static void vector(VectorType type, byte[] bytes, int offset, int length) {
-    int size = type.element().fixedLengthBytes();
-    if (length != type.fixedLengthBytes()) {
-      throw new InvalidValueException(
-          "Invalid vector literal of type "
-              + type
-              + "; expected "
-              + type.dimension()
-              + " elements, but given "
-              + length / size);
+    if (length == 0) {
+      throw new InvalidValueException("Invalid empty vector value");
     }
-    for (int i = 0; i < type.dimension(); i++) {
-      check(type.element(), bytes, offset + i * size, size);
+    ElementCursor cursor = ElementCursor.of(type, bytes, offset, length);
+    while (cursor.next()) {
+      check(type.element(), bytes, cursor.offset(), cursor.length());
+    }
+    int extra = offset + length - cursor.offset() - cursor.length();
+    if (extra > 0) {
+      throw new InvalidValueException(
+          "Unexpected " + extra + " extraneous bytes after " + type + " value");
     }
   }
 
-  private static void expectEnd(ElementCursor cursor, String what) {
+  private static void expectEnd(ElementCursor cursor, CqlType type) {
     if (!cursor.isAtEnd()) {
+      String what = type.kind().name().toLowerCase(Locale.ROOT);
       throw new InvalidValueException("Unexpected extraneous bytes after " + what + " value");
     }
   }

@@ -6,15 +6,19 @@
  * <ul>
  *   <li>{@link io.quorate.protocol.types.CqlType}: the types. {@link
  *       io.quorate.protocol.types.TypeParser} parses their CQL text, and {@link
- *       io.quorate.protocol.types.TypeCode} encodes them in messages.
+ *       io.quorate.protocol.types.TypeCode} encodes them in messages, vectors by their {@code
+ *       ClassNames}.
+ *   <li>{@link io.quorate.protocol.types.ElementCursor}, {@link io.quorate.protocol.types.Parts}:
+ *       the elements and fields of values.
  *   <li>{@link io.quorate.protocol.types.ValueCheck}: checks that bytes are a valid value of a
  *       type.
  *   <li>{@link io.quorate.protocol.types.ByteComparable}: an encoding whose unsigned byte order is
  *       the order of the type. Clustering keys and collection paths use it.
  *   <li>{@link io.quorate.protocol.types.RowKey}: the encoding of clustering columns as a row key.
  *   <li>{@link io.quorate.protocol.types.JavaValues}: converts values to Java objects and back.
- *   <li>{@link io.quorate.protocol.types.Literals}: parses scalar values. {@link
- *       io.quorate.protocol.types.ValueFormat}: formats values as CQL or JSON.
+ *   <li>{@link io.quorate.protocol.types.Literals}: parses scalar values, with {@code TimeLiterals}
+ *       and {@code Durations}. {@link io.quorate.protocol.types.ValueFormat}: formats values as CQL
+ *       or JSON.
  * </ul>
  *
  * <p>Bytes are passed as {@code (array, offset, length)}. All classes are stateless and safe for

@@ -129,7 +129,9 @@ class ByteComparableTest {
         "frozen<map<text, frozen<list<int>>>>",
         "tuple<int, text, blob>",
         "frozen<list<tuple<varint, text>>>",
-        "vector<float, 3>"
+        "vector<float, 3>",
+        "vector<text, 2>",
+        "vector<vector<smallint, 2>, 2>"
       })
   void encodedValuesSurviveARoundTrip(String typeText) {
     CqlType type = TypeParser.parse(typeText, TypeParser.UserTypes.NONE);

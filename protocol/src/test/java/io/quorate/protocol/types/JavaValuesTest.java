@@ -78,6 +78,9 @@ class JavaValuesTest {
         "map<int, frozen<list<text>>>",
         "tuple<int, text>",
         "vector<double, 2>",
+        "vector<text, 3>",
+        "vector<vector<tinyint, 2>, 2>",
+        "vector<tuple<int, set<blob>>, 2>",
         "frozen<map<timeuuid, tuple<blob, boolean>>>"
       })
   void collectionsSurviveARoundTrip(String typeText) {
@@ -95,7 +98,7 @@ class JavaValuesTest {
   void damagedValuesAreRefusedOrDecoded() {
     CqlType type =
         TypeParser.parse(
-            "frozen<map<text, list<tuple<int, duration>>>>", TypeParser.UserTypes.NONE);
+            "frozen<map<vector<text, 2>, list<tuple<int, duration>>>>", TypeParser.UserTypes.NONE);
     Random random = new Random(SEED);
     RandomValues values = new RandomValues(SEED);
     for (int round = 0; round < 5_000; round++) {
@@ -195,11 +198,18 @@ class JavaValuesTest {
         new UserType("ks", "t", List.of("a", "b"), List.of(Scalar.INT, Scalar.TEXT), false);
     for (String text :
         List.of(
-            "int", "list<text>", "map<uuid, inet>", "vector<float, 7>", "vector<timeuuid, 2>")) {
+            "int",
+            "list<text>",
+            "map<uuid, inet>",
+            "vector<float, 7>",
+            "vector<timeuuid, 2>",
+            "vector<map<text, tuple<date, vector<varint, 1>>>, 2>")) {
       CqlType type = TypeParser.parse(text, TypeParser.UserTypes.NONE);
       assertThat(throughWire(type)).isEqualTo(type);
     }
     assertThat(throughWire(user)).isEqualTo(user);
+    CqlType vector = new CqlType.VectorType(user, 2);
+    assertThat(throughWire(vector)).isEqualTo(vector);
     for (Scalar scalar : Scalar.values()) {
       assertThat(throughWire(scalar)).isEqualTo(scalar);
     }

@@ -53,7 +53,8 @@ class TypeParserTest {
         "nothing | Unknown type nothing",
         "list<int | Invalid type at character 8 of list<int",
         "int> | Invalid type at character 3 of int>",
-        "vector<text, 3> | vectors of text are not supported yet",
+        "vector<text, 0> | vectors may only have positive dimensions; given 0",
+        "vector<vector<int, 99999>, 99999> | vectors may have at most 1048576 elements; given 9999800001",
       })
   void invalidTypesAreRefusedWithAReason(String text, String message) {
     assertThatThrownBy(() -> TypeParser.parse(text, TYPES))

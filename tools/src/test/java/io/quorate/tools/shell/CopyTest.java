@@ -109,15 +109,15 @@ class CopyTest {
             bo boolean, da date, de decimal, d double, du duration, f float, i inet, sm smallint,
             t time, ts timestamp, tu timeuuid, ti tinyint, u uuid, v varint, l list<text>,
             st set<int>, m map<text, frozen<list<int>>>, tp tuple<int, text>, ad frozen<address>,
-            vec vector<float, 2>, PRIMARY KEY (k, c));
+            vec vector<float, 2>, vt vector<text, 2>, PRIMARY KEY (k, c));
         INSERT INTO everything (k, c, s, a, b, bl, bo, da, de, d, du, f, i, sm, t, ts, tu, ti, u, v,
-            l, st, m, tp, ad, vec)
+            l, st, m, tp, ad, vec, vt)
         VALUES (1, 'a,"b"\\', 'two
         lines', 'x', -5, 0x00ff, true, '2026-12-01', 1.50, 1e300, 1mo2d3h, -0.5, '::1', 7,
             '10:00:00.000000001', '2026-12-01 10:00:00.123Z', 50554d6e-29bb-11e5-b345-feff819cdc9f,
             -1, 123e4567-e89b-12d3-a456-426614174000, 123456789012345678901234567890,
             ['it''s', '', '"'], {3, 1}, {'a: b': [1, 2], 'c': []}, (1, null),
-            {street: 'Elm, 5', zip: 1234}, [1.5, -2]);
+            {street: 'Elm, 5', zip: 1234}, [1.5, -2], ['a, b', '']);
         INSERT INTO everything (k, c, a, ts) VALUES (1, '', 'null', 9223372036854775807);
         INSERT INTO everything (k, c) VALUES (2, 'ä日😀');
         UPDATE everything SET s = 'without rows' WHERE k = 3;

@@ -1,4 +1,4 @@
-package io.quorate.cql;
+package io.quorate.cql.functions;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;

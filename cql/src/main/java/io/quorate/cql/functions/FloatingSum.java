@@ -1,4 +1,4 @@
-package io.quorate.cql;
+package io.quorate.cql.functions;
 
 /**
  * The sum and the average of floating-point numbers. Uses Kahan's summation, as Cassandra does, so

@@ -1,4 +1,4 @@
-package io.quorate.cql;
+package io.quorate.cql.functions;
 
 import io.quorate.environment.Clock;
 import io.quorate.environment.Randomness;
@@ -50,7 +50,7 @@ public final class TimeUuids {
    * @param micros time since 1970
    * @param number not negative
    */
-  static UUID at(long micros, int number) {
+  public static UUID at(long micros, int number) {
     // The bytes are compared as signed ones, so seven bits of each are in order.
     long low = LOWEST;
     for (int digit = 0; digit < 5; digit++) {
@@ -67,7 +67,8 @@ public final class TimeUuids {
     return TimeUuid.of((millis + 1) * STEPS_PER_MILLI - 1 + EPOCH_STEPS, HIGHEST);
   }
 
-  static long millis(UUID timeUuid) {
+  /** Returns the time of a version 1 UUID in milliseconds since 1970. */
+  public static long millis(UUID timeUuid) {
     return Math.floorDiv(timeUuid.timestamp() - EPOCH_STEPS, STEPS_PER_MILLI);
   }
 }

@@ -1,4 +1,4 @@
-package io.quorate.cql;
+package io.quorate.cql.functions;
 
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.CqlType.ListType;
@@ -10,11 +10,13 @@ import io.quorate.protocol.types.CqlType.UserType;
 import io.quorate.protocol.types.CqlType.VectorType;
 import io.quorate.protocol.types.InvalidValueException;
 import io.quorate.protocol.types.Literals;
+import io.quorate.protocol.types.Parts;
 import io.quorate.protocol.types.ValueCheck;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * accepts its value within a JSON string. All methods throw {@link InvalidValueException} if the
  * JSON does not fit the type. Used for one document.
  */
-final class JsonDecoder {
+public final class JsonDecoder {
   private static final int MAX_SHOWN_CHARACTERS = 200;
 
   /** Limits the work for user types, whose omitted fields take no space in the JSON. */
@@ -31,12 +33,12 @@ final class JsonDecoder {
   private final JsonReader reader = new JsonReader();
   private int fields;
 
-  @Nullable Object parse(String text) {
+  public @Nullable Object parse(String text) {
     return reader.parse(text);
   }
 
   /** Returns the name of a column or field. It is in lower case unless it has double quotes. */
-  static String name(String member) {
+  public static String name(String member) {
     boolean isQuoted = member.length() > 1 && member.startsWith("\"") && member.endsWith("\"");
     return isQuoted ? member.substring(1, member.length() - 1) : member.toLowerCase(Locale.ROOT);
   }
@@ -46,7 +48,7 @@ final class JsonDecoder {
    *
    * @param json a result of {@link #parse}, or a part of it
    */
-  byte @Nullable [] decode(CqlType type, @Nullable Object json) {
+  public byte @Nullable [] decode(CqlType type, @Nullable Object json) {
     if (json == null) {
       return null;
     }
@@ -65,17 +67,27 @@ final class JsonDecoder {
           case UserType user -> fields(user, object(value));
           case Scalar scalar -> throw new IllegalStateException("a scalar has no parts");
         };
-    byte[] encoded = Expression.Composite.encode(type, parts);
+    byte[] encoded = Parts.join(type, parts);
     ValueCheck.check(type, encoded, 0, encoded.length);
     return encoded;
   }
 
   private static byte[] scalar(Scalar type, Object json) {
-    if (!(json instanceof String) && !accepts(type, json)) {
+    boolean isExact = type == Scalar.VARINT || type == Scalar.DECIMAL;
+    if (!(json instanceof String) && !isExact && !accepts(type, json)) {
       throw unexpected(expected(type), json);
     }
-    String text = json.toString();
-    return text.isEmpty() && type.isNumeric() ? new byte[0] : Literals.parse(type, text);
+    try {
+      return Literals.parse(type, json.toString());
+    } catch (InvalidValueException e) {
+      String start = "Value '" + shown(json) + "' is not a valid ";
+      if (type == Scalar.BLOB) {
+        throw new InvalidValueException(start + "blob representation: " + e.getMessage(), e);
+      }
+      throw isExact
+          ? new InvalidValueException(start + "representation of a " + type + " value", e)
+          : e;
+    }
   }
 
   /** Returns whether a type accepts a JSON value that is not a string. */
@@ -178,7 +190,7 @@ final class JsonDecoder {
   }
 
   /** Returns the members of a JSON object. Their names are strings. */
-  static Map<?, ?> object(@Nullable Object json) {
+  public static Map<?, ?> object(@Nullable Object json) {
     if (json instanceof Map<?, ?> object) {
       return object;
     }
@@ -198,7 +210,7 @@ final class JsonDecoder {
   }
 
   /** Returns the start of a value, for an error message. */
-  static String shown(@Nullable Object json) {
+  public static String shown(@Nullable Object json) {
     String text = String.valueOf(json);
     return text.length() <= MAX_SHOWN_CHARACTERS
         ? text

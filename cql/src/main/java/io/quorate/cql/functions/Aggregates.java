@@ -1,0 +1,147 @@
+package io.quorate.cql.functions;
+
+import io.quorate.protocol.types.BigEndian;
+import io.quorate.protocol.types.ByteComparable;
+import io.quorate.protocol.types.CqlType;
+import io.quorate.protocol.types.CqlType.Scalar;
+import io.quorate.protocol.types.ExactNumbers;
+import io.quorate.protocol.types.JavaValues;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The aggregate functions. All but {@code count(*)} skip null values. */
+final class Aggregates {
+  private Aggregates() {}
+
+  static List<AggregateFunction> all() {
+    List<AggregateFunction> all = new ArrayList<>();
+    all.add(
+        new AggregateFunction(
+            Functions.COUNT_ROWS, List.of(), Scalar.BIGINT, () -> new Count(true)));
+    all.add(
+        new AggregateFunction(
+            "count", List.of(Scalar.BLOB), Scalar.BIGINT, () -> new Count(false)));
+    for (Scalar type : Arithmetic.NUMBERS) {
+      all.add(of("sum", type));
+      all.add(of("avg", type));
+    }
+    return all;
+  }
+
+  static List<Template> templates() {
+    return Stream.of("min", "max")
+        .map(name ->
+            new Template(name, List.of("any"), call -> of(name, call.type(0, call.receiver()))))
+        .toList();
+  }
+
+  /**
+   * Returns {@code min} or {@code max} for any type, or {@code sum} or {@code avg} for a number.
+   */
+  static AggregateFunction of(String name, CqlType type) {
+    Supplier<Accumulator> accumulator =
+        switch (name) {
+          case "min" -> () -> new Extreme(type, -1);
+          case "max" -> () -> new Extreme(type, 1);
+          default -> () -> new Sum((Scalar) type, name.equals("avg"));
+        };
+    return new AggregateFunction(name, List.of(type), type, accumulator);
+  }
+
+  private static final class Count implements Accumulator {
+    private final boolean countsNull;
+    private long count;
+
+    Count(boolean countsNull) {
+      this.countsNull = countsNull;
+    }
+
+    @Override
+    public void add(byte @Nullable [] value) {
+      count += countsNull || value != null ? 1 : 0;
+    }
+
+    @Override
+    public byte[] result() {
+      return BigEndian.ofLong(count);
+    }
+  }
+
+  private static final class Extreme implements Accumulator {
+    private final CqlType type;
+
+    /** 1 for the greatest value, -1 for the smallest. */
+    private final int sign;
+
+    private byte @Nullable [] extreme;
+
+    Extreme(CqlType type, int sign) {
+      this.type = type;
+      this.sign = sign;
+    }
+
+    @Override
+    public void add(byte @Nullable [] value) {
+      if (value != null
+          && (extreme == null || sign * ByteComparable.compare(type, value, extreme) > 0)) {
+        extreme = value;
+      }
+    }
+
+    @Override
+    public byte @Nullable [] result() {
+      return extreme;
+    }
+  }
+
+  private static final class Sum implements Accumulator {
+    private final Scalar type;
+    private final boolean isAverage;
+    private final boolean isInexact;
+    private final FloatingSum inexact = new FloatingSum();
+    private BigDecimal exact = BigDecimal.ZERO;
+    private long count;
+
+    Sum(Scalar type, boolean isAverage) {
+      this.type = type;
+      this.isAverage = isAverage;
+      this.isInexact = type == Scalar.DOUBLE || type == Scalar.FLOAT;
+    }
+
+    @Override
+    public void add(byte @Nullable [] value) {
+      if (JavaValues.decode(type, value) instanceof Number number) {
+        count++;
+        if (isInexact) {
+          inexact.add(number.doubleValue());
+        } else {
+          exact = ExactNumbers.sum(exact, Casts.decimal(number));
+        }
+      }
+    }
+
+    @Override
+    public byte[] result() {
+      return JavaValues.encode(
+          type, Casts.number(isAverage && count > 0 ? average() : sum(), type));
+    }
+
+    private Number sum() {
+      return isInexact ? (Number) inexact.sum() : exact;
+    }
+
+    /** Integers are rounded towards zero. Decimals keep the scale of their sum. */
+    private Number average() {
+      if (isInexact) {
+        return inexact.average(count);
+      }
+      RoundingMode rounding = type == Scalar.DECIMAL ? RoundingMode.HALF_EVEN : RoundingMode.DOWN;
+      return exact.divide(BigDecimal.valueOf(count), rounding);
+    }
+  }
+}
