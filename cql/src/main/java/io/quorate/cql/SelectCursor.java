@@ -101,7 +101,7 @@ abstract class SelectCursor {
    * Adds the rows of a partition to the page.
    *
    * @param reached the row at which the read was cut off, so that more rows may follow; null if the
-   *     partition was read to its end
+   *     partition was read to its end; empty if the next piece was read already
    * @param isLimited whether the replicas applied the limit per partition
    */
   final void addPartition(
@@ -221,7 +221,7 @@ abstract class SelectCursor {
 
   /** Records the position for the next read if the partition may have more rows. */
   private void endPartition(byte @Nullable [] reached, boolean isLimited) {
-    if (reached != null && !budget.isPageFull()) {
+    if (reached != null && reached.length > 0 && !budget.isPageFull()) {
       resumeAfter = reached;
     }
     // Hidden rows were counted towards the limit, so visible rows may be missing.

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -42,6 +43,18 @@ class GroupsTest {
         }
       }
     }
+  }
+
+  /** The next page began at the start of the partition, so groups were returned twice. */
+  @Test
+  void aPageEndsBetweenTwoPiecesOfAPartition() {
+    cql.coordinator.rowsPerPiece = 2;
+    cql.run("CREATE TABLE g (k int, c int, d int, PRIMARY KEY (k, c, d))");
+    for (int d = 0; d < 6; d++) {
+      cql.execute("INSERT INTO g (k, c, d) VALUES (0, ?, ?)", d / 2, d);
+    }
+    assertThat(cql.pages("SELECT c, count(*) FROM g GROUP BY k, c LIMIT 4", 2))
+        .containsExactly("0 2", "1 2", "2 2");
   }
 
   private static List<String> counted(List<String> keys) {
