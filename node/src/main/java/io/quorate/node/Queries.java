@@ -59,6 +59,10 @@ final class Queries {
     this.audit = audit;
   }
 
+  QueryProcessor processor() {
+    return processor;
+  }
+
   /**
    * Returns the admission for a new connection.
    *

@@ -3,6 +3,7 @@ package io.quorate.node;
 import io.quorate.coordinator.RingCoordinator;
 import io.quorate.coordinator.metadata.ClusterMetadata;
 import io.quorate.coordinator.metadata.NodeInfo;
+import io.quorate.cql.QueryProcessor;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
@@ -615,6 +616,11 @@ public final class RunningNode {
   /** Returns the coordinator of this node's requests. */
   public RingCoordinator coordinator() {
     return parts.coordinator();
+  }
+
+  /** Returns the processor of CQL requests, for simulated clients, which have no connection. */
+  public QueryProcessor queryProcessor() {
+    return parts.queries().processor();
   }
 
   /** Records that the other replicas may lack rows that were imported here. */

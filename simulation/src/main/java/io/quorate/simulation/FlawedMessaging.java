@@ -29,6 +29,7 @@ final class FlawedMessaging implements Messaging {
   private static final int CLOCK = 21;
   private static final int MUTATION = 1;
   private static final int READ_RANGE = 4;
+  private static final int HINT = 8;
   private static final int ID_AT = 2;
   private static final int EPOCH_AT = 10;
   private static final int REQUEST_HEADER_BYTES = 22;
@@ -81,6 +82,10 @@ final class FlawedMessaging implements Messaging {
   /** Returns whether a message is a write to a replica. */
   static boolean isMutation(ByteBuf message) {
     return message.getByte(0) == REQUEST && message.getByte(1) == MUTATION;
+  }
+
+  static boolean isHint(ByteBuf message) {
+    return message.getByte(0) == REQUEST && message.getByte(1) == HINT;
   }
 
   private @Nullable ClusterMetadata metadata() {

@@ -19,6 +19,9 @@
  *   <li>{@link io.quorate.simulation.DeletesSimulation}: a run with nodes that are away for long.
  *       Deleted rows must not come back ({@code DeletedRows}, {@code SmallRows}), also after
  *       imports ({@code SnapshotImports}).
+ *   <li>{@link io.quorate.simulation.QueriesSimulation}: a run with queries by indexes, in groups
+ *       and as JSON. {@code QueryClients} send each {@code RandomQuery} through a {@code
+ *       CqlClient}, and compare the answer with a full scan of a {@code TableModel}.
  *   <li>{@link io.quorate.simulation.AbsenceLab}: shows this on two tables, one of which purges
  *       tombstones by age.
  *   <li>{@link io.quorate.simulation.Lab}: compares the consistency levels and the metadata ring in

@@ -7,6 +7,7 @@ import io.quorate.simulation.ClusterSimulation;
 import io.quorate.simulation.ClusterSimulation.Options;
 import io.quorate.simulation.DeletesSimulation;
 import io.quorate.simulation.ElleHistory;
+import io.quorate.simulation.QueriesSimulation;
 import io.quorate.simulation.ShapeSimulation;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -52,7 +53,8 @@ public final class SimCommand implements Callable<Integer> {
   private enum Scenario {
     CHANGING,
     STEADY,
-    DELETES
+    DELETES,
+    QUERIES
   }
 
   @Option(
@@ -78,7 +80,8 @@ public final class SimCommand implements Callable<Integer> {
       names = "--scenario",
       description = {
         "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}): nodes join and leave; the same"
-            + " three stay; or rows are deleted while nodes are away"
+            + " three stay; rows are deleted while nodes are away; or clients read by indexes,"
+            + " in groups and as JSON"
       })
   private Scenario scenario = Scenario.CHANGING;
 
@@ -146,6 +149,7 @@ public final class SimCommand implements Callable<Integer> {
       case CHANGING -> changing(each);
       case STEADY -> steady(each);
       case DELETES -> deletes(each);
+      case QUERIES -> queries(each);
     };
   }
 
@@ -207,6 +211,13 @@ public final class SimCommand implements Callable<Integer> {
     figures.put("ownership_changes", verdict.moves());
     figures.put("imports", verdict.imports());
     figures.put("equal_after_ms", verdict.equalAfterMillis());
+    return new Shown(seed, verdict.violations(), figures, verdict.story());
+  }
+
+  private static Shown queries(long seed) {
+    QueriesSimulation.Verdict verdict = QueriesSimulation.run(seed, QueriesSimulation.Control.NONE);
+    Map<String, Object> figures = new LinkedHashMap<>(verdict.figures());
+    figures.put("trace", hex(verdict.traceHash()));
     return new Shown(seed, verdict.violations(), figures, verdict.story());
   }
 

@@ -1,0 +1,266 @@
+package io.quorate.simulation;
+
+import io.quorate.environment.Randomness;
+import io.quorate.simulation.TableModel.Row;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A random SELECT of the table of {@link TableModel}. It computes its answer from a full scan. */
+final class RandomQuery {
+  private static final int NO_LIMIT = Integer.MAX_VALUE;
+  private static final Pattern NUMBER = Pattern.compile("\\d+");
+
+  private final Shape shape;
+  private final List<Condition> conditions = new ArrayList<>();
+  private final int partitionLimit;
+  private final int limit;
+  private final boolean allowsFiltering;
+
+  /** The indexes that the table can have, with the end of their CREATE statements. */
+  enum Index {
+    V("(v) USING 'sai'"),
+    W("(w) USING 'org.apache.cassandra.index.sasi.SASIIndex'"),
+    S("(s)"),
+    D("(d) USING 'sai'"),
+    TAGS("(tags)"),
+    M_KEYS("(KEYS(m)) USING 'sai'"),
+    M_VALUES("(VALUES(m)) USING 'sai'"),
+    M_ENTRIES("(ENTRIES(m))");
+
+    private final String definition;
+
+    Index(String definition) {
+      this.definition = definition;
+    }
+
+    String creation() {
+      String kind = this == W ? "CUSTOM INDEX" : "INDEX";
+      return "CREATE %s IF NOT EXISTS by_%s ON %s %s"
+          .formatted(kind, this, TableModel.TABLE, definition);
+    }
+
+    String removal() {
+      return "DROP INDEX IF EXISTS %s.by_%s".formatted(TableModel.KEYSPACE, this);
+    }
+  }
+
+  /** The kinds of results. The first value of each is the partition key. */
+  enum Shape {
+    ROWS("k, c, d, s, v, w, tags, m", ""),
+    /** The columns of the conditions are not selected. */
+    KEYS("k, c", ""),
+    JSON("JSON k, c, d, s, v, w, tags, m", ""),
+    GROUPS_BY_PARTITION("k, c, count(*), sum(v), max(w)", " GROUP BY k"),
+    GROUPS_BY_CLUSTERING("k, c, count(*), sum(v), max(w)", " GROUP BY k, c");
+
+    private final String selection;
+    private final String grouping;
+
+    Shape(String selection, String grouping) {
+      this.selection = selection;
+      this.grouping = grouping;
+    }
+  }
+
+  /**
+   * A relation of the WHERE clause.
+   *
+   * @param index the index that can find its rows; null for a restriction of the partition key
+   */
+  private record Condition(String cql, @Nullable Index index, Predicate<Row> test) {}
+
+  /**
+   * @param indexes the indexes that probably exist, oldest first. If one of them is enough for the
+   *     query, it has no ALLOW FILTERING, so that an answer is known to come from the index
+   */
+  RandomQuery(Randomness random, SequencedSet<Index> indexes) {
+    shape = any(List.of(Shape.values()), random);
+    List<Index> columns = new ArrayList<>(List.of(Index.values()));
+    for (int count = any(List.of(0, 1, 1, 1, 2), random); count > 0; count--) {
+      // The newest index is preferred, because it may still be built.
+      boolean takesNewest = conditions.isEmpty() && !indexes.isEmpty() && random.nextInt(2) == 0;
+      Index index = takesNewest ? indexes.getLast() : any(columns, random);
+      columns.remove(index);
+      conditions.add(condition(index, indexes.contains(index), random));
+    }
+    allowsFiltering =
+        conditions.size() > 1
+            || conditions.stream().anyMatch(condition -> !indexes.contains(condition.index()));
+    int k = random.nextInt(TableModel.PARTITIONS);
+    long token = TableModel.token(k);
+    switch (random.nextInt(8)) {
+      case 0 -> restrictKey("k = " + k, row -> row.k() == k);
+      case 1 -> restrictKey("token(k) > " + token, row -> TableModel.token(row.k()) > token);
+      case 2 -> restrictKey("token(k) <= " + token, row -> TableModel.token(row.k()) <= token);
+      default -> {}
+    }
+    partitionLimit = random.nextInt(5) == 0 ? 1 + random.nextInt(2) : NO_LIMIT;
+    limit = random.nextInt(3) == 0 ? 1 + random.nextInt(8) : NO_LIMIT;
+  }
+
+  static <T> T any(List<T> choices, Randomness random) {
+    return choices.get(random.nextInt(choices.size()));
+  }
+
+  private void restrictKey(String cql, Predicate<Row> test) {
+    conditions.add(new Condition(cql, null, test));
+  }
+
+  private static Condition condition(Index index, boolean exists, Randomness random) {
+    Integer x = random.nextInt(TableModel.VALUES);
+    Integer y = random.nextInt(TableModel.VALUES);
+    String word = TableModel.WORDS.get(x);
+    return switch (index) {
+      case V ->
+          switch (y) {
+            case 0 -> new Condition("v = " + x, index, row -> x.equals(row.v()));
+            case 1 -> new Condition("v >= " + x, index, row -> row.v() != null && row.v() >= x);
+            default -> new Condition("v < " + x, index, row -> row.v() != null && row.v() < x);
+          };
+      case W ->
+          y == 0 || !exists
+              ? new Condition("w = '" + word + "'", index, row -> word.equals(row.w()))
+              : new Condition(
+                  "w LIKE '" + word + "%'",
+                  index,
+                  row -> row.w() != null && row.w().startsWith(word));
+      case S -> new Condition("s = " + x, index, row -> x.equals(row.s()));
+      case D -> new Condition("d = " + x, index, row -> x.equals(row.d()));
+      case TAGS -> new Condition("tags CONTAINS " + x, index, row -> row.tags().contains(x));
+      case M_KEYS -> new Condition("m CONTAINS KEY " + x, index, row -> row.m().containsKey(x));
+      case M_VALUES -> new Condition("m CONTAINS " + x, index, row -> row.m().containsValue(x));
+      case M_ENTRIES ->
+          new Condition("m[" + x + "] = " + y, index, row -> y.equals(row.m().get(x)));
+    };
+  }
+
+  Shape shape() {
+    return shape;
+  }
+
+  /** Returns whether the query is refused without an index. */
+  boolean needsIndex() {
+    return conditions.stream()
+        .anyMatch(condition ->
+            (condition.index() != null && !allowsFiltering) || condition.cql().contains(" LIKE "));
+  }
+
+  String cql() {
+    String where = conditions.stream().map(Condition::cql).collect(Collectors.joining(" AND "));
+    return ("SELECT " + shape.selection + " FROM " + TableModel.TABLE)
+        + (where.isEmpty() ? "" : " WHERE " + where)
+        + shape.grouping
+        + (partitionLimit == NO_LIMIT ? "" : " PER PARTITION LIMIT " + partitionLimit)
+        + (limit == NO_LIMIT ? "" : " LIMIT " + limit)
+        + (allowsFiltering ? " ALLOW FILTERING" : "");
+  }
+
+  /**
+   * Compares an answer with a full scan. Returns null if it is right, and otherwise the difference.
+   *
+   * @param changing partitions that were written during the query. They may have any rows
+   */
+  @Nullable String mistake(List<String> answer, List<Row> scan, Set<Integer> changing) {
+    List<String> found = outside(changing, answer);
+    List<String> expected =
+        withoutLimit(scan.stream().filter(row -> !changing.contains(row.k())).toList());
+    if (answer.size() == limit) {
+      // The rows of changing partitions count towards the limit.
+      expected = expected.subList(0, Math.min(found.size(), expected.size()));
+    }
+    return found.equals(expected) && answer.size() <= limit
+        ? null
+        : "returned " + found + " instead of " + expected + ", apart from partitions " + changing;
+  }
+
+  /** Returns the rows of an answer that are not in some partitions. */
+  static List<String> outside(Set<Integer> partitions, List<String> answer) {
+    return answer.stream().filter(line -> !partitions.contains(key(line))).toList();
+  }
+
+  private static int key(String line) {
+    return Integer.parseInt(NUMBER.matcher(line).results().findFirst().orElseThrow().group());
+  }
+
+  private List<String> withoutLimit(List<Row> scan) {
+    Map<String, List<Row>> groups = new LinkedHashMap<>();
+    for (Row row : scan) {
+      if (conditions.stream().allMatch(condition -> condition.test().test(row))) {
+        groups.computeIfAbsent(group(row), group -> new ArrayList<>()).add(row);
+      }
+    }
+    Map<Integer, Integer> counts = new HashMap<>();
+    List<String> lines = new ArrayList<>();
+    for (List<Row> group : groups.values()) {
+      if (counts.merge(group.getFirst().k(), 1, Integer::sum) <= partitionLimit) {
+        lines.add(line(group));
+      }
+    }
+    return lines;
+  }
+
+  /** Returns the key of a row's group. Without GROUP BY, each row is a group. */
+  private String group(Row row) {
+    return switch (shape) {
+      case ROWS, KEYS, JSON -> join(row.k(), row.c(), row.d());
+      case GROUPS_BY_PARTITION -> join(row.k());
+      case GROUPS_BY_CLUSTERING -> join(row.k(), row.c());
+    };
+  }
+
+  private String line(List<Row> group) {
+    Row row = group.getFirst();
+    return switch (shape) {
+      case ROWS ->
+          join(
+              row.k(),
+              row.c(),
+              row.d(),
+              row.s(),
+              row.v(),
+              row.w(),
+              row.tags().isEmpty() ? null : row.tags(),
+              row.m().isEmpty() ? null : row.m());
+      case KEYS -> join(row.k(), row.c());
+      case JSON -> json(row);
+      case GROUPS_BY_PARTITION, GROUPS_BY_CLUSTERING ->
+          join(
+              row.k(),
+              row.c(),
+              group.size(),
+              group.stream().mapToInt(each -> Objects.requireNonNullElse(each.v(), 0)).sum(),
+              group.stream()
+                  .flatMap(each -> Stream.ofNullable(each.w()))
+                  .max(String::compareTo)
+                  .orElse(null));
+    };
+  }
+
+  private static String join(@Nullable Object... values) {
+    return Stream.of(values).map(String::valueOf).collect(Collectors.joining(" | "));
+  }
+
+  private static String json(Row row) {
+    return "{\"k\": %s, \"c\": %s, \"d\": %s, \"s\": %s, \"v\": %s, \"w\": %s, \"tags\": %s, \"m\": %s}"
+        .formatted(
+            row.k(),
+            row.c(),
+            row.d(),
+            row.s(),
+            row.v(),
+            row.w() == null ? null : '"' + row.w() + '"',
+            row.tags().isEmpty() ? null : row.tags(),
+            row.m().isEmpty() ? null : row.m().toString().replaceAll("(\\d+)=", "\"$1\": "));
+  }
+}
