@@ -572,3 +572,26 @@ SELECT k FROM c WHERE l CONTAINS ? AND m CONTAINS KEY ? AND m[?] = ? AND k CONTA
 -> result k set<int>
 DELETE FROM c WHERE k = {2} AND m['a'] = 1
 -> INVALID Non PRIMARY KEY columns found in where clause: m 
+
+// Tuples that are unset.
+SELECT a FROM t WHERE k = 0 AND (a) = ?
+-- with unset
+-> INVALID Invalid unset value for tuple (a)
+SELECT a FROM t WHERE k = 0 AND (a, b) > ?
+-- with unset
+-> INVALID Invalid unset value for tuple (a,b)
+SELECT a FROM t WHERE k = 0 AND (a, b) IN ?
+-- with unset
+-> INVALID Invalid unset value for in(a,b)
+SELECT a FROM t WHERE k = 0 AND (a, b) IN ?
+-- with null
+-> INVALID Invalid null value for IN restriction
+SELECT a FROM t WHERE k = 0 AND (a, b) IN (?, ?)
+-- with (1, 1), unset
+-> INVALID Invalid unset value for tuple (a,b)
+SELECT a FROM t WHERE k = 0 AND (a, b) = (?, ?)
+-- with 1, unset
+-> INVALID Invalid unset value for tuple field number 1
+SELECT a FROM t WHERE k = 0 AND (a) > (?)
+-- with unset
+-> INVALID Invalid unset value for tuple field number 0

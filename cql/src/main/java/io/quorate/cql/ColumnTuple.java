@@ -28,7 +28,10 @@ record ColumnTuple(List<ColumnSpec> columns, ExpressionBuilder expressions) {
     if (!relation.operator().takesList()) {
       return one(relation.value());
     }
-    Expression tuples = build(relation.value(), "in" + name(), new ListType(type(), true));
+    Expression tuples =
+        build(relation.value(), "in" + name(), new ListType(type(), true))
+            .refusing(
+                "Invalid null value for IN restriction", "Invalid unset value for in" + name());
     if (columns.size() > 1) {
       return new Values.Listed(name(), type(), tuples);
     }
@@ -49,13 +52,17 @@ record ColumnTuple(List<ColumnSpec> columns, ExpressionBuilder expressions) {
       }
       List<Expression> fields = new ArrayList<>();
       for (int i = 0; i < columns.size(); i++) {
-        fields.add(expressions.build(tuple.elements().get(i), columns.get(i)));
+        fields.add(
+            expressions
+                .build(tuple.elements().get(i), columns.get(i))
+                .refusing(null, "Invalid unset value for tuple field number " + i));
       }
       return columns.size() == 1
           ? new Values.One(columns.getFirst().name(), fields.getFirst())
           : new Values.One(name(), expressions.composite(type(), fields));
     }
-    Expression tuple = build(term, name(), type());
+    Expression tuple =
+        build(term, name(), type()).refusing(null, "Invalid unset value for tuple " + name());
     return new Values.One(
         name(), columns.size() > 1 ? tuple : field(tuple, 0, columns.getFirst().type()));
   }
