@@ -23,86 +23,91 @@ INSERT INTO t (k1, c1, c2, c3, s1, v2, v1) VALUES ('192.168.0.1', -1.0E10, 'é',
 SELECT avg(c3) FROM t WHERE k1 = '192.168.0.1' ORDER BY c1 DESC LIMIT 2
 -> system.avg(c3) int
 -> 0
-SELECT c3, v2, v1, to_json(c2) AS j, c1 AS a, s1, k1 FROM t WHERE k1 = '10.0.0.1' AND c1 >= -1.0E10 AND c1 <= 0.5 GROUP BY k1, c1, c2
--> c3 int | v2 int | v1 boolean | j text | a double | s1 int | k1 inet
--> 1 | null | null | '"B"' | -1.0E10 | -1 | '10.0.0.1'
--> 2 | 0 | true | '"é"' | -1.0E10 | -1 | '10.0.0.1'
-SELECT c2 FROM t
--> c2 text
--> 'B'
--> 'é'
--> 'B'
--> 'é'
--> 'B'
--> 'B'
--> 'a'
--> 'B'
--> 'B'
--> 'ab'
--> 'é'
--> 'a'
--> 'B'
--> 'B'
-SELECT JSON * FROM t WHERE (c1, c2, c3) >= (Infinity, 'é', 2) AND v1 = true AND k1 IN ('192.168.0.1', '::1') LIMIT 3 ALLOW FILTERING
--> [json] text
-SELECT DISTINCT s1 FROM t WHERE k1 IN ('10.0.0.1', '10.0.0.1', '10.0.0.1') AND v2 > 2 ALLOW FILTERING
--> INVALID SELECT DISTINCT with WHERE clause only supports restriction by partition key and/or static columns.
-SELECT CAST(c1 AS text), c3, k1 AS a, s1, v2, v1 FROM t WHERE token(k1) < token('192.168.0.1')
--> cast(c1 as text) text | c3 int | a inet | s1 int | v2 int | v1 boolean
--> '-1.0E10' | 1 | '10.0.0.1' | -1 | null | null
--> '-1.0E10' | 2 | '10.0.0.1' | -1 | 0 | true
--> 'Infinity' | -1 | '10.0.0.1' | -1 | null | true
--> 'Infinity' | -1 | '10.0.0.1' | -1 | 0 | false
--> '-1.0E10' | 1 | '0:0:0:0:0:0:0:1' | null | 0 | true
--> '0.5' | 0 | '0:0:0:0:0:0:0:1' | null | -1 | true
--> '0.5' | 2 | '0:0:0:0:0:0:0:1' | null | -1 | false
--> '3.0' | 1 | '0:0:0:0:0:0:0:1' | null | 1 | false
--> '3.0' | 2 | '0:0:0:0:0:0:0:1' | null | null | true
-SELECT * FROM t WHERE k1 = '192.168.0.1' GROUP BY k1 LIMIT 1
+SELECT -c3, v2, v1 AS a, c2, c1 AS a, CAST(s1 AS double), k1 FROM t WHERE k1 = '10.0.0.1' AND c1 >= -1.0E10 AND c1 <= 0.5 GROUP BY k1, c1, c2, c3
+-> -c3 int | v2 int | a boolean | c2 text | a double | cast(s1 as double) double | k1 inet
+-> -1 | null | null | 'B' | -1.0E10 | -1.0 | '10.0.0.1'
+-> -2 | 0 | true | 'é' | -1.0E10 | -1.0 | '10.0.0.1'
+SELECT to_json(v1) AS j, maxwritetime(v2), c3, c1, c2 FROM t WHERE c1 = 3.0 AND c2 = 'é' AND c3 IN (1) LIMIT 3 ALLOW FILTERING
+-> j text | maxwritetime(v2) bigint | c3 int | c1 double | c2 text
+SELECT min(c3), min(c1), v2 FROM t WHERE token(k1) <= token('::1') PER PARTITION LIMIT 1
+-> INVALID PER PARTITION LIMIT is not allowed with aggregate queries.
+SELECT s1, c1, c3, v1, c2 AS a, v2, k1 FROM t WHERE k1 IN ('10.0.0.1')
+-> s1 int | c1 double | c3 int | v1 boolean | a text | v2 int | k1 inet
+-> -1 | -1.0E10 | 1 | null | 'B' | null | '10.0.0.1'
+-> -1 | -1.0E10 | 2 | true | 'é' | 0 | '10.0.0.1'
+-> -1 | Infinity | -1 | true | 'B' | null | '10.0.0.1'
+-> -1 | Infinity | -1 | false | 'é' | 0 | '10.0.0.1'
+SELECT v1, -c1, c3 AS a, -s1, k1 FROM t WHERE k1 = '::1' AND c1 IN (-1.0E10) AND c2 IN ('B', 'é') AND c3 = 2 GROUP BY k1 LIMIT 4
+-> v1 boolean | -c1 double | a int | -s1 int | k1 inet
+SELECT * FROM t WHERE k1 = '10.0.0.1' AND s1 = 2 ALLOW FILTERING
 -> k1 inet | c1 double | c2 text | c3 int | s1 int | v1 boolean | v2 int
--> '192.168.0.1' | -1.0E10 | 'ab' | 2 | 2 | true | null
-SELECT CAST(s1 AS double) AS d FROM t WHERE k1 = '::1' AND c1 = 3.0 AND c2 IN ('B', 'ab') AND c3 = 0 ORDER BY c1 ASC, c2 ASC, c3 ASC
--> INVALID Cannot restrict clustering columns when selecting only static columns
-SELECT DISTINCT s1 FROM t WHERE k1 = '10.0.0.1' AND v2 IN (-1, -1, -1)
--> INVALID Cannot execute this query as it might involve data filtering and thus may have unpredictable performance. If you want to execute this query despite the performance unpredictability, use ALLOW FILTERING
-SELECT c3, c1, v2, to_json(k1) AS j, s1 FROM t WHERE c1 <= 3.0 AND (c1, c2, c3) > (-1.0E10, 'a', 2) AND k1 IN ('::1') AND s1 > 2 GROUP BY k1, c1, c2, c3 ORDER BY c2 DESC ALLOW FILTERING
--> INVALID Order by currently only supports the ordering of columns following their declared order in the PRIMARY KEY
-SELECT count(*) FROM t WHERE k1 IN ('192.168.0.1', '10.0.0.1') AND c1 = 0.5 AND (c2) = ('a') AND (c3) >= (0)
--> count bigint
--> 1
+SELECT v1, k1, c2 FROM t WHERE k1 IN ('10.0.0.1', '10.0.0.1', '::1') AND token(k1) > token('::1') ORDER BY c1 ASC, c2 ASC, c3 ASC
+-> v1 boolean | k1 inet | c2 text
+SELECT min(c3), min(v1) FROM t
+-> system.min(c3) int | system.min(v1) boolean
+-> -1 | false
+-> WARNING Aggregation query used without partition key
+SELECT c3, c1, v2, k1, maxwritetime(s1) FROM t WHERE k1 IN ('10.0.0.1', '10.0.0.1', '10.0.0.1') PER PARTITION LIMIT 2
+-> c3 int | c1 double | v2 int | k1 inet | maxwritetime(s1) bigint
+-> 1 | -1.0E10 | null | '10.0.0.1' | 130
+-> 2 | -1.0E10 | 0 | '10.0.0.1' | 130
+SELECT DISTINCT k1 FROM t WHERE k1 IN ('::1', '::1') GROUP BY k1 LIMIT 1
+-> k1 inet
+-> '0:0:0:0:0:0:0:1'
 -> WARNING Aggregation query used on multiple partition keys (IN restriction)
-SELECT c2 FROM t WHERE k1 = '10.0.0.1' AND c1 IN (0.5, -1.0E10) AND (c2) IN (('a'), ('é'), ('B')) AND c3 >= 2 GROUP BY k1, c1, c2, c3 ORDER BY c1 DESC, c2 DESC, c3 ASC
--> INVALID Unsupported order by relation
-SELECT v2 AS a, k1, s1, c2, c3 FROM t WHERE k1 = '::1' AND s1 = 1 AND v1 <= true ALLOW FILTERING
--> a int | k1 inet | s1 int | c2 text | c3 int
-SELECT JSON c2, v1 FROM t WHERE k1 IN ('192.168.0.1', '192.168.0.1') AND c1 IN (3.0) AND c2 = 'a' AND (c3) >= (1) AND s1 IN (-1) AND v2 > 0 PER PARTITION LIMIT 1 ALLOW FILTERING
--> [json] text
+SELECT count(k1), k1 FROM t WHERE k1 IN ('::1', '::1') AND c1 IN (Infinity, 0.5, -1.0E10) AND c2 = 'ab' AND c3 >= 1 AND c3 <= 1
+-> system.count(k1) bigint | k1 inet
+-> 0 | null
+-> WARNING Aggregation query used on multiple partition keys (IN restriction)
+SELECT c3, v1, to_json(c2) AS j FROM t WHERE token(k1) >= token('10.0.0.1') AND k1 IN ('192.168.0.1', '10.0.0.1') ALLOW FILTERING
+-> c3 int | v1 boolean | j text
+-> 1 | null | '"B"'
+-> 2 | true | '"é"'
+-> -1 | true | '"B"'
+-> -1 | false | '"é"'
+-> 2 | true | '"ab"'
+-> 2 | false | '"é"'
+-> 0 | true | '"a"'
+-> -1 | false | '"B"'
+-> 0 | false | '"B"'
+SELECT c3, k1, maxwritetime(v2), v1, c2, maxwritetime(s1), c1 FROM t WHERE k1 IN ('10.0.0.1') AND (c1, c2, c3) >= (0.5, 'é', -1) AND c1 <= Infinity AND k1 < '10.0.0.1'
+-> INVALID k1 cannot be restricted by more than one relation if it includes an Equal
 
 // Changes.
-UPDATE t USING TIMESTAMP 170 SET v2 = -1, s1 = 2, v1 = false WHERE k1 = '::1' AND c1 IN (Infinity, Infinity) AND c2 = 'B' AND c3 IN (2, 1)
-UPDATE t USING TIMESTAMP 180 SET v1 = null, v2 = 2 WHERE c1 IN (0.5, 0.5, 3.0) AND c3 = 0 AND c2 IN ('a') AND k1 = '::1'
-DELETE FROM t USING TIMESTAMP 140 WHERE k1 = '192.168.0.1' AND c1 = -1.0E10 AND (c2, c3) IN (('é', -1), ('a', 2)) AND c1 <= 3.0
--> INVALID c1 cannot be restricted by more than one relation if it includes an Equal
-DELETE FROM t USING TIMESTAMP 200 WHERE (c3) IN ((1)) AND c2 IN ('B', 'B') AND k1 IN ('192.168.0.1') AND c1 = Infinity
-DELETE FROM t USING TIMESTAMP 210 WHERE c2 = 'ab' AND k1 = '10.0.0.1' AND c1 IN (-1.0E10, 3.0)
-DELETE s1, v2, v1 FROM t USING TIMESTAMP 160 WHERE k1 = '192.168.0.1' AND c1 = -1.0E10 AND c2 IN ('é', 'ab', 'ab') AND c3 = 1
-DELETE v1, v2 FROM t USING TIMESTAMP 230 WHERE k1 = '192.168.0.1' AND c1 = -1.0E10 AND c2 IN ('é', 'a', 'B') AND c3 = 0
-DELETE FROM t USING TIMESTAMP 240 WHERE k1 IN ('::1')
-DELETE FROM t USING TIMESTAMP 50 WHERE k1 = '192.168.0.1' AND c1 = Infinity AND c2 = 'a'
-INSERT INTO t (k1, s1) VALUES ('192.168.0.1', 0) USING TIMESTAMP 50
-DELETE FROM t USING TIMESTAMP 270 WHERE k1 = '10.0.0.1' AND c1 IN (3.0, 0.5, 3.0) AND c2 = 'B' AND c3 IN (0, 2)
-UPDATE t USING TIMESTAMP 280 SET v2 = 0, v1 = false, s1 = null WHERE c1 = 0.5 AND k1 = '10.0.0.1' AND c3 = -1 AND c2 IN ()
-DELETE s1, v2 FROM t USING TIMESTAMP 220 WHERE k1 IN ('192.168.0.1', '10.0.0.1') AND c1 = -1.0E10 AND c2 IN ('ab') AND c3 IN (1)
-BEGIN BATCH INSERT INTO t (k1, c1, c2, c3, s1, v2, v1) VALUES ('::1', -1.0E10, 'B', 2, 0, -1, true) USING TIMESTAMP 300; DELETE FROM t USING TIMESTAMP 310 WHERE k1 = '::1' AND c1 = 3.0 AND c2 IN ('é', 'a', 'a') AND c3 >= 1 AND (c3) <= (0); UPDATE t USING TIMESTAMP 320 SET v1 = null, v2 = -1 WHERE k1 = '192.168.0.1' AND c1 = Infinity AND c2 IN ('a', 'a', 'B') AND c3 IN (1) APPLY BATCH
+INSERT INTO t (k1, c1, c2, c3, s1, v2, v1) VALUES ('192.168.0.1', 0.5, 'B', 1, 1, 1, false) USING TIMESTAMP 50
+UPDATE t USING TIMESTAMP 70 SET v2 = -1, v1 = true WHERE k1 = '10.0.0.1' AND c1 IN () AND c2 = 'a' AND c3 = 1
+UPDATE t USING TIMESTAMP 190 SET v2 = 0 WHERE k1 = '::1' AND c1 = 3.0 AND c2 = 'B' AND c3 = 2
+UPDATE t USING TIMESTAMP 200 SET v2 = -1, s1 = 2 WHERE c2 = 'a' AND c3 = 1 AND k1 IN ('10.0.0.1', '192.168.0.1', '10.0.0.1') AND c1 IN ()
+UPDATE t USING TIMESTAMP 80 SET v2 = 0, v1 = false WHERE k1 = '::1' AND c1 = 3.0 AND c2 = 'a' AND c3 = -1
+DELETE v1, s1, v2 FROM t USING TIMESTAMP 90 WHERE k1 = '192.168.0.1' AND c1 = Infinity AND c2 IN ('B', 'é', 'a') AND c3 = 0
+UPDATE t USING TIMESTAMP 150 SET v2 = 1, s1 = null WHERE k1 IN ('192.168.0.1', '192.168.0.1') AND c1 = -1.0E10 AND c2 IN ('B', 'ab', 'é') AND c3 = 0
+DELETE v1 FROM t USING TIMESTAMP 240 WHERE k1 IN ('10.0.0.1', '::1') AND c1 = 0.5 AND c2 = 'é' AND c3 IN (1, 1)
+BEGIN BATCH INSERT INTO t (k1, c1, c2, c3, s1, v2, v1) VALUES ('10.0.0.1', 0.5, 'é', 1, -1, 0, true) USING TIMESTAMP 250; DELETE FROM t USING TIMESTAMP 260 WHERE k1 = '192.168.0.1' AND c1 IN (Infinity, -1.0E10) AND c2 = 'a' AND c3 < 1; UPDATE t USING TIMESTAMP 40 SET s1 = -1 WHERE k1 = '192.168.0.1' APPLY BATCH
+DELETE v1, v2 FROM t USING TIMESTAMP 280 WHERE k1 IN ('::1', '10.0.0.1') AND c1 IN (-1.0E10, Infinity) AND c2 = 'B' AND c3 IN (-1, 0)
+DELETE FROM t USING TIMESTAMP 290 WHERE k1 = '10.0.0.1' AND c1 IN (3.0, 0.5, 3.0) AND c2 = 'B' AND c3 IN (0, 2)
+UPDATE t USING TIMESTAMP 300 SET v2 = 0, v1 = false, s1 = null WHERE c1 = 0.5 AND k1 = '10.0.0.1' AND c3 = -1 AND c2 IN ()
+DELETE s1, v2 FROM t USING TIMESTAMP 280 WHERE k1 IN ('192.168.0.1', '10.0.0.1') AND c1 = -1.0E10 AND c2 IN ('ab') AND c3 IN (1)
+BEGIN BATCH INSERT INTO t (k1, c1, c2, c3, s1, v2, v1) VALUES ('::1', -1.0E10, 'B', 2, 0, -1, true) USING TIMESTAMP 320; DELETE FROM t USING TIMESTAMP 330 WHERE k1 = '::1' AND c1 = 3.0 AND c2 IN ('é', 'a', 'a') AND c3 >= 1 AND (c3) <= (0); UPDATE t USING TIMESTAMP 340 SET v1 = null, v2 = -1 WHERE k1 = '192.168.0.1' AND c1 = Infinity AND c2 IN ('a', 'a', 'B') AND c3 IN (1) APPLY BATCH
 SELECT * FROM t
 -> k1 inet | c1 double | c2 text | c3 int | s1 int | v1 boolean | v2 int
 -> '10.0.0.1' | -1.0E10 | 'B' | 1 | null | null | null
 -> '10.0.0.1' | -1.0E10 | 'é' | 2 | null | true | 0
--> '10.0.0.1' | Infinity | 'B' | -1 | null | true | null
+-> '10.0.0.1' | 0.5 | 'é' | 1 | null | true | 0
+-> '10.0.0.1' | Infinity | 'B' | -1 | null | null | null
 -> '10.0.0.1' | Infinity | 'é' | -1 | null | false | 0
+-> '0:0:0:0:0:0:0:1' | -1.0E10 | 'B' | 1 | 0 | true | 0
 -> '0:0:0:0:0:0:0:1' | -1.0E10 | 'B' | 2 | 0 | true | -1
+-> '0:0:0:0:0:0:0:1' | 0.5 | 'B' | 0 | 0 | true | -1
+-> '0:0:0:0:0:0:0:1' | 0.5 | 'a' | 2 | 0 | false | -1
+-> '0:0:0:0:0:0:0:1' | 3.0 | 'B' | 1 | 0 | false | 1
+-> '0:0:0:0:0:0:0:1' | 3.0 | 'B' | 2 | 0 | true | 0
+-> '0:0:0:0:0:0:0:1' | 3.0 | 'a' | -1 | 0 | false | 0
+-> '192.168.0.1' | -1.0E10 | 'B' | 0 | null | null | 1
+-> '192.168.0.1' | -1.0E10 | 'ab' | 0 | null | null | 1
 -> '192.168.0.1' | -1.0E10 | 'ab' | 2 | null | true | null
+-> '192.168.0.1' | -1.0E10 | 'é' | 0 | null | null | 1
 -> '192.168.0.1' | -1.0E10 | 'é' | 2 | null | false | -1
+-> '192.168.0.1' | 0.5 | 'B' | 1 | null | false | 1
 -> '192.168.0.1' | 0.5 | 'a' | 0 | null | true | 2
 -> '192.168.0.1' | 3.0 | 'B' | -1 | null | false | -1
 -> '192.168.0.1' | Infinity | 'B' | 0 | null | false | 2
@@ -110,74 +115,94 @@ SELECT * FROM t
 -> '192.168.0.1' | Infinity | 'a' | 1 | null | null | -1
 
 // Reads after the changes.
-SELECT c1, v1 FROM t WHERE k1 IN ('10.0.0.1', '192.168.0.1', '::1')
--> c1 double | v1 boolean
--> -1.0E10 | true
--> -1.0E10 | null
--> -1.0E10 | true
--> Infinity | true
--> Infinity | false
--> -1.0E10 | true
--> -1.0E10 | false
--> 0.5 | true
--> 3.0 | false
--> Infinity | false
--> Infinity | null
--> Infinity | null
-SELECT c3, k1, c1, c2, s1 FROM t WHERE k1 = '::1' AND s1 IN (1, 1) AND v1 = true GROUP BY k1, c1, c2, c3 ALLOW FILTERING
--> c3 int | k1 inet | c1 double | c2 text | s1 int
-SELECT count(c1), min(c2) FROM t WHERE k1 = '10.0.0.1' AND c1 = 3.0 AND c2 IN ('ab') AND c3 = -1 GROUP BY k1
--> system.count(c1) bigint | system.min(c2) text
-SELECT * FROM t WHERE c1 IN (-1.0E10, 0.5) AND c2 IN ('a', 'a') AND c3 = 1 AND k1 IN ('::1', '192.168.0.1', '192.168.0.1') AND c3 <= 1 ALLOW FILTERING
--> INVALID c3 cannot be restricted by more than one relation if it includes an Equal
-SELECT k1, v1 FROM t
--> k1 inet | v1 boolean
--> '10.0.0.1' | null
--> '10.0.0.1' | true
--> '10.0.0.1' | true
--> '10.0.0.1' | false
--> '0:0:0:0:0:0:0:1' | true
--> '192.168.0.1' | true
--> '192.168.0.1' | false
--> '192.168.0.1' | true
--> '192.168.0.1' | false
--> '192.168.0.1' | false
--> '192.168.0.1' | null
--> '192.168.0.1' | null
-SELECT DISTINCT k1, s1 FROM t
+SELECT c1, maxwritetime(v1) FROM t WHERE k1 IN ('10.0.0.1', '192.168.0.1', '::1') LIMIT 3
+-> c1 double | maxwritetime(v1) bigint
+-> -1.0E10 | 10
+-> -1.0E10 | 320
+-> 0.5 | 70
+SELECT * FROM t WHERE k1 = '192.168.0.1' AND c1 IN (3.0, 3.0) AND (c3) > (1) AND (c3) <= (1) AND v1 >= true PER PARTITION LIMIT 1 LIMIT 2
+-> INVALID PRIMARY KEY column "c3" cannot be restricted as preceding column "c2" is not restricted
+SELECT v1, CAST(c1 AS double), c3, k1, s1 FROM t WHERE k1 IN ('::1', '10.0.0.1') AND c1 = 3.0 LIMIT 2
+-> v1 boolean | c1 double | c3 int | k1 inet | s1 int
+-> false | 3.0 | 1 | '0:0:0:0:0:0:0:1' | 0
+-> true | 3.0 | 2 | '0:0:0:0:0:0:0:1' | 0
+SELECT k1, to_json(c2) AS j, s1, c1, v1, CAST(c3 AS text) FROM t WHERE (c1, c2, c3) > (-1.0E10, 'B', 0) AND c1 <= 0.5 LIMIT 2 ALLOW FILTERING
+-> k1 inet | j text | s1 int | c1 double | v1 boolean | cast(c3 as text) text
+-> '10.0.0.1' | '"B"' | null | -1.0E10 | null | '1'
+-> '10.0.0.1' | '"é"' | null | -1.0E10 | true | '2'
+SELECT k1, c2, s1 FROM t WHERE k1 IN ('10.0.0.1', '10.0.0.1') AND c1 = 3.0 AND c2 = 'B' AND c3 = -1 ORDER BY c1 DESC, c2 DESC, c3 DESC LIMIT 4
+-> k1 inet | c2 text | s1 int
+SELECT max(c3), count(*), max(c2) FROM t WHERE k1 IN ('192.168.0.1') AND c1 IN (-1.0E10, 3.0, Infinity) AND c2 = 'a' AND c3 = -1 AND v1 = false ALLOW FILTERING
+-> system.max(c3) int | count bigint | system.max(c2) text
+-> null | 0 | null
+SELECT DISTINCT k1, s1 FROM t GROUP BY k1
 -> k1 inet | s1 int
 -> '10.0.0.1' | null
 -> '0:0:0:0:0:0:0:1' | 0
 -> '192.168.0.1' | null
-SELECT to_json(v2) AS j, s1, c2 AS a FROM t WHERE token(k1) > token('192.168.0.1')
--> j text | s1 int | a text
-SELECT JSON sum(c3), avg(v2) FROM t WHERE v1 = false AND s1 < -1 ALLOW FILTERING
--> [json] text
--> '{"system.sum(c3)": 0, "system.avg(v2)": 0}'
 -> WARNING Aggregation query used without partition key
-SELECT c2 AS a, v1, s1, c1 AS a, v2, k1 FROM t WHERE k1 = '192.168.0.1'
--> a text | v1 boolean | s1 int | a double | v2 int | k1 inet
--> 'ab' | true | null | -1.0E10 | null | '192.168.0.1'
--> 'é' | false | null | -1.0E10 | -1 | '192.168.0.1'
--> 'a' | true | null | 0.5 | 2 | '192.168.0.1'
--> 'B' | false | null | 3.0 | -1 | '192.168.0.1'
--> 'B' | false | null | Infinity | 2 | '192.168.0.1'
--> 'B' | null | null | Infinity | -1 | '192.168.0.1'
--> 'a' | null | null | Infinity | -1 | '192.168.0.1'
-SELECT c3, c1, writetime(v1), c2, s1 FROM t WHERE k1 = '10.0.0.1' AND c1 = 3.0 AND c2 = 'B' AND c3 = 1 ORDER BY c1 DESC, c2 ASC PER PARTITION LIMIT 1
--> INVALID Unsupported order by relation
-SELECT c1, CAST(s1 AS text), c3, c2, k1, to_json(v2) AS j, writetime(v1) FROM t WHERE c1 IN (3.0, Infinity, Infinity) ALLOW FILTERING
--> c1 double | cast(s1 as text) text | c3 int | c2 text | k1 inet | j text | writetime(v1) bigint
--> Infinity | null | -1 | 'B' | '10.0.0.1' | 'null' | 80
--> Infinity | null | -1 | 'é' | '10.0.0.1' | '0' | 130
--> 3.0 | null | -1 | 'B' | '192.168.0.1' | '-1' | 10
--> Infinity | null | 0 | 'B' | '192.168.0.1' | '2' | 120
--> Infinity | null | 1 | 'B' | '192.168.0.1' | '-1' | null
--> Infinity | null | 1 | 'a' | '192.168.0.1' | '-1' | null
-SELECT * FROM t WHERE v2 IN (-1, -1)
+SELECT maxwritetime(v1), c2 FROM t WHERE k1 = '::1' ORDER BY c1 ASC, c2 ASC, c3 ASC PER PARTITION LIMIT 1
+-> maxwritetime(v1) bigint | c2 text
+-> 10 | 'B'
+SELECT s1, k1, v1, c2, CAST(v2 AS text), c1, c3 FROM t WHERE k1 = '192.168.0.1' AND k1 < '::1' ALLOW FILTERING
+-> INVALID k1 cannot be restricted by more than one relation if it includes an Equal
+SELECT * FROM t WHERE k1 = '10.0.0.1' AND c1 IN (-1.0E10, 0.5) AND c2 = 'é' AND (c3) >= (2) AND c3 < 1 AND v2 IN (-1, -1) GROUP BY k1, c1
 -> INVALID Cannot execute this query as it might involve data filtering and thus may have unpredictable performance. If you want to execute this query despite the performance unpredictability, use ALLOW FILTERING
-SELECT c1, c2, v1, s1, CAST(v2 AS double) AS d, k1, c3 FROM t WHERE c1 <= -1.0E10 AND k1 = '192.168.0.1' GROUP BY c1 ORDER BY c1 DESC LIMIT 4
--> c1 double | c2 text | v1 boolean | s1 int | d double | k1 inet | c3 int
--> -1.0E10 | 'é' | false | null | -1.0 | '192.168.0.1' | 2
-SELECT * FROM t WHERE c1 = -1.0E10 AND c2 > 'é' AND c2 < 'ab' AND c2 < 'B' AND k1 IN ('10.0.0.1') ALLOW FILTERING
--> INVALID More than one restriction was found for the end bound on c2
+SELECT * FROM t GROUP BY k1, c1, c2, c3
+-> k1 inet | c1 double | c2 text | c3 int | s1 int | v1 boolean | v2 int
+-> '10.0.0.1' | -1.0E10 | 'B' | 1 | null | null | null
+-> '10.0.0.1' | -1.0E10 | 'é' | 2 | null | true | 0
+-> '10.0.0.1' | 0.5 | 'é' | 1 | null | true | 0
+-> '10.0.0.1' | Infinity | 'B' | -1 | null | null | null
+-> '10.0.0.1' | Infinity | 'é' | -1 | null | false | 0
+-> '0:0:0:0:0:0:0:1' | -1.0E10 | 'B' | 1 | 0 | true | 0
+-> '0:0:0:0:0:0:0:1' | -1.0E10 | 'B' | 2 | 0 | true | -1
+-> '0:0:0:0:0:0:0:1' | 0.5 | 'B' | 0 | 0 | true | -1
+-> '0:0:0:0:0:0:0:1' | 0.5 | 'a' | 2 | 0 | false | -1
+-> '0:0:0:0:0:0:0:1' | 3.0 | 'B' | 1 | 0 | false | 1
+-> '0:0:0:0:0:0:0:1' | 3.0 | 'B' | 2 | 0 | true | 0
+-> '0:0:0:0:0:0:0:1' | 3.0 | 'a' | -1 | 0 | false | 0
+-> '192.168.0.1' | -1.0E10 | 'B' | 0 | null | null | 1
+-> '192.168.0.1' | -1.0E10 | 'ab' | 0 | null | null | 1
+-> '192.168.0.1' | -1.0E10 | 'ab' | 2 | null | true | null
+-> '192.168.0.1' | -1.0E10 | 'é' | 0 | null | null | 1
+-> '192.168.0.1' | -1.0E10 | 'é' | 2 | null | false | -1
+-> '192.168.0.1' | 0.5 | 'B' | 1 | null | false | 1
+-> '192.168.0.1' | 0.5 | 'a' | 0 | null | true | 2
+-> '192.168.0.1' | 3.0 | 'B' | -1 | null | false | -1
+-> '192.168.0.1' | Infinity | 'B' | 0 | null | false | 2
+-> '192.168.0.1' | Infinity | 'B' | 1 | null | null | -1
+-> '192.168.0.1' | Infinity | 'a' | 1 | null | null | -1
+-> WARNING Aggregation query used without partition key
+SELECT * FROM t WHERE k1 IN ('10.0.0.1', '::1', '10.0.0.1') AND v2 IN (0, 2, 2) GROUP BY k1, c1, c2, c3 PER PARTITION LIMIT 1 ALLOW FILTERING
+-> k1 inet | c1 double | c2 text | c3 int | s1 int | v1 boolean | v2 int
+-> '0:0:0:0:0:0:0:1' | -1.0E10 | 'B' | 1 | 0 | true | 0
+-> '10.0.0.1' | -1.0E10 | 'é' | 2 | null | true | 0
+-> WARNING Aggregation query used on multiple partition keys (IN restriction)
+SELECT c2, c3, CAST(v2 AS double), v1, k1, c1 * c1 - 1 FROM t WHERE k1 = '::1' AND token(k1) >= token('192.168.0.1') ORDER BY c1 DESC
+-> c2 text | c3 int | cast(v2 as double) double | v1 boolean | k1 inet | c1 * c1 - 1 double
+SELECT v1, k1 AS a FROM t
+-> v1 boolean | a inet
+-> null | '10.0.0.1'
+-> true | '10.0.0.1'
+-> true | '10.0.0.1'
+-> null | '10.0.0.1'
+-> false | '10.0.0.1'
+-> true | '0:0:0:0:0:0:0:1'
+-> true | '0:0:0:0:0:0:0:1'
+-> true | '0:0:0:0:0:0:0:1'
+-> false | '0:0:0:0:0:0:0:1'
+-> false | '0:0:0:0:0:0:0:1'
+-> true | '0:0:0:0:0:0:0:1'
+-> false | '0:0:0:0:0:0:0:1'
+-> null | '192.168.0.1'
+-> null | '192.168.0.1'
+-> true | '192.168.0.1'
+-> null | '192.168.0.1'
+-> false | '192.168.0.1'
+-> false | '192.168.0.1'
+-> true | '192.168.0.1'
+-> false | '192.168.0.1'
+-> false | '192.168.0.1'
+-> null | '192.168.0.1'
+-> null | '192.168.0.1'

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 /**
  * Generates a {@link Transcript} without answers from a seed: a {@link RandomTable}, and writes and
  * reads of it. Some statements are invalid. No answer depends on the time at which it is given.
+ * About one seed in ten meets a bug of Cassandra, or a difference that {@code docs/cql.md} lists.
  */
 final class RandomStatements {
   private static final List<String> COMPARISONS = List.of("<", "<=", ">", ">=");
@@ -22,6 +23,7 @@ final class RandomStatements {
   private final Random random;
   private final RandomTable table;
   private final List<String> lines = new ArrayList<>();
+  private final List<Column> indexed = new ArrayList<>();
   private int writes;
 
   private RandomStatements(long seed) {
@@ -38,6 +40,9 @@ final class RandomStatements {
       lines.add(RandomTable.USER_TYPE);
     }
     lines.add(generator.table.definition());
+    if (seed % 4 == 0) {
+      generator.createIndexes();
+    }
     generator.part("Rows.", 16, generator::insert);
     generator.part("Reads.", 14, generator::select);
     generator.part("Changes.", 14, generator::change);
@@ -79,6 +84,24 @@ final class RandomStatements {
 
   private String values(List<Column> columns) {
     return "(" + join(columns.stream().map(this::value).toList()) + ")";
+  }
+
+  private void createIndexes() {
+    String kind = oneIn(3) ? "" : " USING 'sai'";
+    for (Column column : someOf(table.columns()).stream().limit(3).toList()) {
+      ColumnType type = column.type();
+      if (type.name().contains("blob") || type.name().contains("vector")) {
+        continue; // Cassandra's storage-attached indexes refuse blobs, and search vectors
+      }
+      String target = "%s";
+      if (type.isCollection() && !type.isMultiCell()) {
+        target = "full(%s)";
+      } else if (type.shape() == Shape.MAP) {
+        target = oneOf(List.of("keys(%s)", "values(%s)", "entries(%s)"));
+      }
+      lines.add("CREATE INDEX ON t (" + target.formatted(column) + ")" + kind);
+      indexed.add(column);
+    }
   }
 
   // ---- writes
@@ -138,7 +161,13 @@ final class RandomStatements {
     }
     String added = "%1$s = %1$s + %2$s".formatted(column, value(column));
     return switch (type.shape()) {
-      case LIST -> oneIn(2) ? added : "%1$s = %2$s + %1$s".formatted(column, value(column));
+      case LIST ->
+          oneOf(
+              List.of(
+                  added,
+                  "%1$s = %2$s + %1$s".formatted(column, value(column)),
+                  "%1$s = %1$s - [%2$s]".formatted(column, oneOf(type.elements())),
+                  "%s[%d] = %s".formatted(column, random.nextInt(2), oneOf(type.elements()))));
       case SET -> oneIn(2) ? added : column + " -= " + value(column);
       case MAP ->
           oneOf(
@@ -165,6 +194,7 @@ final class RandomStatements {
       return column.name();
     }
     return switch (type.shape()) {
+      case LIST -> column + "[0]";
       case SET -> column + "[" + oneOf(type.elements()) + "]";
       case MAP -> column + "[" + oneOf(type.keys()) + "]";
       case USER -> column + ".y";
@@ -254,6 +284,11 @@ final class RandomStatements {
         : "%s[%s] = %s".formatted(column, oneOf(type.keys()), oneOf(type.elements()));
   }
 
+  /** Returns a relation that most indexes support. */
+  private String search(Column column) {
+    return column.type().isMultiCell() ? filter(column) : column + " = " + value(column);
+  }
+
   private String token() {
     List<Column> key = table.partitionKey();
     return "token(%s) %s token%s".formatted(join(key), oneOf(COMPARISONS), values(key));
@@ -262,7 +297,7 @@ final class RandomStatements {
   // ---- reads
 
   private String select() {
-    boolean byKey = !oneIn(3);
+    boolean byKey = indexed.isEmpty() ? !oneIn(3) : oneIn(3);
     boolean isDistinct = oneIn(10);
     List<String> relations = equalities(byKey ? table.partitionKey() : List.of());
     if (oneIn(byKey ? 15 : 4)) {
@@ -275,6 +310,11 @@ final class RandomStatements {
     boolean filters = oneIn(3);
     for (int i = filters ? 1 + random.nextInt(3) / 2 : 0; i > 0; i--) {
       relations.add(filter(oneOf(byKey && !oneIn(4) ? table.others() : table.columns())));
+    }
+    for (int i = indexed.isEmpty() ? 0 : 1 + random.nextInt(4) / 3; i > 0; i--) {
+      Column column = oneOf(indexed);
+      relations.add(oneIn(2) ? filter(column) : search(column));
+      filters |= oneIn(3);
     }
     boolean isGrouped = oneIn(6);
     boolean isAggregate = oneIn(isGrouped ? 2 : 8);
@@ -307,19 +347,33 @@ final class RandomStatements {
   }
 
   private String selector(Column column) {
-    if (!oneIn(4)) {
+    if (!oneIn(3)) {
       return column.name();
     }
     List<String> forms = new ArrayList<>(List.of("to_json(%s) AS j", "%s AS a"));
-    if (table.others().contains(column) && !column.type().isMultiCell()) {
-      forms.add("writetime(%s)");
+    if (table.others().contains(column)) {
+      forms.addAll(List.of("writetime(%s)", "maxwritetime(%s)"));
     }
-    switch (column.type().shape()) {
-      case NUMBER -> forms.addAll(List.of("CAST(%s AS text)", "CAST(%s AS double) AS d"));
+    ColumnType type = column.type();
+    if (type.isCollection()) {
+      forms.add("collection_count(%s)");
+    }
+    switch (type.shape()) {
+      case NUMBER ->
+          forms.addAll(List.of("CAST(%s AS text)", "CAST(%s AS double)", "%s * %s - 1", "-%s"));
+      case SET -> forms.addAll(parts(type.elements()));
+      case MAP ->
+          forms.addAll(oneIn(3) ? List.of("map_keys(%s)", "map_values(%s)") : parts(type.keys()));
       case USER -> forms.add("%s.x");
-      default -> {}
+      case LIST, SCALAR -> {}
     }
-    return oneOf(forms).formatted(column);
+    return oneOf(forms).replace("%s", column.name());
+  }
+
+  /** Returns selectors for an element and for ranges of a set or map. */
+  private List<String> parts(List<String> keys) {
+    String key = oneOf(keys);
+    return List.of("%s[" + key + "] AS e", "%s[" + key + " ..] AS e", "%s[.. " + key + "] AS e");
   }
 
   private String aggregates() {

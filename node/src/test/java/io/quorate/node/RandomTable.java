@@ -125,7 +125,7 @@ record RandomTable(
     ColumnType second = type(random, 0);
     Supplier<String> element = () -> oneOf(random, first.values);
     Supplier<String> value = () -> oneOf(random, second.values);
-    return switch (random.nextInt(8)) {
+    return switch (random.nextInt(9)) {
       case 0, 1 ->
           new ColumnType(
               "list<" + first.name + ">",
@@ -160,6 +160,14 @@ record RandomTable(
                   () ->
                       "(%s, %s)"
                           .formatted(element.get(), random.nextInt(4) == 0 ? null : value.get())),
+              List.of(),
+              List.of());
+      case 7 ->
+          new ColumnType(
+              "vector<" + second.name + ", 2>",
+              Shape.SCALAR,
+              false,
+              several(4, () -> "[" + value.get() + ", " + value.get() + "]"),
               List.of(),
               List.of());
       default -> USER;
