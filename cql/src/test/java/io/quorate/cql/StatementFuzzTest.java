@@ -5,11 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.Response;
+import io.quorate.protocol.types.CqlDuration;
+import io.quorate.protocol.types.CqlType;
+import io.quorate.protocol.types.JavaValues;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** If this breaks, an unusual statement can stop a node. */
 class StatementFuzzTest {
@@ -31,6 +38,9 @@ class StatementFuzzTest {
           "CREATE TYPE u (a int, b frozen<list<text>>)",
           "ALTER TABLE n ADD x set<int>",
           "DESCRIBE TABLE t",
+          "SELECT [ a , - b * 2 ] , m [ 'a' .. 'x' ] , (map<int, text>) { a : s } , ttl ( l ) FROM t",
+          "SELECT max ( a + 1 ) , CAST ( b AS text ) , writetime ( m [ 'x' ] ) FROM t GROUP BY k",
+          "UPDATE t SET l [ 0 ] = 1 + abs ( 2 ) , l = l - [ 1 ] WHERE k = 1 AND a = 2 AND b = 3",
           "SELECT * FROM system.local WHERE key = 'local' AND tokens CONTAINS 'x'",
           "SELECT * FROM t WHERE m CONTAINS KEY 'x' AND l CONTAINS 5 AND s >= 'a' ALLOW FILTERING");
 
@@ -90,6 +100,65 @@ class StatementFuzzTest {
             "round " + round + " of seed " + SEED + ": " + statement.markers(), e);
       }
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "(timestamp) ? + (duration) ?",
+        "(date) ? - (duration) ?",
+        "floor((timestamp) ?, ?, ?)",
+        "floor((date) ?, ?, ?)",
+        "floor((time) ?, ?)",
+        "to_date((timestamp) ?), max_timeuuid(?)",
+        "(decimal) ? / (decimal) ?",
+        "(decimal) ? % (bigint) ?",
+        "(decimal) ? - (double) ?",
+        "(varint) ? * (varint) ?",
+        "round((decimal) ?)",
+        "exp((decimal) ?)",
+        "log((decimal) ?)",
+        "CAST((decimal) ? AS varint), CAST((float) ? AS decimal)",
+        "CAST((decimal) ? AS int), CAST((timestamp) ? AS text)",
+        "avg((decimal) ?), collection_avg((list<varint>) ?)",
+        "to_json((vector<text, 1>) ?), (set<int>) ?[?..?]",
+        "to_json((time) (bigint) ?), {(tuple<decimal>) ?, ?}",
+        "mask_inner((text) ?, ?, ?, ?), similarity_cosine((vector<float, 1>) ?, ?)",
+      })
+  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void functionsAnswerForExtremeValues(String selection) {
+    Cql cql = new Cql();
+    Response.Prepared statement = cql.prepare("SELECT " + selection + " FROM system.local");
+    Random random = new Random(SEED);
+    int computed = 0;
+    for (int round = 0; round < 500; round++) {
+      List<byte @Nullable []> values = new ArrayList<>();
+      statement.markers().columns().forEach(marker -> values.add(extreme(marker.type(), random)));
+      Response response = cql.execute(statement.statementId(), BoundValues.of(values));
+      computed += response instanceof Response.Rows ? 1 : 0;
+    }
+    assertThat(computed).as("rounds with a result").isPositive();
+  }
+
+  private static byte @Nullable [] extreme(CqlType type, Random random) {
+    if (type == CqlType.Scalar.DURATION) {
+      return JavaValues.encode(
+          type,
+          new CqlDuration(
+              Integer.MAX_VALUE >> random.nextInt(32),
+              Integer.MAX_VALUE >> random.nextInt(32),
+              random.nextInt(2) * 9_000_000_000_000_000_000L));
+    }
+    int length = type == CqlType.Scalar.DECIMAL ? 5 : type.fixedLengthBytes();
+    if (length < 0 || random.nextInt(10) == 0) {
+      return bytes(random);
+    }
+    byte[] value = new byte[length];
+    int[] edges = {0, 0, 1, 0x7F, 0x80, 0xFF};
+    Arrays.fill(value, (byte) edges[random.nextInt(edges.length)]);
+    value[0] = (byte) edges[random.nextInt(edges.length)];
+    value[length - 1] = (byte) edges[random.nextInt(edges.length)];
+    return value;
   }
 
   private static byte @Nullable [] bytes(Random random) {

@@ -34,8 +34,10 @@ public final class ExactNumbers {
    * @throws InvalidValueException if it has too many digits
    */
   public static BigInteger wholePart(BigDecimal number) {
-    checkDigits(digitsBeforePoint(number));
-    return number.toBigInteger();
+    long digits = digitsBeforePoint(number);
+    checkDigits(digits);
+    // For 1E-1000000000, the JDK would compute a divisor with a billion digits.
+    return digits <= 0 ? BigInteger.ZERO : number.toBigInteger();
   }
 
   /**
