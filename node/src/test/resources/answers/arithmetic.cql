@@ -450,6 +450,7 @@ SELECT k FROM s WHERE k = 'a' + ?
 -> INVALID Ambiguous '+' operation with args 'a' and ?: use type hint to disambiguate, example '(int) ?'
 UPDATE s SET t = t + 'a' WHERE k = 'c'
 -> INVALID Invalid operation (t = t + 'a') for non counter column t
+// Cassandra names a Java exception.
 UPDATE s SET a = 'é' + 'a' WHERE k = 'c'
 -> INVALID Invalid ASCII character in string literal: java.nio.charset.UnmappableCharacterException: Input length = 1
 => INVALID Invalid ASCII character in string literal

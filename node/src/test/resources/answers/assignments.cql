@@ -269,6 +269,7 @@ INSERT INTO t (k, l, s, m) VALUES (6, [?], {?}, {?: ?})
 => result none
 
 // Bound values that are malformed.
+// Cassandra fails with a Java exception.
 UPDATE t SET l = ? WHERE k = 7
 -- with [null]
 -> SERVER_ERROR java.lang.NullPointerException: Cannot invoke "java.nio.ByteBuffer.remaining()" because "value" is null
@@ -332,6 +333,7 @@ UPDATE t SET tu = ? WHERE k = 7
 -> INVALID Invalid remaining data after end of tuple value
 UPDATE t SET tu = ? WHERE k = 7
 -- with empty
+// Cassandra fails with a Java exception.
 UPDATE t SET fp = ? WHERE k = 7
 -- with 0x00
 -> SERVER_ERROR org.apache.cassandra.serializers.MarshalException: Not enough bytes to read size of 0th field x

@@ -88,6 +88,7 @@ SELECT blob_as_decimal(0xff0102) FROM t WHERE k = 1
 -> INVALID In call to function system.blob_as_decimal, value 0xff0102 is not a valid binary representation for type decimal
 SELECT blob_as_double(0xff0102) FROM t WHERE k = 1
 -> INVALID In call to function system.blob_as_double, value 0xff0102 is not a valid binary representation for type double
+// Cassandra fails with a Java exception.
 SELECT blob_as_duration(0xff0102) FROM t WHERE k = 1
 -> SERVER_ERROR java.lang.AssertionError: Unexpected error
 => INVALID In call to function system.blob_as_duration, value 0xff0102 is not a valid binary representation for type duration
@@ -213,6 +214,7 @@ UPDATE t SET decimal_v = ? WHERE k = 4
 UPDATE t SET double_v = ? WHERE k = 4
 -- with 0xff0102
 -> INVALID Expected 8 or 0 byte value for a double (3)
+// Cassandra fails with a Java exception.
 UPDATE t SET duration_v = ? WHERE k = 4
 -- with 0xff0102
 -> SERVER_ERROR java.lang.AssertionError: Unexpected error

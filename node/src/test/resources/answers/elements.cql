@@ -132,6 +132,7 @@ SELECT s[?..?] FROM t
 -> INVALID Invalid null value for slice selection on s
 
 // Errors.
+// Cassandra fails with a Java exception.
 SELECT m[null] FROM t
 -> SERVER_ERROR java.lang.AssertionError
 => INVALID Invalid null value for element selection on m
@@ -220,6 +221,7 @@ SELECT max(writetime(i)), min(maxwritetime(m)), count(ttl(i)), writetime(i) + 1,
 -> system.max(writetime(i)) bigint | system.min(maxwritetime(m)) bigint | system.count(ttl(i)) bigint | writetime(i) + 1 bigint | system.max(writetime(m)) list<bigint>
 -> 10 | 20 | 0 | 11 | [10, 20, 10]
 -> WARNING Aggregation query used without partition key
+// Cassandra fails with a Java exception.
 SELECT writetime(m[?]) FROM w
 -- prepare
 -> SERVER_ERROR java.lang.ClassCastException: class org.apache.cassandra.cql3.Constants$Marker cannot be cast to class org.apache.cassandra.cql3.Term$Terminal (org.apache.cassandra.cql3.Constants$Marker and org.apache.cassandra.cql3.Term$Terminal are in unnamed module of loader 'app')

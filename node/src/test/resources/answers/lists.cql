@@ -151,6 +151,7 @@ UPDATE t SET l = l + ? WHERE k = 1 AND c = 1
 -- with null
 UPDATE t SET l = l + ? WHERE k = 1 AND c = 1
 -- with []
+// Cassandra fails with a Java exception.
 UPDATE t SET l = l + ? WHERE k = 1 AND c = 1
 -- with [6, null]
 -> SERVER_ERROR java.lang.NullPointerException: Cannot invoke "java.nio.ByteBuffer.remaining()" because "value" is null

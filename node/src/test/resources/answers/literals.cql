@@ -52,6 +52,7 @@ SELECT (duration) 178956971y AS v FROM t
 SELECT (duration) 9223372036854775807ns AS v FROM t
 -> v duration
 -> 2562047h47m16s854ms775us807ns
+// Cassandra names a wrong limit.
 SELECT (duration) 2562048h AS v FROM t
 -> INVALID Invalid duration. The total number of nanoseconds must be less or equal to 2147483647
 => INVALID Invalid duration. The total number of nanoseconds must be less or equal to 9223372036854775807
@@ -470,6 +471,7 @@ SELECT (ascii) $$$$ AS v FROM t
 SELECT (ascii) $$a$b$$ AS v FROM t
 -> v ascii
 -> 'a$b'
+// Cassandra names a Java exception.
 SELECT (ascii) 'é' AS v FROM t
 -> INVALID Invalid ASCII character in string literal: java.nio.charset.UnmappableCharacterException: Input length = 1
 => INVALID Invalid ASCII character in string literal

@@ -62,6 +62,7 @@ SELECT log10(v), log10(e) FROM n WHERE k IN (1, 3, 4)
 -> 2 | 0.39794000867203760957252221055101
 -> 0 | 3.0915149455092012746551105421561
 -> null | null
+// Cassandra fails with a Java exception.
 SELECT log(e) FROM n WHERE k = 2
 -> SERVER_ERROR java.lang.ArithmeticException: Natural log of number zero or less
 => FUNCTION_FAILURE execution of 'system.log[decimal]' failed: Natural log of number zero or less

@@ -108,6 +108,17 @@ SELECT DISTINCT p.street FROM k
 -> p.street text
 -> 'a'
 
+// A user type can also be written as a tuple.
+SELECT v FROM k WHERE p = ('a', null, null) AND c = ('b', -1, null)
+-> v int
+-> 2
+UPDATE t SET l = [('x', 1, {'y'})] WHERE k = 2
+SELECT l FROM t WHERE k = 2
+-> l list<address>
+-> [{street: 'x', "Zip": 1, tags: {'y'}}]
+UPDATE t SET l = [(1, 1)] WHERE k = 2
+-> INVALID Invalid list literal for l: value (1, 1) is not of type frozen<address>
+
 // Fields that are added or renamed later.
 CREATE TYPE pair (a int)
 CREATE TABLE u (k int PRIMARY KEY, p pair, f frozen<pair>, l list<frozen<pair>>, s set<frozen<pair>>, t tuple<int, frozen<pair>>)

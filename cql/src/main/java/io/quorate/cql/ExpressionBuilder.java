@@ -84,7 +84,7 @@ final class ExpressionBuilder {
     if (type == Scalar.TIMESTAMP && literal.text().equalsIgnoreCase("now")) {
       return call(new Term.Call("current_timestamp", List.of()), receiver);
     }
-    return Expression.Constant.of(type, Literals.parse((Scalar) type, literal.text()));
+    return Expression.Constant.of(type, Literals.parseOrEmpty((Scalar) type, literal.text()));
   }
 
   private Expression hint(Term.Hint hint, ColumnSpec receiver) {
@@ -261,7 +261,8 @@ final class ExpressionBuilder {
   }
 
   private Expression tuple(List<Term> fields, ColumnSpec receiver) {
-    if (!(receiver.type() instanceof TupleType type)) {
+    CqlType type = receiver.type();
+    if (!TermTypes.hasFields(type)) {
       if (fields.size() == 1) {
         return build(fields.getFirst(), receiver);
       }
@@ -270,13 +271,13 @@ final class ExpressionBuilder {
     List<Expression> parts = new ArrayList<>();
     for (Term field : fields) {
       int index = parts.size();
-      if (index == type.fieldTypes().size()) {
+      if (index == type.parts().size()) {
         throw RequestException.invalid(
             "Invalid tuple literal for %s: too many elements. Type %s expects %d but got %d"
                 .formatted(receiver.name(), type, index, fields.size()));
       }
       ColumnSpec spec =
-          Markers.as(receiver, receiver.name() + "[" + index + "]", type.fieldTypes().get(index));
+          Markers.as(receiver, receiver.name() + "[" + index + "]", type.parts().get(index));
       parts.add(part(field, spec, "tuple", receiver, () -> "component " + index));
     }
     return composite(type, parts);

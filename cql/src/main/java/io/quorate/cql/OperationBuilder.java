@@ -12,7 +12,6 @@ import io.quorate.protocol.types.CqlType.ListType;
 import io.quorate.protocol.types.CqlType.MapType;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.CqlType.SetType;
-import io.quorate.protocol.types.CqlType.TupleType;
 import io.quorate.protocol.types.CqlType.UserType;
 import java.util.Objects;
 
@@ -123,8 +122,7 @@ final class OperationBuilder {
     if (type == Scalar.COUNTER) {
       return new ColumnOperation.Increment(column, value(term, column), false);
     }
-    boolean isTuple = type instanceof TupleType || type instanceof UserType;
-    requireCollection(column, assignment, isTuple ? "tuple" : "non counter");
+    requireCollection(column, assignment, TermTypes.hasFields(type) ? "tuple" : "non counter");
     if (type instanceof MapType && expressions.types().match(term, type) == Match.NONE) {
       throw RequestException.invalid(
           "Value for a map addition has to be a map, but was: '" + term + "'");

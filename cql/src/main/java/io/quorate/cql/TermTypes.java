@@ -172,7 +172,7 @@ final class TermTypes {
           match(fields(map, user), user);
       case Term.MapOf map -> type instanceof MapType ? matchAll(map.parts(), type) : Match.NONE;
       case Term.Fields fields -> type instanceof UserType user ? match(fields, user) : Match.NONE;
-      case Term.TupleOf tuple when type instanceof TupleType ->
+      case Term.TupleOf tuple when table == null ? hasFields(type) : type instanceof TupleType ->
           tuple.elements().size() <= type.parts().size()
               ? matchAll(tuple.elements(), type).and(Match.WEAK)
               : Match.NONE;
@@ -191,6 +191,11 @@ final class TermTypes {
       match = match.and(match(parts.get(i), partType(type, i)));
     }
     return match;
+  }
+
+  /** Returns whether a value can be written as a tuple. That of a user type can, too. */
+  static boolean hasFields(CqlType type) {
+    return type instanceof TupleType || type instanceof UserType;
   }
 
   /** Returns the type of one of the {@link Parts} of a value. */

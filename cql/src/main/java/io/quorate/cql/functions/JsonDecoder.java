@@ -78,7 +78,8 @@ public final class JsonDecoder {
       throw unexpected(expected(type), json);
     }
     try {
-      return Literals.parse(type, json.toString());
+      String text = json.toString();
+      return type == Scalar.VARINT ? Literals.parse(type, text) : Literals.parseOrEmpty(type, text);
     } catch (InvalidValueException e) {
       String start = "Value '" + shown(json) + "' is not a valid ";
       if (type == Scalar.BLOB) {

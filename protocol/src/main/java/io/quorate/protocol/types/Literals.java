@@ -35,9 +35,6 @@ public final class Literals {
    * @throws InvalidValueException with the same message as in Cassandra
    */
   public static byte[] parse(Scalar type, String text) {
-    if (text.isEmpty() && type.allowsEmpty() && type != Scalar.BLOB && type != Scalar.BOOLEAN) {
-      return new byte[0];
-    }
     try {
       return JavaValues.encode(type, object(type, text));
     } catch (NumberFormatException | ArithmeticException e) {
@@ -61,9 +58,19 @@ public final class Literals {
     List<byte @Nullable []> parts = new ArrayList<>();
     for (String field : fields) {
       Scalar scalar = (Scalar) type.parts().get(parts.size());
-      parts.add(field.equals("@") ? null : parse(scalar, field.replaceAll("\\\\([:@])", "$1")));
+      parts.add(
+          field.equals("@") ? null : parseOrEmpty(scalar, field.replaceAll("\\\\([:@])", "$1")));
     }
     return Parts.join(type, parts);
+  }
+
+  /**
+   * Like {@link #parse(Scalar, String)}, but an empty text is the value without bytes if the type
+   * has one. Statements are parsed like this, as in Cassandra.
+   */
+  public static byte[] parseOrEmpty(Scalar type, String text) {
+    boolean isEmpty = text.isEmpty() && type != Scalar.BLOB && type != Scalar.BOOLEAN;
+    return isEmpty && type.allowsEmpty() ? new byte[0] : parse(type, text);
   }
 
   private static String unableToMake(Scalar type) {
@@ -162,7 +169,10 @@ public final class Literals {
   }
 
   private static UUID timeUuid(String text) {
-    UUID uuid = uuid(text);
+    if (!UUID_TEXT.matcher(text).matches()) {
+      throw new InvalidValueException("Unknown timeuuid representation: " + text);
+    }
+    UUID uuid = UUID.fromString(text);
     if (uuid.version() != 1) {
       throw new InvalidValueException("TimeUUID supports only version 1 UUIDs");
     }

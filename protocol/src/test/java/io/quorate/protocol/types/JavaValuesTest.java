@@ -11,6 +11,7 @@ import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.CqlType.UserType;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -213,6 +214,23 @@ class JavaValuesTest {
     for (Scalar scalar : Scalar.values()) {
       assertThat(throughWire(scalar)).isEqualTo(scalar);
     }
+  }
+
+  /** The drivers of Cassandra parse these names, which are those that version 5.0.9 sends. */
+  @Test
+  void vectorsHaveTheClassNamesOfCassandra() {
+    CqlType ints = new CqlType.ListType(Scalar.INT, true);
+    UserType user = new UserType("ks", "p", List.of("a", "l"), List.of(Scalar.INT, ints), false);
+    Map.of(
+            "vector<frozen<map<text, list<int>>>, 2>",
+            "VectorType(FrozenType(MapType(UTF8Type,ListType(Int32Type))) , 2)",
+            "vector<frozen<p>, 2>",
+            "VectorType(FrozenType(UserType(ks,70,61:Int32Type,6c:ListType(Int32Type))) , 2)",
+            "vector<tuple<int, set<text>>, 1>",
+            "VectorType(TupleType(Int32Type,SetType(UTF8Type)) , 1)")
+        .forEach((text, name) ->
+            assertThat(ClassNames.of(TypeParser.parse(text, (keyspace, type) -> user)))
+                .isEqualTo(name.replaceAll("\\w+Type", "org.apache.cassandra.db.marshal.$0")));
   }
 
   private static CqlType throughWire(CqlType type) {
