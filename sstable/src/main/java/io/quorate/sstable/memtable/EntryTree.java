@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * spread evenly, so these bytes tell almost any two entries apart. Otherwise, as in a partition of
  * many rows, the search compares the entries themselves.
  *
+ * <p>The terms of an index often begin alike, as timestamps do. So a tree of postings has other
+ * bytes in its words: the first ones in which a key differs from the first added key.
+ *
  * <pre>
  * Node := count | words, for each entry in order: first four bytes of its key | address i32
  *       | words of ones, which nothing is above, up to a whole number of groups
@@ -93,7 +96,15 @@ final class EntryTree {
     }
   }
 
+  /** The most bytes of the first key that other keys are compared with. */
+  private static final int BASE_BYTES = 64;
+
   private final Entries entries;
+  private final boolean keysBeginAlike;
+
+  /** The start of the first added key, if keys begin alike. */
+  private byte[] base = {};
+
   private Inner root = new Inner(emptyNode(GROUP));
 
   /** Number of levels of inner nodes. */
@@ -114,8 +125,14 @@ final class EntryTree {
   /** True if the last {@link #findOrAdd} has added an entry. */
   boolean added;
 
+  /** Creates a tree for keys that begin with a token. */
   EntryTree(Entries entries) {
+    this(entries, false);
+  }
+
+  EntryTree(Entries entries, boolean keysBeginAlike) {
     this.entries = entries;
+    this.keysBeginAlike = keysBeginAlike;
   }
 
   private static long[] emptyNode(int capacity) {
@@ -153,6 +170,9 @@ final class EntryTree {
 
   /** The address of the entry with a key, which is added with the value when it is new. */
   int findOrAdd(byte[] key, int length, byte[] value, int valueOffset, int valueLength) {
+    if (keysBeginAlike && entryCount == 0) {
+      base = Arrays.copyOf(key, Math.min(length, BASE_BYTES));
+    }
     Inner inner = root;
     for (int level = 0; level < height; level++) {
       int child = childFor(inner, key, length);
@@ -184,11 +204,39 @@ final class EntryTree {
     return position < count(node) && node[1 + position] >>> 32 == prefix;
   }
 
-  /** The first four bytes of a key. A bound may be shorter; missing bytes count as zeros. */
-  private static long prefix(byte[] key, int length) {
-    return length >= PREFIX_BYTES
-        ? ByteReader.intAt(key, 0) & 0xFFFF_FFFFL
-        : prefix(Arrays.copyOf(Arrays.copyOf(key, length), PREFIX_BYTES), PREFIX_BYTES);
+  /** Returns the four bytes of a key's word. A greater key never has lesser ones. */
+  private long prefix(byte[] key, int length) {
+    return keysBeginAlike ? difference(key, length) : fourBytes(key, 0, length);
+  }
+
+  /**
+   * Returns one byte for the place where a key leaves the base, and three bytes of the key from
+   * there on. The longer a key follows the base, the nearer to 80 is that byte.
+   *
+   * <pre>
+   *   base 10 20 30    key 10 1F 44 55 -> 01 1F 44 55    key 10 20 30 44 -> 80 44 00 00
+   *                    key 10 20 2F 44 -> 02 2F 44 00    key 10 21 44 55 -> FE 21 44 55
+   * </pre>
+   */
+  private long difference(byte[] key, int length) {
+    int shared = 0;
+    while (shared < base.length && shared < length && key[shared] == base[shared]) {
+      shared++;
+    }
+    long place = 0x80;
+    if (shared < base.length) {
+      boolean isBelow = shared == length || Byte.compareUnsigned(key[shared], base[shared]) < 0;
+      place = isBelow ? shared : 0xFF - shared;
+    }
+    return place << 24 | fourBytes(key, shared, length) >>> 8;
+  }
+
+  /** Returns four bytes of a key. A bound may be shorter; missing bytes count as zeros. */
+  private static long fourBytes(byte[] key, int from, int length) {
+    return length - from >= PREFIX_BYTES
+        ? ByteReader.intAt(key, from) & 0xFFFF_FFFFL
+        : fourBytes(
+            Arrays.copyOf(Arrays.copyOfRange(key, from, length), PREFIX_BYTES), 0, PREFIX_BYTES);
   }
 
   private static int count(long[] node) {
@@ -254,15 +302,16 @@ final class EntryTree {
     return ((word >>> 32) - prefix) >>> 63;
   }
 
-  /** Compares an entry with a key that has the same first bytes. */
+  /** Compares an entry with a key that has the same prefix. */
   private int compare(int entry, byte[] key, int length) {
     int offset = Entries.keyOffset(entry);
+    int known = keysBeginAlike ? 0 : PREFIX_BYTES;
     return Arrays.compareUnsigned(
         entries.keyBytes(entry),
-        offset + PREFIX_BYTES,
+        offset + known,
         offset + entries.keyLength(entry),
         key,
-        Math.min(PREFIX_BYTES, length),
+        Math.min(known, length),
         length);
   }
 

@@ -19,7 +19,7 @@ public final class Postings {
 
   private final SecondaryIndex index;
   private final Entries entries = new Entries();
-  private final EntryTree tree = new EntryTree(entries);
+  private final EntryTree tree = new EntryTree(entries, true);
   private final ByteWriter candidate = new ByteWriter(64);
   private final ByteWriter posting = new ByteWriter(64);
   private final byte[] termLength = new byte[1];
