@@ -50,6 +50,12 @@ final class IndexedRead {
   /** The greatest number of reads that have begun and whose rows are not in the result yet. */
   private static final int WINDOW = 32;
 
+  /**
+   * Limits the number of candidates times the number of slices. Each slice is compared with each
+   * candidate, or read in each partition, and that work runs on the shard.
+   */
+  private static final int MAX_SLICES = 1 << 16;
+
   /** The result ends with the partition that reaches this size. */
   private static final int RESULT_BYTES = 1 << 20;
 
@@ -159,8 +165,11 @@ final class IndexedRead {
   }
 
   private void readCandidates(Candidates candidates) {
-    reached = candidates.reached();
-    for (RangePosition candidate : candidates.positions()) {
+    List<RangePosition> positions = candidates.positions();
+    int most = Math.max(1, MAX_SLICES / Math.max(1, range.limits().slices().size()));
+    boolean areTooMany = positions.size() > most;
+    reached = areTooMany ? positions.get(most - 1) : candidates.reached();
+    for (RangePosition candidate : areTooMany ? positions.subList(0, most) : positions) {
       if (!candidate.isInsidePartition() || isInSlices(candidate.afterRow())) {
         unread.add(candidate);
       }

@@ -30,6 +30,7 @@ import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.RowReader;
+import io.quorate.sstable.row.Slice;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,6 +50,7 @@ class IndexedReadTest {
 
   private SimulatedReplicas nodes = start(3, 3);
   private long micros;
+  private List<Slice> slices = List.of(Slice.ALL);
 
   IndexedReadTest() throws IOException {}
 
@@ -148,6 +150,20 @@ class IndexedReadTest {
     assertThat(answer.failure().code()).isEqualTo(ErrorCode.UNAVAILABLE);
   }
 
+  /** Each candidate is compared with each slice, on the event loop. */
+  @Test
+  void aReadWithManySlicesTakesFewCandidatesAtATime() {
+    IntStream.range(0, 20).forEach(key -> write(key, V, 5, peer(1)));
+    slices = new ArrayList<>(List.of(Slice.ofRow(ROW_KEY)));
+    for (int i = 0; i < 20_000; i++) {
+      slices.add(Slice.ofRow(new byte[] {0x41, (byte) (i >>> 8), (byte) i}));
+    }
+
+    RangeRows first = ask(peer(1), ONE, RangePosition.startOf(Long.MIN_VALUE), is(V, 5)).value();
+    assertThat(first.partitions()).hasSize(3);
+    assertThat(rows(peer(1), ONE, is(V, 5))).hasSize(20).doesNotHaveDuplicates();
+  }
+
   private Peer peer(int number) {
     return nodes.peer(number);
   }
@@ -204,7 +220,8 @@ class IndexedReadTest {
 
   private RecordedAnswer<RangeRows, RequestFailure> ask(
       Peer peer, ConsistencyLevel level, RangePosition from, IndexCondition... wanted) {
-    RangeRead read = new RangeRead(TABLE, from, Long.MAX_VALUE, ReadLimits.all(1_800_000_000), 40);
+    ReadLimits limits = new ReadLimits(slices, true, false, Integer.MAX_VALUE, 1_800_000_000);
+    RangeRead read = new RangeRead(TABLE, from, Long.MAX_VALUE, limits, 40);
     RecordedAnswer<RangeRows, RequestFailure> answer = new RecordedAnswer<>();
     peer.onShard(
         () -> peer.coordinator.readIndexed(read, List.of(wanted), level, peer.deadline(), answer));
