@@ -1,8 +1,6 @@
 package io.quorate.coordinator;
 
 import io.netty.buffer.ByteBuf;
-import io.quorate.coordinator.Internode.MalformedPayload;
-import io.quorate.coordinator.Internode.Status;
 import io.quorate.coordinator.metadata.ClusterMetadata;
 import io.quorate.coordinator.metadata.NodeInfo;
 import io.quorate.environment.Answer;
@@ -200,7 +198,7 @@ final class IndexLookup extends TimeoutWheel.Entry {
               node.internode(),
               Verb.SEARCH_INDEX,
               256,
-              new Response(node, replicas.trace(), taker),
+              new ReplicaResponse<>(node, replicas.trace(), IndexRequest::readCandidates, taker),
               deadlineNanos,
               metadata.epoch());
       search.write(message);
@@ -270,33 +268,5 @@ final class IndexLookup extends TimeoutWheel.Entry {
     done = true;
     leaveWheel();
     speculation.leaveWheel();
-  }
-
-  /** Receives the response of another node. */
-  private static final class Response extends Internode.Pending {
-    private final NodeInfo node;
-    private final CoordinationTrace trace;
-    private final Answer<Candidates, Refusal> taker;
-
-    Response(NodeInfo node, CoordinationTrace trace, Answer<Candidates, Refusal> taker) {
-      this.node = node;
-      this.trace = trace;
-      this.taker = taker;
-    }
-
-    @Override
-    void responded(Status status, ByteBuf payload) throws MalformedPayload {
-      if (status == Status.OK) {
-        taker.succeeded(Internode.decode(payload, IndexRequest::readCandidates));
-      } else {
-        taker.failed(new Refusal(Internode.text(payload)));
-      }
-    }
-
-    @Override
-    void expired() {
-      // The lookup has the same deadline, and handles it.
-      trace.isSilent(node);
-    }
   }
 }

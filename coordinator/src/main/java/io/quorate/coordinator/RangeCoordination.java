@@ -3,8 +3,6 @@ package io.quorate.coordinator;
 import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.Coordinator.PartitionRows;
 import io.quorate.coordinator.Coordinator.RangeRows;
-import io.quorate.coordinator.Internode.MalformedPayload;
-import io.quorate.coordinator.Internode.Status;
 import io.quorate.coordinator.metadata.ClusterMetadata;
 import io.quorate.coordinator.metadata.NodeInfo;
 import io.quorate.environment.Answer;
@@ -296,7 +294,7 @@ final class RangeCoordination extends TimeoutWheel.Entry {
               replica.internode(),
               Verb.READ_RANGE,
               128,
-              new RangeResponse(replica, replicas.trace(), taker),
+              new ReplicaResponse<>(replica, replicas.trace(), ReadCodec::readRows, taker),
               deadlineNanos,
               metadata.epoch());
       ReadCodec.writeRange(request, piece, quorum.awaitedUpdates());
@@ -481,34 +479,6 @@ final class RangeCoordination extends TimeoutWheel.Entry {
         isCut = true;
         next = cut;
       }
-    }
-  }
-
-  /** Receives the response of another node. */
-  private static final class RangeResponse extends Internode.Pending {
-    private final NodeInfo replica;
-    private final CoordinationTrace trace;
-    private final Answer<RangeRows, Refusal> taker;
-
-    RangeResponse(NodeInfo replica, CoordinationTrace trace, Answer<RangeRows, Refusal> taker) {
-      this.replica = replica;
-      this.trace = trace;
-      this.taker = taker;
-    }
-
-    @Override
-    void responded(Status status, ByteBuf payload) throws MalformedPayload {
-      if (status == Status.OK) {
-        taker.succeeded(Internode.decode(payload, ReadCodec::readRows));
-      } else {
-        taker.failed(new Refusal(Internode.text(payload)));
-      }
-    }
-
-    @Override
-    void expired() {
-      // The read has the same deadline, and handles it.
-      trace.isSilent(replica);
     }
   }
 

@@ -1,7 +1,6 @@
 package io.quorate.coordinator;
 
 import io.netty.buffer.ByteBuf;
-import io.quorate.coordinator.Coordinator.RangeRows;
 import io.quorate.coordinator.Internode.Reply;
 import io.quorate.coordinator.Internode.Status;
 import io.quorate.coordinator.ReadCodec.Received;
@@ -14,7 +13,6 @@ import io.quorate.environment.Done;
 import io.quorate.environment.Endpoint;
 import io.quorate.sstable.RangeCommand;
 import io.quorate.sstable.ReadCommand;
-import io.quorate.sstable.index.Candidates;
 import io.quorate.sstable.row.Digest;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.ReadResult;
@@ -22,6 +20,7 @@ import io.quorate.sstable.row.TokenRange;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -80,7 +79,10 @@ public final class ReplicaService {
         (from, epoch, deadline, received, reply) -> {
           RangeCommand command = received.command();
           UUID table = ownedTable(command);
-          Runnable read = () -> local.readRange(command, received.updates(), new RangeRead(reply));
+          Runnable read =
+              () ->
+                  local.readRange(
+                      command, received.updates(), new Encoded<>(reply, ReadCodec::writeRows));
           if (table.equals(RegisterRows.FLOOR_TABLE)) {
             whenApplied(epoch, deadline, READ_BYTES, reply, read); // each node has its own
           } else {
@@ -234,7 +236,7 @@ public final class ReplicaService {
               return;
             }
           }
-          local.search(request, new Found(reply));
+          local.search(request, new Encoded<>(reply, IndexRequest::writeCandidates));
         };
     whenApplied(epoch, deadline, READ_BYTES, reply, search);
   }
@@ -398,25 +400,12 @@ public final class ReplicaService {
     }
   }
 
-  private record Found(Reply reply) implements Answer<Candidates, Refusal> {
+  private record Encoded<T>(Reply reply, BiConsumer<ByteBuf, T> encoder)
+      implements Answer<T, Refusal> {
     @Override
-    public void succeeded(Candidates candidates) {
-      ByteBuf response = reply.begin(Status.OK, 256);
-      IndexRequest.writeCandidates(response, candidates);
-      reply.send(response);
-    }
-
-    @Override
-    public void failed(Refusal refusal) {
-      reply.failed(refusal.why());
-    }
-  }
-
-  private record RangeRead(Reply reply) implements Answer<RangeRows, Refusal> {
-    @Override
-    public void succeeded(RangeRows rows) {
+    public void succeeded(T value) {
       ByteBuf response = reply.begin(Status.OK, 1024);
-      ReadCodec.writeRows(response, rows);
+      encoder.accept(response, value);
       reply.send(response);
     }
 
