@@ -211,11 +211,6 @@ final class ExecutionContext implements ScalarFunction.Context {
     receiver.warns(warning);
   }
 
-  /** Returns the time on the monotonic clock. */
-  long nowNanos() {
-    return node.clock().nanos();
-  }
-
   Guardrails guardrails() {
     return node.guardrails();
   }

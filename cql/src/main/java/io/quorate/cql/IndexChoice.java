@@ -61,8 +61,8 @@ record IndexChoice(List<ColumnIndex> indexes) {
   }
 
   /**
-   * Returns whether a SELECT needs ALLOW FILTERING. It does not if it reads only wanted rows, or if
-   * all its filters are answered by storage-attached indexes, or by one other index.
+   * Returns whether a SELECT needs ALLOW FILTERING. A statement with filters needs it, unless all
+   * filters have storage-attached indexes, or all have the same index of another kind.
    *
    * @param isByKey whether the statement names its partitions
    */

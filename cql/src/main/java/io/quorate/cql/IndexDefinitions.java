@@ -10,8 +10,6 @@ import io.quorate.cql.parser.Statement.CreateIndex;
 import io.quorate.cql.parser.Statement.IndexTarget;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.CqlType.MapType;
-import io.quorate.protocol.types.CqlType.Scalar;
-import io.quorate.protocol.types.CqlType.TupleType;
 import io.quorate.protocol.types.CqlType.UserType;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -127,16 +125,7 @@ final class IndexDefinitions {
 
   private static void checkColumn(TableMetadata table, ColumnMetadata column) {
     CqlType type = column.type();
-    if (type.mentions(Scalar.DURATION)) {
-      throw RequestException.invalid(
-          "Secondary indexes are not supported on "
-              + switch (type) {
-                case TupleType tuple -> "tuples containing durations";
-                case UserType user -> "UDTs containing durations";
-                default ->
-                    type.isCollection() ? "collections containing durations" : "duration columns";
-              });
-    }
+    TypedRelation.refuseDurations(type, "Secondary indexes");
     if (table.partitionKey().equals(List.of(column))) {
       throw RequestException.invalid(
           "Cannot create secondary index on the only partition key column " + column.name());

@@ -85,7 +85,7 @@ final class KeyCursor extends SelectCursor implements Answer<ReadResult, Request
             this);
   }
 
-  /** An index has no answers at SERIAL, and knows no causal context. */
+  /** A search in an index supports neither the serial levels nor a causal context. */
   private boolean canUseIndex() {
     return searches.stream().anyMatch(search -> !search.index().isOfPartitions())
         && !context.parameters().consistency().isSerial()
@@ -122,9 +122,11 @@ final class KeyCursor extends SelectCursor implements Answer<ReadResult, Request
       }
     }
     RangePosition next = range.next();
-    boolean goesOn =
-        next != null && next.isInsidePartition() && Arrays.equals(next.key(), key.key());
-    return new ReadResult(rows.merge(), 0, next != null && goesOn ? next.afterRow() : null);
+    byte[] reached =
+        next != null && next.isInsidePartition() && Arrays.equals(next.key(), key.key())
+            ? next.afterRow()
+            : null;
+    return new ReadResult(rows.merge(), 0, reached);
   }
 
   private List<Slice> remainingSlices() {

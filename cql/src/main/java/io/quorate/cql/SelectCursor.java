@@ -204,7 +204,7 @@ abstract class SelectCursor {
    * Most reads with a filter are short, and clients expect full pages where that is possible.
    */
   private boolean isCostly() {
-    long nowNanos = context.nowNanos();
+    long nowNanos = context.clock().nanos();
     if (lateNanos == null) {
       lateNanos = nowNanos + (execution.deadlineNanos - nowNanos) / 4;
     }

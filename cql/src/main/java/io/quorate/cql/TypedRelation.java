@@ -52,7 +52,7 @@ record TypedRelation(
     ColumnSpec receiver = spec(table, column);
     Expression key = null;
     if (operator.isRange()) {
-      refuseDurations(column.type());
+      refuseDurations(column.type(), "Slice restrictions");
     }
     if (relation.target() instanceof Relation.Element element) {
       MapType map = mapType(column, operator);
@@ -143,10 +143,16 @@ record TypedRelation(
         : values.getFirst();
   }
 
-  private static void refuseDurations(CqlType type) {
+  /**
+   * Refuses a type with durations, because they have no order.
+   *
+   * @param feature the subject of the message, such as "Slice restrictions"
+   */
+  static void refuseDurations(CqlType type, String feature) {
     if (type.mentions(Scalar.DURATION)) {
       throw RequestException.invalid(
-          "Slice restrictions are not supported on "
+          feature
+              + " are not supported on "
               + switch (type) {
                 case TupleType tuple -> "tuples containing durations";
                 case UserType user -> "UDTs containing durations";
