@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
  */
 record ClusteringRestriction(
     List<ColumnMetadata> columns,
-    @Nullable Values equal,
+    @Nullable AllowedValues equal,
     @Nullable Bound lower,
     @Nullable Bound upper,
     List<Exclusion> excluded) {
 
   /** Values of the first columns of a restriction. */
-  record Exclusion(List<ColumnMetadata> columns, Values values) {}
+  record Exclusion(List<ColumnMetadata> columns, AllowedValues values) {}
 
   /**
    * One end of a range.
@@ -32,10 +32,12 @@ record ClusteringRestriction(
    * @param columns the columns that it limits. One end may have fewer than the other, as in {@code
    *     (a, b) > (1, 2) AND a < 5}
    */
-  record Bound(List<ColumnMetadata> columns, Values.One value, boolean inclusive) {
+  record Bound(List<ColumnMetadata> columns, AllowedValues.One value, boolean inclusive) {
     private static Bound of(TypedRelation relation) {
       return new Bound(
-          relation.columns(), (Values.One) relation.values(), relation.operator().isInclusive());
+          relation.columns(),
+          (AllowedValues.One) relation.values(),
+          relation.operator().isInclusive());
     }
 
     private static @Nullable Bound evaluated(@Nullable Bound bound, ExecutionContext context) {
@@ -45,7 +47,7 @@ record ClusteringRestriction(
     }
   }
 
-  static ClusteringRestriction equal(List<ColumnMetadata> columns, Values values) {
+  static ClusteringRestriction equal(List<ColumnMetadata> columns, AllowedValues values) {
     return new ClusteringRestriction(columns, values, null, null, List.of());
   }
 
@@ -71,7 +73,7 @@ record ClusteringRestriction(
     return new ClusteringRestriction(columns, null, lower, upper, List.copyOf(excluded));
   }
 
-  /** Returns the same restriction with constants ({@link Values#evaluated}). */
+  /** Returns the same restriction with constants ({@link AllowedValues#evaluated}). */
   ClusteringRestriction evaluated(ExecutionContext context) {
     return new ClusteringRestriction(
         columns,

@@ -70,7 +70,7 @@ final class ClusteringSlices {
 
   private static List<byte[]> extended(
       List<byte[]> prefixes, ClusteringRestriction restriction, ExecutionContext context) {
-    Values equal = restriction.equal();
+    AllowedValues equal = restriction.equal();
     if (equal == null) {
       throw new IllegalStateException("expected an equality, but found a range");
     }
@@ -151,7 +151,7 @@ final class ClusteringSlices {
    */
   static void appendComponent(
       ColumnMetadata column, byte[] value, int offset, int length, ByteSink out) {
-    PartitionKeys.checkLength(length);
+    PartitionKeyFormat.checkLength(length);
     try {
       RowKey.append(
           new RowKey.Column(column.type(), column.descending()), value, offset, length, out);

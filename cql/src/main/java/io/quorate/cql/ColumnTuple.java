@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 record ColumnTuple(List<ColumnSpec> columns, ExpressionBuilder expressions) {
 
   /** Returns the values on the right side of a relation. */
-  Values values(Relation relation) {
+  AllowedValues values(Relation relation) {
     if (relation.value() instanceof Term.InList list) {
-      return new Values.Many(list.elements().stream().map(this::one).toList());
+      return new AllowedValues.Many(list.elements().stream().map(this::one).toList());
     }
     if (!relation.operator().takesList()) {
       return one(relation.value());
@@ -33,17 +33,17 @@ record ColumnTuple(List<ColumnSpec> columns, ExpressionBuilder expressions) {
             .refusing(
                 "Invalid null value for IN restriction", "Invalid unset value for in" + name());
     if (columns.size() > 1) {
-      return new Values.Listed(name(), type(), tuples);
+      return new AllowedValues.Listed(name(), type(), tuples);
     }
     CqlType element = columns.getFirst().type();
     CqlType list = new ListType(element, true);
-    return new Values.Listed(
+    return new AllowedValues.Listed(
         name(),
         element,
         converted(tuples, list, (context, given) -> onlyFields(list, given.getFirst())));
   }
 
-  private Values.One one(Term term) {
+  private AllowedValues.One one(Term term) {
     if (term instanceof Term.TupleOf tuple) {
       if (tuple.elements().size() != columns.size()) {
         throw RequestException.invalid(
@@ -58,12 +58,12 @@ record ColumnTuple(List<ColumnSpec> columns, ExpressionBuilder expressions) {
                 .refusing(null, "Invalid unset value for tuple field number " + i));
       }
       return columns.size() == 1
-          ? new Values.One(columns.getFirst().name(), fields.getFirst())
-          : new Values.One(name(), expressions.composite(type(), fields));
+          ? new AllowedValues.One(columns.getFirst().name(), fields.getFirst())
+          : new AllowedValues.One(name(), expressions.composite(type(), fields));
     }
     Expression tuple =
         build(term, name(), type()).refusing(null, "Invalid unset value for tuple " + name());
-    return new Values.One(
+    return new AllowedValues.One(
         name(), columns.size() > 1 ? tuple : field(tuple, 0, columns.getFirst().type()));
   }
 

@@ -105,7 +105,7 @@ interface ColumnValue {
 
     @Override
     public byte @Nullable [] bytes(RowBuffer row) {
-      boolean isClear = Authorization.has(row.context().access(), Permission.UNMASK, table);
+      boolean isClear = Permissions.has(row.context().access(), Permission.UNMASK, table);
       return (isClear ? clear : masked).bytes(row);
     }
   }

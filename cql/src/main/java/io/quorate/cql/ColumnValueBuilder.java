@@ -112,7 +112,7 @@ final class ColumnValueBuilder {
   }
 
   private ColumnMetadata column(Term.Column name) {
-    ColumnMetadata column = RestrictionAnalyzer.column(table, name.name());
+    ColumnMetadata column = Schema.column(table, name.name());
     selected.add(column);
     return column;
   }

@@ -2,8 +2,6 @@ package io.quorate.cql;
 
 import io.quorate.coordinator.RequestFailure;
 import io.quorate.coordinator.SerialStatement;
-import io.quorate.coordinator.metadata.ClusterMetadata;
-import io.quorate.coordinator.metadata.Feature;
 import io.quorate.cql.functions.TimeUuids;
 import io.quorate.environment.Answer;
 import io.quorate.protocol.BoundValues;
@@ -51,7 +49,7 @@ final class ConditionalUpdates {
               + " \"make sure it is accepted but I don't care how many replicas commit it for"
               + " non-SERIAL reads\"");
     }
-    checkSupported(services.coordinator().metadata());
+    context.requireSerialSupport();
     byte[] key = ConditionalStatement.keyOf(statements, values, context);
     ConditionalStatement statement = new ConditionalStatement(statements, values, context, key);
     UUID requestId = context.parameters().requestId();
@@ -70,8 +68,7 @@ final class ConditionalUpdates {
             new Answer<>() {
               @Override
               public void succeeded(SerialStatement.Outcome outcome) {
-                QueryProcessor.guarded(
-                    answer, () -> answer.accept(statement.result(outcome, isBatch)));
+                Errors.answering(answer, () -> answer.accept(statement.result(outcome, isBatch)));
               }
 
               @Override
@@ -97,15 +94,6 @@ final class ConditionalUpdates {
               + " seconds ago; its outcome is known for "
               + MAX_REQUEST_AGE_SECONDS
               + " seconds. Read the rows at SERIAL to see whether it was applied");
-    }
-  }
-
-  /** While nodes are upgraded, the older ones do not know the messages. */
-  static void checkSupported(ClusterMetadata metadata) {
-    if (!metadata.isKnownToAll(Feature.CONDITIONAL_UPDATES)) {
-      throw RequestException.invalid(
-          "Conditional updates and SERIAL reads are possible when all nodes run this version;"
-              + " upgrade the others first");
     }
   }
 }

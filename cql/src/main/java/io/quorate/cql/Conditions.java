@@ -79,7 +79,7 @@ record Conditions(TableMetadata table, Kind kind, boolean isOfStaticRow, List<Co
 
   private static Condition condition(
       TableMetadata table, Statement.Condition parsed, ExpressionBuilder expressions) {
-    ColumnMetadata column = RestrictionAnalyzer.column(table, parsed.column());
+    ColumnMetadata column = Schema.column(table, parsed.column());
     if (column.isPrimaryKey()) {
       throw RequestException.invalid(
           "PRIMARY KEY column '" + column.name() + "' cannot have IF conditions");

@@ -1,6 +1,7 @@
 package io.quorate.cql;
 
 import io.quorate.coordinator.Coordinator;
+import io.quorate.coordinator.metadata.Feature;
 import io.quorate.coordinator.roles.Access;
 import io.quorate.coordinator.tracing.Trace;
 import io.quorate.cql.functions.ScalarFunction;
@@ -13,6 +14,7 @@ import io.quorate.protocol.CausalContext;
 import io.quorate.protocol.QueryParameters;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,9 +34,15 @@ final class ExecutionContext implements ScalarFunction.Context {
   private long timestampMicros;
 
   /** The row of an {@code INSERT JSON} that was decoded last, and its values. */
-  private @Nullable JsonRow jsonRow;
+  private @Nullable EncodedRow jsonRow;
 
   private Map<String, byte @Nullable []> jsonValues = Map.of();
+
+  /** A row whose columns are all in one value, such as a JSON object. */
+  interface EncodedRow {
+    /** Returns the values by the names of their columns. */
+    Map<String, byte @Nullable []> decode(ExecutionContext context);
+  }
 
   /** The services of the node that all executions share. */
   record NodeServices(
@@ -152,7 +160,7 @@ final class ExecutionContext implements ScalarFunction.Context {
 
   /** Returns the values of an {@code INSERT JSON}. Decodes them once for all its columns. */
   @SuppressWarnings("ReferenceEquality") // comparing the tables would cost more than decoding
-  Map<String, byte @Nullable []> columnsOf(JsonRow row) {
+  Map<String, byte @Nullable []> columnsOf(EncodedRow row) {
     if (row != jsonRow) {
       jsonValues = row.decode(this);
       jsonRow = row;
@@ -206,6 +214,32 @@ final class ExecutionContext implements ScalarFunction.Context {
     return receiver;
   }
 
+  /** Returns the monotonic time at which the request times out. Seldom reads the clock. */
+  long deadlineNanos(long timeoutMillis) {
+    return receiver.startNanos(node.clock()) + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+  }
+
+  /**
+   * Refuses a request that has no causal order, if the client has asked for one.
+   *
+   * @param request the kind of the request, as the subject of the error message
+   */
+  void refuseCausality(String request) {
+    if (parameters.causalContext() != null) {
+      throw RequestException.invalid(
+          request + " cannot have a " + CausalContext.KEY + ". Send the statement without it");
+    }
+  }
+
+  /** Refuses a conditional update or serial read while a node has a version without them. */
+  void requireSerialSupport() {
+    if (!coordinator().metadata().isKnownToAll(Feature.CONDITIONAL_UPDATES)) {
+      throw RequestException.invalid(
+          "Conditional updates and SERIAL reads are possible when all nodes run this version;"
+              + " upgrade the others first");
+    }
+  }
+
   /** Adds a warning to the response. */
   void warn(String warning) {
     receiver.warns(warning);
@@ -232,7 +266,7 @@ final class ExecutionContext implements ScalarFunction.Context {
   @Override
   public long token(List<byte[]> key) {
     boolean isEmpty = key.size() == 1 && key.getFirst().length == 0;
-    return isEmpty ? Long.MIN_VALUE : coordinator().token(PartitionKeys.encode(key));
+    return isEmpty ? Long.MIN_VALUE : coordinator().token(PartitionKeyFormat.encode(key));
   }
 
   @Override

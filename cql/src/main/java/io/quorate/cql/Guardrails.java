@@ -61,44 +61,30 @@ public record Guardrails(
     }
   }
 
-  /** Checks a SELECT before it is executed. */
-  void checkRead(SelectPlan plan, ExecutionContext context) {
+  /** Checks the page size of a SELECT. */
+  void checkPageSize(TableMetadata table, ExecutionContext context) {
     int rows = context.parameters().pageSize();
     switch (pageSize.reaction(rows)) {
       case ALLOW -> {}
       case WARN ->
           context.warn(
               "Guardrail page_size violated: Query for table %s with page size %d exceeds warning threshold of %d."
-                  .formatted(plan.table().name(), rows, pageSize.warn));
+                  .formatted(table.name(), rows, pageSize.warn));
       case FAIL ->
           throw RequestException.invalid(
               "Guardrail page_size violated: Aborting query for table %s, page size %d exceeds fail threshold of %d."
-                  .formatted(plan.table().name(), rows, pageSize.fail));
-    }
-    if (unindexedScans != Reaction.ALLOW && plan.isUnindexedScan()) {
-      react(
-          unindexedScans,
-          "The query filters all rows of table " + plan.table(),
-          "unindexed_scans",
-          context);
-    }
-    if (plan.grouping() != null || plan.selection().isAggregate()) {
-      checkAggregation(plan, context);
+                  .formatted(table.name(), rows, pageSize.fail));
     }
   }
 
-  private void checkAggregation(SelectPlan plan, ExecutionContext context) {
-    Restrictions restrictions = plan.restrictions();
-    String problem;
-    if (restrictions.hasPartitionKeyIn()) {
-      problem = "Aggregation query used on multiple partition keys (IN restriction)";
-    } else if (!plan.isByKey()
-        && restrictions.columns(plan.table()).stream()
-            .noneMatch(plan.table().partitionKey()::contains)) {
-      problem = "Aggregation query used without partition key";
-    } else {
-      return;
-    }
+  /** Reacts to a SELECT that filters all rows of a table. */
+  void onUnindexedScan(TableMetadata table, ExecutionContext context) {
+    react(
+        unindexedScans, "The query filters all rows of table " + table, "unindexed_scans", context);
+  }
+
+  /** Reacts to an aggregation over several partitions. */
+  void onWideAggregation(String problem, ExecutionContext context) {
     react(wideAggregations, problem, "wide_aggregations", context);
   }
 

@@ -65,7 +65,7 @@ final class IndexDefinitions {
       KeyspaceMetadata keyspace, TableMetadata table, CreateIndex create) {
     String className = className(create);
     IndexTarget written = onlyTarget(create.targets(), className);
-    ColumnMetadata column = RestrictionAnalyzer.column(table, written.column());
+    ColumnMetadata column = Schema.column(table, written.column());
     Target target = target(column, written);
     checkColumn(table, column);
     checkTarget(column, target);
@@ -174,7 +174,7 @@ final class IndexDefinitions {
     TableMetadata table = empty;
     List<IndexMetadata> indexes = new ArrayList<>();
     for (IndexMetadata index : source.indexes()) {
-      ColumnMetadata column = RestrictionAnalyzer.column(table, source.column(index).name());
+      ColumnMetadata column = Schema.column(table, source.column(index).name());
       boolean isFree =
           keyspace.tableOfIndex(index.name()) == null && table.index(index.name()) == null;
       String name = isFree ? index.name() : freeName(keyspace, table, column);

@@ -16,10 +16,11 @@ import org.jspecify.annotations.Nullable;
  * @param keepsOmitted whether omitted columns keep their values ({@code DEFAULT UNSET}). Otherwise
  *     they are deleted
  */
-record JsonRow(TableMetadata table, Expression text, boolean keepsOmitted) {
+record JsonRow(TableMetadata table, Expression text, boolean keepsOmitted)
+    implements ExecutionContext.EncodedRow {
 
-  /** Returns the encoded values by the names of their columns. */
-  Map<String, byte @Nullable []> decode(ExecutionContext context) {
+  @Override
+  public Map<String, byte @Nullable []> decode(ExecutionContext context) {
     JsonDecoder decoder = new JsonDecoder();
     Map<String, byte @Nullable []> values = new HashMap<>();
     for (Map.Entry<?, ?> member : members(decoder, text.bytes(context)).entrySet()) {

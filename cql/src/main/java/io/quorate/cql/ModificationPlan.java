@@ -65,7 +65,9 @@ record ModificationPlan(
         conditions);
   }
 
-  /** Returns a plan that writes the same rows at each evaluation ({@link Values#evaluated}). */
+  /**
+   * Returns a plan that writes the same rows at each evaluation ({@link AllowedValues#evaluated}).
+   */
   ModificationPlan withEvaluatedRows(ExecutionContext context) {
     return new ModificationPlan(
         table,
@@ -196,7 +198,7 @@ record ModificationPlan(
   /** Returns whether a clustering column has an {@code IN} without values. */
   private boolean namesNoRow(ExecutionContext context) {
     for (ClusteringRestriction restriction : restrictions.clustering()) {
-      Values values = restriction.equal();
+      AllowedValues values = restriction.equal();
       if (values != null && !values.isOne() && values.evaluate(context).isEmpty()) {
         return true;
       }
@@ -277,12 +279,13 @@ record ModificationPlan(
     }
     ValueSlot slot = new ValueSlot();
     for (ClusteringRestriction restriction : restrictions.clustering()) {
-      if (!(restriction.equal() instanceof Values.One one) || restriction.columns().size() > 1) {
+      if (!(restriction.equal() instanceof AllowedValues.One one)
+          || restriction.columns().size() > 1) {
         return null;
       }
       ColumnMetadata column = restriction.columns().get(0);
       one.expression().evaluate(context, slot);
-      Values.One.present(slot, column.name());
+      AllowedValues.One.present(slot, column.name());
       ClusteringSlices.appendComponent(column, slot.bytes, slot.offset, slot.length, key);
     }
     return key;

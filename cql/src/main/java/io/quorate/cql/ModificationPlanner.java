@@ -134,7 +134,7 @@ final class ModificationPlanner {
     refuseCounters();
     ColumnSpec text = new ColumnSpec(table.keyspace(), table.name(), "[json]", Scalar.TEXT);
     JsonRow row = new JsonRow(table, expressions.build(insert.json(), text), insert.keepsOmitted());
-    Map<Integer, Values> partitionKey = new TreeMap<>();
+    Map<Integer, AllowedValues> partitionKey = new TreeMap<>();
     for (ColumnMetadata column : table.partitionKey()) {
       partitionKey.put(column.position(), keyValue(row, column));
     }
@@ -158,8 +158,8 @@ final class ModificationPlanner {
     return new Expression.JsonColumn(column.type(), row, column.name());
   }
 
-  private static Values keyValue(JsonRow row, ColumnMetadata column) {
-    return new Values.One(column.name(), value(row, column));
+  private static AllowedValues keyValue(JsonRow row, ColumnMetadata column) {
+    return new AllowedValues.One(column.name(), value(row, column));
   }
 
   private ModificationPlan insert(Statement.Insert insert) {
@@ -171,7 +171,7 @@ final class ModificationPlanner {
     Set<String> seen = new HashSet<>();
     for (int i = 0; i < insert.columns().size(); i++) {
       String name = insert.columns().get(i);
-      ColumnMetadata column = RestrictionAnalyzer.column(table, name);
+      ColumnMetadata column = Schema.column(table, name);
       if (!seen.add(name)) {
         throw RequestException.invalid("The column names contains duplicates");
       }
@@ -215,7 +215,7 @@ final class ModificationPlanner {
 
   private boolean hasRowConditions(Statement.Modification statement) {
     return statement.conditions().columns().stream()
-        .anyMatch(each -> RestrictionAnalyzer.column(table, each.column()).kind() != Kind.STATIC);
+        .anyMatch(each -> Schema.column(table, each.column()).kind() != Kind.STATIC);
   }
 
   // ---- DELETE

@@ -35,7 +35,7 @@ final class OperationBuilder {
   }
 
   ColumnOperation of(Assignment assignment) {
-    ColumnMetadata column = RestrictionAnalyzer.column(table, assignment.column());
+    ColumnMetadata column = Schema.column(table, assignment.column());
     if (column.isPrimaryKey()) {
       throw RequestException.invalid("PRIMARY KEY part " + column.name() + " found in SET part");
     }
@@ -211,7 +211,7 @@ final class OperationBuilder {
   // ---- DELETE
 
   ColumnOperation of(Statement.Deletion deletion) {
-    ColumnMetadata column = RestrictionAnalyzer.column(table, deletion.column());
+    ColumnMetadata column = Schema.column(table, deletion.column());
     if (column.isPrimaryKey()) {
       throw RequestException.invalid(
           "Invalid identifier "

@@ -35,7 +35,7 @@ record PartitionKey(long token, byte[] key) {
     ByteSink order = new ByteSink();
     ValueSlot value = new ValueSlot();
     for (ColumnMetadata column : columns) {
-      PartitionKeys.component(key, column.position(), columns.size(), value);
+      PartitionKeyFormat.component(key, column.position(), columns.size(), value);
       order.writeByte(value.length == 0 ? 0 : 1);
       if (value.length > 0) {
         ByteComparable.encode(column.type(), value.bytes, value.offset, value.length, order);

@@ -1,38 +1,29 @@
 package io.quorate.cql;
 
 import io.quorate.coordinator.Coordinator;
-import io.quorate.coordinator.Coordinator.TableMutation;
 import io.quorate.coordinator.RequestFailure;
 import io.quorate.coordinator.SerialStatement;
 import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.coordinator.roles.Access;
 import io.quorate.coordinator.roles.Permission;
-import io.quorate.coordinator.tracing.Trace;
 import io.quorate.cql.functions.TimeUuids;
 import io.quorate.cql.parser.Statement;
-import io.quorate.cql.parser.SyntaxException;
 import io.quorate.cql.system.SystemTables;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
-import io.quorate.environment.Done;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
 import io.quorate.protocol.BoundValues;
-import io.quorate.protocol.CausalContext;
-import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.Md5;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Request;
 import io.quorate.protocol.Response;
-import io.quorate.protocol.types.InvalidTypeException;
-import io.quorate.protocol.types.InvalidValueException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -49,12 +40,6 @@ public final class QueryProcessor {
   /** Longer statements are planned on another thread, because they would block a shard too long. */
   static final int SHORT_TEXT_LENGTH = 4 << 10;
 
-  /** Smaller results are not counted, because counting costs two atomic operations. */
-  private static final int LARGE_ANSWER_BYTES = 8 << 10;
-
-  private static final int SCANS_PER_SHARD = 4;
-  private static final int SEARCHES_PER_SHARD = 16;
-
   private static final int MAX_BATCH_STATEMENTS = 65_535;
 
   private final Coordinator coordinator;
@@ -64,6 +49,8 @@ public final class QueryProcessor {
   private final int maxStatementLength;
   private final Timeouts timeouts;
   private final ExecutionContext.NodeServices services;
+  private final Reads reads;
+  private final Writes writes;
   private final SchemaChanges schemaChanges;
   private final RoleChanges roleChanges;
   private final PreparedStatements prepared;
@@ -71,12 +58,6 @@ public final class QueryProcessor {
 
   /** For statements of other nodes, whose answers are small. */
   private final MemoryBudget.Account forwarded = new MemoryBudget(1 << 20).open();
-
-  /** One queue per shard, by index. */
-  private final List<ScanQueue> scans;
-
-  /** The same for scans through indexes. Most are short, and must not wait for the long ones. */
-  private final List<ScanQueue> searches;
 
   /**
    * Creates the query processor of a node.
@@ -102,8 +83,8 @@ public final class QueryProcessor {
     this.largeRequests = largeRequests;
     this.maxStatementLength = maxStatementLength;
     this.timeouts = timeouts;
-    this.scans = shards.all().stream().map(shard -> new ScanQueue(SCANS_PER_SHARD)).toList();
-    this.searches = shards.all().stream().map(shard -> new ScanQueue(SEARCHES_PER_SHARD)).toList();
+    this.reads = new Reads(shards, timeouts);
+    this.writes = new Writes(timeouts);
     this.services =
         new ExecutionContext.NodeServices(
             coordinator, clock, random, new TimeUuids(clock, random), guardrails);
@@ -170,7 +151,7 @@ public final class QueryProcessor {
 
   /** Answers an EXECUTE request exactly once. */
   public void execute(Request.Execute request, ClientState client, ResponseReceiver answer) {
-    guarded(
+    Errors.guarded(
         answer,
         () ->
             run(
@@ -236,34 +217,12 @@ public final class QueryProcessor {
       decide(statements, values, true, context, answer);
       return;
     }
-    List<ReadBeforeWrite.Part> parts = new ArrayList<>(statements.size());
+    List<BoundModification> parts = new ArrayList<>(statements.size());
     for (int i = 0; i < statements.size(); i++) {
       BoundValues values = checked(statements.get(i), request.statements().get(i).values());
-      parts.add(new ReadBeforeWrite.Part(modifications.get(i), context.withValues(values)));
+      parts.add(new BoundModification(modifications.get(i), context.withValues(values)));
     }
-    writeBatch(parts, request.kind() == Request.Batch.Kind.LOGGED, context, client, answer);
-  }
-
-  private void writeBatch(
-      List<ReadBeforeWrite.Part> parts,
-      boolean logged,
-      ExecutionContext context,
-      ClientState client,
-      ResponseReceiver answer) {
-    Consumer<List<TableMutation>> write =
-        mutations -> {
-          services.guardrails().checkBatch(mutations, logged, context);
-          write(mutations, logged, context, answer);
-        };
-    if (parts.stream().anyMatch(part -> part.plan().readsLists())) {
-      ReadBeforeWrite.start(parts, deadlineNanos(answer, timeouts.writeMillis()), answer, write);
-      return;
-    }
-    List<TableMutation> mutations = new ArrayList<>();
-    for (ReadBeforeWrite.Part part : parts) {
-      mutations.addAll(part.plan().mutations(part.context(), client.writer()));
-    }
-    write.accept(mutations);
+    writes.writeBatch(parts, request.kind() == Request.Batch.Kind.LOGGED, context, client);
   }
 
   /**
@@ -275,7 +234,7 @@ public final class QueryProcessor {
   private <T> void plan(
       long length, Consumer<Response> answer, Supplier<T> planning, Consumer<T> then) {
     if (length <= SHORT_TEXT_LENGTH) {
-      guarded(answer, () -> then.accept(planning.get()));
+      Errors.guarded(answer, () -> then.accept(planning.get()));
     } else if (length > maxStatementLength) {
       answer.accept(
           new Response.Failure(
@@ -289,64 +248,19 @@ public final class QueryProcessor {
       Shard shard = shards.currentOrFirst();
       Consumer<Response> back = response -> shard.execute(() -> answer.accept(response));
       largeRequests.execute(() ->
-          guarded(
+          Errors.answering(
               back,
               () -> {
-                T planned = orAnswerBug(back, planning);
-                shard.execute(() -> answering(answer, () -> then.accept(planned)));
+                T planned = planning.get();
+                shard.execute(() -> Errors.answering(answer, () -> then.accept(planned)));
               }));
     }
-  }
-
-  /**
-   * Runs a step of a request that its connection does not wait for. Answers the client when a bug
-   * ends the step, and then rethrows the exception.
-   */
-  private static <T> T orAnswerBug(Consumer<Response> answer, Supplier<T> step) {
-    try {
-      return step.get();
-    } catch (RequestException
-        | SyntaxException
-        | InvalidValueException
-        | InvalidTypeException refusal) {
-      throw refusal;
-    } catch (RuntimeException bug) {
-      answer.accept(
-          new Response.Failure(ErrorCode.SERVER_ERROR, "Internal error; see the log of the node"));
-      throw bug;
-    }
-  }
-
-  /** Runs a later step of a request, and answers the client if it ends with a refusal or a bug. */
-  static void answering(Consumer<Response> answer, Runnable step) {
-    guarded(
-        answer,
-        () ->
-            orAnswerBug(
-                answer,
-                () -> {
-                  step.run();
-                  return step;
-                }));
   }
 
   private static void checkBatchSize(int statements) {
     if (statements > MAX_BATCH_STATEMENTS) {
       throw RequestException.invalid(
           "Batch statement cannot contain more than " + MAX_BATCH_STATEMENTS + " statements.");
-    }
-  }
-
-  /** Runs some work and converts refusals to responses. This happens nowhere else. */
-  static void guarded(Consumer<Response> answer, Runnable work) {
-    try {
-      work.run();
-    } catch (RequestException e) {
-      answer.accept(e.response());
-    } catch (SyntaxException e) {
-      answer.accept(new Response.Failure(ErrorCode.SYNTAX_ERROR, String.valueOf(e.getMessage())));
-    } catch (InvalidValueException | InvalidTypeException e) {
-      answer.accept(new Response.Failure(ErrorCode.INVALID, String.valueOf(e.getMessage())));
     }
   }
 
@@ -375,15 +289,6 @@ public final class QueryProcessor {
     return values;
   }
 
-  private long deadlineNanos(long timeoutMillis) {
-    return services.clock().nanos() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
-  }
-
-  /** Returns the deadline of a frequent kind of request, mostly without reading the clock. */
-  private long deadlineNanos(ResponseReceiver request, long timeoutMillis) {
-    return request.startNanos(services.clock()) + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
-  }
-
   private ExecutionContext context(
       QueryParameters parameters, ClientState client, ResponseReceiver answer) {
     Access access = client.access(coordinator.metadata().roles());
@@ -407,136 +312,19 @@ public final class QueryProcessor {
       return;
     }
     switch (statement.plan()) {
-      case Plan.Read read -> read(read.select(), context, knownMetadata, client, answer);
-      case Plan.ReadVirtual virtual ->
-          VirtualExecution.start(
-              virtual.select(),
-              virtual.table(),
-              context,
-              deadlineNanos(timeouts.readMillis()),
-              answer);
-      case Plan.Write write when write.modification().readsLists() ->
-          ReadBeforeWrite.start(
-              List.of(new ReadBeforeWrite.Part(write.modification(), context)),
-              deadlineNanos(answer, timeouts.writeMillis()),
-              answer,
-              mutations -> write(mutations, false, context, answer));
-      case Plan.Write write ->
-          write(write.modification().mutations(context, client.writer()), false, context, answer);
+      case Plan.Read read -> reads.read(read.select(), context, knownMetadata, client);
+      case Plan.ReadVirtual virtual -> reads.read(virtual.select(), virtual.table(), context);
+      case Plan.Write write -> writes.write(write.modification(), context, client);
       case Plan.WriteBatch batch -> {
         checkBatchSize(batch.modifications().size());
-        List<ReadBeforeWrite.Part> parts =
+        List<BoundModification> parts =
             batch.modifications().stream()
-                .map(modification -> new ReadBeforeWrite.Part(modification, context))
+                .map(modification -> new BoundModification(modification, context))
                 .toList();
-        writeBatch(parts, batch.logged(), context, client, answer);
+        writes.writeBatch(parts, batch.logged(), context, client);
       }
       case Plan.Direct direct ->
           direct(direct.statement(), schema(statement.keyspace()), context, client, answer);
-    }
-  }
-
-  /**
-   * Executes a SELECT. A read that this node can answer alone runs on the shard that owns the
-   * partition, to relieve the shard of the connection. All other reads run on this shard, because
-   * messages to other nodes are sent in larger pieces if they come from one shard.
-   */
-  private void read(
-      SelectPlan plan,
-      ExecutionContext context,
-      @Nullable Md5 knownMetadata,
-      ClientState client,
-      ResponseReceiver answer) {
-    ConsistencyLevel level = context.parameters().consistency();
-    answer.begins(plan.isByKey() ? RequestKind.READ : RequestKind.RANGE, level);
-    checkReadLevel(level);
-    services.guardrails().checkRead(plan, context);
-    List<PartitionKey> keys = plan.isByKey() ? PartitionKey.all(plan, context) : List.of();
-    if (level.isSerial()) {
-      checkSerialRead(context, plan.isByKey() && keys.size() <= 1);
-    }
-    if (!plan.isByKey()) {
-      scan(plan, context, knownMetadata, client, answer);
-      return;
-    }
-    long deadlineNanos = deadlineNanos(answer, timeouts.readMillis());
-    if (keys.size() != 1
-        || !coordinator.answersAlone(plan.table(), keys.getFirst().token(), level)) {
-      SelectExecution.start(plan, keys, context, deadlineNanos, knownMetadata, answer);
-      return;
-    }
-    Shard here = shards.currentOrFirst();
-    Shard owner = shards.owner(keys.getFirst().token());
-    Consumer<Response> back =
-        owner.equals(here)
-            ? answer
-            : response -> handOver(response, here, answer, context.memory());
-    // The task is also queued if the owner is this shard. Tasks for other shards are sent first.
-    owner.execute(
-        () -> SelectExecution.start(plan, keys, context, deadlineNanos, knownMetadata, back));
-  }
-
-  private void checkSerialRead(ExecutionContext context, boolean isOfOnePartition) {
-    ConditionalUpdates.checkSupported(coordinator.metadata());
-    if (!isOfOnePartition) {
-      throw RequestException.invalid(
-          "SERIAL/LOCAL_SERIAL consistency may only be requested for one partition at a time");
-    }
-    refuseCausality(context, "A read at SERIAL or LOCAL_SERIAL");
-  }
-
-  /** Reads rows of all partitions. */
-  private void scan(
-      SelectPlan plan,
-      ExecutionContext context,
-      @Nullable Md5 knownMetadata,
-      ClientState client,
-      ResponseReceiver answer) {
-    refuseCausality(context, "A read without a partition key");
-    long deadlineNanos = deadlineNanos(timeouts.rangeMillis());
-    (plan.restrictions().usesIndex() ? searches : scans)
-        .get(shards.currentOrFirst().index())
-        .add(
-            last -> {
-              Trace trace = answer.trace();
-              if (trace != null) {
-                trace.add("the scan begins; each shard runs a few at the same time");
-              }
-              SelectExecution.start(plan, List.of(), context, deadlineNanos, knownMetadata, last);
-            },
-            client.admitScan(answer));
-  }
-
-  /** Passes a result to another shard. Its size is counted while it waits there. */
-  private static void handOver(
-      Response response, Shard shard, Consumer<Response> answer, MemoryBudget.Account memory) {
-    int bytes = response instanceof Response.Rows rows ? rows.rowsLength() : 0;
-    if (bytes < LARGE_ANSWER_BYTES) {
-      shard.execute(() -> answer.accept(response));
-      return;
-    }
-    if (!memory.take(bytes)) {
-      Response refusal = RequestException.noMemory().response();
-      shard.execute(() -> answer.accept(refusal));
-      return;
-    }
-    shard.execute(() -> {
-      memory.change(-bytes);
-      answer.accept(response);
-    });
-  }
-
-  /** Refuses a request for which there is no causal order, if the client wants one. */
-  private static void refuseCausality(ExecutionContext context, String what) {
-    if (context.parameters().causalContext() != null) {
-      throw RequestException.invalid(
-          what + " cannot have a " + CausalContext.KEY + ". Send the statement without it");
-    }
-  }
-
-  private static void checkReadLevel(ConsistencyLevel level) {
-    if (level == ConsistencyLevel.ANY) {
-      throw RequestException.invalid("ANY ConsistencyLevel is only supported for writes");
     }
   }
 
@@ -558,9 +346,14 @@ public final class QueryProcessor {
       ExecutionContext context,
       ResponseReceiver answer) {
     answer.begins(RequestKind.CONDITIONAL, context.parameters().serialConsistency());
-    refuseCausality(context, "A conditional update");
+    context.refuseCausality("A conditional update");
     conditionalUpdates.decide(
-        statements, values, isBatch, context, deadlineNanos(timeouts.writeMillis()), answer);
+        statements,
+        values,
+        isBatch,
+        context,
+        context.deadlineNanos(timeouts.writeMillis()),
+        answer);
   }
 
   /** Plans a conditional statement that another node has forwarded. Answers on this shard. */
@@ -614,70 +407,6 @@ public final class QueryProcessor {
     return statements;
   }
 
-  private void write(
-      List<TableMutation> mutations,
-      boolean logged,
-      ExecutionContext context,
-      ResponseReceiver answer) {
-    ConsistencyLevel level = context.parameters().consistency();
-    if (!mutations.isEmpty() && mutations.get(0).table().isCounter()) {
-      writeCounters(mutations, context, answer);
-      return;
-    }
-    if (level.isSerial()) {
-      throw RequestException.invalid("You must use conditional updates for serializable writes");
-    }
-    if (level == ConsistencyLevel.ANY) {
-      refuseCausality(context, "A write at ANY");
-    }
-    List<TableMutation> merged = BatchMerge.byPartition(mutations);
-    answer.begins(merged.size() > 1 ? RequestKind.BATCH : RequestKind.WRITE, level);
-    long deadlineNanos = deadlineNanos(answer, timeouts.writeMillis());
-    if (merged.isEmpty()) {
-      answer.accept(Response.VoidResult.INSTANCE);
-    } else if (merged.size() == 1) {
-      TableMutation only = merged.get(0);
-      context
-          .coordinator()
-          .write(only.table(), only.mutation(), level, deadlineNanos, new WriteAnswer(answer));
-    } else {
-      context
-          .coordinator()
-          .writeBatch(merged, logged, level, deadlineNanos, new WriteAnswer(answer));
-    }
-  }
-
-  private void writeCounters(
-      List<TableMutation> mutations, ExecutionContext context, ResponseReceiver answer) {
-    ConsistencyLevel level = context.parameters().consistency();
-    answer.begins(RequestKind.COUNTER, level);
-    refuseCausality(context, "An update of counters");
-    if (level == ConsistencyLevel.ANY) {
-      throw RequestException.invalid(
-          "Consistency level ANY is not yet supported for counter table "
-              + mutations.get(0).table().name());
-    }
-    if (level.isSerial()) {
-      throw RequestException.invalid("Counter operations are inherently non-serializable");
-    }
-    context
-        .coordinator()
-        .writeCounters(
-            mutations, level, deadlineNanos(timeouts.writeMillis()), new WriteAnswer(answer));
-  }
-
-  private record WriteAnswer(Consumer<Response> answer) implements Answer<Done, RequestFailure> {
-    @Override
-    public void succeeded(Done done) {
-      answer.accept(Response.VoidResult.INSTANCE);
-    }
-
-    @Override
-    public void failed(RequestFailure failure) {
-      answer.accept(failure.response());
-    }
-  }
-
   private void direct(
       Statement statement,
       Schema schema,
@@ -694,16 +423,17 @@ public final class QueryProcessor {
       }
       case Statement.Truncate truncate -> {
         TableMetadata table = schema.table(truncate.table());
-        Authorization.require(context.access(), Permission.MODIFY, table);
-        coordinator.truncate(
-            table, deadlineNanos(timeouts.truncateMillis()), new WriteAnswer(answer));
+        Permissions.require(context.access(), Permission.MODIFY, table);
+        writes.truncate(table, context);
       }
       case Statement.Describe describe ->
           answer.accept(Descriptions.describe(describe, schema, context));
       case Statement.SchemaStatement change ->
-          schemaChanges.run(change, schema, client, deadlineNanos(timeouts.schemaMillis()), answer);
+          schemaChanges.run(
+              change, schema, client, context.deadlineNanos(timeouts.schemaMillis()), answer);
       case Statement.RoleChange change ->
-          roleChanges.run(change, schema, client, deadlineNanos(timeouts.schemaMillis()), answer);
+          roleChanges.run(
+              change, schema, client, context.deadlineNanos(timeouts.schemaMillis()), answer);
       case Statement.RoleListing listing ->
           answer.accept(new RoleListings(schema, context.access()).list(listing));
       case Statement.Select select -> throw planned();

@@ -33,10 +33,7 @@ import org.jspecify.annotations.Nullable;
  * {@link #advance} turns this recursion into a loop.
  */
 final class ReadBeforeWrite implements Answer<ReadResult, RequestFailure> {
-  /** A statement with its values. */
-  record Part(ModificationPlan plan, ExecutionContext context) {}
-
-  private final Iterator<Part> parts;
+  private final Iterator<BoundModification> parts;
   private final long deadlineNanos;
   private final Consumer<Response> answer;
   private final Consumer<List<TableMutation>> then;
@@ -46,17 +43,18 @@ final class ReadBeforeWrite implements Answer<ReadResult, RequestFailure> {
   /** The partitions of the current statement that are still to be read. */
   private final ArrayDeque<byte[]> keys = new ArrayDeque<>();
 
-  private @Nullable Part part;
+  private @Nullable BoundModification part;
   private @Nullable Partition partition;
   private boolean running;
   private boolean again;
 
   /** The partition that is being read, with the rows that are still missing. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  private record Partition(Part part, byte[] key, StoredLists stored, List<Slice> missing) {}
+  private record Partition(
+      BoundModification part, byte[] key, StoredLists stored, List<Slice> missing) {}
 
   private ReadBeforeWrite(
-      List<Part> parts,
+      List<BoundModification> parts,
       long deadlineNanos,
       Consumer<Response> answer,
       Consumer<List<TableMutation>> then) {
@@ -68,7 +66,7 @@ final class ReadBeforeWrite implements Answer<ReadResult, RequestFailure> {
 
   /** Passes the mutations of some statements to {@code then}, or an error to {@code answer}. */
   static void start(
-      List<Part> parts,
+      List<BoundModification> parts,
       long deadlineNanos,
       Consumer<Response> answer,
       Consumer<List<TableMutation>> then) {
@@ -91,7 +89,7 @@ final class ReadBeforeWrite implements Answer<ReadResult, RequestFailure> {
     running = true;
     while (again) {
       again = false;
-      QueryProcessor.answering(answer, this::step);
+      Errors.answering(answer, this::step);
     }
     running = false;
   }
@@ -100,8 +98,8 @@ final class ReadBeforeWrite implements Answer<ReadResult, RequestFailure> {
   private void step() {
     while (partition == null) {
       if (part != null && !keys.isEmpty()) {
-        StoredLists stored = new StoredLists(part.plan.table(), part.context.nowSeconds());
-        partition = new Partition(part, keys.remove(), stored, part.plan.rows(part.context));
+        StoredLists stored = new StoredLists(part.plan().table(), part.context().nowSeconds());
+        partition = new Partition(part, keys.remove(), stored, part.plan().rows(part.context()));
       } else if (parts.hasNext()) {
         begin(parts.next());
       } else {
@@ -112,19 +110,19 @@ final class ReadBeforeWrite implements Answer<ReadResult, RequestFailure> {
     read(partition);
   }
 
-  private void begin(Part next) {
-    if (!next.plan.readsLists()) {
-      mutations.addAll(next.plan.mutations(next.context, writer));
+  private void begin(BoundModification next) {
+    if (!next.plan().readsLists()) {
+      mutations.addAll(next.plan().mutations(next.context(), writer));
       return;
     }
-    ModificationPlan plan = next.plan.withEvaluatedRows(next.context);
-    part = new Part(plan, next.context);
-    keys.addAll(plan.restrictions().keys(plan.table().partitionKey().size(), next.context));
+    ModificationPlan plan = next.plan().withEvaluatedRows(next.context());
+    part = new BoundModification(plan, next.context());
+    keys.addAll(plan.restrictions().keys(plan.table().partitionKey().size(), next.context()));
   }
 
   private void read(Partition wanted) {
-    ExecutionContext context = wanted.part.context;
-    TableMetadata table = wanted.part.plan.table();
+    ExecutionContext context = wanted.part.context();
+    TableMetadata table = wanted.part.plan().table();
     ConsistencyLevel level = context.parameters().consistency();
     if (context.clock().nanos() - deadlineNanos > 0) {
       failed(RequestFailure.readTimeout(level, 0, 1, false));
@@ -144,7 +142,7 @@ final class ReadBeforeWrite implements Answer<ReadResult, RequestFailure> {
 
   @Override
   public void succeeded(ReadResult result) {
-    QueryProcessor.answering(
+    Errors.answering(
         answer,
         () -> {
           add(Objects.requireNonNull(partition), result);
@@ -164,9 +162,9 @@ final class ReadBeforeWrite implements Answer<ReadResult, RequestFailure> {
       }
     }
     partition = null;
-    byte[] change = read.part.plan.change(read.key, read.stored, read.part.context, writer);
+    byte[] change = read.part.plan().change(read.key, read.stored, read.part.context(), writer);
     if (change.length > 0) {
-      mutations.add(new TableMutation(read.part.plan.table(), change));
+      mutations.add(new TableMutation(read.part.plan().table(), change));
     }
   }
 

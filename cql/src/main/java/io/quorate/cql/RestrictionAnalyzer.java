@@ -7,7 +7,6 @@ import io.quorate.cql.parser.Relation;
 import io.quorate.cql.parser.Relation.Operator;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.types.CqlType.Scalar;
-import io.quorate.protocol.types.Identifiers;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -95,20 +94,6 @@ final class RestrictionAnalyzer {
     return analyzer.finish(onlyStatic);
   }
 
-  static ColumnMetadata column(TableMetadata table, String name) {
-    ColumnMetadata column = table.column(name);
-    if (column == null) {
-      throw RequestException.invalid(
-          "Undefined column name "
-              + Identifiers.quoteIfNeeded(name)
-              + " in table "
-              + Identifiers.quoteIfNeeded(table.keyspace())
-              + "."
-              + Identifiers.quoteIfNeeded(table.name()));
-    }
-    return column;
-  }
-
   private static String names(List<ColumnMetadata> columns) {
     return columns.stream().map(ColumnMetadata::name).collect(Collectors.joining(", "));
   }
@@ -181,7 +166,7 @@ final class RestrictionAnalyzer {
 
   private void addToken(Relation relation) {
     checkTokenColumns(
-        relation.target().columns().stream().map(name -> column(table, name)).toList());
+        relation.target().columns().stream().map(name -> Schema.column(table, name)).toList());
     ColumnSpec receiver =
         new ColumnSpec(table.keyspace(), table.name(), "partition key token", Scalar.BIGINT);
     Operator operator = relation.operator();
@@ -241,7 +226,7 @@ final class RestrictionAnalyzer {
   // ---- the whole clause
 
   private Restrictions finish(boolean onlyStatic) {
-    Map<Integer, Values> partitionKey = partitionKey();
+    Map<Integer, AllowedValues> partitionKey = partitionKey();
     if (onlyStatic && !onClustering.isEmpty()) {
       throw RequestException.invalid(
           purpose.modifies()
@@ -278,11 +263,11 @@ final class RestrictionAnalyzer {
   }
 
   /** Returns the values of all key columns; empty if the relations do not name partitions. */
-  private Map<Integer, Values> partitionKey() {
+  private Map<Integer, AllowedValues> partitionKey() {
     List<ColumnMetadata> missing = new ArrayList<>(table.partitionKey());
     missing.removeAll(columns(onPartitionKey));
     if (missing.isEmpty() && onPartitionKey.stream().allMatch(TypedRelation::isEquality)) {
-      Map<Integer, Values> values = new TreeMap<>();
+      Map<Integer, AllowedValues> values = new TreeMap<>();
       onPartitionKey.forEach(each -> values.put(each.first().position(), each.values()));
       return values;
     }

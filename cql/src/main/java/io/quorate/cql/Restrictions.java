@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param filters the conditions that are checked for each row
  */
 record Restrictions(
-    Map<Integer, Values> partitionKey,
+    Map<Integer, AllowedValues> partitionKey,
     @Nullable TokenBound lowerToken,
     @Nullable TokenBound upperToken,
     List<ClusteringRestriction> clustering,
@@ -64,7 +64,7 @@ record Restrictions(
       CqlType comparedType,
       @Nullable Expression elementKey,
       Relation.Operator operator,
-      Values values,
+      AllowedValues values,
       @Nullable ColumnIndex index) {
 
     Filter with(@Nullable ColumnIndex chosen) {
@@ -76,7 +76,9 @@ record Restrictions(
     return filters.stream().anyMatch(filter -> filter.index() != null);
   }
 
-  /** Returns the same restrictions with constants for the rows ({@link Values#evaluated}). */
+  /**
+   * Returns the same restrictions with constants for the rows ({@link AllowedValues#evaluated}).
+   */
   Restrictions withEvaluatedRows(ExecutionContext context) {
     return new Restrictions(
         partitionKey,
@@ -101,7 +103,7 @@ record Restrictions(
 
   /** Returns whether a column can have only one value, by {@code =} or an {@code IN} of one. */
   boolean fixes(ColumnMetadata column) {
-    Values ofKey =
+    AllowedValues ofKey =
         column.kind() == ColumnMetadata.Kind.PARTITION_KEY
             ? partitionKey.get(column.position())
             : null;
@@ -172,12 +174,12 @@ record Restrictions(
   }
 
   private List<byte[]> namedKeys(int keyColumns, ExecutionContext context) {
-    if (keyColumns == 1 && partitionKey.get(0) instanceof Values.One one) {
-      return List.of(PartitionKeys.encode(List.of(one.value(context))));
+    if (keyColumns == 1 && partitionKey.get(0) instanceof AllowedValues.One one) {
+      return List.of(PartitionKeyFormat.encode(List.of(one.value(context))));
     }
     List<List<byte[]>> combinations = List.of(List.of());
     for (int i = 0; i < keyColumns; i++) {
-      Values values = partitionKey.get(i);
+      AllowedValues values = partitionKey.get(i);
       List<byte[]> alternatives = values == null ? List.of() : values.evaluate(context);
       List<List<byte[]>> extended = new ArrayList<>();
       for (List<byte[]> combination : combinations) {
@@ -194,7 +196,7 @@ record Restrictions(
     Set<ByteBuffer> seen = new HashSet<>();
     long bytes = 0;
     for (List<byte[]> combination : combinations) {
-      byte[] key = PartitionKeys.encode(combination);
+      byte[] key = PartitionKeyFormat.encode(combination);
       if (seen.add(ByteBuffer.wrap(key))) {
         keys.add(key);
       }

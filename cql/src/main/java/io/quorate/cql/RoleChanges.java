@@ -164,7 +164,7 @@ final class RoleChanges {
 
     /** Also proposes a change without effect, since this node may have missed another change. */
     private void propose() {
-      QueryProcessor.guarded(
+      Errors.answering(
           answer,
           () -> {
             RolePlanner.Planned planned = plan();

@@ -158,8 +158,8 @@ final class RolePlanner {
 
   private void grant(Statement.GrantPermissions grant) {
     Resource resource = schema.qualified(grant.resource());
-    Authorization.require(client, Permission.AUTHORIZE, resource);
-    grant.permissions().forEach(permission -> Authorization.require(client, permission, resource));
+    Permissions.require(client, Permission.AUTHORIZE, resource);
+    grant.permissions().forEach(permission -> Permissions.require(client, permission, resource));
     Role grantee = existing(grant.grantee(), "Role ");
     refuseUnless(schema.has(resource), "Resource " + resource + " doesn't exist");
     Set<Permission> granted = grantee.permissionsOn(resource);

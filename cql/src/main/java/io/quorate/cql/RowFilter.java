@@ -69,7 +69,7 @@ final class RowFilter {
           keyExpression == null ? null : required(keyExpression, "map key", column, context);
       boolean isIn = filter.operator().takesList();
       List<byte[]> values =
-          filter.values() instanceof Values.One one
+          filter.values() instanceof AllowedValues.One one
               ? List.of(
                   required(one.expression(), key == null ? "value" : "map value", column, context))
               : filter.values().evaluate(context);

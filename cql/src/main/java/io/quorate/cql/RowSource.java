@@ -60,7 +60,7 @@ final class RowSource {
     for (int slot = 0; slot < columns.size(); slot++) {
       ColumnMetadata column = columns.get(slot);
       if (column.kind() == ColumnMetadata.Kind.PARTITION_KEY) {
-        PartitionKeys.component(key, column.position(), slots.keyColumns(), component);
+        PartitionKeyFormat.component(key, column.position(), slots.keyColumns(), component);
         row.set(slot, component.bytes, component.offset, component.length);
       } else {
         row.clear(slot);

@@ -1,6 +1,7 @@
 package io.quorate.cql;
 
 import io.quorate.coordinator.metadata.ClusterMetadata;
+import io.quorate.coordinator.metadata.ColumnMetadata;
 import io.quorate.coordinator.metadata.KeyspaceMetadata;
 import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.coordinator.roles.Resource;
@@ -8,6 +9,7 @@ import io.quorate.cql.parser.QualifiedName;
 import io.quorate.cql.system.SystemTables;
 import io.quorate.cql.system.VirtualTable;
 import io.quorate.protocol.types.CqlType.UserType;
+import io.quorate.protocol.types.Identifiers;
 import io.quorate.protocol.types.TypeParser;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +59,20 @@ record Schema(ClusterMetadata metadata, SystemTables system, @Nullable String cu
       throw RequestException.invalid("table " + name.name() + " does not exist");
     }
     return table;
+  }
+
+  static ColumnMetadata column(TableMetadata table, String name) {
+    ColumnMetadata column = table.column(name);
+    if (column == null) {
+      throw RequestException.invalid(
+          "Undefined column name "
+              + Identifiers.quoteIfNeeded(name)
+              + " in table "
+              + Identifiers.quoteIfNeeded(table.keyspace())
+              + "."
+              + Identifiers.quoteIfNeeded(table.name()));
+    }
+    return column;
   }
 
   /** Returns the table that has an index; null if there is no such index. */

@@ -86,7 +86,7 @@ final class SchemaChanges {
       Consumer<Response> answer,
       int attempt) {
     Access access = client.access(schema.metadata().roles());
-    Authorization.check(statement, schema, access);
+    SchemaAuthorization.check(statement, schema, access);
     Planned planned = plan(statement, schema);
     if (planned == null) {
       answer.accept(Response.VoidResult.INSTANCE);
@@ -125,13 +125,12 @@ final class SchemaChanges {
                           + " done; try again"));
               return;
             }
-            try {
-              Schema newer = new Schema(coordinator.metadata(), system, schema.currentKeyspace());
-              SchemaChanges.this.attempt(
-                  statement, newer, client, deadlineNanos, answer, attempt + 1);
-            } catch (RequestException e) {
-              answer.accept(e.response());
-            }
+            Schema newer = new Schema(coordinator.metadata(), system, schema.currentKeyspace());
+            Errors.answering(
+                answer,
+                () ->
+                    SchemaChanges.this.attempt(
+                        statement, newer, client, deadlineNanos, answer, attempt + 1));
           }
 
           @Override

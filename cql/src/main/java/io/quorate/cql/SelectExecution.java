@@ -1,10 +1,8 @@
 package io.quorate.cql;
 
 import io.quorate.coordinator.RequestFailure;
-import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.Md5;
 import io.quorate.protocol.Response;
-import io.quorate.protocol.types.InvalidValueException;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -46,8 +44,7 @@ final class SelectExecution {
     try {
       execution = new SelectExecution(plan, keys, context, deadlineNanos, knownMetadata, answer);
     } catch (RuntimeException e) {
-      answer.accept(failureOf(e));
-      rethrowBug(e);
+      Errors.answer(answer, e);
       return;
     }
     execution.advance();
@@ -110,8 +107,7 @@ final class SelectExecution {
   }
 
   void failed(RuntimeException e) {
-    answer(failureOf(e));
-    rethrowBug(e);
+    Errors.answer(this::answer, e);
   }
 
   private void answer(Response response) {
@@ -126,23 +122,5 @@ final class SelectExecution {
       context.guardrails().reportTombstones(deletedRows, plan.table(), context);
     }
     answer.accept(response);
-  }
-
-  private static Response.Failure failureOf(RuntimeException e) {
-    return switch (e) {
-      case RequestException refusal -> refusal.response();
-      case InvalidValueException invalid ->
-          RequestException.invalid(String.valueOf(invalid.getMessage())).response();
-      default ->
-          new Response.Failure(
-              ErrorCode.SERVER_ERROR, "Internal error while reading; see the log of the node");
-    };
-  }
-
-  /** Rethrows a bug after the client was answered, so that it is reported. */
-  private static void rethrowBug(RuntimeException e) {
-    if (!(e instanceof RequestException || e instanceof InvalidValueException)) {
-      throw e;
-    }
   }
 }

@@ -46,7 +46,7 @@ record SelectPlan(
   }
 
   /** Returns whether every partition of the table is read to find the matching rows. */
-  boolean isUnindexedScan() {
+  private boolean isUnindexedScan() {
     return !isByKey()
         && !restrictions.hasTokenRange()
         && !restrictions.usesIndex()
@@ -56,6 +56,25 @@ record SelectPlan(
   /** Returns whether the statement selects only a part of each partition. */
   boolean restrictsRows() {
     return !restrictions.clustering().isEmpty();
+  }
+
+  /** Warns of an expensive statement, or refuses it. */
+  void checkGuardrails(ExecutionContext context) {
+    Guardrails guardrails = context.guardrails();
+    guardrails.checkPageSize(table, context);
+    if (guardrails.unindexedScans() != Guardrails.Reaction.ALLOW && isUnindexedScan()) {
+      guardrails.onUnindexedScan(table, context);
+    }
+    if (grouping == null && !selection.isAggregate()) {
+      return;
+    }
+    if (restrictions.hasPartitionKeyIn()) {
+      guardrails.onWideAggregation(
+          "Aggregation query used on multiple partition keys (IN restriction)", context);
+    } else if (!isByKey()
+        && restrictions.columns(table).stream().noneMatch(table.partitionKey()::contains)) {
+      guardrails.onWideAggregation("Aggregation query used without partition key", context);
+    }
   }
 
   static long limit(@Nullable Expression expression, ExecutionContext context) {

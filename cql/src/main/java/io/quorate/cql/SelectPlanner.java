@@ -60,7 +60,7 @@ final class SelectPlanner {
         select.distinct(),
         reversed == null
             ? 0
-            : 1 + RestrictionAnalyzer.column(table, select.orderBy().getLast().column()).position(),
+            : 1 + Schema.column(table, select.orderBy().getLast().column()).position(),
         reversed != null && reversed,
         select.limit() == null ? null : expressions.build(select.limit(), spec(table, "[limit]")),
         select.perPartitionLimit() == null
@@ -98,9 +98,7 @@ final class SelectPlanner {
         new ArrayList<>(select.selectors().isEmpty() ? table.columns() : selection.selected());
     if (restrictions.hasPartitionKeyIn()) {
       // The rows of several partitions would be sorted by these columns.
-      select
-          .orderBy()
-          .forEach(each -> selected.add(RestrictionAnalyzer.column(table, each.column())));
+      select.orderBy().forEach(each -> selected.add(Schema.column(table, each.column())));
     }
     for (ColumnMetadata column : selected) {
       if (belongsToRows(column)) {
@@ -151,7 +149,7 @@ final class SelectPlanner {
     Boolean reversed = null;
     int expected = 0;
     for (Statement.Ordering ordering : select.orderBy()) {
-      ColumnMetadata column = RestrictionAnalyzer.column(table, ordering.column());
+      ColumnMetadata column = Schema.column(table, ordering.column());
       if (column.kind() != Kind.CLUSTERING) {
         throw RequestException.invalid(
             "Order by is currently only supported on the clustered columns of the PRIMARY KEY, got "

@@ -319,7 +319,7 @@ final class TableColumns {
       if (rename.ifExists() && after.column(renaming.from()) == null) {
         continue;
       }
-      ColumnMetadata column = RestrictionAnalyzer.column(after, renaming.from());
+      ColumnMetadata column = Schema.column(after, renaming.from());
       if (!column.isPrimaryKey()) {
         throw RequestException.invalid("Cannot rename non PRIMARY KEY column " + renaming.from());
       }

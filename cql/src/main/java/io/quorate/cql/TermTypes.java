@@ -268,8 +268,7 @@ final class TermTypes {
       case Term.Hint hint -> table == null ? parse(hint.type()) : parse(hint.type()).freeze();
       case Term.Cast cast -> parse(cast.type());
       case Term.Call call -> table == null ? resultIfClear(call) : function(call).result();
-      case Term.Column column ->
-          RestrictionAnalyzer.column(Objects.requireNonNull(table), column.name()).type();
+      case Term.Column column -> Schema.column(Objects.requireNonNull(table), column.name()).type();
       case Term.FieldOf field ->
           exact(field.owner()) instanceof UserType user && user.fieldIndex(field.name()) >= 0
               ? user.fieldTypes().get(user.fieldIndex(field.name()))

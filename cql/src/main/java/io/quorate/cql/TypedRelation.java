@@ -33,7 +33,7 @@ record TypedRelation(
     Operator operator,
     CqlType comparedType,
     @Nullable Expression elementKey,
-    Values values) {
+    AllowedValues values) {
 
   /** Checks a relation on columns, which excludes {@code token()}. */
   static TypedRelation of(TableMetadata table, Relation written, ExpressionBuilder expressions) {
@@ -46,8 +46,7 @@ record TypedRelation(
     if (relation.target() instanceof Relation.Columns) {
       return ofTuple(table, tupleColumns(table, written), relation, expressions);
     }
-    ColumnMetadata column =
-        RestrictionAnalyzer.column(table, relation.target().columns().getFirst());
+    ColumnMetadata column = Schema.column(table, relation.target().columns().getFirst());
     Operator operator = relation.operator();
     ColumnSpec receiver = spec(table, column);
     Expression key = null;
@@ -64,7 +63,7 @@ record TypedRelation(
     } else {
       refuseMultiCell(column, written.operator());
     }
-    Values values = values(column, receiver, relation, expressions);
+    AllowedValues values = values(column, receiver, relation, expressions);
     return new TypedRelation(List.of(column), false, operator, receiver.type(), key, values);
   }
 
@@ -102,9 +101,10 @@ record TypedRelation(
     }
     List<Restrictions.Filter> filters = new ArrayList<>();
     for (ColumnMetadata column : columns) {
-      Expression tuple = ((Values.One) values).expression();
-      Values field =
-          new Values.One(column.name(), ColumnTuple.field(tuple, filters.size(), column.type()));
+      Expression tuple = ((AllowedValues.One) values).expression();
+      AllowedValues field =
+          new AllowedValues.One(
+              column.name(), ColumnTuple.field(tuple, filters.size(), column.type()));
       filters.add(new Restrictions.Filter(column, column.type(), null, operator, field, null));
     }
     return filters;
@@ -118,28 +118,29 @@ record TypedRelation(
     return Markers.as(whole, part + "(" + whole.name() + ")", type);
   }
 
-  private static Values values(
+  private static AllowedValues values(
       ColumnMetadata column,
       ColumnSpec receiver,
       Relation relation,
       ExpressionBuilder expressions) {
     if (relation.operator().takesList() && relation.value() instanceof Term.Marker marker) {
       ColumnSpec list = part(receiver, "in", new ListType(receiver.type(), true));
-      return new Values.Listed(column.name(), receiver.type(), expressions.build(marker, list));
+      return new AllowedValues.Listed(
+          column.name(), receiver.type(), expressions.build(marker, list));
     }
     List<Term> terms =
         relation.value() instanceof Term.InList list ? list.elements() : List.of(relation.value());
-    List<Values.One> values = new ArrayList<>();
+    List<AllowedValues.One> values = new ArrayList<>();
     for (Term term : terms) {
       if ((term instanceof Term.Hint hint ? hint.term() : term) instanceof Term.Marker marker
           && column.kind() == ColumnMetadata.Kind.PARTITION_KEY
           && !relation.operator().isAboutElements()) {
         expressions.markers().givesPartitionKey(marker, column.name());
       }
-      values.add(new Values.One(column.name(), expressions.build(term, receiver)));
+      values.add(new AllowedValues.One(column.name(), expressions.build(term, receiver)));
     }
     return relation.operator().takesList()
-        ? new Values.Many(List.copyOf(values))
+        ? new AllowedValues.Many(List.copyOf(values))
         : values.getFirst();
   }
 
@@ -211,7 +212,7 @@ record TypedRelation(
   private static List<ColumnMetadata> tupleColumns(TableMetadata table, Relation relation) {
     List<ColumnMetadata> columns = new ArrayList<>();
     for (String name : relation.target().columns()) {
-      ColumnMetadata column = RestrictionAnalyzer.column(table, name);
+      ColumnMetadata column = Schema.column(table, name);
       if (column.kind() != ColumnMetadata.Kind.CLUSTERING) {
         throw RequestException.invalid(
             "Multi-column relations can only be applied to clustering columns but was applied to: "

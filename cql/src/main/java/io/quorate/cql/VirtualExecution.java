@@ -68,7 +68,7 @@ final class VirtualExecution {
         key,
         deadlineNanos,
         Answer.of(
-            rows -> QueryProcessor.guarded(answer, () -> answer.accept(run(plan, rows, context))),
+            rows -> Errors.answering(answer, () -> answer.accept(run(plan, rows, context))),
             failure -> answer.accept(failure.response())));
   }
 
@@ -89,7 +89,7 @@ final class VirtualExecution {
   /** Returns the rows that the role may see and that the keys select, in the order of a table. */
   private List<List<Keyed>> partitions(List<VirtualTable.Row> virtualRows) {
     Access access = context.access();
-    boolean seesAll = Authorization.has(access, Permission.SELECT, plan.table());
+    boolean seesAll = Permissions.has(access, Permission.SELECT, plan.table());
     List<Slice> slices = ClusteringSlices.of(plan.restrictions().clustering(), context);
     Map<ByteBuffer, List<Keyed>> byKey = new LinkedHashMap<>();
     for (VirtualTable.Row virtual : virtualRows) {
@@ -122,7 +122,7 @@ final class VirtualExecution {
       byte[] value = Objects.requireNonNull(virtual.value(key.size() + column.position()));
       RowKey.append(new RowKey.Column(column.type(), false), value, 0, value.length, rowKey);
     }
-    byte[] encoded = PartitionKeys.encode(key);
+    byte[] encoded = PartitionKeyFormat.encode(key);
     return new Keyed(context.coordinator().token(encoded), encoded, rowKey.toByteArray(), virtual);
   }
 

@@ -8,7 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /** The values that a condition with {@code =} or {@code IN} allows. Immutable. */
-sealed interface Values {
+sealed interface AllowedValues {
 
   /** Evaluates the values. None of them is null or unset. */
   List<byte[]> evaluate(ExecutionContext context);
@@ -17,7 +17,7 @@ sealed interface Values {
    * Returns the same values as constants. Functions such as {@code now()} would have another value
    * at the next evaluation.
    */
-  Values evaluated(ExecutionContext context);
+  AllowedValues evaluated(ExecutionContext context);
 
   /** Returns whether the statement allows a single value, as in {@code IN (5)}. */
   default boolean isOne() {
@@ -25,7 +25,7 @@ sealed interface Values {
   }
 
   /** {@code = value}, or one value of an {@code IN}. */
-  record One(String column, Expression expression) implements Values {
+  record One(String column, Expression expression) implements AllowedValues {
     @Override
     public List<byte[]> evaluate(ExecutionContext context) {
       return List.of(value(context));
@@ -59,7 +59,7 @@ sealed interface Values {
   }
 
   /** {@code IN (value, ...)}. */
-  record Many(List<One> values) implements Values {
+  record Many(List<One> values) implements AllowedValues {
     @Override
     public List<byte[]> evaluate(ExecutionContext context) {
       return values.stream().map(one -> one.value(context)).toList();
@@ -72,7 +72,7 @@ sealed interface Values {
   }
 
   /** {@code IN ?}, where the marker's value is a list. */
-  record Listed(String column, CqlType element, Expression list) implements Values {
+  record Listed(String column, CqlType element, Expression list) implements AllowedValues {
     @Override
     public Many evaluated(ExecutionContext context) {
       return new Many(

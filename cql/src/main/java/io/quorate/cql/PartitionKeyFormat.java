@@ -12,8 +12,8 @@ import java.util.List;
  * several columns  for each: u16 length | value | 00
  * </pre>
  */
-final class PartitionKeys {
-  private PartitionKeys() {}
+final class PartitionKeyFormat {
+  private PartitionKeyFormat() {}
 
   private static final int MAX_LENGTH = 0xFFFF;
 
