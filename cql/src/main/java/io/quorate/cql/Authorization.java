@@ -8,7 +8,11 @@ import static io.quorate.coordinator.roles.Permission.UNMASK;
 import io.quorate.coordinator.metadata.ColumnMetadata;
 import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.coordinator.roles.Access;
+import io.quorate.cql.read.SelectPlan;
+import io.quorate.cql.request.Permissions;
+import io.quorate.cql.request.RequestException;
 import io.quorate.cql.system.SystemTables;
+import io.quorate.cql.write.ModificationPlan;
 import java.util.List;
 
 /**

@@ -1,6 +1,7 @@
 package io.quorate.cql;
 
 import io.quorate.coordinator.metadata.TableMetadata;
+import io.quorate.cql.request.ExecutedStatement;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;

@@ -4,6 +4,8 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.quorate.coordinator.Coordinator;
 import io.quorate.coordinator.metadata.ClusterMetadata;
+import io.quorate.cql.request.RequestException;
+import io.quorate.cql.request.Schema;
 import io.quorate.cql.system.SystemTables;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.ErrorDetails;

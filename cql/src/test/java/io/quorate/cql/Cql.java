@@ -2,6 +2,11 @@ package io.quorate.cql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cql.request.ClientState;
+import io.quorate.cql.request.Guardrails;
+import io.quorate.cql.request.ResponseReceiver;
+import io.quorate.cql.request.Timeouts;
+import io.quorate.cql.roles.Passwords;
 import io.quorate.cql.system.SystemTables;
 import io.quorate.environment.Clock;
 import io.quorate.environment.MemoryBudget;
@@ -27,7 +32,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** A client of a query processor, with a coordinator in memory. Statements and results are text. */
-final class Cql {
+public final class Cql {
   final FakeCoordinator coordinator = new FakeCoordinator();
   final ClientState client = new ClientState(new MemoryBudget(64 << 20).open(), null);
   final TestShards shards = new TestShards(2);
@@ -41,7 +46,7 @@ final class Cql {
 
   private final Guardrails guardrails;
 
-  Cql() {
+  public Cql() {
     this(Guardrails.DEFAULT);
   }
 
@@ -145,7 +150,7 @@ final class Cql {
   }
 
   /** Executes a statement that must succeed. */
-  Response run(String text) {
+  public Response run(String text) {
     Response response = query(text);
     if (response instanceof Response.Failure failure) {
       throw new AssertionError(text + ": " + failure.code() + " " + failure.message());
@@ -161,7 +166,7 @@ final class Cql {
   }
 
   /** Rows as text, such as {@code [1 'a' null]}. */
-  List<String> rows(String text) {
+  public List<String> rows(String text) {
     return rows(run(text));
   }
 
@@ -187,7 +192,7 @@ final class Cql {
   }
 
   /** All rows, page after page. */
-  List<String> pages(String text, int rowsPerPage) {
+  public List<String> pages(String text, int rowsPerPage) {
     List<String> all = new ArrayList<>();
     pageSize = rowsPerPage;
     do {

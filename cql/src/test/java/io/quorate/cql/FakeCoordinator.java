@@ -15,6 +15,7 @@ import io.quorate.coordinator.metadata.NodeInfo;
 import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.coordinator.tracing.Trace;
 import io.quorate.coordinator.tracing.TraceRecord;
+import io.quorate.cql.where.ClusteringSlices;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
 import io.quorate.protocol.CausalContext;

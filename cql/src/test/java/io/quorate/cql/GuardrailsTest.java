@@ -2,8 +2,9 @@ package io.quorate.cql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.cql.Guardrails.Reaction;
-import io.quorate.cql.Guardrails.Threshold;
+import io.quorate.cql.request.Guardrails;
+import io.quorate.cql.request.Guardrails.Reaction;
+import io.quorate.cql.request.Guardrails.Threshold;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.Response;
 import java.util.List;

@@ -9,6 +9,7 @@ import io.quorate.coordinator.metadata.MetadataChange;
 import io.quorate.coordinator.metadata.MetadataCodec;
 import io.quorate.coordinator.metadata.NodeInfo;
 import io.quorate.coordinator.metadata.TableMetadata;
+import io.quorate.cql.schema.SchemaScript;
 import io.quorate.environment.Endpoint;
 import java.util.List;
 import java.util.Objects;

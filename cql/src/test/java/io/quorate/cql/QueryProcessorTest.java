@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.coordinator.RequestFailure;
+import io.quorate.cql.read.PagingState;
+import io.quorate.cql.request.ClientState;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.Shards;
 import io.quorate.protocol.BoundValues;

@@ -2,6 +2,8 @@ package io.quorate.cql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cql.request.RequestKind;
+import io.quorate.cql.request.ResponseReceiver;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Request;

@@ -8,6 +8,8 @@ import io.quorate.coordinator.metadata.MetadataChange;
 import io.quorate.coordinator.roles.Login;
 import io.quorate.coordinator.roles.Role;
 import io.quorate.coordinator.roles.RoleUsage;
+import io.quorate.cql.request.ClientState;
+import io.quorate.cql.schema.SchemaScript;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;

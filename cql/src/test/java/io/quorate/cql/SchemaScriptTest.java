@@ -6,6 +6,7 @@ import io.quorate.coordinator.metadata.ChangeOutcome;
 import io.quorate.coordinator.metadata.ColumnMetadata;
 import io.quorate.coordinator.metadata.MetadataChange;
 import io.quorate.coordinator.metadata.TableMetadata;
+import io.quorate.cql.schema.SchemaScript;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.quorate.node;
 
 import io.netty.util.NetUtil;
-import io.quorate.cql.Passwords;
+import io.quorate.cql.roles.Passwords;
 import io.quorate.environment.FileSystem;
 import io.quorate.node.access.AuditSettings;
 import java.io.IOException;

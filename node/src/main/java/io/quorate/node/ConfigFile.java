@@ -1,6 +1,6 @@
 package io.quorate.node;
 
-import io.quorate.cql.Guardrails;
+import io.quorate.cql.request.Guardrails;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.FileSystem;
 import io.quorate.node.metadata.VoterPolicy;

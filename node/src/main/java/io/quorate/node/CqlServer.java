@@ -1,7 +1,7 @@
 package io.quorate.node;
 
 import io.netty.buffer.ByteBuf;
-import io.quorate.cql.ResponseReceiver;
+import io.quorate.cql.request.ResponseReceiver;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.LogLimit;

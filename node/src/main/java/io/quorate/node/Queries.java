@@ -2,11 +2,11 @@ package io.quorate.node;
 
 import io.quorate.coordinator.roles.Login;
 import io.quorate.coordinator.tracing.Trace;
-import io.quorate.cql.ClientState;
-import io.quorate.cql.ExecutedStatement;
 import io.quorate.cql.QueryProcessor;
-import io.quorate.cql.RequestKind;
-import io.quorate.cql.ResponseReceiver;
+import io.quorate.cql.request.ClientState;
+import io.quorate.cql.request.ExecutedStatement;
+import io.quorate.cql.request.RequestKind;
+import io.quorate.cql.request.ResponseReceiver;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Environment;
 import io.quorate.environment.MemoryBudget;

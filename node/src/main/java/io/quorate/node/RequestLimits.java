@@ -1,6 +1,6 @@
 package io.quorate.node;
 
-import io.quorate.cql.Guardrails;
+import io.quorate.cql.request.Guardrails;
 
 /**
  * The limits of client requests.

@@ -2,7 +2,7 @@ package io.quorate.node;
 
 import io.quorate.coordinator.tracing.Trace;
 import io.quorate.coordinator.tracing.Tracing;
-import io.quorate.cql.ExecutedStatement;
+import io.quorate.cql.request.ExecutedStatement;
 import io.quorate.protocol.Envelope;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.QueryParameters;

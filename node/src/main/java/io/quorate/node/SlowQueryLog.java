@@ -1,6 +1,6 @@
 package io.quorate.node;
 
-import io.quorate.cql.ExecutedStatement;
+import io.quorate.cql.request.ExecutedStatement;
 import io.quorate.environment.Shards;
 import io.quorate.protocol.Response;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.quorate.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.cql.Guardrails;
+import io.quorate.cql.request.Guardrails;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.TlsMode;
 import io.quorate.environment.encrypted.KeySource;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.quorate.coordinator.tracing.Tracing;
-import io.quorate.cql.Guardrails;
+import io.quorate.cql.request.Guardrails;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.MemoryBudget;

@@ -8,7 +8,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
-import io.quorate.cql.ExecutedStatement;
+import io.quorate.cql.request.ExecutedStatement;
 import io.quorate.environment.Environment;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.protocol.Response;

@@ -1,7 +1,7 @@
 package io.quorate.simulation;
 
-import io.quorate.cql.ClientState;
 import io.quorate.cql.QueryProcessor;
+import io.quorate.cql.request.ClientState;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;

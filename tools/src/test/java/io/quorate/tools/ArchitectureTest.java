@@ -82,6 +82,21 @@ class ArchitectureTest {
           "io.quorate.sstable.compaction",
           "io.quorate.sstable");
 
+  /** The packages of the language, in the same order. */
+  private static final List<String> CQL_PACKAGES =
+      List.of(
+          "io.quorate.cql.functions",
+          "io.quorate.cql.parser",
+          "io.quorate.cql.system",
+          "io.quorate.cql.request",
+          "io.quorate.cql.expression",
+          "io.quorate.cql.where",
+          "io.quorate.cql.read",
+          "io.quorate.cql.write",
+          "io.quorate.cql.schema",
+          "io.quorate.cql.roles",
+          "io.quorate.cql");
+
   /** The packages of the server, from the bottom up: each may use only those before it. */
   private static final List<String> NODE_PACKAGES =
       List.of(
@@ -175,6 +190,11 @@ class ArchitectureTest {
   @Test
   void packagesOfTheStorageEngineUseOnlyLowerPackages() {
     useOnlyLowerPackages(STORAGE_PACKAGES);
+  }
+
+  @Test
+  void packagesOfTheLanguageUseOnlyLowerPackages() {
+    useOnlyLowerPackages(CQL_PACKAGES);
   }
 
   @Test

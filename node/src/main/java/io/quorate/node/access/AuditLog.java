@@ -1,6 +1,6 @@
 package io.quorate.node.access;
 
-import io.quorate.cql.ExecutedStatement;
+import io.quorate.cql.request.ExecutedStatement;
 import io.quorate.environment.Environment;
 import io.quorate.node.access.AuditEvent.Kind;
 import io.quorate.protocol.ErrorCode;

@@ -5,7 +5,7 @@ import io.quorate.coordinator.roles.Login;
 import io.quorate.coordinator.roles.Role;
 import io.quorate.coordinator.roles.RoleUsage;
 import io.quorate.coordinator.roles.Roles;
-import io.quorate.cql.Passwords;
+import io.quorate.cql.roles.Passwords;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Environment;
 import io.quorate.environment.LogLimit;

@@ -1,7 +1,7 @@
 package io.quorate.node.admin;
 
 import io.quorate.coordinator.metadata.TableMetadata;
-import io.quorate.cql.RequestKind;
+import io.quorate.cql.request.RequestKind;
 import io.quorate.environment.Histogram;
 import io.quorate.node.admin.AdminServer.Request;
 import io.quorate.protocol.ConsistencyLevel;

@@ -1,6 +1,6 @@
 package io.quorate.node.admin;
 
-import io.quorate.cql.RequestKind;
+import io.quorate.cql.request.RequestKind;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.TableUse;

@@ -10,7 +10,7 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.prometheus.metrics.model.snapshots.SummarySnapshot;
 import io.prometheus.metrics.model.snapshots.SummarySnapshot.SummaryDataPointSnapshot;
-import io.quorate.cql.RequestKind;
+import io.quorate.cql.request.RequestKind;
 import io.quorate.protocol.ConsistencyLevel;
 import java.util.Arrays;
 import java.util.List;

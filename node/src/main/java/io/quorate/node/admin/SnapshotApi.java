@@ -6,7 +6,7 @@ import io.quorate.coordinator.metadata.ColumnMetadata;
 import io.quorate.coordinator.metadata.KeyspaceMetadata;
 import io.quorate.coordinator.metadata.NodeInfo;
 import io.quorate.coordinator.metadata.TableMetadata;
-import io.quorate.cql.SchemaScript;
+import io.quorate.cql.schema.SchemaScript;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileFailure;

@@ -1,0 +1,57 @@
+package io.quorate.cql.expression;
+
+import io.quorate.protocol.Response;
+import io.quorate.protocol.ResultMetadata;
+import io.quorate.protocol.types.ByteSink;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the rows of a result in their encoded form. Owned by its execution. */
+public class ResultRows {
+  /** The largest size that is allocated for expected rows. */
+  private static final int MAX_RESERVED_BYTES = 1 << 16;
+
+  private final ByteSink rows = new ByteSink(0);
+  private int count;
+
+  /** Allocates space for expected rows, to avoid growing the array row by row. */
+  public final void expect(int bytes) {
+    rows.reserve(Math.min(bytes, MAX_RESERVED_BYTES));
+  }
+
+  public final int count() {
+    return count;
+  }
+
+  public final int sizeBytes() {
+    return rows.length();
+  }
+
+  public final void add(List<ColumnValue> columns, RowBuffer row) {
+    for (int i = 0; i < columns.size(); i++) {
+      columns.get(i).write(row, rows);
+    }
+    count++;
+  }
+
+  public final void add(List<byte @Nullable []> values) {
+    for (byte[] value : values) {
+      if (value == null) {
+        rows.writeInt(-1);
+      } else {
+        rows.writeValue(value, 0, value.length);
+      }
+    }
+    count++;
+  }
+
+  /** Returns the response, which takes over the collected bytes. */
+  public final Response.Rows toResponse(
+      ResultMetadata metadata,
+      boolean sendMetadata,
+      boolean metadataChanged,
+      byte @Nullable [] pagingState) {
+    return new Response.Rows(
+        metadata, sendMetadata, metadataChanged, pagingState, count, rows.array(), rows.length());
+  }
+}

@@ -1,0 +1,138 @@
+package io.quorate.cql.expression;
+
+import io.quorate.coordinator.metadata.ColumnMetadata;
+import io.quorate.cql.request.ExecutionContext;
+import io.quorate.protocol.types.ByteSink;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The values of the current row, with a slot for each column that the statement needs. Reused for
+ * all rows; owned by its execution.
+ */
+public final class RowBuffer {
+  private static final byte[] NOTHING = {};
+
+  private final byte[][] bytes;
+  private final int[] offsets;
+  private final int[] lengths;
+  final long[] timestampsMicros;
+
+  /** The expiry of each value; 0 if it does not expire. */
+  final long[] expiresAtSeconds;
+
+  /** The cells of each value that has several, by slot. Only if the statement needs them. */
+  private @Nullable Map<Integer, List<CellTime.@Nullable Cell>> cells;
+
+  public long token;
+  final long nowSeconds;
+  private final ExecutionContext context;
+
+  public RowBuffer(int slots, ExecutionContext context) {
+    this.context = context;
+    this.nowSeconds = context.nowSeconds();
+    this.bytes = new byte[slots][];
+    Arrays.fill(bytes, NOTHING);
+    this.offsets = new int[slots];
+    this.lengths = new int[slots];
+    this.timestampsMicros = new long[slots];
+    this.expiresAtSeconds = new long[slots];
+  }
+
+  /** The context of the execution. */
+  ExecutionContext context() {
+    return context;
+  }
+
+  void set(int slot, byte[] source, int offset, int length) {
+    bytes[slot] = source;
+    offsets[slot] = offset;
+    lengths[slot] = length;
+  }
+
+  public void set(int slot, byte @Nullable [] value) {
+    if (value == null) {
+      clear(slot);
+    } else {
+      set(slot, value, 0, value.length);
+    }
+  }
+
+  void setCells(int slot, List<CellTime.@Nullable Cell> ofSlot) {
+    if (cells == null) {
+      cells = new HashMap<>();
+    }
+    cells.put(slot, ofSlot);
+  }
+
+  /** Returns the cells of a collection or user type. A virtual table has none. */
+  List<CellTime.@Nullable Cell> cells(int slot) {
+    return cells == null ? Collections.emptyList() : Objects.requireNonNull(cells.get(slot));
+  }
+
+  void clear(int slot) {
+    lengths[slot] = -1;
+  }
+
+  boolean isNull(int slot) {
+    return lengths[slot] < 0;
+  }
+
+  /** Returns whether a slot has this value. */
+  public boolean has(int slot, byte @Nullable [] value) {
+    if (value == null || isNull(slot)) {
+      return value == null && isNull(slot);
+    }
+    int from = offsets[slot];
+    return Arrays.equals(bytes[slot], from, from + lengths[slot], value, 0, value.length);
+  }
+
+  public byte @Nullable [] copy(int slot) {
+    return lengths[slot] < 0
+        ? null
+        : Arrays.copyOfRange(bytes[slot], offsets[slot], offsets[slot] + lengths[slot]);
+  }
+
+  /** Appends the value in the format of a result. */
+  void write(int slot, ByteSink out) {
+    if (lengths[slot] < 0) {
+      out.writeInt(-1);
+    } else {
+      out.writeValue(bytes[slot], offsets[slot], lengths[slot]);
+    }
+  }
+
+  /** Assigns slots to columns while a statement is planned. */
+  public static final class Layout {
+    private final List<ColumnMetadata> columns = new ArrayList<>();
+    private boolean keepsCellTimes;
+
+    /** Asks for the times of each cell of collections and user types. */
+    void keepCellTimes() {
+      keepsCellTimes = true;
+    }
+
+    public boolean keepsCellTimes() {
+      return keepsCellTimes;
+    }
+
+    public int slot(ColumnMetadata column) {
+      int known = columns.indexOf(column);
+      if (known >= 0) {
+        return known;
+      }
+      columns.add(column);
+      return columns.size() - 1;
+    }
+
+    public List<ColumnMetadata> columns() {
+      return List.copyOf(columns);
+    }
+  }
+}

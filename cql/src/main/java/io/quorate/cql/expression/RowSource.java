@@ -1,0 +1,347 @@
+package io.quorate.cql.expression;
+
+import io.quorate.coordinator.metadata.ColumnMetadata;
+import io.quorate.cql.request.PartitionKeyFormat;
+import io.quorate.cql.request.RequestException;
+import io.quorate.cql.request.ValueSlot;
+import io.quorate.protocol.ErrorCode;
+import io.quorate.protocol.ErrorDetails;
+import io.quorate.protocol.types.BigEndian;
+import io.quorate.protocol.types.ByteComparable;
+import io.quorate.protocol.types.ByteSink;
+import io.quorate.protocol.types.CqlType;
+import io.quorate.protocol.types.CqlType.ListType;
+import io.quorate.protocol.types.CqlType.MapType;
+import io.quorate.protocol.types.CqlType.Scalar;
+import io.quorate.protocol.types.CqlType.SetType;
+import io.quorate.protocol.types.CqlType.UserType;
+import io.quorate.protocol.types.RowKey;
+import io.quorate.sstable.row.FragmentReader;
+import io.quorate.sstable.row.RowReader;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the rows of a fragment one by one, in either direction, into a {@link RowBuffer}. Values
+ * are not copied, except for collections and counters with several cells, which are assembled.
+ * Owned by its execution; reused for all partitions.
+ */
+public final class RowSource {
+  private final RowBuffer row;
+  private final ColumnSlots slots;
+  private final List<ColumnMetadata> columns;
+  private final int[] clusteringEnds;
+
+  private final FragmentReader fragment = new FragmentReader();
+  private final RowReader body = new RowReader();
+  private final ByteSink clusteringValues = new ByteSink(0);
+  private final ByteSink collections = new ByteSink(0);
+
+  /** For each live row: key offset, key length, body offset, body length. */
+  private int[] positions = new int[4];
+
+  private int rowCount;
+  private int deletedRows;
+  private int current;
+  private int step;
+  private boolean hasStatic;
+  private boolean hasHiddenRows;
+
+  public RowSource(ColumnSlots slots, RowBuffer row) {
+    this.row = row;
+    this.slots = slots;
+    this.columns = slots.columns();
+    this.clusteringEnds = new int[slots.clustering().size()];
+  }
+
+  /** Starts a partition, and fills the slots of its key columns and static columns. */
+  public void begin(long token, byte[] key, byte[] fragmentBytes, boolean reversed) {
+    row.token = token;
+    ValueSlot component = new ValueSlot();
+    for (int slot = 0; slot < columns.size(); slot++) {
+      ColumnMetadata column = columns.get(slot);
+      if (column.kind() == ColumnMetadata.Kind.PARTITION_KEY) {
+        PartitionKeyFormat.component(key, column.position(), slots.keyColumns(), component);
+        row.set(slot, component.bytes, component.offset, component.length);
+      } else {
+        row.clear(slot);
+      }
+    }
+    rowCount = 0;
+    hasStatic = false;
+    hasHiddenRows = false;
+    fragment.reset(fragmentBytes);
+    FragmentReader.Entry entry = fragment.next();
+    while (entry != FragmentReader.Entry.END) {
+      if (entry == FragmentReader.Entry.ROW) {
+        if (fragment.isStaticRow()) {
+          hasStatic = fill(fragment.bodyOffset(), fragment.bodyLength(), true);
+        } else {
+          addPosition();
+        }
+      }
+      entry = fragment.next();
+    }
+    current = reversed ? rowCount : -1;
+    step = reversed ? -1 : 1;
+  }
+
+  private void addPosition() {
+    int at = rowCount * 4;
+    if (at == positions.length) {
+      positions = Arrays.copyOf(positions, 2 * at);
+    }
+    positions[at] = fragment.keyOffset();
+    positions[at + 1] = fragment.keyLength();
+    positions[at + 2] = fragment.bodyOffset();
+    positions[at + 3] = fragment.bodyLength();
+    rowCount++;
+  }
+
+  /** Returns whether the partition has a visible static row. */
+  public boolean hasStatic() {
+    return hasStatic;
+  }
+
+  /**
+   * Returns whether rows were skipped because they only have cells of dropped columns. The replicas
+   * counted these rows towards the limit.
+   */
+  public boolean hasHiddenRows() {
+    return hasHiddenRows;
+  }
+
+  /** Returns the number of rows, of all partitions so far, that had no visible value. */
+  public int deletedRows() {
+    return deletedRows;
+  }
+
+  /** The key of the last row in the fragment, visible or not. */
+  public byte[] lastRowKey() {
+    return rowKey(rowCount - 1);
+  }
+
+  /** Moves to the next visible row and fills its slots. Returns false at the end. */
+  public boolean next() {
+    while (true) {
+      current += step;
+      if (current < 0 || current >= rowCount) {
+        return false;
+      }
+      if (fill(positions[current * 4 + 2], positions[current * 4 + 3], false)) {
+        if (slots.needsClustering()) {
+          fillClustering();
+        }
+        return true;
+      }
+      deletedRows++;
+    }
+  }
+
+  /** The key of the current row. */
+  public byte[] rowKey() {
+    return rowKey(current);
+  }
+
+  /** The part of the current row's key that has its first clustering columns. */
+  public byte[] rowKeyPrefix(int columnCount) {
+    fillClustering();
+    ByteSink prefix = new ByteSink();
+    for (int i = 0, start = 0; i < columnCount; start = clusteringEnds[i++]) {
+      RowKey.append(
+          slots.clustering().get(i),
+          clusteringValues.array(),
+          start,
+          clusteringEnds[i] - start,
+          prefix);
+    }
+    return prefix.toByteArray();
+  }
+
+  private byte[] rowKey(int index) {
+    int offset = positions[index * 4];
+    return Arrays.copyOfRange(fragment.bytes(), offset, offset + positions[index * 4 + 1]);
+  }
+
+  private void fillClustering() {
+    clusteringValues.clear();
+    RowKey.decode(
+        slots.clustering(),
+        fragment.bytes(),
+        positions[current * 4],
+        positions[current * 4 + 1],
+        clusteringValues,
+        clusteringEnds);
+    int[] clusteringSlots = slots.clusteringSlots();
+    for (int i = 0; i < clusteringSlots.length; i++) {
+      if (clusteringSlots[i] != ColumnSlots.NO_SLOT) {
+        int start = i == 0 ? 0 : clusteringEnds[i - 1];
+        row.set(clusteringSlots[i], clusteringValues.array(), start, clusteringEnds[i] - start);
+      }
+    }
+  }
+
+  /** Fills the slots of a row's columns. Returns false if the row has nothing visible. */
+  private boolean fill(int offset, int length, boolean isStatic) {
+    ColumnMetadata.Kind kind = isStatic ? ColumnMetadata.Kind.STATIC : ColumnMetadata.Kind.REGULAR;
+    for (int slot = 0; slot < columns.size(); slot++) {
+      if (columns.get(slot).kind() == kind) {
+        row.clear(slot);
+      }
+    }
+    long nowSeconds = row.nowSeconds;
+    body.reset(fragment.bytes(), offset, length);
+    boolean visible = body.hasLiveness() && !body.livenessExpired(nowSeconds);
+    boolean hid = false;
+    CollectionBuilder collection = null;
+    while (body.nextCell()) {
+      int id = body.columnId();
+      if (body.isComplexDeletion() || !body.isLiveCell(nowSeconds)) {
+        continue;
+      }
+      if (slots.hides(id, body.timestampMicros())) {
+        hid = true;
+        continue;
+      }
+      visible = true;
+      int slot = slots.slot(id);
+      if (collection != null && collection.slot != slot) {
+        collection.end();
+        collection = null;
+      }
+      if (slot == ColumnSlots.NO_SLOT) {
+        continue;
+      }
+      if (body.hasPath() != slots.isMultiCell()[slot]) {
+        throw damaged(columns.get(slot));
+      }
+      if (body.hasPath()) {
+        if (collection == null) {
+          // Each collection needs its own array, because its slot is used until the row is
+          // complete.
+          collection = new CollectionBuilder(slot, columns.get(slot).type());
+        }
+        collection.add();
+      } else {
+        row.set(slot, body.bytes(), body.valueOffset(), body.valueLength());
+        row.timestampsMicros[slot] = body.timestampMicros();
+        row.expiresAtSeconds[slot] = body.isExpiring() ? body.expiresAtSeconds() : 0;
+      }
+    }
+    if (collection != null) {
+      collection.end();
+    }
+    hasHiddenRows |= hid && !visible && !isStatic;
+    return visible;
+  }
+
+  /**
+   * A damaged message between nodes, or a damaged disk, can bring cells of another column's form. A
+   * wrong value must not reach the client.
+   */
+  private static RequestException damaged(ColumnMetadata column) {
+    return new RequestException(
+        ErrorCode.SERVER_ERROR,
+        "The stored value of column "
+            + column.name()
+            + " is damaged: it is not of type "
+            + column.type()
+            + ". Write the value again, or delete the row",
+        new ErrorDetails.None());
+  }
+
+  /** Assembles the cells of a collection or user type into one value. */
+  private final class CollectionBuilder {
+    final int slot;
+    private final CqlType type;
+    private final @Nullable List<CellTime.@Nullable Cell> cells =
+        slots.keepsCellTimes() ? new ArrayList<>() : null;
+    private int count;
+    private int nextField;
+    private long total;
+
+    CollectionBuilder(int slot, CqlType type) {
+      this.slot = slot;
+      this.type = type;
+      collections.clear();
+      if (type.isCollection()) {
+        collections.writeInt(0);
+      }
+    }
+
+    void add() {
+      switch (type) {
+        case ListType list -> value();
+        case SetType set -> path(set.element());
+        case MapType map -> {
+          path(map.key());
+          value();
+        }
+        case UserType user -> {
+          int field = BigEndian.readUnsignedShort(body.bytes(), body.pathOffset());
+          nulls(field);
+          value();
+          nextField = field + 1;
+        }
+        case Scalar.COUNTER -> part();
+        default -> throw new IllegalStateException(type + " is stored as one cell");
+      }
+      count++;
+      if (cells != null) {
+        long expiresAtSeconds = body.isExpiring() ? body.expiresAtSeconds() : 0;
+        cells.add(new CellTime.Cell(body.timestampMicros(), expiresAtSeconds));
+      }
+    }
+
+    /**
+     * Adds a part of a counter. Its value is the sum, and its timestamp that of the latest part.
+     */
+    private void part() {
+      if (body.valueLength() != Long.BYTES) {
+        throw damaged(columns.get(slot));
+      }
+      total += BigEndian.readLong(body.bytes(), body.valueOffset());
+      row.timestampsMicros[slot] =
+          count == 0
+              ? body.timestampMicros()
+              : Math.max(row.timestampsMicros[slot], body.timestampMicros());
+      row.expiresAtSeconds[slot] = 0;
+    }
+
+    private void value() {
+      collections.writeValue(body.bytes(), body.valueOffset(), body.valueLength());
+    }
+
+    private void path(CqlType keyType) {
+      int lengthAt = collections.length();
+      collections.writeInt(0);
+      ByteComparable.decode(keyType, body.bytes(), body.pathOffset(), collections);
+      collections.overwriteInt(lengthAt, collections.length() - lengthAt - 4);
+    }
+
+    private void nulls(int until) {
+      for (; nextField < until; nextField++) {
+        collections.writeInt(-1);
+        if (cells != null) {
+          cells.add(null);
+        }
+      }
+    }
+
+    void end() {
+      if (type instanceof UserType user) {
+        nulls(user.fieldNames().size());
+      } else if (type == Scalar.COUNTER) {
+        collections.writeLong(total);
+      } else {
+        collections.overwriteInt(0, count);
+      }
+      row.set(slot, collections.toByteArray());
+      if (cells != null) {
+        row.setCells(slot, cells);
+      }
+    }
+  }
+}

@@ -1,0 +1,45 @@
+package io.quorate.cql.read;
+
+import io.quorate.cql.expression.Aggregate;
+import io.quorate.cql.expression.ColumnValue;
+import io.quorate.cql.expression.RowBuffer;
+import io.quorate.cql.expression.Selection;
+import io.quorate.cql.request.ExecutionContext;
+import java.util.Arrays;
+import java.util.List;
+
+/** The aggregates of the rows of one group so far. Owned by its execution. */
+final class Group {
+  private final List<ColumnValue> columns;
+  private final byte[][] key;
+  private final List<Aggregate.State> aggregates;
+
+  /** Begins the group of a row, but does not add the row. */
+  Group(Grouping grouping, Selection selection, RowBuffer first) {
+    this.columns = grouping.key();
+    this.key = columns.stream().map(column -> column.bytes(first)).toArray(byte[][]::new);
+    this.aggregates = selection.beginAggregates();
+  }
+
+  boolean includes(RowBuffer row) {
+    for (int i = 0; i < key.length; i++) {
+      boolean isEqual =
+          columns.get(i) instanceof ColumnValue.Plain plain
+              ? row.has(plain.slot(), key[i])
+              : Arrays.equals(columns.get(i).bytes(row), key[i]);
+      if (!isEqual) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  void add(RowBuffer row) {
+    aggregates.forEach(state -> state.add(row));
+  }
+
+  /** Returns the row from which the selected columns are computed. */
+  RowBuffer results(ExecutionContext context) {
+    return Aggregate.results(aggregates, context);
+  }
+}

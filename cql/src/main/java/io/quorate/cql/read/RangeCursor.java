@@ -1,0 +1,218 @@
+package io.quorate.cql.read;
+
+import io.quorate.coordinator.Coordinator.PartitionRows;
+import io.quorate.coordinator.Coordinator.RangeRows;
+import io.quorate.coordinator.RangeRead;
+import io.quorate.coordinator.RequestFailure;
+import io.quorate.cql.request.ExecutionContext;
+import io.quorate.cql.where.ClusteringSlices;
+import io.quorate.cql.where.Restrictions;
+import io.quorate.environment.Answer;
+import io.quorate.sstable.row.RangePosition;
+import io.quorate.sstable.row.ReadLimits;
+import io.quorate.sstable.row.RowKeys;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the partitions of a token range, in the order of the ring. */
+final class RangeCursor extends SelectCursor implements Answer<RangeRows, RequestFailure> {
+  /** The start of the next read; null at the end of the range. */
+  private @Nullable RangePosition from;
+
+  private final long lastToken;
+
+  /** True if the replicas apply the limit per partition to the current read. */
+  private boolean isLimited;
+
+  /** The limit of rows of the last read through an index. */
+  private int indexedRows;
+
+  /** The partition whose rows were added last. */
+  private @Nullable PartitionRows previous;
+
+  RangeCursor(SelectExecution execution, @Nullable PagingState last) {
+    super(
+        execution,
+        ClusteringSlices.of(execution.plan.restrictions().clustering(), execution.context),
+        last);
+    this.lastToken = lastToken(plan.restrictions().upperToken(), context);
+    this.from = start(plan.restrictions().lowerToken(), context, lastToken, last);
+  }
+
+  private static long lastToken(Restrictions.@Nullable TokenBound upper, ExecutionContext context) {
+    if (upper == null) {
+      return Long.MAX_VALUE;
+    }
+    long token = upper.token(context);
+    // The smallest token is both the start and the end of the ring. As an upper bound it has no
+    // effect.
+    if (token == Long.MIN_VALUE) {
+      return Long.MAX_VALUE;
+    }
+    return upper.inclusive() ? token : token - 1;
+  }
+
+  private static @Nullable RangePosition start(
+      Restrictions.@Nullable TokenBound lower,
+      ExecutionContext context,
+      long lastToken,
+      @Nullable PagingState last) {
+    long first = lower == null ? Long.MIN_VALUE : lower.token(context);
+    if (lower != null && !lower.inclusive()) {
+      if (first == Long.MAX_VALUE) {
+        return null;
+      }
+      first++;
+    }
+    if (first > lastToken) {
+      return null;
+    }
+    if (last == null) {
+      return RangePosition.startOf(first);
+    }
+    byte[] rowKey = last.rowKey();
+    return rowKey == null
+        ? RangePosition.afterPartition(last.token(), last.key())
+        : new RangePosition(last.token(), last.key(), rowKey);
+  }
+
+  @Override
+  void read() {
+    RangePosition start = from;
+    if (selectsNothing() || start == null || budget.isSpent()) {
+      endGroup();
+      execution.finish(null);
+      return;
+    }
+    boolean countsRows = !hasFilter() && (plan.grouping() == null || plan.distinct());
+    isLimited = budget.perPartition() < Integer.MAX_VALUE && countsRows && !skipsHiddenRows;
+    int inPartition = isLimited ? (int) budget.perPartition() : Integer.MAX_VALUE;
+    ReadLimits limits =
+        new ReadLimits(slices, includeStatic, false, inPartition, context.nowSeconds());
+    if (!searches.isEmpty()) {
+      readIndexed(start, limits);
+      return;
+    }
+    long wanted =
+        everyRowCounts() && !skipsHiddenRows
+            ? Math.min(budget.wanted(), CHUNK_ROWS * 10L)
+            : CHUNK_ROWS;
+    context
+        .coordinator()
+        .readRange(
+            new RangeRead(plan.table(), start, lastToken, limits, (int) wanted),
+            context.parameters().consistency(),
+            execution.deadlineNanos,
+            this);
+  }
+
+  /** Most candidates match, so the first read asks for just enough. Further reads ask for more. */
+  private void readIndexed(RangePosition start, ReadLimits limits) {
+    indexedRows = (int) Math.min(Math.max(budget.wanted(), 4L * indexedRows), CHUNK_ROWS);
+    context
+        .coordinator()
+        .readIndexed(
+            new RangeRead(plan.table(), start, lastToken, limits, indexedRows),
+            searches,
+            context.parameters().consistency(),
+            execution.deadlineNanos,
+            this);
+  }
+
+  @Override
+  public void succeeded(RangeRows result) {
+    try {
+      if (!add(result)) {
+        return;
+      }
+    } catch (RuntimeException e) {
+      execution.failed(e);
+      return;
+    }
+    execution.advance();
+  }
+
+  /** Adds partitions to the page. Returns false if the page has ended. */
+  private boolean add(RangeRows result) {
+    skipsHiddenRows = false;
+    List<PartitionRows> partitions = result.partitions();
+    for (int i = 0; i < partitions.size(); i++) {
+      PartitionRows partition = partitions.get(i);
+      if (!endGroupBefore(partition)) {
+        return false;
+      }
+      byte[] reached = reached(result, i);
+      addPartition(partition.token(), partition.key(), partition.fragment(), reached, isLimited);
+      if (budget.isSpent()) {
+        execution.finish(null);
+        return false;
+      }
+      if (budget.isPageFull()) {
+        boolean goesOn = stoppedInside || reached != null || skipsHiddenRows;
+        boolean isInside = goesOn && !budget.isPartitionFull();
+        if (isInside || i + 1 < partitions.size() || result.next() != null) {
+          endPage(partition.token(), partition.key(), isInside ? resumeAfter : null);
+        } else {
+          execution.finish(null);
+        }
+        return false;
+      }
+      if (skipsHiddenRows) {
+        from = new RangePosition(partition.token(), partition.key(), source.lastRowKey());
+        return true;
+      }
+    }
+    from = result.next();
+    if (from != null && endsAfterShortRead()) {
+      boolean isPartitionDone = Arrays.equals(from.afterRow(), RowKeys.highest());
+      endPage(from.token(), from.key(), isPartitionDone ? null : from.afterRow());
+      return false;
+    }
+    return true;
+  }
+
+  /**
+   * Ends the group of the previous partition. It is still open if a read was cut off just at the
+   * end of that partition. Returns false if the page has ended.
+   */
+  private boolean endGroupBefore(PartitionRows partition) {
+    PartitionRows last = previous;
+    previous = partition;
+    if (!isInGroup() || last == null || Arrays.equals(last.key(), partition.key())) {
+      return true;
+    }
+    endGroup();
+    if (budget.isSpent()) {
+      execution.finish(null);
+    } else if (budget.isPageFull()) {
+      endPage(last.token(), last.key(), null);
+    }
+    return budget.wanted() > 0;
+  }
+
+  /** Returns the row at which a partition was cut off; null if it was read to its end. */
+  private static byte @Nullable [] reached(RangeRows result, int index) {
+    List<PartitionRows> partitions = result.partitions();
+    byte[] key = partitions.get(index).key();
+    if (index + 1 < partitions.size()) {
+      // The next piece of the same partition follows.
+      return Arrays.equals(partitions.get(index + 1).key(), key) ? RowKeys.LOWEST : null;
+    }
+    RangePosition next = result.next();
+    return next != null && Arrays.equals(next.key(), key) && isInside(next)
+        ? next.afterRow()
+        : null;
+  }
+
+  /** Returns whether a position is within a partition, so that more of its rows may follow. */
+  private static boolean isInside(RangePosition position) {
+    byte[] row = position.afterRow();
+    return row.length > 0 && Arrays.compareUnsigned(row, RowKeys.highest()) < 0;
+  }
+
+  @Override
+  public void failed(RequestFailure failure) {
+    execution.failed(failure);
+  }
+}

@@ -1,0 +1,247 @@
+package io.quorate.cql.read;
+
+import io.quorate.coordinator.index.IndexCondition;
+import io.quorate.cql.expression.RowBuffer;
+import io.quorate.cql.expression.RowSource;
+import io.quorate.cql.request.ExecutionContext;
+import io.quorate.cql.where.ClusteringSlices;
+import io.quorate.cql.where.RowFilter;
+import io.quorate.sstable.row.Slice;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The position of a SELECT. Reads partitions and adds their rows to the page. The subclasses decide
+ * which partitions are read. Owned by its execution.
+ */
+abstract class SelectCursor {
+  /** The number of rows to request when it is unknown how many of them the page will contain. */
+  static final int CHUNK_ROWS = 1_000;
+
+  final SelectExecution execution;
+  final SelectPlan plan;
+  final ExecutionContext context;
+  final PageBudget budget;
+
+  /** The part of each partition that is selected. */
+  final List<Slice> slices;
+
+  final boolean includeStatic;
+  final RowSource source;
+  private final RowBuffer row;
+  private final RowFilter filter;
+  private final SelectedRows rows;
+
+  /** The searches in indexes that find the rows of the filter; empty if there are none. */
+  final List<IndexCondition> searches;
+
+  /** The time from which a page with a filter may end before it is full. Set when it is needed. */
+  private @Nullable Long lateNanos;
+
+  /** The current partition. Its rows may arrive in several pieces, and on several pages. */
+  private byte @Nullable [] partitionKey;
+
+  /** True if the current partition had a row. Otherwise its static row is a row of the result. */
+  private boolean rowSeen;
+
+  /** The last row of the current partition that was seen. The next read continues after it. */
+  byte @Nullable [] resumeAfter;
+
+  /** The group that may get more rows. It counts as a row of the page when it ends. */
+  private @Nullable Group group;
+
+  /** The position of the group's first row, if the groups are sorted. */
+  private byte @Nullable [] groupSortKey;
+
+  /** True if the last partition was left before its last row. */
+  boolean stoppedInside;
+
+  /**
+   * True if the last read ended within a partition because some of its rows are hidden. The next
+   * read then has no limit per partition.
+   */
+  boolean skipsHiddenRows;
+
+  /**
+   * @param last the end of the previous page; null for the first one
+   */
+  SelectCursor(SelectExecution execution, List<Slice> slices, @Nullable PagingState last) {
+    ClusteringSlices.checkCount(slices.size());
+    this.execution = execution;
+    this.plan = execution.plan;
+    this.context = execution.context;
+    this.rows = execution.rows;
+    this.slices = slices;
+    this.includeStatic = plan.table().hasStatics();
+    this.row = new RowBuffer(plan.columns().size(), context);
+    this.source = new RowSource(plan.slots(), row);
+    this.filter = RowFilter.of(plan.restrictions().filters(), plan.filterSlots(), context);
+    this.searches = filter.isEmpty() ? List.of() : filter.searches();
+    this.budget = new PageBudget(plan, context, last);
+    if (last != null) {
+      this.partitionKey = last.key();
+      this.rowSeen = last.rowSeen();
+    }
+  }
+
+  /** Reads the next rows, or ends the execution. */
+  abstract void read();
+
+  /** Returns whether no row can match, whatever the partitions have. */
+  final boolean selectsNothing() {
+    return slices.isEmpty() && !includeStatic;
+  }
+
+  final boolean hasFilter() {
+    return !filter.isEmpty();
+  }
+
+  /** Returns whether every row that is read is a row of the page. */
+  final boolean everyRowCounts() {
+    return filter.isEmpty() && rows.areReturned();
+  }
+
+  /**
+   * Adds the rows of a partition to the page.
+   *
+   * @param reached the row at which the read was cut off, so that more rows may follow; null if the
+   *     partition was read to its end; empty if the next piece was read already
+   * @param isLimited whether the replicas applied the limit per partition
+   */
+  final void addPartition(
+      long token, byte[] key, byte[] fragment, byte @Nullable [] reached, boolean isLimited) {
+    stoppedInside = false;
+    if (!Arrays.equals(key, partitionKey)) {
+      beginPartition(key);
+    }
+    source.begin(token, key, fragment, plan.reversed());
+    if (plan.distinct()) {
+      if (!rowSeen && (source.hasStatic() || source.next())) {
+        rowSeen = true;
+        addRow(null);
+        endGroup();
+      }
+      endPartition(reached, isLimited);
+    } else {
+      if (everyRowCounts()) {
+        rows.expect(fragment.length + key.length);
+      }
+      addRows(reached, isLimited);
+    }
+    rows.account();
+    context.guardrails().limitTombstones(source.deletedRows(), plan.table(), context);
+  }
+
+  private void beginPartition(byte[] key) {
+    partitionKey = key;
+    rowSeen = false;
+    resumeAfter = null;
+    budget.beginPartition();
+  }
+
+  private void addRows(byte @Nullable [] reached, boolean isLimited) {
+    while (source.next()) {
+      rowSeen = true;
+      if (group != null && !group.includes(row)) {
+        endGroup();
+      }
+      if (!budget.allowsRow()) {
+        stoppedInside = !budget.isPartitionFull();
+        return;
+      }
+      addRow(rows.isSorted() ? source.rowKeyPrefix(plan.orderedColumns()) : null);
+      if (budget.isPageFull() || group != null) {
+        resumeAfter = source.rowKey();
+      }
+    }
+    endPartition(reached, isLimited);
+    boolean onlyStaticRow =
+        !rowSeen
+            && reached == null
+            && !skipsHiddenRows
+            && source.hasStatic()
+            && !plan.restrictsRows();
+    if (onlyStaticRow) {
+      addRow(rows.isSorted() ? new byte[0] : null);
+    }
+    if (reached == null) {
+      endGroup();
+    }
+  }
+
+  private void addRow(byte @Nullable [] sortKey) {
+    if (!filter.accepts(row)) {
+      return;
+    }
+    Grouping grouping = plan.grouping();
+    if (grouping == null) {
+      addToPage(row, sortKey);
+      return;
+    }
+    if (group == null) {
+      group = new Group(grouping, plan.selection(), row);
+      groupSortKey = sortKey;
+    }
+    group.add(row);
+  }
+
+  final boolean isInGroup() {
+    return group != null;
+  }
+
+  /** Adds the current group to the page, if there is one. */
+  final void endGroup() {
+    Group ended = group;
+    if (ended != null) {
+      group = null;
+      addToPage(ended.results(context), groupSortKey);
+    }
+  }
+
+  /** Returns whether the page ends after another short read. A page never ends within a group. */
+  final boolean endsAfterShortRead() {
+    return group == null && (filter.isEmpty() || isCostly()) && budget.endsAfterShortRead();
+  }
+
+  /**
+   * Returns whether a page with a filter has met many tombstones, or used a quarter of its time.
+   * Most reads with a filter are short, and clients expect full pages where that is possible.
+   */
+  private boolean isCostly() {
+    long nowNanos = context.clock().nanos();
+    if (lateNanos == null) {
+      lateNanos = nowNanos + (execution.deadlineNanos - nowNanos) / 4;
+    }
+    return source.deletedRows() >= CHUNK_ROWS || nowNanos - lateNanos >= 0;
+  }
+
+  private void addToPage(RowBuffer result, byte @Nullable [] sortKey) {
+    if (rows.add(result, sortKey)) {
+      budget.countReturned(rows.sizeBytes());
+    } else {
+      budget.countUsed();
+    }
+  }
+
+  /** Records the position for the next read if the partition may have more rows. */
+  private void endPartition(byte @Nullable [] reached, boolean isLimited) {
+    if (reached != null && reached.length > 0 && !budget.isPageFull()) {
+      resumeAfter = reached;
+    }
+    // Hidden rows were counted towards the limit, so visible rows may be missing.
+    skipsHiddenRows = isLimited && !budget.isPartitionFull() && source.hasHiddenRows();
+  }
+
+  /**
+   * Ends the page.
+   *
+   * @param rowKey the last row that was read; null if its partition is complete
+   */
+  final void endPage(long token, byte[] key, byte @Nullable [] rowKey) {
+    if (!Arrays.equals(key, partitionKey)) {
+      beginPartition(key);
+    }
+    execution.finish(budget.endOfPage(token, key, rowKey, rowSeen));
+  }
+}

@@ -1,0 +1,23 @@
+/**
+ * SELECT statements.
+ *
+ * <ul>
+ *   <li>{@code SelectPlanner}: checks a statement and creates its {@code SelectPlan}. {@code
+ *       Grouping}: its GROUP BY.
+ *   <li>{@code Reads}: the entry point for executions. It chooses the shard, and puts scans into a
+ *       {@code ScanQueue}.
+ *   <li>{@code SelectExecution}: executes one page. Its {@code SelectCursor} is a {@code KeyCursor}
+ *       for certain {@code PartitionKey}s, or a {@code RangeCursor} for a token range.
+ *   <li>{@code SelectedRows}: collects, aggregates or sorts the rows. With GROUP BY, it gets one
+ *       row for each {@code Group}.
+ *   <li>{@code PageBudget}: the number of rows that the page may still have. {@code PagingState}:
+ *       the position of the next page.
+ *   <li>{@code VirtualExecution}: executes a SELECT on a system table.
+ * </ul>
+ *
+ * <p>Threading: a plan is immutable. An execution stays on the shard that starts it.
+ */
+@NullMarked
+package io.quorate.cql.read;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,115 @@
+package io.quorate.cql.request;
+
+import io.quorate.coordinator.roles.Access;
+import io.quorate.coordinator.roles.Login;
+import io.quorate.coordinator.roles.RoleUsage;
+import io.quorate.coordinator.roles.Roles;
+import io.quorate.environment.Clock;
+import io.quorate.environment.MemoryBudget;
+import io.quorate.protocol.Response;
+import io.quorate.sstable.row.FragmentWriter;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The CQL state of a client connection. Owned by the connection's shard; not thread-safe. */
+public final class ClientState {
+  private @Nullable String keyspace;
+  private long executions;
+  private final FragmentWriter writer = new FragmentWriter();
+  private final MemoryBudget.Account memory;
+  private final @Nullable Login login;
+
+  /** The roles with which the login was checked last, and its permissions in them. */
+  private @Nullable Roles checkedRoles;
+
+  private Access access = Access.ANONYMOUS;
+
+  /**
+   * Creates the state of a new connection.
+   *
+   * @param memory the memory account of the connection, which limits the size of its results
+   * @param login null if this node needs no login; then the client may do everything
+   */
+  public ClientState(MemoryBudget.Account memory, @Nullable Login login) {
+    this.memory = memory;
+    this.login = login;
+  }
+
+  /**
+   * Returns the permissions of the client. While the roles are unchanged, this costs a comparison.
+   *
+   * @throws RequestException if the login is no longer valid
+   */
+  public Access access(Roles roles) {
+    if (login != null && roles != checkedRoles) {
+      String refusal = login.refusal(roles);
+      if (refusal != null) {
+        throw RequestException.unauthorized(refusal);
+      }
+      access = login.access(roles);
+      checkedRoles = roles;
+    }
+    return access;
+  }
+
+  /**
+   * Counts a request. Returns null if it may run, and a refusal if the login is no longer valid or
+   * the role sends too many requests.
+   */
+  public @Nullable Response admit(Roles roles, Clock clock) {
+    if (login == null) {
+      return null;
+    }
+    try {
+      int limit = access(roles).limits().requestsPerSecond();
+      return limit == 0 || login.usage().takeRequest(limit, clock.nanos())
+          ? null
+          : RequestException.overLimit(access.name(), limit, "requests a second").response();
+    } catch (RequestException e) {
+      return e.response();
+    }
+  }
+
+  /**
+   * Counts a scan until it is answered through the returned receiver.
+   *
+   * @throws RequestException if the role has too many scans
+   */
+  public Consumer<Response> admitScan(Consumer<Response> answer) {
+    if (login == null) {
+      return answer;
+    }
+    RoleUsage usage = login.usage();
+    if (!usage.beginScan(access.limits())) {
+      throw RequestException.overLimit(
+          access.name(), access.limits().concurrentScans(), "scans at the same time");
+    }
+    return response -> {
+      usage.endScan();
+      answer.accept(response);
+    };
+  }
+
+  public MemoryBudget.Account memory() {
+    return memory;
+  }
+
+  /** The default keyspace, or null before the first USE. */
+  public @Nullable String keyspace() {
+    return keyspace;
+  }
+
+  public void use(String newKeyspace) {
+    keyspace = newKeyspace;
+  }
+
+  /** A reusable writer for encoding mutations. */
+  public FragmentWriter writer() {
+    return writer;
+  }
+
+  /** Counts an execution of a prepared statement. Returns the number of earlier ones. */
+  public long countExecution() {
+    return executions++;
+  }
+}

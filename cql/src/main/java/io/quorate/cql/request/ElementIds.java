@@ -1,0 +1,71 @@
+package io.quorate.cql.request;
+
+import io.quorate.cql.functions.TimeUuids;
+import java.util.UUID;
+
+/**
+ * Creates the identifiers of the elements that one request writes to lists. Their order is that of
+ * the elements.
+ *
+ * <p>An ordinary statement uses the clock of its node. Conditional updates of a row are ordered, so
+ * the elements that they add must have the same order, although nodes with different clocks may
+ * decide them. So their identifiers are made of the timestamp of the update.
+ *
+ * <p>The elements of a new list have the same identifiers on each node. They are numbered for the
+ * whole request. Example: a driver sends {@code l = [1, 2]} to node A, gets no answer, and sends it
+ * to node B with the same timestamp. With the identifiers of two clocks, the list would be {@code
+ * [1, 2, 1, 2]}.
+ */
+public abstract class ElementIds {
+  private int newListCount;
+
+  /** Returns an identifier above all earlier ones, for an element at the end. */
+  public abstract UUID next();
+
+  /** Returns an identifier below all earlier ones, for an element at the beginning. */
+  public abstract UUID nextDescending();
+
+  /**
+   * Returns an identifier for the next element of a list that replaces the old one. It is between
+   * those of all elements that are added later at the beginning and at the end.
+   */
+  public final UUID nextOfNewList() {
+    return TimeUuids.at(0, newListCount++);
+  }
+
+  /** Returns the identifiers for a request that is not conditional. */
+  static ElementIds of(TimeUuids clock) {
+    return new ElementIds() {
+      @Override
+      public UUID next() {
+        return clock.next();
+      }
+
+      @Override
+      public UUID nextDescending() {
+        return clock.nextDescending();
+      }
+    };
+  }
+
+  /**
+   * Returns the identifiers for one conditional update.
+   *
+   * @param timestampMicros above those of all earlier updates of the row
+   */
+  public static ElementIds of(long timestampMicros) {
+    return new ElementIds() {
+      private int count;
+
+      @Override
+      public UUID next() {
+        return TimeUuids.at(timestampMicros, count++);
+      }
+
+      @Override
+      public UUID nextDescending() {
+        return TimeUuids.at(-timestampMicros, Integer.MAX_VALUE - count++);
+      }
+    };
+  }
+}

@@ -1,0 +1,37 @@
+package io.quorate.cql.request;
+
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** A statement as logs and traces describe it, without the values that were bound to markers. */
+public interface ExecutedStatement {
+
+  /** The subjects of statements. */
+  enum Subject {
+    /** Reads or writes the rows of tables, or reads {@code system_auth}. */
+    ROWS,
+    /** Changes the schema, or truncates a table. */
+    SCHEMA,
+    /** Changes roles or permissions. */
+    ROLES,
+    /** Reads other system tables, describes, lists, or sets the keyspace. */
+    OTHER
+  }
+
+  Subject subject();
+
+  /** Returns the keyspace of the names in the text that have none; null if there is none. */
+  @Nullable String keyspace();
+
+  /** Returns whether it reads or writes rows in one of these keyspaces. */
+  boolean usesAny(Set<String> keyspaces);
+
+  /** Returns the CQL text without passwords; of a batch, the texts of its first statements. */
+  String text();
+
+  /** Returns the tables, such as {@code shop.orders}, separated by commas; empty if none. */
+  String tables();
+
+  /** Describes the way in which the statement is executed. */
+  String way();
+}

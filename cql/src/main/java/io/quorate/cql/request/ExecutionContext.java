@@ -1,0 +1,286 @@
+package io.quorate.cql.request;
+
+import io.quorate.coordinator.Coordinator;
+import io.quorate.coordinator.metadata.Feature;
+import io.quorate.coordinator.roles.Access;
+import io.quorate.coordinator.tracing.Trace;
+import io.quorate.cql.functions.ScalarFunction;
+import io.quorate.cql.functions.TimeUuids;
+import io.quorate.environment.Clock;
+import io.quorate.environment.MemoryBudget;
+import io.quorate.environment.Randomness;
+import io.quorate.protocol.BoundValues;
+import io.quorate.protocol.CausalContext;
+import io.quorate.protocol.QueryParameters;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The context of one execution of a statement: bound values, time, and the services for functions.
+ * Owned by one shard at a time. It may be passed to another shard that executes the statement.
+ */
+public final class ExecutionContext implements ScalarFunction.Context {
+  private final NodeServices node;
+  private final MemoryBudget.Account memory;
+  private final Access access;
+  private final QueryParameters parameters;
+  private final BoundValues values;
+  private final long nowSeconds;
+  private final ElementIds elementIds;
+  private final ChangeSize changeSize;
+  private final ResponseReceiver receiver;
+  private long timestampMicros;
+
+  /** The row of an {@code INSERT JSON} that was decoded last, and its values. */
+  private @Nullable EncodedRow jsonRow;
+
+  private Map<String, byte @Nullable []> jsonValues = Map.of();
+
+  /** A row whose columns are all in one value, such as a JSON object. */
+  public interface EncodedRow {
+    /** Returns the values by the names of their columns. */
+    Map<String, byte @Nullable []> decode(ExecutionContext context);
+  }
+
+  /** The services of the node that all executions share. */
+  public record NodeServices(
+      Coordinator coordinator,
+      Clock clock,
+      Randomness random,
+      TimeUuids timeUuids,
+      Guardrails guardrails) {
+
+    /**
+     * Returns the services for a request. If it is traced or has a causal context, it gets a
+     * coordinator of its own.
+     */
+    NodeServices of(ResponseReceiver request, @Nullable CausalContext seen) {
+      Trace trace = request.trace();
+      if (trace == null && seen == null) {
+        return this;
+      }
+      Coordinator own = trace == null ? coordinator : coordinator.traced(trace);
+      if (seen != null) {
+        request.sees(seen);
+        own = own.causal(seen, request::sees);
+      }
+      return new NodeServices(own, clock, random, timeUuids, guardrails);
+    }
+  }
+
+  /**
+   * Creates the context of a request.
+   *
+   * @param memory the memory account for the rows of the result
+   * @param access the permissions of the client
+   * @param receiver the receiver of the response
+   */
+  public ExecutionContext(
+      NodeServices node,
+      MemoryBudget.Account memory,
+      Access access,
+      QueryParameters parameters,
+      ResponseReceiver receiver) {
+    this(
+        node.of(receiver, parameters.causalContext()),
+        memory,
+        access,
+        parameters,
+        parameters.values(),
+        QueryParameters.NO_TIMESTAMP,
+        parameters.nowSeconds() == QueryParameters.NO_NOW
+            ? node.clock().wallSeconds()
+            : parameters.nowSeconds(),
+        ElementIds.of(node.timeUuids()),
+        new ChangeSize(),
+        receiver);
+  }
+
+  private ExecutionContext(
+      NodeServices node,
+      MemoryBudget.Account memory,
+      Access access,
+      QueryParameters parameters,
+      BoundValues values,
+      long timestampMicros,
+      long nowSeconds,
+      ElementIds elementIds,
+      ChangeSize changeSize,
+      ResponseReceiver receiver) {
+    this.node = node;
+    this.memory = memory;
+    this.access = access;
+    this.parameters = parameters;
+    this.values = values;
+    this.timestampMicros = timestampMicros;
+    this.nowSeconds = nowSeconds;
+    this.elementIds = elementIds;
+    this.changeSize = changeSize;
+    this.receiver = receiver;
+  }
+
+  /** Returns a context with the same time for another statement of a batch. */
+  public ExecutionContext withValues(BoundValues others) {
+    return new ExecutionContext(
+        node,
+        memory,
+        access,
+        parameters,
+        others,
+        stamp(),
+        nowSeconds,
+        elementIds,
+        changeSize,
+        receiver);
+  }
+
+  /** Returns a context for the evaluation of a conditional update at a given time. */
+  public ExecutionContext at(long micros, long seconds, ElementIds ids, ChangeSize size) {
+    return new ExecutionContext(
+        node, memory, access, parameters, values, micros, seconds, ids, size, receiver);
+  }
+
+  public MemoryBudget.Account memory() {
+    return memory;
+  }
+
+  public Access access() {
+    return access;
+  }
+
+  public QueryParameters parameters() {
+    return parameters;
+  }
+
+  public BoundValues values() {
+    return values;
+  }
+
+  /** Returns the values of an {@code INSERT JSON}. Decodes them once for all its columns. */
+  @SuppressWarnings("ReferenceEquality") // comparing the tables would cost more than decoding
+  public Map<String, byte @Nullable []> columnsOf(EncodedRow row) {
+    if (row != jsonRow) {
+      jsonValues = row.decode(this);
+      jsonRow = row;
+    }
+    return jsonValues;
+  }
+
+  public long nowSeconds() {
+    return nowSeconds;
+  }
+
+  /**
+   * The timestamp of the request, or a timestamp of this node, which stays the same for the whole
+   * execution.
+   *
+   * @throws RequestException when this node's clock is wrong
+   */
+  public long timestampMicros() {
+    long micros = stamp();
+    if (micros == QueryParameters.NO_TIMESTAMP) {
+      throw RequestException.wrongClock(node.coordinator());
+    }
+    return micros;
+  }
+
+  /**
+   * Returns a new timestamp of this node, whatever the request says.
+   *
+   * @throws RequestException when this node's clock is wrong
+   */
+  public long serverTimestampMicros() {
+    long micros = node.coordinator().nextTimestampMicros();
+    if (micros == QueryParameters.NO_TIMESTAMP) {
+      throw RequestException.wrongClock(node.coordinator());
+    }
+    return micros;
+  }
+
+  private long stamp() {
+    if (timestampMicros == QueryParameters.NO_TIMESTAMP) {
+      timestampMicros =
+          parameters.timestampMicros() != QueryParameters.NO_TIMESTAMP
+              ? parameters.timestampMicros()
+              : node.coordinator().nextTimestampMicros();
+    }
+    return timestampMicros;
+  }
+
+  /** Returns the receiver of the response, which also takes statistics. */
+  public ResponseReceiver receiver() {
+    return receiver;
+  }
+
+  /** Returns the monotonic time at which the request times out. Seldom reads the clock. */
+  public long deadlineNanos(long timeoutMillis) {
+    return receiver.startNanos(node.clock()) + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+  }
+
+  /**
+   * Refuses a request that has no causal order, if the client has asked for one.
+   *
+   * @param request the kind of the request, as the subject of the error message
+   */
+  public void refuseCausality(String request) {
+    if (parameters.causalContext() != null) {
+      throw RequestException.invalid(
+          request + " cannot have a " + CausalContext.KEY + ". Send the statement without it");
+    }
+  }
+
+  /** Refuses a conditional update or serial read while a node has a version without them. */
+  public void requireSerialSupport() {
+    if (!coordinator().metadata().isKnownToAll(Feature.CONDITIONAL_UPDATES)) {
+      throw RequestException.invalid(
+          "Conditional updates and SERIAL reads are possible when all nodes run this version;"
+              + " upgrade the others first");
+    }
+  }
+
+  /** Adds a warning to the response. */
+  void warn(String warning) {
+    receiver.warns(warning);
+  }
+
+  public Guardrails guardrails() {
+    return node.guardrails();
+  }
+
+  public Coordinator coordinator() {
+    return node.coordinator();
+  }
+
+  @Override
+  public Clock clock() {
+    return node.clock();
+  }
+
+  @Override
+  public Randomness random() {
+    return node.random();
+  }
+
+  @Override
+  public long token(List<byte[]> key) {
+    boolean isEmpty = key.size() == 1 && key.getFirst().length == 0;
+    return isEmpty ? Long.MIN_VALUE : coordinator().token(PartitionKeyFormat.encode(key));
+  }
+
+  @Override
+  public TimeUuids timeUuids() {
+    return node.timeUuids();
+  }
+
+  /** Returns the size of the changes of all statements of the request. */
+  public ChangeSize changeSize() {
+    return changeSize;
+  }
+
+  /** Returns the identifiers for elements that the request writes to lists. */
+  public ElementIds elementIds() {
+    return elementIds;
+  }
+}

@@ -1,0 +1,165 @@
+package io.quorate.cql.request;
+
+import io.quorate.coordinator.Coordinator.TableMutation;
+import io.quorate.coordinator.metadata.TableMetadata;
+import io.quorate.protocol.ErrorCode;
+import io.quorate.protocol.ErrorDetails;
+import io.quorate.sstable.row.Mutation;
+import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The limits for statements that are valid but expensive. Beyond the first limit the client gets a
+ * warning, and beyond the second one an error. The words are those of Cassandra where it has the
+ * same limit. Immutable.
+ *
+ * @param batchBytes the size of the changes of a batch with several partitions
+ * @param unloggedBatchPartitions the partition keys of an unlogged or counter batch
+ * @param tombstones the deleted or expired rows that one page passes
+ * @param pageSize the rows of a page that a client asks for
+ * @param unindexedScans the reaction to a filter over a whole table
+ * @param wideAggregations the reaction to an aggregation without a partition key, or with several
+ */
+public record Guardrails(
+    Threshold batchBytes,
+    Threshold unloggedBatchPartitions,
+    Threshold tombstones,
+    Threshold pageSize,
+    Reaction unindexedScans,
+    Reaction wideAggregations) {
+
+  /**
+   * Cassandra's defaults, except that no read fails because of tombstones. A page ends early here
+   * when it has passed many of them.
+   */
+  public static final Guardrails DEFAULT =
+      new Guardrails(
+          new Threshold(5 << 10, 50 << 10),
+          new Threshold(10, 0),
+          new Threshold(1_000, 0),
+          new Threshold(0, 0),
+          Reaction.ALLOW,
+          Reaction.WARN);
+
+  /** The treatment of a statement. */
+  public enum Reaction {
+    ALLOW,
+    WARN,
+    FAIL
+  }
+
+  /** The largest values without a warning and without an error; 0 means no limit. */
+  public record Threshold(long warn, long fail) {
+    Reaction reaction(long value) {
+      if (fail > 0 && value > fail) {
+        return Reaction.FAIL;
+      }
+      return warn > 0 && value > warn ? Reaction.WARN : Reaction.ALLOW;
+    }
+  }
+
+  /** Checks the page size of a SELECT. */
+  public void checkPageSize(TableMetadata table, ExecutionContext context) {
+    int rows = context.parameters().pageSize();
+    switch (pageSize.reaction(rows)) {
+      case ALLOW -> {}
+      case WARN ->
+          context.warn(
+              "Guardrail page_size violated: Query for table %s with page size %d exceeds warning threshold of %d."
+                  .formatted(table.name(), rows, pageSize.warn));
+      case FAIL ->
+          throw RequestException.invalid(
+              "Guardrail page_size violated: Aborting query for table %s, page size %d exceeds fail threshold of %d."
+                  .formatted(table.name(), rows, pageSize.fail));
+    }
+  }
+
+  /** Reacts to a SELECT that filters all rows of a table. */
+  public void onUnindexedScan(TableMetadata table, ExecutionContext context) {
+    react(
+        unindexedScans, "The query filters all rows of table " + table, "unindexed_scans", context);
+  }
+
+  /** Reacts to an aggregation over several partitions. */
+  public void onWideAggregation(String problem, ExecutionContext context) {
+    react(wideAggregations, problem, "wide_aggregations", context);
+  }
+
+  private static void react(
+      Reaction reaction, String problem, String key, ExecutionContext context) {
+    switch (reaction) {
+      case ALLOW -> {}
+      case WARN -> context.warn(problem);
+      case FAIL -> throw RequestException.invalid("Guardrail " + key + " violated: " + problem);
+    }
+  }
+
+  /** Ends a read that has passed too many deleted rows. */
+  public void limitTombstones(int deletedRows, TableMetadata table, ExecutionContext context) {
+    if (tombstones.reaction(deletedRows) == Reaction.FAIL) {
+      throw new RequestException(
+          ErrorCode.READ_FAILURE,
+          "Scanned over %d tombstones of table %s; query aborted (see tombstone_failure_threshold)"
+              .formatted(tombstones.fail, table),
+          new ErrorDetails.ReadFailure(
+              context.parameters().consistency(), 0, 1, 1, Map.of(), false));
+    }
+  }
+
+  /** Warns of the deleted rows that a finished page has passed. */
+  public void reportTombstones(int deletedRows, TableMetadata table, ExecutionContext context) {
+    if (tombstones.reaction(deletedRows) == Reaction.WARN) {
+      context.warn(
+          "Read %d tombstones of table %s (see tombstone_warn_threshold)"
+              .formatted(deletedRows, table));
+    }
+  }
+
+  /** Checks the changes of a batch. Those of a single partition key are never too large. */
+  public void checkBatch(
+      List<TableMutation> mutations, boolean isLogged, ExecutionContext context) {
+    long bytes = 0;
+    for (TableMutation each : mutations) {
+      bytes += Mutation.of(each.mutation()).fragmentLength();
+    }
+    Reaction toSize = batchBytes.reaction(bytes);
+    if (toSize == Reaction.ALLOW
+        && (isLogged || unloggedBatchPartitions.reaction(mutations.size()) == Reaction.ALLOW)) {
+      return;
+    }
+    int keys = distinctKeys(mutations);
+    if (keys == 1) {
+      return;
+    }
+    List<String> tables =
+        mutations.stream().map(each -> each.table().toString()).distinct().limit(10).toList();
+    switch (toSize) {
+      case ALLOW -> {}
+      case WARN ->
+          context.warn(
+              "Batch for %s is of size %d, exceeding specified threshold of %d by %d."
+                  .formatted(tables, bytes, batchBytes.warn, bytes - batchBytes.warn));
+      case FAIL -> throw RequestException.invalid("Batch too large");
+    }
+    if (!isLogged) {
+      react(
+          unloggedBatchPartitions.reaction(keys),
+          "Unlogged batch covering %d partitions detected against table%s %s. You should use a logged batch for atomicity, or asynchronous writes for performance."
+              .formatted(keys, tables.size() == 1 ? "" : "s", tables),
+          "unlogged_batch_fail_partitions",
+          context);
+    }
+  }
+
+  private static int distinctKeys(List<TableMutation> mutations) {
+    Set<ByteBuffer> keys = new HashSet<>();
+    for (TableMutation each : mutations) {
+      Mutation mutation = Mutation.of(each.mutation());
+      keys.add(ByteBuffer.wrap(mutation.bytes(), mutation.keyOffset(), mutation.keyLength()));
+    }
+    return keys.size();
+  }
+}

@@ -1,0 +1,30 @@
+package io.quorate.cql.request;
+
+import io.quorate.coordinator.metadata.TableMetadata;
+import io.quorate.coordinator.roles.Access;
+import io.quorate.coordinator.roles.Permission;
+import io.quorate.coordinator.roles.Resource;
+
+/** Checks single permissions of a client. Stateless. */
+public final class Permissions {
+  private Permissions() {}
+
+  public static boolean has(Access access, Permission permission, TableMetadata table) {
+    return access.hasOnTable(permission, table.id(), table.keyspace(), table.name());
+  }
+
+  /** Refuses the request unless the client has a permission on a table. */
+  public static void require(Access access, Permission permission, TableMetadata table) {
+    if (!has(access, permission, table)) {
+      throw RequestException.unauthorized(
+          access.lacks(permission, Resource.table(table.keyspace(), table.name())));
+    }
+  }
+
+  /** Refuses the request unless the client has a permission on a resource. */
+  public static void require(Access access, Permission permission, Resource resource) {
+    if (!access.has(permission, resource)) {
+      throw RequestException.unauthorized(access.lacks(permission, resource));
+    }
+  }
+}

@@ -1,0 +1,61 @@
+package io.quorate.cql.request;
+
+import io.quorate.coordinator.Coordinator;
+import io.quorate.coordinator.RequestFailure;
+import io.quorate.protocol.ErrorCode;
+import io.quorate.protocol.ErrorDetails;
+import io.quorate.protocol.Response;
+
+/** A refused request, with the error for the client. */
+public final class RequestException extends RuntimeException {
+  private static final long serialVersionUID = 1;
+
+  private final ErrorCode code;
+  private final transient ErrorDetails details;
+
+  public RequestException(ErrorCode code, String message, ErrorDetails details) {
+    // No stack trace: a refusal is not a bug, and a stack trace would cost more than the request.
+    super(message, null, false, false);
+    this.code = code;
+    this.details = details;
+  }
+
+  public static RequestException invalid(String message) {
+    return new RequestException(ErrorCode.INVALID, message, new ErrorDetails.None());
+  }
+
+  public static RequestException config(String message) {
+    return new RequestException(ErrorCode.CONFIG_ERROR, message, new ErrorDetails.None());
+  }
+
+  public static RequestException unauthorized(String message) {
+    return new RequestException(ErrorCode.UNAUTHORIZED, message, new ErrorDetails.None());
+  }
+
+  /** Refuses a request because its role has reached a limit. */
+  static RequestException overLimit(String role, int limit, String what) {
+    return new RequestException(
+        ErrorCode.OVERLOADED,
+        "The role " + role + " may have at most " + limit + " " + what + " on this node",
+        new ErrorDetails.None());
+  }
+
+  public static RequestException notYet(String what) {
+    return invalid(what + " is not supported yet");
+  }
+
+  public static RequestException noMemory() {
+    RequestFailure failure = RequestFailure.noMemory();
+    return new RequestException(failure.code(), failure.message(), failure.details());
+  }
+
+  /** Refuses a statement that needs a timestamp of this node. Drivers then try the next node. */
+  public static RequestException wrongClock(Coordinator coordinator) {
+    return new RequestException(
+        ErrorCode.IS_BOOTSTRAPPING, coordinator.clockRefusal(), new ErrorDetails.None());
+  }
+
+  public Response.Failure response() {
+    return new Response.Failure(code, String.valueOf(getMessage()), details);
+  }
+}

@@ -1,0 +1,64 @@
+package io.quorate.cql.request;
+
+import io.quorate.coordinator.tracing.Trace;
+import io.quorate.environment.Clock;
+import io.quorate.protocol.CausalContext;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.Response;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Receives the response to a request. Before, it receives what statistics and logs say about the
+ * request, and it has the trace of the request if there is one.
+ */
+@FunctionalInterface
+public interface ResponseReceiver extends Consumer<Response> {
+
+  /**
+   * Called before a statement that reads or writes rows is executed. All other requests, and
+   * requests that cannot be planned, have no kind. Called on the shard that received the request.
+   *
+   * @param level the level of the request; for a conditional update, its serial level
+   */
+  default void begins(RequestKind kind, ConsistencyLevel level) {}
+
+  /**
+   * Called when a statement is planned, before it is executed. Called on the shard that received
+   * the request.
+   */
+  default void executes(ExecutedStatement statement) {}
+
+  /**
+   * Called when a read has met rows that are deleted or expired. They cost as much as others, and
+   * are not in the response. Called on the shard that reads, before the response is given.
+   */
+  default void skipped(int deletedRows) {}
+
+  /**
+   * Called with a warning that the client gets with the response, also with an error. Called on the
+   * shard that executes the statement, before the response is given.
+   */
+  default void warns(String warning) {}
+
+  /**
+   * Called with the causal context for the next request of the client, if this one has a context.
+   * The response returns the last one. Called on the shard that reads, before the response is
+   * given.
+   */
+  default void sees(CausalContext context) {}
+
+  /**
+   * Returns the monotonic time from which the time limit of the request counts. A receiver that
+   * knows a recent time saves the reading of the clock. Called on the shard that received the
+   * request.
+   */
+  default long startNanos(Clock clock) {
+    return clock.nanos();
+  }
+
+  /** Returns the trace of the request; null for almost all requests, which are not traced. */
+  default @Nullable Trace trace() {
+    return null;
+  }
+}

@@ -1,0 +1,24 @@
+/**
+ * The state that all kinds of statements need while they are planned and executed.
+ *
+ * <ul>
+ *   <li>{@code ClientState}: the keyspace and the login of a connection. {@code Permissions} checks
+ *       its rights.
+ *   <li>{@code Schema}: finds keyspaces, tables and columns by name.
+ *   <li>{@code ExecutionContext}: the bound values and the time of one execution. It also has the
+ *       {@code ChangeSize} and the {@code ElementIds} of the request.
+ *   <li>{@code ResponseReceiver}: gets the response. For statistics and logs, it also gets the
+ *       {@code RequestKind} and the {@code ExecutedStatement}.
+ *   <li>{@code RequestException}: a refusal. {@code Errors} converts exceptions to responses.
+ *   <li>{@code Guardrails} and {@code Timeouts}: the configured limits.
+ *   <li>{@code ValueSlot}: a value that is not copied. {@code PartitionKeyFormat}: the encoding of
+ *       partition keys.
+ * </ul>
+ *
+ * <p>Threading: a {@code ClientState} belongs to the shard of its connection. An {@code
+ * ExecutionContext} belongs to one shard at a time.
+ */
+@NullMarked
+package io.quorate.cql.request;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,170 @@
+package io.quorate.cql.roles;
+
+import io.quorate.coordinator.roles.Access;
+import io.quorate.coordinator.roles.Permission;
+import io.quorate.coordinator.roles.Resource;
+import io.quorate.coordinator.roles.Role;
+import io.quorate.coordinator.roles.Roles;
+import io.quorate.cql.expression.ResultRows;
+import io.quorate.cql.parser.Statement;
+import io.quorate.cql.request.RequestException;
+import io.quorate.cql.request.Schema;
+import io.quorate.protocol.ColumnSpec;
+import io.quorate.protocol.Response;
+import io.quorate.protocol.ResultMetadata;
+import io.quorate.protocol.types.JavaValues;
+import io.quorate.protocol.types.TypeParser;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes LIST ROLES, LIST USERS and LIST PERMISSIONS, with the columns of Cassandra 5.0. A role
+ * sees itself and the roles that it inherits from. For other roles it needs {@code DESCRIBE}.
+ */
+public record RoleListings(Schema schema, Access client) {
+  private static final ResultMetadata ROLES =
+      columns(
+          "roles",
+          "role text",
+          "super boolean",
+          "login boolean",
+          "options map<text,text>",
+          "datacenters text");
+  private static final ResultMetadata USERS =
+      columns("users", "name text", "super boolean", "datacenters text");
+  private static final ResultMetadata PERMISSIONS =
+      columns("permissions", "role text", "username text", "resource text", "permission text");
+
+  private static ResultMetadata columns(String table, String... definitions) {
+    return new ResultMetadata(
+        Stream.of(definitions)
+            .map(definition -> definition.split(" "))
+            .map(words ->
+                new ColumnSpec(
+                    "system_auth",
+                    table,
+                    words[0],
+                    TypeParser.parse(words[1], TypeParser.UserTypes.NONE)))
+            .toList());
+  }
+
+  public Response list(Statement.RoleListing statement) {
+    return switch (statement) {
+      case Statement.ListRoles list ->
+          rows(ROLES, visible(list.of(), list.isRecursive()).stream().map(this::role).toList());
+      case Statement.ListUsers list ->
+          rows(USERS, visible(null, true).stream().filter(Role::canLogin).map(this::user).toList());
+      case Statement.ListPermissions list -> permissions(list);
+    };
+  }
+
+  private Roles roles() {
+    return schema.metadata().roles();
+  }
+
+  private Collection<Role> visible(@Nullable String of, boolean isRecursive) {
+    if (of == null && maySee(null)) {
+      return roles().all();
+    }
+    String name = of == null ? client.name() : of;
+    if (!maySee(name)) {
+      throw RequestException.unauthorized(
+          "You are not authorized to view roles granted to " + name + " ");
+    }
+    Role role = existing(name);
+    return roles().held(role).values().stream()
+        .filter(each ->
+            isRecursive || each.name().equals(name) || role.memberOf().contains(each.name()))
+        .toList();
+  }
+
+  /**
+   * @param role null for all roles
+   */
+  private boolean maySee(@Nullable String role) {
+    return role == null
+        ? client.has(Permission.DESCRIBE, Resource.ALL_ROLES)
+        : client.holds(role) || client.has(Permission.DESCRIBE, Resource.role(role));
+  }
+
+  private Role existing(String name) {
+    Role role = roles().named(name);
+    if (role == null) {
+      throw RequestException.invalid(Resource.role(name) + " doesn't exist");
+    }
+    return role;
+  }
+
+  private List<Object> role(Role role) {
+    return List.of(
+        role.name(),
+        role.isSuperuser(),
+        role.canLogin(),
+        RoleSettings.options(role.limits()),
+        datacenters(role));
+  }
+
+  private List<Object> user(Role role) {
+    return List.of(role.name(), roles().isSuperuser(role), datacenters(role));
+  }
+
+  private static String datacenters(Role role) {
+    List<String> names = role.limits().datacenters();
+    if (!role.canLogin()) {
+      return "n/a";
+    }
+    return names.isEmpty() ? "ALL" : String.join(", ", names);
+  }
+
+  private Response permissions(Statement.ListPermissions list) {
+    String of = list.of();
+    if (!maySee(of)) {
+      throw RequestException.unauthorized(
+          "You are not authorized to view " + (of == null ? "everyone" : of) + "'s permissions");
+    }
+    List<Resource> wanted = list.resource() == null ? List.of() : levels(list.resource(), list);
+    List<List<Object>> rows = new ArrayList<>();
+    for (Role role : of == null ? roles().all() : roles().held(existing(of)).values()) {
+      for (Map.Entry<Resource, Set<Permission>> granted : role.permissions().entrySet()) {
+        Resource resource = granted.getKey();
+        for (Permission permission : granted.getValue()) {
+          if (list.permissions().contains(permission)
+              && (wanted.isEmpty() || wanted.contains(resource))) {
+            rows.add(List.of(role.name(), role.name(), resource.toString(), permission.name()));
+          }
+        }
+      }
+    }
+    return rows.isEmpty() ? Response.VoidResult.INSTANCE : rows(PERMISSIONS, rows);
+  }
+
+  /** Returns a resource, and without NORECURSIVE also the resources above it. */
+  private List<Resource> levels(Resource named, Statement.ListPermissions list) {
+    Resource resource = schema.qualified(named);
+    if (!schema.has(resource)) {
+      throw RequestException.invalid(resource + " doesn't exist");
+    }
+    List<Resource> levels = new ArrayList<>();
+    for (Resource level = resource; level != null; level = level.parent()) {
+      levels.add(level);
+    }
+    return list.isRecursive() ? levels : List.of(resource);
+  }
+
+  private static Response rows(ResultMetadata metadata, List<List<Object>> values) {
+    ResultRows rows = new ResultRows();
+    for (List<Object> row : values) {
+      List<byte @Nullable []> encoded = new ArrayList<>();
+      for (int i = 0; i < row.size(); i++) {
+        encoded.add(JavaValues.encode(metadata.columns().get(i).type(), row.get(i)));
+      }
+      rows.add(encoded);
+    }
+    return rows.toResponse(metadata, true, false, null);
+  }
+}

@@ -1,0 +1,435 @@
+package io.quorate.cql.schema;
+
+import io.quorate.coordinator.metadata.ColumnMetadata;
+import io.quorate.coordinator.metadata.IndexMetadata;
+import io.quorate.coordinator.metadata.KeyspaceMetadata;
+import io.quorate.coordinator.metadata.Replication;
+import io.quorate.coordinator.metadata.TableMetadata;
+import io.quorate.coordinator.metadata.TableOptions;
+import io.quorate.cql.expression.Masks;
+import io.quorate.cql.expression.ResultRows;
+import io.quorate.cql.parser.QualifiedName;
+import io.quorate.cql.parser.Statement.Describe;
+import io.quorate.cql.request.ExecutionContext;
+import io.quorate.cql.request.RequestException;
+import io.quorate.cql.request.Schema;
+import io.quorate.cql.system.VirtualTable;
+import io.quorate.protocol.ColumnSpec;
+import io.quorate.protocol.Response;
+import io.quorate.protocol.ResultMetadata;
+import io.quorate.protocol.types.CqlType.Scalar;
+import io.quorate.protocol.types.CqlType.UserType;
+import io.quorate.protocol.types.Identifiers;
+import io.quorate.sstable.commitlog.SyncMode;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Executes {@code DESCRIBE} statements, with the results that cqlsh expects. Stateless. */
+public final class Descriptions {
+  private Descriptions() {}
+
+  private static final ResultMetadata NAMES = columns("keyspace_name", "type", "name");
+  private static final ResultMetadata STATEMENTS =
+      columns("keyspace_name", "type", "name", "create_statement");
+  private static final ResultMetadata CLUSTER = columns("cluster", "partitioner", "snitch");
+
+  /** A described object: a keyspace, table, index or type. */
+  private record Entry(String keyspace, String type, String name, String statement) {}
+
+  private static ResultMetadata columns(String... names) {
+    return new ResultMetadata(
+        Stream.of(names)
+            .map(name -> new ColumnSpec("system", "describe", name, Scalar.TEXT))
+            .toList());
+  }
+
+  public static Response.Rows describe(Describe describe, Schema schema, ExecutionContext context) {
+    return switch (describe.subject()) {
+      case CLUSTER ->
+          rows(
+              CLUSTER,
+              List.of(
+                  List.of(
+                      schema.system().clusterName(),
+                      "Murmur3Partitioner",
+                      "DynamicEndpointSnitch")));
+      case SCHEMA -> statements(schema.metadata().keyspaces().stream().flatMap(Descriptions::all));
+      case FULL_SCHEMA ->
+          statements(
+              Stream.concat(
+                  schema.metadata().keyspaces().stream().flatMap(Descriptions::all),
+                  schema.system().tables().stream().map(table -> entry(table.metadata()))));
+      case KEYSPACES -> names(keyspaceNames(schema));
+      case TABLES -> names(tables(schema));
+      case TYPES ->
+          names(
+              schema.metadata().keyspaces().stream()
+                  .filter(keyspace -> isListed(keyspace.name(), schema))
+                  .flatMap(keyspace -> keyspace.types().values().stream())
+                  .map(Descriptions::entry));
+      case FUNCTIONS, AGGREGATES -> names(Stream.empty());
+      case KEYSPACE -> statements(all(keyspace(describe.name(), schema)));
+      case ONLY_KEYSPACE -> statements(Stream.of(entry(keyspace(describe.name(), schema))));
+      case TABLE -> statements(withIndexes(table(required(describe), schema)));
+      case TYPE -> statements(Stream.of(entry(type(required(describe), schema))));
+      case INDEX -> statements(Stream.of(index(required(describe), schema)));
+      case MATERIALIZED_VIEW -> throw notFound("Materialized view", describe, schema);
+      case FUNCTION -> throw notFound("User defined function", describe, schema);
+      case AGGREGATE -> throw notFound("User defined aggregate", describe, schema);
+      case ANY -> any(required(describe), schema);
+    };
+  }
+
+  private static QualifiedName required(Describe describe) {
+    return Objects.requireNonNull(describe.name());
+  }
+
+  private static Response.Rows rows(ResultMetadata metadata, List<List<String>> values) {
+    ResultRows rows = new ResultRows();
+    for (List<String> row : values) {
+      List<byte @Nullable []> bytes = new ArrayList<>();
+      row.forEach(text -> bytes.add(text.getBytes(StandardCharsets.UTF_8)));
+      rows.add(bytes);
+    }
+    return rows.toResponse(metadata, true, false, null);
+  }
+
+  private static Response.Rows names(Stream<Entry> entries) {
+    return rows(
+        NAMES,
+        entries
+            .map(entry ->
+                List.of(
+                    Identifiers.quoteIfNeeded(entry.keyspace()),
+                    entry.type(),
+                    Identifiers.quoteIfNeeded(entry.name())))
+            .toList());
+  }
+
+  private static Response.Rows statements(Stream<Entry> entries) {
+    return rows(
+        STATEMENTS,
+        entries
+            .map(entry ->
+                List.of(
+                    Identifiers.quoteIfNeeded(entry.keyspace()),
+                    entry.type(),
+                    Identifiers.quoteIfNeeded(entry.name()),
+                    entry.statement()))
+            .toList());
+  }
+
+  private static Stream<Entry> keyspaceNames(Schema schema) {
+    return Stream.concat(
+            schema.metadata().keyspaces().stream().map(KeyspaceMetadata::name),
+            schema.system().keyspaces().stream())
+        .sorted()
+        .map(name -> new Entry(name, "keyspace", name, ""));
+  }
+
+  private static Stream<Entry> tables(Schema schema) {
+    Stream<TableMetadata> ofUsers =
+        schema.metadata().keyspaces().stream()
+            .flatMap(keyspace -> keyspace.tables().values().stream());
+    return Stream.concat(ofUsers, schema.system().tables().stream().map(VirtualTable::metadata))
+        .filter(table -> isListed(table.keyspace(), schema))
+        .map(table -> new Entry(table.keyspace(), "table", table.name(), ""));
+  }
+
+  /** Returns whether a list has the objects of a keyspace. After USE it has those of one only. */
+  private static boolean isListed(String keyspace, Schema schema) {
+    return schema.currentKeyspace() == null || keyspace.equals(schema.currentKeyspace());
+  }
+
+  /** Returns the keyspace of an object, which must exist. */
+  private static String keyspaceOf(QualifiedName name, Schema schema) {
+    return keyspace(new QualifiedName(null, schema.keyspaceOf(name)), schema).name();
+  }
+
+  private static RequestException notFound(String kind, Describe describe, Schema schema) {
+    QualifiedName name = required(describe);
+    return RequestException.invalid(
+        "%s '%s' not found in '%s'".formatted(kind, name.name(), keyspaceOf(name, schema)));
+  }
+
+  private static KeyspaceMetadata keyspace(@Nullable QualifiedName name, Schema schema) {
+    String wanted = name != null ? name.name() : schema.currentKeyspace();
+    if (wanted == null) {
+      throw RequestException.invalid("No keyspace specified and no current keyspace");
+    }
+    if (schema.system().isSystem(wanted)) {
+      SortedMap<String, TableMetadata> tables = new TreeMap<>();
+      for (VirtualTable table : schema.system().tables()) {
+        if (table.metadata().keyspace().equals(wanted)) {
+          tables.put(table.metadata().name(), table.metadata());
+        }
+      }
+      return new KeyspaceMetadata(
+          wanted,
+          new Replication.Local(),
+          true,
+          SyncMode.DEFAULT,
+          tables,
+          new TreeMap<>(),
+          new TreeMap<>());
+    }
+    KeyspaceMetadata keyspace = schema.metadata().keyspace(wanted);
+    if (keyspace == null) {
+      throw RequestException.invalid("'" + wanted + "' not found in keyspaces");
+    }
+    return keyspace;
+  }
+
+  private static TableMetadata table(QualifiedName name, Schema schema) {
+    String keyspace = keyspaceOf(name, schema);
+    VirtualTable virtual = schema.system().table(keyspace, name.name());
+    TableMetadata table =
+        virtual != null ? virtual.metadata() : schema.metadata().table(keyspace, name.name());
+    if (table == null) {
+      throw RequestException.invalid(
+          "Table '" + name.name() + "' not found in keyspace '" + keyspace + "'");
+    }
+    return table;
+  }
+
+  private static UserType type(QualifiedName name, Schema schema) {
+    String keyspace = keyspaceOf(name, schema);
+    KeyspaceMetadata found = schema.metadata().keyspace(keyspace);
+    UserType type = found == null ? null : found.type(name.name());
+    if (type == null) {
+      throw RequestException.invalid(
+          "User defined type '" + name.name() + "' not found in '" + keyspace + "'");
+    }
+    return type;
+  }
+
+  /** Describes a keyspace with this name if there is one, otherwise a table, index or type. */
+  private static Response.Rows any(QualifiedName name, Schema schema) {
+    if (name.keyspace() == null && schema.hasKeyspace(name.name())) {
+      return statements(all(keyspace(name, schema)));
+    }
+    String keyspace = keyspaceOf(name, schema);
+    KeyspaceMetadata found = schema.metadata().keyspace(keyspace);
+    boolean isTable =
+        schema.system().table(keyspace, name.name()) != null
+            || (found != null && found.table(name.name()) != null);
+    if (isTable) {
+      return statements(withIndexes(table(name, schema)));
+    }
+    if (schema.tableOfIndex(name) != null) {
+      return statements(Stream.of(index(name, schema)));
+    }
+    if (found != null && found.type(name.name()) != null) {
+      return statements(Stream.of(entry(type(name, schema))));
+    }
+    throw RequestException.invalid(
+        "'" + name.name() + "' not found in keyspace '" + keyspace + "'");
+  }
+
+  // ---- statements
+
+  private static Stream<Entry> all(KeyspaceMetadata keyspace) {
+    return Stream.of(
+            Stream.of(entry(keyspace)),
+            sortedByDependency(keyspace).stream().map(Descriptions::entry),
+            keyspace.tables().values().stream().flatMap(Descriptions::withIndexes))
+        .flatMap(entries -> entries);
+  }
+
+  /** The statements that create a keyspace and its types. */
+  static Stream<String> createKeyspace(KeyspaceMetadata keyspace) {
+    return Stream.concat(
+            Stream.of(entry(keyspace)),
+            sortedByDependency(keyspace).stream().map(Descriptions::entry))
+        .map(Entry::statement);
+  }
+
+  /** Sorts types so that each one comes after the types that it uses. */
+  private static List<UserType> sortedByDependency(KeyspaceMetadata keyspace) {
+    List<UserType> ordered = new ArrayList<>();
+    List<UserType> waiting = new ArrayList<>(keyspace.types().values());
+    while (!waiting.isEmpty()) {
+      UserType next =
+          waiting.stream()
+              .filter(type ->
+                  waiting.stream().noneMatch(other -> !other.equals(type) && type.mentions(other)))
+              .findFirst()
+              .orElse(waiting.get(0));
+      ordered.add(next);
+      waiting.remove(next);
+    }
+    return ordered;
+  }
+
+  private static Entry entry(KeyspaceMetadata keyspace) {
+    String statement =
+        "CREATE KEYSPACE "
+            + Identifiers.quoteIfNeeded(keyspace.name())
+            + " WITH replication = "
+            + map(shortClass(keyspace.replication().asMap()))
+            + "  AND durable_writes = "
+            + keyspace.durableWrites()
+            + commitLogSync(keyspace.commitLogSync())
+            + ";";
+    return new Entry(keyspace.name(), "keyspace", keyspace.name(), statement);
+  }
+
+  /** Our own option. It is included only if it was set, so that Cassandra accepts the statement. */
+  private static String commitLogSync(SyncMode sync) {
+    return sync == SyncMode.DEFAULT ? "" : "  AND commitlog_sync = '" + sync.text() + "'";
+  }
+
+  private static Map<String, String> shortClass(Map<String, String> replication) {
+    Map<String, String> shortened = new LinkedHashMap<>(replication);
+    shortened.computeIfPresent("class", (key, name) -> name.substring(name.lastIndexOf('.') + 1));
+    return shortened;
+  }
+
+  private static Entry entry(UserType type) {
+    StringBuilder out = new StringBuilder("CREATE TYPE ");
+    out.append(Identifiers.quoteIfNeeded(type.keyspace())).append('.');
+    out.append(Identifiers.quoteIfNeeded(type.name())).append(" (\n");
+    for (int i = 0; i < type.fieldNames().size(); i++) {
+      out.append("    ").append(Identifiers.quoteIfNeeded(type.fieldNames().get(i))).append(' ');
+      out.append(type.fieldTypes().get(i));
+      out.append(i + 1 < type.fieldNames().size() ? ",\n" : "\n");
+    }
+    return new Entry(type.keyspace(), "type", type.name(), out.append(");").toString());
+  }
+
+  private static Entry entry(TableMetadata table) {
+    List<ColumnMetadata> columns = new ArrayList<>(table.columns());
+    // Among the static columns, and among the regular ones, those with one cell come first.
+    columns.sort(
+        Comparator.comparing(ColumnMetadata::kind)
+            .thenComparing(each -> each.type().isMultiCell()));
+    return new Entry(table.keyspace(), "table", table.name(), createTable(table, columns));
+  }
+
+  private static Stream<Entry> withIndexes(TableMetadata table) {
+    return Stream.concat(
+        Stream.of(entry(table)), table.indexes().stream().map(index -> entry(table, index)));
+  }
+
+  private static Entry index(QualifiedName name, Schema schema) {
+    TableMetadata table = schema.tableOfIndex(name);
+    if (table == null) {
+      throw RequestException.invalid(
+          "Table for existing index '%s' not found in '%s'"
+              .formatted(name.name(), schema.keyspaceOf(name)));
+    }
+    return entry(table, Objects.requireNonNull(table.index(name.name())));
+  }
+
+  private static Entry entry(TableMetadata table, IndexMetadata index) {
+    return new Entry(table.keyspace(), "index", index.name(), createIndex(table, index));
+  }
+
+  /** Returns the statement that creates an index. */
+  static String createIndex(TableMetadata table, IndexMetadata index) {
+    boolean isCustom = !index.className().isEmpty();
+    return "CREATE %sINDEX %s ON %s.%s (%s)%s%s;"
+        .formatted(
+            isCustom ? "CUSTOM " : "",
+            Identifiers.quoteIfNeeded(index.name()),
+            Identifiers.quoteIfNeeded(table.keyspace()),
+            Identifiers.quoteIfNeeded(table.name()),
+            index.targetText(table),
+            isCustom ? " USING " + quoted(index.className()) : "",
+            index.options().isEmpty() ? "" : " WITH OPTIONS = " + map(index.options()));
+  }
+
+  /** Returns the statement that creates a table, with its columns in a given order. */
+  static String createTable(TableMetadata table, List<ColumnMetadata> columns) {
+    StringBuilder out = new StringBuilder("CREATE TABLE ");
+    out.append(Identifiers.quoteIfNeeded(table.keyspace())).append('.');
+    out.append(Identifiers.quoteIfNeeded(table.name())).append(" (\n");
+    boolean simpleKey = table.partitionKey().size() == 1 && table.clustering().isEmpty();
+    for (ColumnMetadata column : columns) {
+      out.append("    ").append(Identifiers.quoteIfNeeded(column.name())).append(' ');
+      out.append(column.type());
+      if (column.kind() == ColumnMetadata.Kind.STATIC) {
+        out.append(" static");
+      }
+      if (column.mask() != null) {
+        out.append(' ').append(Masks.clause(column.mask(), column.type()));
+      }
+      if (simpleKey && column.isPrimaryKey()) {
+        out.append(" PRIMARY KEY");
+      }
+      boolean isLast = column.equals(columns.getLast());
+      out.append(isLast && simpleKey ? "\n" : ",\n");
+    }
+    if (!simpleKey) {
+      out.append("    PRIMARY KEY (").append(key(table)).append(")\n");
+    }
+    out.append(") WITH ");
+    if (!table.clustering().isEmpty()) {
+      out.append(
+          table.clustering().stream()
+              .map(column ->
+                  Identifiers.quoteIfNeeded(column.name())
+                      + (column.descending() ? " DESC" : " ASC"))
+              .collect(Collectors.joining(", ", "CLUSTERING ORDER BY (", ")\n    AND ")));
+    }
+    options(table.options(), out);
+    return out.append(';').toString();
+  }
+
+  private static String key(TableMetadata table) {
+    String partitionKey = names(table.partitionKey());
+    String first = table.partitionKey().size() > 1 ? "(" + partitionKey + ")" : partitionKey;
+    return table.clustering().isEmpty() ? first : first + ", " + names(table.clustering());
+  }
+
+  private static String names(List<ColumnMetadata> columns) {
+    return columns.stream()
+        .map(column -> Identifiers.quoteIfNeeded(column.name()))
+        .collect(Collectors.joining(", "));
+  }
+
+  private static void options(TableOptions options, StringBuilder out) {
+    List<String> lines =
+        List.of(
+            "additional_write_policy = " + quoted(options.additionalWritePolicy()),
+            "allow_auto_snapshot = true",
+            "bloom_filter_fp_chance = " + options.bloomFilterFpChance(),
+            "caching = " + map(options.caching()),
+            "cdc = " + options.cdc(),
+            "comment = " + quoted(options.comment()),
+            "compaction = " + map(options.fullCompaction()),
+            "compression = " + map(options.fullCompression()),
+            "memtable = " + quoted(options.memtable().isEmpty() ? "default" : options.memtable()),
+            "crc_check_chance = " + options.crcCheckChance(),
+            "default_time_to_live = " + options.defaultTimeToLiveSeconds(),
+            "extensions = {}",
+            "gc_grace_seconds = " + options.gcGraceSeconds(),
+            "incremental_backups = true",
+            "max_index_interval = " + options.maxIndexInterval(),
+            "memtable_flush_period_in_ms = " + options.memtableFlushPeriodMillis(),
+            "min_index_interval = " + options.minIndexInterval(),
+            "read_repair = " + quoted(options.readRepair()),
+            "speculative_retry = " + quoted(options.speculativeRetry()));
+    out.append(String.join("\n    AND ", lines));
+  }
+
+  private static String quoted(String text) {
+    return "'" + text.replace("'", "''") + "'";
+  }
+
+  static String map(Map<String, String> map) {
+    return map.entrySet().stream()
+        .map(entry -> quoted(entry.getKey()) + ": " + quoted(entry.getValue()))
+        .collect(Collectors.joining(", ", "{", "}"));
+  }
+}

@@ -1,0 +1,164 @@
+package io.quorate.cql.schema;
+
+import io.quorate.coordinator.index.ColumnIndex;
+import io.quorate.coordinator.index.TextAnalyzer;
+import io.quorate.coordinator.metadata.ColumnMetadata;
+import io.quorate.coordinator.metadata.IndexMetadata;
+import io.quorate.coordinator.metadata.IndexMetadata.Target;
+import io.quorate.coordinator.metadata.TableMetadata;
+import io.quorate.cql.request.RequestException;
+import io.quorate.protocol.types.CqlType;
+import io.quorate.protocol.types.CqlType.Scalar;
+import io.quorate.protocol.types.CqlType.VectorType;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+
+/** Checks the options of an index, and that its class accepts the column. Stateless. */
+final class IndexOptions {
+  private static final int MAX_LENGTH = 4_096;
+
+  private static final Set<String> OF_TEXT = Set.of("case_sensitive", "normalize", "ascii");
+  private static final Set<String> OF_VECTORS =
+      Set.of(
+          "similarity_function",
+          "maximum_node_connections",
+          "construction_beam_width",
+          "optimize_for");
+
+  private IndexOptions() {}
+
+  static void check(TableMetadata table, IndexMetadata index) {
+    Map<String, String> options = index.options();
+    for (String reserved : List.of("target", "class_name")) {
+      if (options.containsKey(reserved)) {
+        throw RequestException.invalid("Cannot specify " + reserved + " as a CUSTOM option");
+      }
+    }
+    if (options.toString().length() > MAX_LENGTH) {
+      throw RequestException.invalid(
+          "The options of an index can have at most " + MAX_LENGTH + " characters");
+    }
+    ColumnMetadata column = table.column(index);
+    switch (index.kind()) {
+      case PLAIN -> {}
+      case SAI -> checkSai(table, column, index);
+      case SASI -> checkSasi(column, options);
+    }
+  }
+
+  private static void checkSai(TableMetadata table, ColumnMetadata column, IndexMetadata index) {
+    Set<String> names = index.options().keySet();
+    List<String> unknown =
+        names.stream()
+            .filter(name -> !OF_TEXT.contains(name) && !OF_VECTORS.contains(name))
+            .toList();
+    if (!unknown.isEmpty()) {
+      throw RequestException.config(
+          "Properties specified " + unknown + " are not understood by StorageAttachedIndex");
+    }
+    for (IndexMetadata other : table.indexes()) {
+      if (other.kind() == index.kind()
+          && other.columnId() == index.columnId()
+          && other.target() == index.target()) {
+        throw RequestException.invalid(
+            "Cannot create more than one storage-attached index on the same column: "
+                + column.name());
+      }
+    }
+    CqlType type = ColumnIndex.valueType(column.type(), index.target());
+    if (type instanceof VectorType vector) {
+      throw vector.element() == Scalar.FLOAT
+          ? RequestException.notYet("An index for vector search")
+          : RequestException.invalid(
+              "SAI ANN indexes are only allowed on vector columns with float elements");
+    }
+    if (names.stream().anyMatch(OF_VECTORS::contains)) {
+      throw RequestException.invalid("CQL type " + type + " cannot have vector options");
+    }
+    if (!names.isEmpty()) {
+      checkTextOptions(column, index.target() == Target.ENTRIES ? column.type() : type, index);
+    }
+  }
+
+  private static void checkTextOptions(ColumnMetadata column, CqlType type, IndexMetadata index) {
+    if (column.isPrimaryKey()) {
+      throw RequestException.invalid(
+          "Analysis options are not supported on primary key columns, but found "
+              + Descriptions.map(index.options()));
+    }
+    if (!ColumnIndex.isText(type)) {
+      throw RequestException.invalid("CQL type " + type + " cannot be analyzed.");
+    }
+    index
+        .options()
+        .forEach((name, value) -> {
+          if (!value.equalsIgnoreCase("true") && !value.equalsIgnoreCase("false")) {
+            throw RequestException.invalid(
+                value.isEmpty()
+                    ? "Empty value for boolean option '" + name + "'"
+                    : "Illegal value for boolean option '" + name + "': " + value);
+          }
+        });
+  }
+
+  /** Checks a SASI index. As in Cassandra, unknown options are accepted. */
+  private static void checkSasi(ColumnMetadata column, Map<String, String> options) {
+    if (column.isMultiCell()) {
+      throw RequestException.config("complex columns are not yet supported by SASI");
+    }
+    if (column.kind() == ColumnMetadata.Kind.PARTITION_KEY) {
+      throw RequestException.config("partition key columns are not yet supported by SASI");
+    }
+    String analyzer = options.get("analyzer_class");
+    if (analyzer != null) {
+      checkAnalyzer(analyzer, column.type(), options);
+    }
+    String mode = options.getOrDefault("mode", "PREFIX");
+    if (!Set.of("PREFIX", "CONTAINS", "SPARSE").contains(mode.toUpperCase(Locale.ROOT))) {
+      throw RequestException.config("Incorrect index mode: " + mode);
+    }
+    if (mode.equalsIgnoreCase("SPARSE") && ColumnIndex.isText(column.type())) {
+      throw RequestException.config("SPARSE mode is only supported on non-literal columns.");
+    }
+  }
+
+  private static void checkAnalyzer(String className, CqlType type, Map<String, String> options) {
+    boolean isKnown = className.startsWith(TextAnalyzer.SASI_PACKAGE);
+    String name = isKnown ? className.substring(TextAnalyzer.SASI_PACKAGE.length()) : "";
+    switch (name) {
+      case "NoOpAnalyzer" -> {
+        return;
+      }
+      case "NonTokenizingAnalyzer" -> {
+        if (options.containsKey("case_sensitive")
+            && (options.containsKey("normalize_lowercase")
+                || options.containsKey("normalize_uppercase"))) {
+          throw RequestException.config(
+              "case_sensitive option cannot be specified together with either normalize_lowercase"
+                  + " or normalize_uppercase");
+        }
+      }
+      case "DelimiterAnalyzer" -> {
+        String delimiter = options.getOrDefault("delimiter", ",");
+        if (delimiter.length() != 1) {
+          throw RequestException.config(
+              "The delimiter must be a single character, not '" + delimiter + "'");
+        }
+      }
+      case "StandardAnalyzer" -> {
+        for (String option :
+            List.of("tokenization_enable_stemming", "tokenization_skip_stop_words")) {
+          if (Boolean.parseBoolean(options.get(option))) {
+            throw RequestException.notYet("The option " + option);
+          }
+        }
+      }
+      default -> throw RequestException.config("Unable to find analyzer class '" + className + "'");
+    }
+    if (!ColumnIndex.isText(type)) {
+      throw RequestException.config(name + " does not support type " + type);
+    }
+  }
+}

@@ -1,0 +1,167 @@
+package io.quorate.cql.schema;
+
+import io.quorate.coordinator.metadata.ClusterMetadata;
+import io.quorate.coordinator.metadata.NodeInfo;
+import io.quorate.coordinator.metadata.Replication;
+import io.quorate.cql.request.RequestException;
+import io.quorate.protocol.ErrorCode;
+import io.quorate.protocol.ErrorDetails;
+import io.quorate.sstable.commitlog.SyncMode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The properties of a keyspace in a {@code WITH} clause; null if not given. */
+record KeyspaceOptions(
+    @Nullable Replication replication,
+    @Nullable Boolean durableWrites,
+    @Nullable SyncMode commitLogSync) {
+
+  /** No cluster has so many nodes in a data centre. A higher factor is a mistake. */
+  private static final int MAX_FACTOR = 1_000;
+
+  static KeyspaceOptions of(
+      String keyspace, Map<String, Object> properties, ClusterMetadata metadata) {
+    Replication replication = null;
+    Boolean durableWrites = null;
+    SyncMode commitLogSync = null;
+    for (Map.Entry<String, Object> property : properties.entrySet()) {
+      switch (property.getKey()) {
+        case "replication" -> replication = replication(keyspace, property.getValue(), metadata);
+        case "durable_writes" ->
+            durableWrites = TableProperties.bool("durable_writes", property.getValue());
+        case "commitlog_sync" -> commitLogSync = commitLogSync(property.getValue());
+        default ->
+            throw new RequestException(
+                ErrorCode.SYNTAX_ERROR,
+                "Unknown property '" + property.getKey() + "'",
+                new ErrorDetails.None());
+      }
+    }
+    return new KeyspaceOptions(replication, durableWrites, commitLogSync);
+  }
+
+  /** Returns a warning for each replication factor that exceeds the number of nodes. */
+  List<String> warnings(String keyspace, ClusterMetadata metadata) {
+    List<String> warnings = new ArrayList<>();
+    Map<String, String> factors =
+        new TreeMap<>(replication == null ? Map.of() : replication.asMap());
+    factors.remove("class");
+    boolean isSimple = replication instanceof Replication.Simple;
+    factors.forEach((datacenter, factor) -> {
+      long nodes =
+          metadata.nodes().stream()
+              .filter(node ->
+                  !node.tokens().isEmpty() && (isSimple || node.datacenter().equals(datacenter)))
+              .count();
+      if (Integer.parseInt(factor) > nodes) {
+        warnings.add(
+            "Your replication factor %s for keyspace %s is higher than the number of nodes %d%s"
+                .formatted(
+                    factor, keyspace, nodes, isSimple ? "" : " for datacenter " + datacenter));
+      }
+    });
+    return warnings;
+  }
+
+  private static SyncMode commitLogSync(Object value) {
+    SyncMode sync = SyncMode.named(String.valueOf(value));
+    if (sync == null) {
+      throw RequestException.config(
+          "commitlog_sync is '" + value + "'; allowed are group, batch, periodic, default");
+    }
+    return sync;
+  }
+
+  private static Replication replication(String keyspace, Object value, ClusterMetadata metadata) {
+    Map<String, String> options = TableProperties.map("replication", value);
+    String strategy = options.remove("class");
+    if (strategy == null) {
+      throw RequestException.config("Missing replication strategy class");
+    }
+    // An existing keyspace would lose replicas without notice if it got the default.
+    if (options.isEmpty() && metadata.keyspace(keyspace) == null) {
+      options.put("replication_factor", "1");
+    }
+    String name = strategy.substring(strategy.lastIndexOf('.') + 1);
+    return switch (name) {
+      case "SimpleStrategy" -> simple(keyspace, options);
+      case "NetworkTopologyStrategy" -> networkTopology(keyspace, options, metadata);
+      case "LocalStrategy", "EverywhereStrategy" ->
+          throw RequestException.invalid(
+              "Unable to use given strategy class: " + name + " is reserved for internal use.");
+      default ->
+          throw RequestException.config(
+              "Unable to find replication strategy class '"
+                  + (strategy.equals(name) ? "org.apache.cassandra.locator." : "")
+                  + strategy
+                  + "'");
+    };
+  }
+
+  private static Replication simple(String keyspace, Map<String, String> options) {
+    String factor = options.remove("replication_factor");
+    if (factor == null) {
+      throw RequestException.config(
+          "SimpleStrategy requires a replication_factor strategy option.");
+    }
+    if (!options.isEmpty()) {
+      throw RequestException.config(
+          "Unrecognized strategy option {"
+              + options.keySet().iterator().next()
+              + "} passed to SimpleStrategy for keyspace "
+              + keyspace);
+    }
+    return new Replication.Simple(factor(factor));
+  }
+
+  /** {@code replication_factor} applies to every data centre without a factor of its own. */
+  private static Replication networkTopology(
+      String keyspace, Map<String, String> options, ClusterMetadata metadata) {
+    SortedMap<String, Integer> factors = new TreeMap<>();
+    String common = options.remove("replication_factor");
+    if (common != null) {
+      for (NodeInfo node : metadata.nodes()) {
+        factors.put(node.datacenter(), factor(common));
+      }
+    }
+    options.forEach((datacenter, factor) -> {
+      boolean isKnown =
+          metadata.nodes().isEmpty()
+              || metadata.nodes().stream().anyMatch(node -> node.datacenter().equals(datacenter));
+      if (!isKnown) {
+        throw RequestException.config(
+            "Unrecognized strategy option {"
+                + datacenter
+                + "} passed to NetworkTopologyStrategy for keyspace "
+                + keyspace);
+      }
+      factors.put(datacenter, factor(factor));
+    });
+    factors.values().removeIf(factor -> factor == 0);
+    if (factors.isEmpty()) {
+      throw RequestException.config("Configuration for at least one datacenter must be present");
+    }
+    return new Replication.NetworkTopology(factors);
+  }
+
+  private static int factor(String text) {
+    int factor;
+    try {
+      factor = Integer.parseInt(text);
+    } catch (NumberFormatException e) {
+      throw RequestException.config("Replication factor must be numeric; found " + text);
+    }
+    if (factor < 0) {
+      throw RequestException.config("Replication factor must be non-negative, found " + text);
+    }
+    if (factor > MAX_FACTOR) {
+      throw RequestException.config(
+          "Replication factor must be at most " + MAX_FACTOR + "; found " + text);
+    }
+    return factor;
+  }
+}

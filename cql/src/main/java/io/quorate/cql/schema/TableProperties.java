@@ -1,0 +1,233 @@
+package io.quorate.cql.schema;
+
+import io.quorate.coordinator.metadata.TableOptions;
+import io.quorate.cql.request.RequestException;
+import io.quorate.protocol.ErrorCode;
+import io.quorate.protocol.ErrorDetails;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+
+/** The properties in {@code CREATE TABLE} and {@code ALTER TABLE ... WITH}. Stateless. */
+final class TableProperties {
+  private TableProperties() {}
+
+  private static final double MIN_FALSE_POSITIVES = 6.71e-5;
+
+  static TableOptions apply(Map<String, Object> properties, TableOptions base) {
+    TableOptions options = base;
+    for (Map.Entry<String, Object> property : properties.entrySet()) {
+      options = apply(property.getKey(), property.getValue(), options);
+    }
+    int least = options.minIndexInterval();
+    boolean setsIntervals =
+        properties.keySet().stream().anyMatch(name -> name.endsWith("_interval"));
+    if (setsIntervals && options.maxIndexInterval() < least) {
+      throw RequestException.config(
+          "max_index_interval must be greater than or equal to min_index_interval (%d) (got %d)"
+              .formatted(least, options.maxIndexInterval()));
+    }
+    return options;
+  }
+
+  /** Returns the options of a new table. Leveled tables have a coarser filter, as in Cassandra. */
+  static TableOptions ofNewTable(Map<String, Object> properties) {
+    TableOptions options = apply(properties, TableOptions.DEFAULT);
+    boolean isLeveled = options.compaction().getOrDefault("class", "").contains("Leveled");
+    return isLeveled && !properties.containsKey("bloom_filter_fp_chance")
+        ? apply("bloom_filter_fp_chance", "0.1", options)
+        : options;
+  }
+
+  private static TableOptions apply(String name, Object value, TableOptions o) {
+    String comment = o.comment();
+    double bloomFilterFpChance = o.bloomFilterFpChance();
+    Map<String, String> caching = o.caching();
+    boolean cdc = o.cdc();
+    Map<String, String> compaction = o.compaction();
+    Map<String, String> compression = o.compression();
+    double crcCheckChance = o.crcCheckChance();
+    int timeToLive = o.defaultTimeToLiveSeconds();
+    int gcGrace = o.gcGraceSeconds();
+    int flushPeriod = o.memtableFlushPeriodMillis();
+    int minIndexInterval = o.minIndexInterval();
+    int maxIndexInterval = o.maxIndexInterval();
+    String memtable = o.memtable();
+    String readRepair = o.readRepair();
+    String speculativeRetry = o.speculativeRetry();
+    String additionalWritePolicy = o.additionalWritePolicy();
+    switch (name) {
+      case "comment" -> comment = text(name, value);
+      case "bloom_filter_fp_chance" -> {
+        bloomFilterFpChance = number(name, value);
+        if (!(bloomFilterFpChance > MIN_FALSE_POSITIVES && bloomFilterFpChance <= 1)) {
+          throw RequestException.config(
+              "%s must be larger than %s and less than or equal to 1.0 (got %s)"
+                  .formatted(name, MIN_FALSE_POSITIVES, bloomFilterFpChance));
+        }
+      }
+      case "caching" -> caching = caching(map(name, value));
+      case "cdc" -> cdc = bool(name, value);
+      case "compaction" -> compaction = StorageOptions.compaction(map(name, value));
+      case "compression" -> compression = StorageOptions.compression(map(name, value));
+      case "crc_check_chance" -> {
+        crcCheckChance = number(name, value);
+        if (!(crcCheckChance >= 0 && crcCheckChance <= 1)) {
+          throw RequestException.config(
+              name
+                  + " must be larger than or equal to 0 and smaller than or equal to 1.0 (got "
+                  + crcCheckChance
+                  + ")");
+        }
+      }
+      case "default_time_to_live" -> timeToLive = whole(name, value, 0, 630_720_000);
+      case "gc_grace_seconds" -> gcGrace = whole(name, value, 0, Integer.MAX_VALUE);
+      case "memtable_flush_period_in_ms" -> flushPeriod = whole(name, value, 0, Integer.MAX_VALUE);
+      case "min_index_interval" -> minIndexInterval = whole(name, value, 1, Integer.MAX_VALUE);
+      case "max_index_interval" -> maxIndexInterval = whole(name, value, 1, Integer.MAX_VALUE);
+      case "memtable" -> memtable = memtable(text(name, value));
+      case "read_repair" -> readRepair = readRepair(text(name, value));
+      case "speculative_retry" -> speculativeRetry = RetryPolicies.normal(text(name, value));
+      case "additional_write_policy" ->
+          additionalWritePolicy = RetryPolicies.normal(text(name, value));
+      // Cassandra's tools write the next four properties into scripts. They have no effect.
+      case "allow_auto_snapshot", "incremental_backups" -> bool(name, value);
+      case "extensions" -> map(name, value);
+      case "id" -> {
+        if (!text(name, value).matches("\\p{XDigit}{8}(-\\p{XDigit}{4}){4}\\p{XDigit}{8}")) {
+          throw RequestException.config("Invalid table id");
+        }
+      }
+      default ->
+          throw new RequestException(
+              ErrorCode.SYNTAX_ERROR, "Unknown property '" + name + "'", new ErrorDetails.None());
+    }
+    return new TableOptions(
+        comment,
+        bloomFilterFpChance,
+        caching,
+        cdc,
+        compaction,
+        compression,
+        crcCheckChance,
+        timeToLive,
+        gcGrace,
+        flushPeriod,
+        minIndexInterval,
+        maxIndexInterval,
+        memtable,
+        readRepair,
+        speculativeRetry,
+        additionalWritePolicy);
+  }
+
+  private static Map<String, String> caching(Map<String, String> options) {
+    String keys = Objects.requireNonNullElse(options.remove("keys"), "NONE");
+    String rows = Objects.requireNonNullElse(options.remove("rows_per_partition"), "NONE");
+    if (!keys.matches("(?i)ALL|NONE")) {
+      throw RequestException.config(
+          "Invalid value '%s' for caching sub-option 'keys': only 'ALL' and 'NONE' are allowed"
+              .formatted(keys));
+    }
+    if (!rows.matches("(?i)ALL|NONE|[0-9]{1,10}")) {
+      throw RequestException.config(
+          "Invalid value '%s' for caching sub-option 'rows_per_partition': only 'ALL', 'NONE', and integer values are allowed"
+              .formatted(rows));
+    }
+    if (!options.isEmpty()) {
+      throw RequestException.config(
+          "Invalid caching sub-options %s: only 'keys' and 'rows_per_partition' are allowed"
+              .formatted(options.keySet()));
+    }
+    return Map.of(
+        "keys",
+        keys.toUpperCase(Locale.ROOT),
+        "rows_per_partition",
+        rows.matches("0+") ? "NONE" : rows.toUpperCase(Locale.ROOT));
+  }
+
+  /** Accepts the names that Cassandra's own configuration file defines. */
+  private static String memtable(String name) {
+    if (!name.matches("default|skiplist|trie")) {
+      throw RequestException.config("Memtable configuration \"" + name + "\" not found.");
+    }
+    return name.equals("default") ? "" : name;
+  }
+
+  private static String readRepair(String value) {
+    if (!value.matches("(?i)BLOCKING|NONE")) {
+      throw RequestException.config(
+          "Invalid value " + value + " for option 'read_repair': must be BLOCKING or NONE");
+    }
+    return value.toUpperCase(Locale.ROOT);
+  }
+
+  private static String text(String name, Object value) {
+    if (value instanceof String text) {
+      return text;
+    }
+    throw wrongKind(name, "string");
+  }
+
+  private static RequestException wrongKind(String name, String expected) {
+    return new RequestException(
+        ErrorCode.SYNTAX_ERROR,
+        "Invalid value for property '" + name + "'. It should be a " + expected,
+        new ErrorDetails.None());
+  }
+
+  static Map<String, String> map(String name, Object value) {
+    if (!(value instanceof Map<?, ?> given)) {
+      throw wrongKind(name, "map");
+    }
+    Map<String, String> map = new LinkedHashMap<>();
+    given.forEach((key, text) -> map.put(String.valueOf(key), String.valueOf(text)));
+    return map;
+  }
+
+  static boolean bool(String name, Object value) {
+    return switch (text(name, value).toLowerCase(Locale.ROOT)) {
+      case "true", "1", "yes" -> true;
+      case "false", "0", "no" -> false;
+      default ->
+          throw new RequestException(
+              ErrorCode.SYNTAX_ERROR,
+              "Invalid boolean value " + value + " for '" + name + "'",
+              new ErrorDetails.None());
+    };
+  }
+
+  private static double number(String name, Object value) {
+    try {
+      return Double.parseDouble(text(name, value));
+    } catch (NumberFormatException e) {
+      throw new RequestException(
+          ErrorCode.SYNTAX_ERROR,
+          "Invalid double value " + value + " for '" + name + "'",
+          new ErrorDetails.None());
+    }
+  }
+
+  private static int whole(String name, Object value, int least, int most) {
+    int number;
+    try {
+      number = Integer.parseInt(text(name, value));
+    } catch (NumberFormatException e) {
+      throw new RequestException(
+          ErrorCode.SYNTAX_ERROR,
+          "Invalid integer value " + value + " for '" + name + "'",
+          new ErrorDetails.None());
+    }
+    if (number < least || number > most) {
+      throw RequestException.config(
+          "%s must be %s than or equal to %d (got %d)"
+              .formatted(
+                  name,
+                  number < least ? "greater" : "less",
+                  number < least ? least : most,
+                  number));
+    }
+    return number;
+  }
+}

@@ -1,0 +1,22 @@
+/**
+ * Statements that change or describe the schema.
+ *
+ * <ul>
+ *   <li>{@code SchemaChanges}: the entry point for CREATE, ALTER and DROP. It converts a statement
+ *       to a change of the metadata, and proposes it. {@code SchemaAuthorization}: the permissions
+ *       that it needs.
+ *   <li>{@code KeyspaceOptions}: the replication of a keyspace.
+ *   <li>{@code TableColumns}: the columns and the primary key of a table. {@code TableProperties}:
+ *       its options, with {@code StorageOptions} and {@code RetryPolicies}.
+ *   <li>{@code IndexDefinitions}, {@code IndexOptions}: check CREATE INDEX.
+ *   <li>{@code Descriptions}: DESCRIBE. {@code SchemaScript}: the statements that create the schema
+ *       of a backup.
+ * </ul>
+ *
+ * <p>Invariant: a statement is checked against one version of the schema. If a conflicting change
+ * is decided first, the statement is checked again.
+ */
+@NullMarked
+package io.quorate.cql.schema;
+
+import org.jspecify.annotations.NullMarked;

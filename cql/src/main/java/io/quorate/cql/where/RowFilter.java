@@ -1,0 +1,257 @@
+package io.quorate.cql.where;
+
+import io.quorate.coordinator.index.ColumnIndex;
+import io.quorate.coordinator.index.IndexCondition;
+import io.quorate.coordinator.index.TextAnalyzer;
+import io.quorate.cql.expression.Expression;
+import io.quorate.cql.expression.RowBuffer;
+import io.quorate.cql.parser.Relation.Operator;
+import io.quorate.cql.request.ExecutionContext;
+import io.quorate.cql.request.RequestException;
+import io.quorate.cql.request.ValueSlot;
+import io.quorate.protocol.types.ByteComparable;
+import io.quorate.protocol.types.CqlType;
+import io.quorate.protocol.types.CqlType.MapType;
+import io.quorate.protocol.types.ElementCursor;
+import io.quorate.sstable.index.TermRange;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** The conditions that each row of an execution must meet. Null meets none of them. Immutable. */
+public final class RowFilter {
+  private static final RowFilter NONE = new RowFilter(List.of());
+
+  /** Further conditions are only checked: each search takes a round trip. */
+  private static final int MAX_SEARCHES = 4;
+
+  private final List<Condition> conditions;
+
+  /**
+   * One condition.
+   *
+   * @param values the values to compare with; empty for {@code IN}
+   * @param alternatives the values of {@code IN}, each in the form that {@link #comparable} returns
+   * @param index finds the rows that may meet the condition; null if there is no such index
+   * @param pattern replaces the comparison of values for text in an index
+   */
+  private record Condition(
+      int slot,
+      CqlType columnType,
+      CqlType type,
+      Operator operator,
+      @Nullable Key key,
+      List<byte[]> values,
+      SortedSet<byte[]> alternatives,
+      @Nullable ColumnIndex index,
+      @Nullable TextPattern pattern) {}
+
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  private record Key(byte[] bytes) {}
+
+  private RowFilter(List<Condition> conditions) {
+    this.conditions = conditions;
+  }
+
+  /** Creates a filter and evaluates the values for its comparisons. */
+  public static RowFilter of(
+      List<Restrictions.Filter> filters, List<Integer> slots, ExecutionContext context) {
+    if (filters.isEmpty()) {
+      return NONE;
+    }
+    List<Condition> conditions = new ArrayList<>(filters.size());
+    for (int i = 0; i < filters.size(); i++) {
+      Restrictions.Filter filter = filters.get(i);
+      String column = filter.column().name();
+      Expression keyExpression = filter.elementKey();
+      byte[] key =
+          keyExpression == null ? null : required(keyExpression, "map key", column, context);
+      boolean isIn = filter.operator().takesList();
+      List<byte[]> values =
+          filter.values() instanceof AllowedValues.One one
+              ? List.of(
+                  required(one.expression(), key == null ? "value" : "map value", column, context))
+              : filter.values().evaluate(context);
+      conditions.add(
+          new Condition(
+              slots.get(i),
+              filter.column().type(),
+              filter.comparedType(),
+              filter.operator(),
+              key == null ? null : new Key(key),
+              isIn ? List.of() : values,
+              alternatives(filter.comparedType(), isIn ? values : List.of()),
+              filter.index(),
+              pattern(filter, values)));
+    }
+    return new RowFilter(conditions);
+  }
+
+  private static @Nullable TextPattern pattern(Restrictions.Filter filter, List<byte[]> values) {
+    ColumnIndex index = filter.index();
+    if (index == null) {
+      return null;
+    }
+    if (filter.operator() == Operator.LIKE) {
+      return TextPattern.like(index, values.getFirst());
+    }
+    return index.analyzer().equals(TextAnalyzer.NONE)
+        ? null
+        : TextPattern.equalTo(index, values.getFirst());
+  }
+
+  /**
+   * Returns the searches in indexes that find all rows which this filter accepts. Searches for one
+   * term come first, because they are the cheapest.
+   */
+  public List<IndexCondition> searches() {
+    List<IndexCondition> searches = new ArrayList<>();
+    Map<ColumnIndex, TermRange> ranges = new LinkedHashMap<>();
+    for (Condition condition : conditions) {
+      ColumnIndex index = condition.index();
+      if (index == null) {
+        continue;
+      }
+      Operator operator = condition.operator();
+      if (!operator.isRange()) {
+        searches.add(new IndexCondition(index, terms(condition, index)));
+        continue;
+      }
+      byte[] value = condition.values().getFirst();
+      // An empty value shares its term with the least value.
+      boolean isInclusive = operator.isInclusive() || index.mayShareTerm(value);
+      TermRange range = ranges.getOrDefault(index, TermRange.ALL);
+      byte[] term = index.termOf(value);
+      ranges.put(
+          index,
+          operator.isLowerBound() ? range.from(term, isInclusive) : range.upTo(term, isInclusive));
+    }
+    ranges.forEach((index, range) -> searches.add(new IndexCondition(index, range)));
+    searches.sort(Comparator.comparing(search -> !search.terms().isOneTerm()));
+    return searches.subList(0, Math.min(searches.size(), MAX_SEARCHES));
+  }
+
+  private static TermRange terms(Condition condition, ColumnIndex index) {
+    if (condition.pattern() != null) {
+      return condition.pattern().terms();
+    }
+    byte[] value = condition.values().getFirst();
+    return condition.key() == null
+        ? TermRange.of(index.termOf(value))
+        : index.entry(condition.key().bytes(), value);
+  }
+
+  private static byte[] required(
+      Expression expression, String what, String column, ExecutionContext context) {
+    ValueSlot slot = new ValueSlot();
+    expression.evaluate(context, slot);
+    byte[] value = slot.copy();
+    if (value == null) {
+      throw RequestException.invalid(
+          "Unsupported " + (slot.isUnset() ? "unset " : "null ") + what + " for column " + column);
+    }
+    return value;
+  }
+
+  /** Encodes the values of {@code IN} once, because an execution may check many rows. */
+  private static SortedSet<byte[]> alternatives(CqlType type, List<byte[]> values) {
+    SortedSet<byte[]> alternatives = new TreeSet<>(Arrays::compareUnsigned);
+    for (byte[] value : values) {
+      alternatives.add(comparable(type, value));
+    }
+    return alternatives;
+  }
+
+  /**
+   * Returns bytes that are the same for equal values. An empty value of a type with a fixed length
+   * has no encoding. It stays empty, and so it equals only another empty value.
+   */
+  private static byte[] comparable(CqlType type, byte[] value) {
+    boolean hasNoEncoding = value.length == 0 && type.fixedLengthBytes() != CqlType.VARIABLE_LENGTH;
+    return hasNoEncoding ? value : ByteComparable.encode(type, value);
+  }
+
+  public boolean isEmpty() {
+    return conditions.isEmpty();
+  }
+
+  public boolean accepts(RowBuffer row) {
+    for (Condition condition : conditions) {
+      byte[] value = row.copy(condition.slot());
+      if (value == null || !holds(condition, value)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static boolean holds(Condition condition, byte[] value) {
+    Key key = condition.key();
+    if (key != null) {
+      return entryHolds(condition, key.bytes(), value);
+    }
+    return switch (condition.operator()) {
+      case CONTAINS, CONTAINS_KEY -> contains(condition, value);
+      case NOT_CONTAINS, NOT_CONTAINS_KEY -> !contains(condition, value);
+      case NOT_IN -> !condition.alternatives().contains(comparable(condition.type(), value));
+      case NOT_EQUAL -> compare(condition, value, condition.values().get(0)) != 0;
+      case IN -> condition.alternatives().contains(comparable(condition.type(), value));
+      case EQUAL, LIKE -> matches(condition, value);
+      case LESS -> compare(condition, value, condition.values().get(0)) < 0;
+      case LESS_OR_EQUAL -> compare(condition, value, condition.values().get(0)) <= 0;
+      case GREATER -> compare(condition, value, condition.values().get(0)) > 0;
+      case GREATER_OR_EQUAL -> compare(condition, value, condition.values().get(0)) >= 0;
+      case IS_NOT_NULL ->
+          throw new IllegalStateException(
+              "this operator was refused when the statement was prepared");
+    };
+  }
+
+  private static boolean matches(Condition condition, byte[] value) {
+    TextPattern pattern = condition.pattern();
+    return pattern == null
+        ? compare(condition, value, condition.values().get(0)) == 0
+        : pattern.matches(value);
+  }
+
+  private static int compare(Condition condition, byte[] left, byte[] right) {
+    return ByteComparable.compare(condition.type(), left, right);
+  }
+
+  private static boolean contains(Condition condition, byte[] value) {
+    int perEntry = condition.columnType() instanceof MapType ? 2 : 1;
+    int which = condition.operator().isAboutKeys() ? 0 : perEntry - 1;
+    ElementCursor cursor = ElementCursor.ofCollection(value, 0, value.length, perEntry);
+    for (int i = 0; cursor.next(); i++) {
+      if (i % perEntry == which && matches(condition, element(cursor))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean entryHolds(Condition condition, byte[] key, byte[] value) {
+    CqlType keyType = ((MapType) condition.columnType()).key();
+    ElementCursor cursor = ElementCursor.ofCollection(value, 0, value.length, 2);
+    while (cursor.next()) {
+      boolean isKey = ByteComparable.compare(keyType, element(cursor), key) == 0;
+      cursor.next();
+      if (isKey) {
+        boolean isEqual = compare(condition, element(cursor), condition.values().get(0)) == 0;
+        return isEqual == (condition.operator() == Operator.EQUAL);
+      }
+    }
+    return false;
+  }
+
+  private static byte[] element(ElementCursor cursor) {
+    return Arrays.copyOfRange(
+        cursor.bytes(), cursor.offset(), cursor.offset() + Math.max(0, cursor.length()));
+  }
+}

@@ -1,0 +1,75 @@
+package io.quorate.cql.where;
+
+import io.quorate.coordinator.index.ColumnIndex;
+import io.quorate.cql.request.RequestException;
+import io.quorate.sstable.index.TermRange;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+/**
+ * The text that a relation wants in an indexed column. It is compared with the words that the
+ * index's analyzer makes of a value. Immutable.
+ *
+ * @param word normalised, in UTF-8, without the {@code %} signs of {@code LIKE}
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+record TextPattern(ColumnIndex index, byte[] word, boolean isOpenAtStart, boolean isOpenAtEnd) {
+
+  /** A search for a part of a word takes time for each of its bytes, at each position. */
+  private static final int MAX_PART_BYTES = 255;
+
+  /** Returns the pattern for {@code = text}. */
+  static TextPattern equalTo(ColumnIndex index, byte[] text) {
+    return new TextPattern(index, index.analyzer().normalized(text), false, false);
+  }
+
+  /** Returns the pattern for {@code LIKE}. A {@code %} is special only at the start and the end. */
+  static TextPattern like(ColumnIndex index, byte[] pattern) {
+    int start = pattern.length > 0 && pattern[0] == '%' ? 1 : 0;
+    int end = pattern.length - (pattern.length > 0 && pattern[pattern.length - 1] == '%' ? 1 : 0);
+    if (start >= end) {
+      throw RequestException.invalid("LIKE value can't be empty.");
+    }
+    byte[] text = Arrays.copyOfRange(pattern, start, end);
+    boolean isOpenAtEnd = end < pattern.length;
+    if (start > 0 && !"CONTAINS".equalsIgnoreCase(index.metadata().options().get("mode"))) {
+      throw RequestException.invalid(
+          "%s LIKE '%%<term>%s' %s is only supported on properly indexed columns"
+              .formatted(
+                  index.column().name(),
+                  isOpenAtEnd ? "%" : "",
+                  new String(text, StandardCharsets.UTF_8)));
+    }
+    if (start > 0 && isOpenAtEnd && text.length > MAX_PART_BYTES) {
+      throw RequestException.invalid(
+          "The text in LIKE '%text%' can have at most " + MAX_PART_BYTES + " bytes");
+    }
+    return new TextPattern(index, index.analyzer().normalized(text), start > 0, isOpenAtEnd);
+  }
+
+  boolean matches(byte[] text) {
+    return index.analyzer().words(text).stream().anyMatch(this::matchesWord);
+  }
+
+  private boolean matchesWord(byte[] other) {
+    int spare = other.length - word.length;
+    int first = isOpenAtEnd ? 0 : Math.max(spare, 0);
+    int last = isOpenAtStart ? spare : Math.min(spare, 0);
+    for (int at = first; at <= last; at++) {
+      if (Arrays.equals(word, 0, word.length, other, at, at + word.length)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Returns the terms of all words that may match. */
+  TermRange terms() {
+    if (isOpenAtStart) {
+      return TermRange.containing(index.partOfTerm(word));
+    }
+    return isOpenAtEnd
+        ? TermRange.startingWith(index.partOfTerm(word))
+        : TermRange.of(index.termOf(word));
+  }
+}

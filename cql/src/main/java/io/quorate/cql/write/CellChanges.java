@@ -1,0 +1,187 @@
+package io.quorate.cql.write;
+
+import io.quorate.cql.request.ValueSlot;
+import io.quorate.sstable.row.FragmentWriter;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects the changes of one column in a statement, and writes them as cells.
+ *
+ * <p>A column such as {@code int} has one cell. A collection has a cell for each element. The
+ * <em>path</em> of such a cell identifies the element: the key of a map entry, for example. The row
+ * format wants the deletion of the whole collection first, and then the cells sorted by path. So
+ * the changes of a collection are kept until {@link #end}. Two operations on one path have the same
+ * timestamp, so they are merged as replicas would: a deletion wins, or else the greater value.
+ *
+ * <p>Reused for all columns of a statement; not thread-safe.
+ */
+final class CellChanges {
+  private final FragmentWriter writer;
+  private final long timestampMicros;
+  private final int ttlSeconds;
+  private final long nowSeconds;
+
+  private final ValueSlot slot = new ValueSlot();
+  private final Map<byte[], Change> byPath = new TreeMap<>(Arrays::compareUnsigned);
+  private long deletedUpToMicros;
+  private int columnId;
+  private int operation;
+
+  /** The stored rows and the key of the current row, if an operation needs them. */
+  private @Nullable StoredLists stored;
+
+  private byte @Nullable [] rowKey;
+
+  /** The sum of the amounts to add to a counter; null for other columns. */
+  private @Nullable Long increment;
+
+  private static final long NOTHING_DELETED = Long.MIN_VALUE;
+
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  private record Change(int operation, byte @Nullable [] value) {
+    Change merge(Change later) {
+      boolean stays =
+          operation != later.operation
+              && (value == null
+                  || (later.value != null && Arrays.compareUnsigned(value, later.value) > 0));
+      return stays ? this : later;
+    }
+  }
+
+  /**
+   * Creates a collector.
+   *
+   * @param ttlSeconds 0 for values that do not expire
+   */
+  CellChanges(FragmentWriter writer, long timestampMicros, int ttlSeconds, long nowSeconds) {
+    this.writer = writer;
+    this.timestampMicros = timestampMicros;
+    this.ttlSeconds = ttlSeconds;
+    this.nowSeconds = nowSeconds;
+  }
+
+  void changeLists(StoredLists lists) {
+    stored = lists;
+  }
+
+  boolean changesLists() {
+    return stored != null;
+  }
+
+  void beginRow(byte[] key) {
+    rowKey = key;
+  }
+
+  void beginOperation() {
+    operation++;
+  }
+
+  /** Returns the elements of the column's list by path, after the earlier operations. */
+  NavigableMap<byte[], byte[]> list() {
+    NavigableMap<byte[], byte[]> elements =
+        Objects.requireNonNull(stored).elements(Objects.requireNonNull(rowKey), columnId);
+    byPath.forEach((path, change) -> elements.compute(path, (same, old) -> change.value()));
+    return elements;
+  }
+
+  void begin(int column) {
+    columnId = column;
+    deletedUpToMicros = NOTHING_DELETED;
+    increment = null;
+  }
+
+  /** A reusable slot for the value of the current operation. */
+  ValueSlot slot() {
+    return slot;
+  }
+
+  /**
+   * Sets a cell, or deletes it if the value is null.
+   *
+   * @param path null for a column with one cell
+   */
+  void set(byte @Nullable [] path, ValueSlot value) {
+    if (value.isNull()) {
+      remove(path);
+    } else if (path == null) {
+      value(null, value.bytes, value.offset, value.length);
+    } else {
+      change(path, value.copy());
+    }
+  }
+
+  void put(byte[] path, byte[] value) {
+    change(path, value);
+  }
+
+  private void change(byte[] path, byte @Nullable [] value) {
+    byPath.merge(path, new Change(operation, value), Change::merge);
+  }
+
+  /** Adds to a counter. The leader of the partition will store the total. */
+  void increment(long amount) {
+    increment = increment == null ? amount : increment + amount;
+  }
+
+  void remove(byte @Nullable [] path) {
+    if (path == null) {
+      writer.tombstone(columnId, null, timestampMicros, nowSeconds);
+    } else {
+      change(path, null);
+    }
+  }
+
+  /**
+   * Deletes the old elements of a collection, before new ones are set. The deletion is one
+   * microsecond older than the new elements, so that it does not delete them too.
+   */
+  void replaceAll() {
+    byPath.clear();
+    deletedUpToMicros = timestampMicros - 1;
+  }
+
+  void removeAll() {
+    byPath.clear();
+    deletedUpToMicros = timestampMicros;
+  }
+
+  void end() {
+    if (deletedUpToMicros != NOTHING_DELETED) {
+      writer.complexDeletion(columnId, deletedUpToMicros, nowSeconds);
+    }
+    if (increment != null) {
+      byte[] amount = ByteBuffer.allocate(Long.BYTES).putLong(increment).array();
+      writer.cell(columnId, null, timestampMicros, amount);
+    }
+    if (byPath.isEmpty()) {
+      return;
+    }
+    byPath.forEach((path, change) -> {
+      byte[] value = change.value();
+      if (value == null) {
+        writer.tombstone(columnId, path, timestampMicros, nowSeconds);
+      } else {
+        value(path, value, 0, value.length);
+      }
+    });
+    byPath.clear();
+  }
+
+  private void value(byte @Nullable [] path, byte[] bytes, int offset, int length) {
+    writer.cell(
+        columnId,
+        path,
+        timestampMicros,
+        ttlSeconds,
+        ttlSeconds > 0 ? nowSeconds + ttlSeconds : 0,
+        bytes,
+        offset,
+        length);
+  }
+}

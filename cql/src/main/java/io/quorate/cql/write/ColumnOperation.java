@@ -1,0 +1,321 @@
+package io.quorate.cql.write;
+
+import io.quorate.coordinator.metadata.ColumnMetadata;
+import io.quorate.cql.expression.Expression;
+import io.quorate.cql.request.ElementIds;
+import io.quorate.cql.request.ExecutionContext;
+import io.quorate.cql.request.RequestException;
+import io.quorate.cql.request.ValueSlot;
+import io.quorate.protocol.types.BigEndian;
+import io.quorate.protocol.types.ByteComparable;
+import io.quorate.protocol.types.ByteSink;
+import io.quorate.protocol.types.CqlType;
+import io.quorate.protocol.types.CqlType.ListType;
+import io.quorate.protocol.types.CqlType.MapType;
+import io.quorate.protocol.types.CqlType.SetType;
+import io.quorate.protocol.types.CqlType.UserType;
+import io.quorate.protocol.types.ElementCursor;
+import io.quorate.protocol.types.NormalForm;
+import io.quorate.protocol.types.Parts;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.function.Supplier;
+
+/** The change of one column in each row that a statement writes. Immutable. */
+sealed interface ColumnOperation {
+
+  ColumnMetadata column();
+
+  /** Adds the changes to {@code changes}. */
+  void apply(ExecutionContext context, CellChanges changes);
+
+  /** {@code c = value}. */
+  record Assign(ColumnMetadata column, Expression value) implements ColumnOperation {
+    @Override
+    public void apply(ExecutionContext context, CellChanges changes) {
+      ValueSlot slot = changes.slot();
+      value.evaluate(context, slot);
+      if (slot.isUnset()) {
+        return;
+      }
+      if (!column.type().isMultiCell()) {
+        changes.set(null, slot);
+        return;
+      }
+      changes.replaceAll();
+      if (!slot.isNull()) {
+        ElementIds ids = context.elementIds();
+        putAll(column.type(), slot.bytes, slot.offset, slot.length, ids::nextOfNewList, changes);
+      }
+    }
+  }
+
+  /** {@code c = c + value}. */
+  record Append(ColumnMetadata column, Expression value) implements ColumnOperation {
+    @Override
+    public void apply(ExecutionContext context, CellChanges changes) {
+      ValueSlot slot = changes.slot();
+      value.evaluate(context, slot);
+      if (!slot.isAbsent()) {
+        ElementIds ids = context.elementIds();
+        putAll(column.type(), slot.bytes, slot.offset, slot.length, ids::next, changes);
+      }
+    }
+  }
+
+  /** {@code c = c + amount} or {@code c = c - amount}, for counters. */
+  record Increment(ColumnMetadata column, Expression amount, boolean isNegative)
+      implements ColumnOperation {
+    @Override
+    public void apply(ExecutionContext context, CellChanges changes) {
+      ValueSlot slot = changes.slot();
+      amount.evaluate(context, slot);
+      if (slot.isUnset()) {
+        return;
+      }
+      if (slot.isNull() || slot.length != Long.BYTES) {
+        throw RequestException.invalid("Invalid null value for counter increment");
+      }
+      long value = BigEndian.readLong(slot.bytes, slot.offset);
+      if (isNegative && value == Long.MIN_VALUE) {
+        throw RequestException.invalid(
+            "The negation of "
+                + value
+                + " overflows supported counter precision (signed 8 bytes integer)");
+      }
+      changes.increment(isNegative ? -value : value);
+    }
+  }
+
+  /** {@code c = value + c}, for lists. */
+  record Prepend(ColumnMetadata column, Expression value) implements ColumnOperation {
+    @Override
+    public void apply(ExecutionContext context, CellChanges changes) {
+      ValueSlot slot = changes.slot();
+      value.evaluate(context, slot);
+      if (slot.isAbsent()) {
+        return;
+      }
+      // Paths descend, so the last element is added first and gets the greatest path.
+      ElementCursor cursor = ElementCursor.ofCollection(slot.bytes, slot.offset, slot.length, 1);
+      ArrayDeque<byte[]> reversed = new ArrayDeque<>();
+      while (cursor.next()) {
+        reversed.push(element(cursor));
+      }
+      for (byte[] element : reversed) {
+        changes.put(timePath(context.elementIds().nextDescending()), element);
+      }
+    }
+  }
+
+  /** {@code c = c - value}: elements of a set, keys of a map. */
+  record Remove(ColumnMetadata column, Expression keys) implements ColumnOperation {
+    @Override
+    public void apply(ExecutionContext context, CellChanges changes) {
+      ValueSlot slot = changes.slot();
+      keys.evaluate(context, slot);
+      if (slot.isAbsent()) {
+        return;
+      }
+      CqlType keyType = ((SetType) keys.type()).element();
+      ElementCursor cursor = ElementCursor.ofCollection(slot.bytes, slot.offset, slot.length, 1);
+      while (cursor.next()) {
+        changes.remove(ByteComparable.encode(keyType, element(cursor)));
+      }
+    }
+  }
+
+  /** {@code l = l - values}: all elements that are equal to one of the values. */
+  record RemoveValues(ColumnMetadata column, Expression values) implements ColumnOperation {
+    @Override
+    public void apply(ExecutionContext context, CellChanges changes) {
+      byte[] list = values.bytes(context);
+      if (list == null) {
+        return;
+      }
+      Set<byte[]> removed = new TreeSet<>(Arrays::compareUnsigned);
+      Parts.split(column.type(), list).forEach(value -> removed.add(Objects.requireNonNull(value)));
+      CqlType type = column.type().parts().getFirst();
+      changes
+          .list()
+          .forEach((path, value) -> {
+            // The type may have got new fields since the element was stored.
+            if (removed.contains(NormalForm.of(type, value, 0, value.length))) {
+              changes.remove(path);
+            }
+          });
+    }
+  }
+
+  /** {@code l[index] = value}. */
+  record SetAtIndex(ColumnMetadata column, Expression index, Expression value)
+      implements ColumnOperation {
+    @Override
+    public void apply(ExecutionContext context, CellChanges changes) {
+      byte[] path =
+          pathAt(Objects.requireNonNull(index.bytes(context)), changes, "set an element on");
+      ValueSlot slot = changes.slot();
+      value.evaluate(context, slot);
+      if (!slot.isUnset()) {
+        changes.set(path, slot);
+      }
+    }
+  }
+
+  /** {@code DELETE l[index]}. */
+  record DeleteAtIndex(ColumnMetadata column, Expression index) implements ColumnOperation {
+    @Override
+    public void apply(ExecutionContext context, CellChanges changes) {
+      byte[] given = index.bytes(context);
+      if (given != null) {
+        changes.remove(pathAt(given, changes, "delete an element from"));
+      }
+    }
+  }
+
+  /** {@code m[key] = value}. */
+  record PutEntry(ColumnMetadata column, Expression key, Expression value)
+      implements ColumnOperation {
+    @Override
+    public void apply(ExecutionContext context, CellChanges changes) {
+      byte[] path = keyPath(key, context);
+      ValueSlot slot = changes.slot();
+      value.evaluate(context, slot);
+      if (!slot.isUnset()) {
+        changes.set(path, slot);
+      }
+    }
+  }
+
+  /** {@code u.field = value}. */
+  record SetField(ColumnMetadata column, int field, Expression value) implements ColumnOperation {
+    @Override
+    public void apply(ExecutionContext context, CellChanges changes) {
+      ValueSlot slot = changes.slot();
+      value.evaluate(context, slot);
+      if (!slot.isUnset()) {
+        changes.set(fieldPath(field), slot);
+      }
+    }
+  }
+
+  /** {@code DELETE c}. */
+  record DeleteColumn(ColumnMetadata column) implements ColumnOperation {
+    @Override
+    public void apply(ExecutionContext context, CellChanges changes) {
+      if (column.isMultiCell()) {
+        changes.removeAll();
+      } else {
+        changes.remove(null);
+      }
+    }
+  }
+
+  /** {@code DELETE m[key]}, and {@code DELETE s[element]} of a set. */
+  record DeleteEntry(ColumnMetadata column, Expression key) implements ColumnOperation {
+    @Override
+    public void apply(ExecutionContext context, CellChanges changes) {
+      changes.remove(keyPath(key, context));
+    }
+  }
+
+  /** {@code DELETE u.field}. */
+  record DeleteField(ColumnMetadata column, int field) implements ColumnOperation {
+    @Override
+    public void apply(ExecutionContext context, CellChanges changes) {
+      changes.remove(fieldPath(field));
+    }
+  }
+
+  private static byte[] keyPath(Expression key, ExecutionContext context) {
+    return ByteComparable.encode(key.type(), Objects.requireNonNull(key.bytes(context)));
+  }
+
+  /** Returns the path of the element of a list that has an index. */
+  private static byte[] pathAt(byte[] encodedIndex, CellChanges changes, String action) {
+    if (encodedIndex.length == 0) {
+      throw RequestException.invalid("Invalid empty value for list index");
+    }
+    int index = BigEndian.readInt(encodedIndex, 0);
+    List<byte[]> paths = List.copyOf(changes.list().keySet());
+    if (paths.isEmpty()) {
+      throw RequestException.invalid("Attempted to " + action + " a list which is null");
+    }
+    if (index < 0 || index >= paths.size()) {
+      throw RequestException.invalid(
+          "List index " + index + " out of bound, list has size " + paths.size());
+    }
+    return paths.get(index);
+  }
+
+  private static byte[] element(ElementCursor cursor) {
+    byte[] element = cursor.copy();
+    if (element == null) {
+      throw RequestException.invalid("null is not supported inside collections");
+    }
+    return element;
+  }
+
+  /** The path of a field of a user type: its position in two bytes. */
+  static byte[] fieldPath(int field) {
+    return new byte[] {(byte) (field >>> 8), (byte) field};
+  }
+
+  private static byte[] timePath(UUID timeUuid) {
+    ByteSink bytes = new ByteSink(16);
+    bytes.writeUuid(timeUuid);
+    return ByteComparable.encode(CqlType.Scalar.TIMEUUID, bytes.toByteArray());
+  }
+
+  private static void putAll(
+      CqlType type, byte[] bytes, int offset, int length, Supplier<UUID> ids, CellChanges changes) {
+    switch (type) {
+      case ListType list -> {
+        ElementCursor cursor = ElementCursor.ofCollection(bytes, offset, length, 1);
+        while (cursor.next()) {
+          changes.put(timePath(ids.get()), element(cursor));
+        }
+      }
+      case SetType set -> {
+        ElementCursor cursor = ElementCursor.ofCollection(bytes, offset, length, 1);
+        while (cursor.next()) {
+          changes.put(ByteComparable.encode(set.element(), element(cursor)), new byte[0]);
+        }
+      }
+      case MapType map -> {
+        ElementCursor cursor = ElementCursor.ofCollection(bytes, offset, length, 2);
+        while (cursor.next()) {
+          byte[] path = ByteComparable.encode(map.key(), element(cursor));
+          cursor.next();
+          changes.put(path, element(cursor));
+        }
+      }
+      case UserType user -> {
+        ElementCursor cursor = ElementCursor.ofTuple(bytes, offset, length);
+        for (int field = 0; cursor.next(); field++) {
+          if (!cursor.isNull()) {
+            changes.put(fieldPath(field), element(cursor));
+          }
+        }
+      }
+      default -> throw new IllegalStateException(type + " is stored as one cell");
+    }
+  }
+
+  /** Returns whether a statement may combine this with other operations on the same column. */
+  default boolean isPartial() {
+    return !(this instanceof Assign) && !(this instanceof DeleteColumn);
+  }
+
+  /** Returns whether the operation needs the stored elements of its list. */
+  default boolean readsList() {
+    return this instanceof RemoveValues
+        || this instanceof SetAtIndex
+        || this instanceof DeleteAtIndex;
+  }
+}

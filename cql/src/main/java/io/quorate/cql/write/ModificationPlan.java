@@ -1,0 +1,391 @@
+package io.quorate.cql.write;
+
+import io.quorate.coordinator.Coordinator.TableMutation;
+import io.quorate.coordinator.metadata.ColumnMetadata;
+import io.quorate.coordinator.metadata.TableMetadata;
+import io.quorate.cql.expression.Expression;
+import io.quorate.cql.request.ExecutionContext;
+import io.quorate.cql.request.RequestException;
+import io.quorate.cql.request.ValueSlot;
+import io.quorate.cql.where.AllowedValues;
+import io.quorate.cql.where.ClusteringRestriction;
+import io.quorate.cql.where.ClusteringSlices;
+import io.quorate.cql.where.Restrictions;
+import io.quorate.protocol.types.BigEndian;
+import io.quorate.protocol.types.ByteSink;
+import io.quorate.protocol.types.RowKey;
+import io.quorate.sstable.row.FragmentWriter;
+import io.quorate.sstable.row.Slice;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The plan that converts an INSERT, UPDATE or DELETE into mutations. Created when the statement is
+ * prepared. Immutable, safe for concurrent use.
+ *
+ * <p>The row is encoded here, and only here. Values are copied from the request's frame into the
+ * mutation, which is then sent, logged and stored.
+ *
+ * @param restrictions the partitions and rows to write
+ * @param staticOperations the changes of the static row, by column id
+ * @param rowOperations the changes of each row, by column id
+ * @param marksRow whether the rows exist even if all their columns are null (INSERT)
+ * @param target the kind of data that is written
+ * @param conditions the IF clause
+ */
+public record ModificationPlan(
+    TableMetadata table,
+    Restrictions restrictions,
+    List<ColumnOperation> staticOperations,
+    List<ColumnOperation> rowOperations,
+    boolean marksRow,
+    Target target,
+    @Nullable Expression timestamp,
+    @Nullable Expression timeToLive,
+    Conditions conditions) {
+
+  private static final int MAX_TTL_SECONDS = 20 * 365 * 24 * 60 * 60;
+
+  /** The kind of data that a statement writes. */
+  enum Target {
+    /** Columns of the static row only. */
+    STATIC_ROW,
+    /** Columns of rows whose complete key is given. */
+    ROWS,
+    /** Whole rows, given by their keys or by ranges. */
+    DELETED_ROWS,
+    DELETED_PARTITION
+  }
+
+  public ModificationPlan withTimestamp(Expression newTimestamp) {
+    return new ModificationPlan(
+        table,
+        restrictions,
+        staticOperations,
+        rowOperations,
+        marksRow,
+        target,
+        newTimestamp,
+        timeToLive,
+        conditions);
+  }
+
+  /**
+   * Returns a plan that writes the same rows at each evaluation ({@link AllowedValues#evaluated}).
+   */
+  public ModificationPlan withEvaluatedRows(ExecutionContext context) {
+    return new ModificationPlan(
+        table,
+        restrictions.withEvaluatedRows(context),
+        staticOperations,
+        rowOperations,
+        marksRow,
+        target,
+        timestamp,
+        timeToLive,
+        conditions);
+  }
+
+  public boolean isConditional() {
+    return !conditions.isEmpty();
+  }
+
+  /** Returns the key of the only partition that the statement writes. */
+  public byte[] singleKey(ExecutionContext context) {
+    List<byte[]> keys = restrictions.keys(table.partitionKey().size(), context);
+    if (keys.size() != 1) {
+      throw RequestException.invalid("Batch with conditions cannot span multiple partitions");
+    }
+    return keys.get(0);
+  }
+
+  /** Returns whether the statement needs the stored elements of lists. */
+  public boolean readsLists() {
+    return readsLists(rowOperations) || readsLists(staticOperations);
+  }
+
+  private static boolean readsLists(List<ColumnOperation> operations) {
+    for (int i = 0; i < operations.size(); i++) {
+      if (operations.get(i).readsList()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Returns the mutation of one partition; empty if there is nothing to write.
+   *
+   * @param stored its rows; null unless the statement {@link #readsLists}
+   */
+  public byte[] change(
+      byte[] key, @Nullable StoredLists stored, ExecutionContext context, FragmentWriter writer) {
+    long timestampMicros = timestampMicros(context);
+    CellChanges changes =
+        new CellChanges(writer, timestampMicros, ttlSeconds(context), context.nowSeconds());
+    if (stored != null) {
+      changes.changeLists(stored);
+    }
+    TableMutation change = mutation(key, context, writer, changes, timestampMicros);
+    return change == null ? new byte[0] : change.mutation();
+  }
+
+  /** Returns the rows that the statement writes, or whose conditions it checks. */
+  public List<Slice> rows(ExecutionContext context) {
+    return switch (target) {
+      case STATIC_ROW -> List.of();
+      case DELETED_PARTITION -> List.of(Slice.ALL);
+      case ROWS, DELETED_ROWS -> ClusteringSlices.of(restrictions.clustering(), context);
+    };
+  }
+
+  /**
+   * Returns the key of the row on which the conditions are checked; null if they are only about the
+   * static row.
+   *
+   * @param rows the result of {@link #rows}
+   */
+  public byte @Nullable [] conditionalRow(List<Slice> rows) {
+    if (table.clustering().isEmpty()) {
+      return RowKey.onlyRow();
+    }
+    return rows.isEmpty() ? null : rows.get(0).start();
+  }
+
+  /** Returns one mutation per partition, or none if there is nothing to write. */
+  List<TableMutation> mutations(ExecutionContext context, FragmentWriter writer) {
+    long timestampMicros = timestampMicros(context);
+    int ttlSeconds = ttlSeconds(context);
+    long nowSeconds = context.nowSeconds();
+    List<byte[]> keys = restrictions.keys(table.partitionKey().size(), context);
+    CellChanges changes = new CellChanges(writer, timestampMicros, ttlSeconds, nowSeconds);
+    if (keys.size() == 1) {
+      TableMutation one = mutation(keys.get(0), context, writer, changes, timestampMicros);
+      return one == null ? List.of() : List.of(one);
+    }
+    List<TableMutation> mutations = new ArrayList<>(keys.size());
+    for (byte[] key : keys) {
+      TableMutation mutation = mutation(key, context, writer, changes, timestampMicros);
+      if (mutation != null) {
+        mutations.add(mutation);
+      }
+    }
+    return mutations;
+  }
+
+  private @Nullable TableMutation mutation(
+      byte[] key,
+      ExecutionContext context,
+      FragmentWriter writer,
+      CellChanges changes,
+      long timestampMicros) {
+    long nowSeconds = context.nowSeconds();
+    writer.begin(table.id(), context.coordinator().token(key), key);
+    switch (target) {
+      case DELETED_PARTITION -> writer.partitionDeletion(timestampMicros, nowSeconds);
+      case DELETED_ROWS -> deleteRows(context, writer, timestampMicros);
+      case STATIC_ROW -> writeStaticRow(context, writer, changes);
+      case ROWS -> {
+        if (!staticOperations.isEmpty() && !namesNoRow(context)) {
+          writeStaticRow(context, writer, changes);
+        }
+        writeRows(context, writer, changes, timestampMicros);
+      }
+    }
+    if (writer.isEmpty()) {
+      return null;
+    }
+    context.changeSize().check(writer.sizeBytes());
+    context.changeSize().add(writer.sizeBytes());
+    return new TableMutation(table, writer.finish(), isIncrement());
+  }
+
+  /** Returns whether a clustering column has an {@code IN} without values. */
+  private boolean namesNoRow(ExecutionContext context) {
+    for (ClusteringRestriction restriction : restrictions.clustering()) {
+      AllowedValues values = restriction.equal();
+      if (values != null && !values.isOne() && values.evaluate(context).isEmpty()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Returns whether the statement adds to counters. Others on the same tables delete. */
+  private boolean isIncrement() {
+    return table.isCounter()
+        && Stream.concat(staticOperations.stream(), rowOperations.stream())
+            .anyMatch(operation -> operation instanceof ColumnOperation.Increment);
+  }
+
+  private void writeStaticRow(
+      ExecutionContext context, FragmentWriter writer, CellChanges changes) {
+    if (!staticOperations.isEmpty()) {
+      byte[] rowKey = RowKey.staticRow();
+      writer.beginRow(rowKey);
+      changes.beginRow(rowKey);
+      apply(staticOperations, context, writer, changes);
+      writer.endRow();
+    }
+  }
+
+  private void writeRows(
+      ExecutionContext context, FragmentWriter writer, CellChanges changes, long timestampMicros) {
+    if (!marksRow && rowOperations.isEmpty()) {
+      return;
+    }
+    int ttlSeconds = marksRow ? ttlSeconds(context) : 0;
+    ByteSink single = changes.changesLists() ? null : singleRowKey(context);
+    if (single != null) {
+      writer.beginRow(single.array(), 0, single.length());
+      writeRow(context, writer, changes, timestampMicros, ttlSeconds);
+      return;
+    }
+    List<byte[]> rowKeys =
+        new ArrayList<>(
+            table.clustering().isEmpty()
+                ? List.of(RowKey.onlyRow())
+                : ClusteringSlices.prefixes(restrictions.clustering(), context));
+    rowKeys.sort(Arrays::compareUnsigned);
+    byte[] before = null;
+    for (byte[] rowKey : rowKeys) {
+      if (!Arrays.equals(rowKey, before)) {
+        writer.beginRow(rowKey);
+        changes.beginRow(rowKey);
+        writeRow(context, writer, changes, timestampMicros, ttlSeconds);
+      }
+      before = rowKey;
+    }
+  }
+
+  private void writeRow(
+      ExecutionContext context,
+      FragmentWriter writer,
+      CellChanges changes,
+      long timestampMicros,
+      int ttlSeconds) {
+    if (marksRow) {
+      if (ttlSeconds > 0) {
+        writer.rowLiveness(timestampMicros, ttlSeconds, context.nowSeconds() + ttlSeconds);
+      } else {
+        writer.rowLiveness(timestampMicros);
+      }
+    }
+    apply(rowOperations, context, writer, changes);
+    writer.endRow();
+  }
+
+  /** Returns the key of the row if there is exactly one, as usual; otherwise null. */
+  private @Nullable ByteSink singleRowKey(ExecutionContext context) {
+    ByteSink key = new ByteSink(32);
+    if (table.clustering().isEmpty()) {
+      key.write(RowKey.onlyRow());
+      return key;
+    }
+    ValueSlot slot = new ValueSlot();
+    for (ClusteringRestriction restriction : restrictions.clustering()) {
+      if (!(restriction.equal() instanceof AllowedValues.One one)
+          || restriction.columns().size() > 1) {
+        return null;
+      }
+      ColumnMetadata column = restriction.columns().get(0);
+      one.expression().evaluate(context, slot);
+      AllowedValues.One.present(slot, column.name());
+      ClusteringSlices.appendComponent(column, slot.bytes, slot.offset, slot.length, key);
+    }
+    return key;
+  }
+
+  private static void apply(
+      List<ColumnOperation> operations,
+      ExecutionContext context,
+      FragmentWriter writer,
+      CellChanges changes) {
+    int current = -1;
+    for (ColumnOperation operation : operations) {
+      int id = operation.column().id();
+      if (id != current) {
+        if (current >= 0) {
+          changes.end();
+        }
+        changes.begin(id);
+        current = id;
+      }
+      changes.beginOperation();
+      operation.apply(context, changes);
+      context.changeSize().check(writer.sizeBytes());
+    }
+    if (current >= 0) {
+      changes.end();
+    }
+  }
+
+  private void deleteRows(ExecutionContext context, FragmentWriter writer, long timestampMicros) {
+    if (restrictions.namesRows(table)) {
+      List<byte[]> rowKeys =
+          new ArrayList<>(ClusteringSlices.prefixes(restrictions.clustering(), context));
+      rowKeys.sort(Arrays::compareUnsigned);
+      byte[] before = null;
+      for (byte[] rowKey : rowKeys) {
+        if (!Arrays.equals(rowKey, before)) {
+          writer.beginRow(rowKey).rowDeletion(timestampMicros, context.nowSeconds()).endRow();
+        }
+        before = rowKey;
+      }
+      return;
+    }
+    for (Slice slice : ClusteringSlices.of(restrictions.clustering(), context)) {
+      writer.rangeTombstone(slice.start(), slice.end(), timestampMicros, context.nowSeconds());
+    }
+  }
+
+  private long timestampMicros(ExecutionContext context) {
+    if (table.isCounter()) {
+      // A deletion with the time of a client that is ahead would hide later increments.
+      return context.serverTimestampMicros();
+    }
+    if (timestamp == null) {
+      return context.timestampMicros();
+    }
+    ValueSlot slot = new ValueSlot();
+    timestamp.evaluate(context, slot);
+    if (slot.isUnset()) {
+      return context.timestampMicros();
+    }
+    if (slot.isNull() || slot.length != Long.BYTES) {
+      throw RequestException.invalid("Invalid null value of timestamp");
+    }
+    long micros = BigEndian.readLong(slot.bytes, slot.offset);
+    if (micros == Long.MIN_VALUE) {
+      throw RequestException.invalid(
+          "Out of bound timestamp, must be in [" + -Long.MAX_VALUE + ", " + Long.MAX_VALUE + "]");
+    }
+    return micros;
+  }
+
+  private int ttlSeconds(ExecutionContext context) {
+    if (timeToLive == null) {
+      return table.options().defaultTimeToLiveSeconds();
+    }
+    ValueSlot slot = new ValueSlot();
+    timeToLive.evaluate(context, slot);
+    if (slot.isUnset()) {
+      return table.options().defaultTimeToLiveSeconds();
+    }
+    if (slot.isNull() || slot.length == 0) {
+      return 0;
+    }
+    int seconds = BigEndian.readInt(slot.bytes, slot.offset);
+    if (seconds < 0) {
+      throw RequestException.invalid("A TTL must be greater or equal to 0, but was " + seconds);
+    }
+    if (seconds > MAX_TTL_SECONDS) {
+      throw RequestException.invalid(
+          "ttl is too large. requested (" + seconds + ") maximum (" + MAX_TTL_SECONDS + ")");
+    }
+    return seconds;
+  }
+}

@@ -1,0 +1,132 @@
+package io.quorate.cql.write;
+
+import io.quorate.coordinator.Coordinator.TableMutation;
+import io.quorate.coordinator.RequestFailure;
+import io.quorate.coordinator.metadata.TableMetadata;
+import io.quorate.cql.request.ClientState;
+import io.quorate.cql.request.ExecutionContext;
+import io.quorate.cql.request.RequestException;
+import io.quorate.cql.request.RequestKind;
+import io.quorate.cql.request.ResponseReceiver;
+import io.quorate.cql.request.Timeouts;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Done;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.Response;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Executes the INSERT, UPDATE, DELETE and BATCH statements that have no conditions, and TRUNCATE.
+ * Each method answers through the receiver of its context. Immutable.
+ */
+public final class Writes {
+  private final Timeouts timeouts;
+
+  public Writes(Timeouts timeouts) {
+    this.timeouts = timeouts;
+  }
+
+  /** Executes a single statement. */
+  public void write(ModificationPlan plan, ExecutionContext context, ClientState client) {
+    if (plan.readsLists()) {
+      ReadBeforeWrite.start(
+          List.of(new BoundModification(plan, context)),
+          context.deadlineNanos(timeouts.writeMillis()),
+          context.receiver(),
+          mutations -> send(mutations, false, context));
+    } else {
+      send(plan.mutations(context, client.writer()), false, context);
+    }
+  }
+
+  /** Executes the statements of a batch. */
+  public void writeBatch(
+      List<BoundModification> parts, boolean logged, ExecutionContext context, ClientState client) {
+    Consumer<List<TableMutation>> write =
+        mutations -> {
+          context.guardrails().checkBatch(mutations, logged, context);
+          send(mutations, logged, context);
+        };
+    if (parts.stream().anyMatch(part -> part.plan().readsLists())) {
+      ReadBeforeWrite.start(
+          parts, context.deadlineNanos(timeouts.writeMillis()), context.receiver(), write);
+      return;
+    }
+    List<TableMutation> mutations = new ArrayList<>();
+    for (BoundModification part : parts) {
+      mutations.addAll(part.plan().mutations(part.context(), client.writer()));
+    }
+    write.accept(mutations);
+  }
+
+  public void truncate(TableMetadata table, ExecutionContext context) {
+    long deadlineNanos = context.deadlineNanos(timeouts.truncateMillis());
+    context.coordinator().truncate(table, deadlineNanos, new WriteAnswer(context.receiver()));
+  }
+
+  private void send(List<TableMutation> mutations, boolean logged, ExecutionContext context) {
+    ResponseReceiver answer = context.receiver();
+    ConsistencyLevel level = context.parameters().consistency();
+    if (!mutations.isEmpty() && mutations.get(0).table().isCounter()) {
+      sendCounters(mutations, context);
+      return;
+    }
+    if (level.isSerial()) {
+      throw RequestException.invalid("You must use conditional updates for serializable writes");
+    }
+    if (level == ConsistencyLevel.ANY) {
+      context.refuseCausality("A write at ANY");
+    }
+    List<TableMutation> merged = BatchMerge.byPartition(mutations);
+    answer.begins(merged.size() > 1 ? RequestKind.BATCH : RequestKind.WRITE, level);
+    long deadlineNanos = context.deadlineNanos(timeouts.writeMillis());
+    if (merged.isEmpty()) {
+      answer.accept(Response.VoidResult.INSTANCE);
+    } else if (merged.size() == 1) {
+      TableMutation only = merged.get(0);
+      context
+          .coordinator()
+          .write(only.table(), only.mutation(), level, deadlineNanos, new WriteAnswer(answer));
+    } else {
+      context
+          .coordinator()
+          .writeBatch(merged, logged, level, deadlineNanos, new WriteAnswer(answer));
+    }
+  }
+
+  private void sendCounters(List<TableMutation> mutations, ExecutionContext context) {
+    ResponseReceiver answer = context.receiver();
+    ConsistencyLevel level = context.parameters().consistency();
+    answer.begins(RequestKind.COUNTER, level);
+    context.refuseCausality("An update of counters");
+    if (level == ConsistencyLevel.ANY) {
+      throw RequestException.invalid(
+          "Consistency level ANY is not yet supported for counter table "
+              + mutations.get(0).table().name());
+    }
+    if (level.isSerial()) {
+      throw RequestException.invalid("Counter operations are inherently non-serializable");
+    }
+    context
+        .coordinator()
+        .writeCounters(
+            mutations,
+            level,
+            context.deadlineNanos(timeouts.writeMillis()),
+            new WriteAnswer(answer));
+  }
+
+  private record WriteAnswer(Consumer<Response> answer) implements Answer<Done, RequestFailure> {
+    @Override
+    public void succeeded(Done done) {
+      answer.accept(Response.VoidResult.INSTANCE);
+    }
+
+    @Override
+    public void failed(RequestFailure failure) {
+      answer.accept(failure.response());
+    }
+  }
+}
