@@ -219,13 +219,10 @@ UPDATE w SET i = 3 WHERE k = 1 IF i IN (1 + 1, abs(-5)) AND l[2 - 1] = 2 AND m['
 UPDATE w SET i = 4 WHERE k = 1 IF v > ['a'] AND t = (1, 1 + 1)
 -> [applied] boolean | v vector<text, 1> | t tuple<int, int>
 -> false | ['a'] | (1, 2)
-// Errors of conditional updates reach the client as INVALID.
 UPDATE w SET i = 1 / 0 WHERE k = 1 IF EXISTS
 -> FUNCTION_FAILURE the operation 'int / int' failed: / by zero
-=> INVALID the operation 'int / int' failed: / by zero
 UPDATE w SET i = 5 WHERE k = 1 IF i = 1 / 0
 -> FUNCTION_FAILURE the operation 'int / int' failed: / by zero
-=> INVALID the operation 'int / int' failed: / by zero
 UPDATE w SET i = 5 WHERE k = 1 IF l = [1, null]
 -> INVALID null is not supported inside collections
 UPDATE w SET i = 5 WHERE k = 1 IF t = (?, ?)

@@ -108,6 +108,11 @@ public record RequestFailure(
     return new RequestFailure(ErrorCode.INVALID, message, new ErrorDetails.None(), true);
   }
 
+  /** A function in a conditional update has failed. Nothing was changed. */
+  public static RequestFailure ofFunction(String message, ErrorDetails.FunctionFailure function) {
+    return new RequestFailure(ErrorCode.FUNCTION_FAILURE, message, function, true);
+  }
+
   /** The evaluation of a conditional update has failed because of a bug. Nothing was changed. */
   static RequestFailure notEvaluated(String message) {
     return new RequestFailure(ErrorCode.SERVER_ERROR, message, new ErrorDetails.None(), true);

@@ -11,7 +11,9 @@ import io.quorate.protocol.WriteType;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  *            | 4 | level u16 | required u32 | alive u32      unavailable
  *            | 5                          the outcome is not known
  *            | 6 | message                server error, nothing was done
+ *            | 7 | count u16 | name keyspace | name function | name argument type* | message
+ *                                         a function has failed
+ *   name    := length u32 | text
  * </pre>
  */
 final class SerialCodec {
@@ -121,6 +126,13 @@ final class SerialCodec {
               .writeShort(it.consistency().code())
               .writeInt(it.required())
               .writeInt(it.alive());
+      case ErrorDetails.FunctionFailure it -> {
+        out.writeByte(7).writeShort(it.argumentTypes().size());
+        writeName(out, it.keyspace());
+        writeName(out, it.function());
+        it.argumentTypes().forEach(type -> writeName(out, type));
+        writeText(out, failure.message());
+      }
       default -> {
         if (!failure.hasNoEffect()) {
           out.writeByte(5);
@@ -142,6 +154,15 @@ final class SerialCodec {
     out.writeBytes(text.getBytes(StandardCharsets.UTF_8));
   }
 
+  private static void writeName(ByteBuf out, String name) {
+    byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
+    out.writeInt(bytes.length).writeBytes(bytes);
+  }
+
+  private static String readName(ByteBuf in) {
+    return in.readSlice(in.readInt()).toString(StandardCharsets.UTF_8);
+  }
+
   /** A reply as it arrives. */
   interface Reply {
     void tell(Answer<Outcome, RequestFailure> answer);
@@ -160,8 +181,19 @@ final class SerialCodec {
                   ConsistencyLevel.ofCode(in.readUnsignedShort()), in.readInt(), in.readInt()));
       case 5 -> failed(RequestFailure.writeTimeout(ConsistencyLevel.SERIAL, 0, 1, WriteType.CAS));
       case 6 -> failed(RequestFailure.notEvaluated(in.toString(StandardCharsets.UTF_8)));
+      case 7 -> failed(readFunctionFailure(in));
       default -> throw new IllegalArgumentException("unknown kind of reply " + kind);
     };
+  }
+
+  private static RequestFailure readFunctionFailure(ByteBuf in) {
+    int count = in.readUnsignedShort();
+    String keyspace = readName(in);
+    String function = readName(in);
+    List<String> types = Stream.generate(() -> readName(in)).limit(count).toList();
+    return RequestFailure.ofFunction(
+        in.toString(StandardCharsets.UTF_8),
+        new ErrorDetails.FunctionFailure(keyspace, function, types));
   }
 
   private static Reply succeeded(Outcome outcome) {

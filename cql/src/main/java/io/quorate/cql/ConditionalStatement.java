@@ -4,6 +4,7 @@ import io.quorate.coordinator.Coordinator.TableMutation;
 import io.quorate.coordinator.RequestFailure;
 import io.quorate.coordinator.SerialStatement;
 import io.quorate.coordinator.metadata.ColumnMetadata;
+import io.quorate.coordinator.metadata.Feature;
 import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.cql.expression.ColumnSlots;
 import io.quorate.cql.expression.ColumnValue;
@@ -23,6 +24,7 @@ import io.quorate.cql.write.StoredLists;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.Envelope;
+import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.Opcode;
 import io.quorate.protocol.ProtocolVersion;
 import io.quorate.protocol.QueryParameters;
@@ -281,8 +283,17 @@ final class ConditionalStatement implements SerialStatement {
       }
       return new Applied(change(fragment, timestampMicros, nowSeconds, ids, size));
     } catch (RequestException | InvalidValueException e) {
-      return new Refused(RequestFailure.invalid(String.valueOf(e.getMessage())));
+      return new Refused(failure(e));
     }
+  }
+
+  private RequestFailure failure(RuntimeException e) {
+    String message = String.valueOf(e.getMessage());
+    return e instanceof RequestException refusal
+            && refusal.response().details() instanceof ErrorDetails.FunctionFailure function
+            && context.coordinator().metadata().isKnownToAll(Feature.FUNCTION_FAILURES)
+        ? RequestFailure.ofFunction(message, function)
+        : RequestFailure.invalid(message);
   }
 
   private byte[] change(

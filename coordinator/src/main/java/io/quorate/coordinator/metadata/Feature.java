@@ -80,6 +80,12 @@ public final class Feature {
   /** Vectors have elements of any type, and more than 8,192 dimensions. */
   public static final String ALL_VECTORS = "all-vectors";
 
+  /** Tables store the options {@code allow_auto_snapshot} and {@code incremental_backups}. */
+  public static final String BACKUP_OPTIONS = "backup-options";
+
+  /** The reply to a forwarded conditional update can name a function that has failed. */
+  public static final String FUNCTION_FAILURES = "function-failures";
+
   /** The features that this build supports. */
   public static final SortedSet<String> KNOWN =
       Collections.unmodifiableSortedSet(
@@ -97,6 +103,8 @@ public final class Feature {
                   BATCH_LOG_COPIES,
                   REPLICATION_IN_STEPS,
                   ALL_VECTORS,
+                  BACKUP_OPTIONS,
+                  FUNCTION_FAILURES,
                   CANARIES,
                   REPAIRS,
                   REPAIR_ROUNDS,
