@@ -194,7 +194,7 @@ INSERT INTO v JSON '{"k": 1, "blob_v": "0xzz"}'
 -> INVALID Error decoding JSON value for blob_v: Value '0xzz' is not a valid blob representation: cannot parse 'zz' as hex bytes
 INSERT INTO v JSON '{"k": 1, "blob_v": 1}'
 -> INVALID Error decoding JSON value for blob_v: Value '1' is not a valid blob representation: class java.lang.Integer cannot be cast to class java.lang.String (java.lang.Integer and java.lang.String are in module java.base of loader 'bootstrap')
-=> INVALID Error decoding JSON value for blob_v: Expected a string representation of a blob, but got a Integer: 1
+=> INVALID Error decoding JSON value for blob_v: Value '1' is not a valid blob representation
 INSERT INTO v JSON '{"k": 1, "uuid_v": "6bddc89a-5644-41e4-97fc-56847afe9799"}'
 SELECT uuid_v, to_json(uuid_v) FROM v WHERE k = 1
 -> uuid_v uuid | system.to_json(uuid_v) text
@@ -481,13 +481,13 @@ INSERT INTO t JSON 'null'
 -> INVALID Got null for INSERT JSON values
 INSERT INTO t JSON '[1]'
 -> INVALID Could not decode JSON string as a map: com.fasterxml.jackson.databind.exc.MismatchedInputException: Cannot deserialize value of type `java.util.LinkedHashMap<java.lang.Object,java.lang.Object>` from Array value (token `JsonToken.START_ARRAY`)\n at [Source: REDACTED (`StreamReadFeature.INCLUDE_SOURCE_IN_LOCATION` disabled); line: 1, column: 1]. (String was: [1])
-=> INVALID Expected a map, but got a ArrayList: [1]
+=> INVALID Could not decode JSON string as a map: [1]
 INSERT INTO t JSON '{"k": 1'
 -> INVALID Could not decode JSON string as a map: com.fasterxml.jackson.core.io.JsonEOFException: Unexpected end-of-input: expected close marker for Object (start marker at [Source: REDACTED (`StreamReadFeature.INCLUDE_SOURCE_IN_LOCATION` disabled); line: 1, column: 1])\n at [Source: REDACTED (`StreamReadFeature.INCLUDE_SOURCE_IN_LOCATION` disabled); line: 1, column: 8]. (String was: {"k": 1)
-=> INVALID Could not decode JSON string: error at line 1, column 8
+=> INVALID Could not decode JSON string as a map: error at line 1, column 8
 INSERT INTO t JSON ''
 -> INVALID Could not decode JSON string as a map: com.fasterxml.jackson.databind.exc.MismatchedInputException: No content to map due to end-of-input\n at [Source: REDACTED (`StreamReadFeature.INCLUDE_SOURCE_IN_LOCATION` disabled); line: 1]. (String was: )
-=> INVALID Could not decode JSON string: it is empty
+=> INVALID Could not decode JSON string as a map: it is empty
 INSERT INTO t JSON 1
 -> SYNTAX_ERROR
 INSERT INTO t JSON null
@@ -525,7 +525,7 @@ UPDATE t SET v = from_json('"x"') WHERE k = 5 AND c = 1
 => FUNCTION_FAILURE execution of 'system.from_json[text]' failed: Unable to make int from 'x'
 UPDATE t SET v = from_json('{') WHERE k = 5 AND c = 1
 -> FUNCTION_FAILURE execution of 'system.from_json[text]' failed: Could not decode JSON string '{': com.fasterxml.jackson.core.io.JsonEOFException: Unexpected end-of-input: expected close marker for Object (start marker at [Source: REDACTED (`StreamReadFeature.INCLUDE_SOURCE_IN_LOCATION` disabled); line: 1, column: 1])\n at [Source: REDACTED (`StreamReadFeature.INCLUDE_SOURCE_IN_LOCATION` disabled); line: 1, column: 2]
-=> FUNCTION_FAILURE execution of 'system.from_json[text]' failed: Could not decode JSON string: error at line 1, column 2
+=> FUNCTION_FAILURE execution of 'system.from_json[text]' failed: Could not decode JSON string '{': error at line 1, column 2
 UPDATE t SET v = from_json(1) WHERE k = 5 AND c = 1
 -> INVALID Function system.from_json requires an argument of type text, but found argument 1 of type int
 UPDATE t SET v = from_json() WHERE k = 5 AND c = 1

@@ -44,11 +44,12 @@ public record JsonRow(TableMetadata table, Expression text, boolean keepsOmitted
 
   private static Map<?, ?> members(JsonDecoder decoder, byte @Nullable [] text) {
     try {
-      Object json = text == null ? null : decoder.parse(new String(text, StandardCharsets.UTF_8));
+      Map<?, ?> json =
+          text == null ? null : decoder.parseRow(new String(text, StandardCharsets.UTF_8));
       if (json == null) {
         throw RequestException.invalid("Got null for INSERT JSON values");
       }
-      return JsonDecoder.object(json);
+      return json;
     } catch (InvalidValueException e) {
       throw RequestException.invalid(String.valueOf(e.getMessage()));
     }

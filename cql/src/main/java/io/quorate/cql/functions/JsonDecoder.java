@@ -33,8 +33,18 @@ public final class JsonDecoder {
   private final JsonReader reader = new JsonReader();
   private int fields;
 
-  public @Nullable Object parse(String text) {
-    return reader.parse(text);
+  @Nullable Object parse(String text) {
+    return reader.parse(text, "Could not decode JSON string '" + shown(text) + "'");
+  }
+
+  /** Parses the members of an {@code INSERT JSON}. Returns null for the text {@code null}. */
+  public @Nullable Map<?, ?> parseRow(String text) {
+    String problem = "Could not decode JSON string as a map";
+    Object json = reader.parse(text, problem);
+    if (json != null && !(json instanceof Map)) {
+      throw new InvalidValueException(problem + ": " + shown(text));
+    }
+    return (Map<?, ?>) json;
   }
 
   /** Returns the name of a column or field. It is in lower case unless it has double quotes. */
@@ -75,7 +85,10 @@ public final class JsonDecoder {
   private static byte[] scalar(Scalar type, Object json) {
     boolean isExact = type == Scalar.VARINT || type == Scalar.DECIMAL;
     if (!(json instanceof String) && !isExact && !accepts(type, json)) {
-      throw unexpected(expected(type), json);
+      throw type == Scalar.BLOB
+          ? new InvalidValueException(
+              "Value '" + shown(json) + "' is not a valid blob representation")
+          : unexpected(expected(type), json);
     }
     try {
       String text = json.toString();
@@ -110,7 +123,7 @@ public final class JsonDecoder {
       case TIMESTAMP -> "a long or a datestring representation of a timestamp value";
       case INET -> "a string representation of an inet value";
       case DATE, TIME -> "a string representation of a " + type + " value";
-      case BLOB, DURATION, TIMEUUID, UUID -> "a string representation of a " + type;
+      case DURATION, TIMEUUID, UUID -> "a string representation of a " + type;
       default -> "a " + type + " value";
     };
   }
@@ -191,7 +204,7 @@ public final class JsonDecoder {
   }
 
   /** Returns the members of a JSON object. Their names are strings. */
-  public static Map<?, ?> object(@Nullable Object json) {
+  private static Map<?, ?> object(@Nullable Object json) {
     if (json instanceof Map<?, ?> object) {
       return object;
     }

@@ -42,25 +42,27 @@ final class JsonReader {
    * Parses one value. Whole numbers are {@code Integer}, {@code Long} or {@code BigInteger}, the
    * smallest that fits.
    *
+   * @param problem the first words of an error
    * @throws InvalidValueException if the text is not JSON, or exceeds a limit
    */
-  @Nullable Object parse(String text) {
+  @Nullable Object parse(String text, String problem) {
     try (JsonParser parser = FACTORY.createParser(text)) {
       if (parser.nextToken() == null) {
-        throw new InvalidValueException("Could not decode JSON string: it is empty");
+        throw new InvalidValueException(problem + ": it is empty");
       }
       Object value = value(parser);
       if (parser.nextToken() != null) {
-        throw new InvalidValueException("Could not decode JSON string: it has a second value");
+        throw new InvalidValueException(problem + ": it has a second value");
       }
       return value;
     } catch (JsonProcessingException e) {
       // The parser's own message names Java classes.
       throw new InvalidValueException(
-          e.getLocation() == null
-              ? "Could not decode JSON string: a value is too long, or nested too deeply"
-              : "Could not decode JSON string: error at line %d, column %d"
-                  .formatted(e.getLocation().getLineNr(), e.getLocation().getColumnNr()),
+          problem
+              + (e.getLocation() == null
+                  ? ": a value is too long, or nested too deeply"
+                  : ": error at line %d, column %d"
+                      .formatted(e.getLocation().getLineNr(), e.getLocation().getColumnNr())),
           e);
     } catch (IOException e) {
       throw new UncheckedIOException("a string cannot fail to be read", e);
