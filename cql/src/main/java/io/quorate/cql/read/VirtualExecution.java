@@ -32,7 +32,7 @@ import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** Executes a SELECT on a virtual table. The few rows are always returned on one page. */
+/** Executes a SELECT on a virtual table. All rows are computed again for each page. */
 final class VirtualExecution {
   private final SelectPlan plan;
   private final ExecutionContext context;
@@ -43,11 +43,21 @@ final class VirtualExecution {
   private final int[] positions;
 
   /** The matching rows, or the results of their groups. */
-  private final List<RowBuffer> selected = new ArrayList<>();
+  private final List<Selected> selected = new ArrayList<>();
+
+  /** The end of the previous page; null for the first page. */
+  private final @Nullable PagingState previous;
 
   /** A row with the keys that it would have in a stored table. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Keyed(long token, byte[] key, byte[] rowKey, VirtualTable.Row row) {}
+
+  /**
+   * A row of the result.
+   *
+   * @param source the row of the table, or the first row of a group
+   */
+  private record Selected(Keyed source, RowBuffer row) {}
 
   private VirtualExecution(SelectPlan plan, ExecutionContext context) {
     this.plan = plan;
@@ -55,6 +65,8 @@ final class VirtualExecution {
     this.filter = RowFilter.of(plan.restrictions().filters(), plan.filterSlots(), context);
     this.perPartition = plan.distinct() ? 1 : SelectPlan.limit(plan.perPartitionLimit(), context);
     this.positions = plan.columns().stream().mapToInt(plan.table().columns()::indexOf).toArray();
+    byte[] state = context.parameters().pagingState();
+    this.previous = state == null ? null : PagingState.decode(state);
   }
 
   /**
@@ -113,12 +125,14 @@ final class VirtualExecution {
     }
     if (plan.isByKey()) {
       return PartitionKey.all(plan, context).stream()
+          .dropWhile(key -> previous != null && !Arrays.equals(key.key(), previous.key()))
           .map(key -> byKey.getOrDefault(ByteBuffer.wrap(key.key()), List.of()))
           .toList();
     }
     LongPredicate isInRange = plan.restrictions().tokenTest(context);
     return byKey.values().stream()
         .filter(partition -> isInRange.test(partition.getFirst().token))
+        .filter(partition -> previous == null || partition.getFirst().token >= previous.token())
         .sorted(Comparator.comparingLong(partition -> partition.getFirst().token))
         .toList();
   }
@@ -140,6 +154,7 @@ final class VirtualExecution {
   private void addPartition(List<Keyed> partition) {
     Comparator<Keyed> order = Comparator.comparing(Keyed::rowKey, Arrays::compareUnsigned);
     Grouping grouping = plan.grouping();
+    List<Keyed> sources = new ArrayList<>();
     List<RowBuffer> added = new ArrayList<>();
     Group group = null;
     for (Keyed keyed :
@@ -149,6 +164,7 @@ final class VirtualExecution {
         continue;
       }
       if (grouping == null) {
+        sources.add(keyed);
         added.add(row);
         continue;
       }
@@ -156,13 +172,31 @@ final class VirtualExecution {
         added.add(group.results(context));
         group = null;
       }
-      group = group == null ? new Group(grouping, plan.selection(), row) : group;
+      if (group == null) {
+        sources.add(keyed);
+        group = new Group(grouping, plan.selection(), row);
+      }
       group.add(row);
     }
     if (group != null) {
       added.add(group.results(context));
     }
-    added.stream().limit(perPartition).forEach(selected::add);
+    for (int i = 0; i < Math.min(added.size(), perPartition); i++) {
+      if (!wasReturned(sources.get(i))) {
+        selected.add(new Selected(sources.get(i), added.get(i)));
+      }
+    }
+  }
+
+  /**
+   * Returns whether a row is in the partition of the previous page's last row, and not after it.
+   */
+  private boolean wasReturned(Keyed row) {
+    if (previous == null || !Arrays.equals(row.key, previous.key())) {
+      return false;
+    }
+    int order = Arrays.compareUnsigned(row.rowKey, previous.rowKey());
+    return plan.distinct() || (plan.reversed() ? order >= 0 : order <= 0);
   }
 
   private RowBuffer buffer(Keyed keyed) {
@@ -176,15 +210,23 @@ final class VirtualExecution {
 
   private Response.Rows response() {
     Selection selection = plan.selection();
-    long limit = SelectPlan.limit(plan.limit(), context);
+    long limit = previous == null ? SelectPlan.limit(plan.limit(), context) : previous.remaining();
     ResultRows rows = new ResultRows();
     if (plan.aggregatesAll()) {
       List<Aggregate.State> aggregates = selection.beginAggregates();
-      selected.forEach(row -> aggregates.forEach(state -> state.add(row)));
+      selected.forEach(each -> aggregates.forEach(state -> state.add(each.row)));
       rows.add(selection.columns(), Aggregate.results(aggregates, context));
-    } else {
-      selected.stream().limit(limit).forEach(row -> rows.add(selection.columns(), row));
+      return rows.toResponse(selection.metadata(), true, false, null);
     }
-    return rows.toResponse(selection.metadata(), true, false, null);
+    int pageSize = context.parameters().pageSize();
+    long wanted = Math.min(limit, selected.size());
+    int count = (int) (pageSize > 0 ? Math.min(wanted, pageSize) : wanted);
+    selected.subList(0, count).forEach(each -> rows.add(selection.columns(), each.row));
+    byte[] state = null;
+    if (count < wanted) {
+      Keyed last = selected.get(count - 1).source;
+      state = new PagingState(last.token, last.key, last.rowKey, true, limit - count, 0).encode();
+    }
+    return rows.toResponse(selection.metadata(), true, false, state);
   }
 }
