@@ -415,3 +415,16 @@ UPDATE t SET v = ? WHERE k = ? IF l[?] IN ? AND m[?] IN (?, ?) AND a.zip IN ? AN
 -- prepare
 -> markers v int | k int | idx(l) int | in(value(l)) list<int> | key(m) text | value(m) int | value(m) int | in(a.zip) list<int> | in(s) list<set<text>>; key 1
 -> result none
+
+// IN ignores values that are unset. Only a whole column can be tested with CONTAINS.
+CREATE TABLE last (k int PRIMARY KEY, v int, l list<frozen<list<int>>>)
+UPDATE last SET v = 1 WHERE k = 1 IF v IN (?, ?)
+-- with unset, 2
+-> [applied] boolean
+-> false
+UPDATE last SET v = 1 WHERE k = 1 IF v IN (?, ?)
+-- with unset, null
+-> [applied] boolean
+-> true
+UPDATE last SET v = 1 WHERE k = 1 IF l[0] CONTAINS 1
+-> SYNTAX_ERROR

@@ -88,7 +88,6 @@ DESCRIBE ONLY KEYSPACE answers2
 -> keyspace_name text | type text | name text | create_statement text
 -> 'answers2' | 'keyspace' | 'answers2' | 'CREATE KEYSPACE answers2 WITH replication = {''class'': ''NetworkTopologyStrategy'', ''datacenter1'': ''1''}  AND durable_writes = false;'
 ALTER KEYSPACE answers2 WITH replication = {'class': 'NetworkTopologyStrategy'}
-=> CONFIG_ERROR Configuration for at least one datacenter must be present
 ALTER KEYSPACE answers2 WITH replication = {'replication_factor': 1}
 -> CONFIG_ERROR Missing replication strategy class
 ALTER KEYSPACE answers2 WITH durable_writes = true
@@ -169,8 +168,6 @@ DESCRIBE answers."T"
 -> 'answers' | 'table' | '"T"' | 'CREATE TABLE answers."T" (\n    k frozen<a> PRIMARY KEY,\n    t frozen<tuple<int, frozen<b>>>\n) WITH additional_write_policy = ''99p''\n    AND allow_auto_snapshot = true\n    AND bloom_filter_fp_chance = 0.01\n    AND caching = {''keys'': ''ALL'', ''rows_per_partition'': ''NONE''}\n    AND cdc = false\n    AND comment = ''''\n    AND compaction = {''class'': ''org.apache.cassandra.db.compaction.SizeTieredCompactionStrategy'', ''max_threshold'': ''32'', ''min_threshold'': ''4''}\n    AND compression = {''enabled'': ''false''}\n    AND memtable = ''default''\n    AND crc_check_chance = 1.0\n    AND default_time_to_live = 0\n    AND extensions = {}\n    AND gc_grace_seconds = 864000\n    AND incremental_backups = true\n    AND max_index_interval = 2048\n    AND memtable_flush_period_in_ms = 0\n    AND min_index_interval = 128\n    AND read_repair = ''BLOCKING''\n    AND speculative_retry = ''99p'';'
 DESCRIBE a
 -> INVALID 'a' not found in keyspace 'answers'
-=> keyspace_name text | type text | name text | create_statement text
-=> 'answers' | 'type' | 'a' | 'CREATE TYPE answers.a (\n    b frozen<b>,\n    "X" map<int, text>\n);'
 DESCRIBE nothing
 -> INVALID 'nothing' not found in keyspace 'answers'
 DESCRIBE nothing.t
@@ -256,3 +253,11 @@ DESCRIBE KEYSPACE
 -> 'answers' | 'type' | 'b' | 'CREATE TYPE answers.b (\n    x int\n);'
 -> 'answers' | 'type' | 'a' | 'CREATE TYPE answers.a (\n    b frozen<b>,\n    "X" map<int, text>\n);'
 -> 'answers' | 'table' | 'c' | 'CREATE TABLE answers.c (\n    k int,\n    c int,\n    n counter,\n    PRIMARY KEY (k, c)\n) WITH CLUSTERING ORDER BY (c ASC)\n    AND additional_write_policy = ''99p''\n    AND allow_auto_snapshot = true\n    AND bloom_filter_fp_chance = 0.01\n    AND caching = {''keys'': ''ALL'', ''rows_per_partition'': ''NONE''}\n    AND cdc = false\n    AND comment = ''''\n    AND compaction = {''class'': ''org.apache.cassandra.db.compaction.SizeTieredCompactionStrategy'', ''max_threshold'': ''32'', ''min_threshold'': ''4''}\n    AND compression = {''enabled'': ''false''}\n    AND memtable = ''default''\n    AND crc_check_chance = 1.0\n    AND default_time_to_live = 0\n    AND extensions = {}\n    AND gc_grace_seconds = 864000\n    AND incremental_backups = true\n    AND max_index_interval = 2048\n    AND memtable_flush_period_in_ms = 0\n    AND min_index_interval = 128\n    AND read_repair = ''BLOCKING''\n    AND speculative_retry = ''99p'';'
+
+// replication_factor does not change a data centre that has replicas.
+CREATE KEYSPACE answers3 WITH replication = {'class': 'NetworkTopologyStrategy', 'datacenter1': 1}
+ALTER KEYSPACE answers3 WITH replication = {'class': 'NetworkTopologyStrategy', 'replication_factor': 3}
+DESCRIBE answers3
+-> keyspace_name text | type text | name text | create_statement text
+-> 'answers3' | 'keyspace' | 'answers3' | 'CREATE KEYSPACE answers3 WITH replication = {''class'': ''NetworkTopologyStrategy'', ''datacenter1'': ''1''}  AND durable_writes = true;'
+DROP KEYSPACE answers3

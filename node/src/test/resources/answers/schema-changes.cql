@@ -293,19 +293,15 @@ CREATE MATERIALIZED VIEW view1 AS SELECT * FROM r WHERE k IS NOT NULL AND c IS N
 => INVALID CREATE MATERIALIZED VIEW is not supported yet
 DROP MATERIALIZED VIEW view1
 -> INVALID Materialized view 'answers.view1' doesn't exist
-=> INVALID DROP MATERIALIZED VIEW is not supported yet
 CREATE OR REPLACE FUNCTION f (x int) CALLED ON NULL INPUT RETURNS int LANGUAGE java AS $$ return x; $$
 -> INVALID User-defined functions are disabled in cassandra.yaml - set user_defined_functions_enabled=true to enable
 => INVALID CREATE OR REPLACE FUNCTION is not supported yet
 DROP FUNCTION f
 -> INVALID Function 'answers.f' doesn't exist
-=> INVALID DROP FUNCTION is not supported yet
 CREATE AGGREGATE a (int) SFUNC f STYPE int
 -> INVALID State function answers.f(int, int) doesn't exist
 => INVALID CREATE AGGREGATE is not supported yet
 DROP AGGREGATE a
 -> INVALID Aggregate 'answers.a' doesn't exist
-=> INVALID DROP AGGREGATE is not supported yet
 DROP TRIGGER g ON r
 -> INVALID Trigger 'g' on 'answers.r' doesn't exist
-=> INVALID DROP TRIGGER is not supported yet

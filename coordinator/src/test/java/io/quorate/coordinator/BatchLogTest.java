@@ -199,6 +199,8 @@ class BatchLogTest {
         options.memtable(),
         options.readRepair(),
         options.speculativeRetry(),
-        options.additionalWritePolicy());
+        options.additionalWritePolicy(),
+        options.allowAutoSnapshot(),
+        options.incrementalBackups());
   }
 }

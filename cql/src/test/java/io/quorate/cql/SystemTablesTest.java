@@ -51,6 +51,8 @@ class SystemTablesTest {
                 new TreeSet<>(List.of(Feature.CONDITIONAL_UPDATES)))));
     assertThat(cql.error(snappy)).endsWith("upgrade the others first");
     cql.run(snappy.replace("Snappy", "Zstd"));
+    assertThat(cql.error("ALTER TABLE u WITH incremental_backups = false"))
+        .endsWith("upgrade the others first");
   }
 
   private void register(UUID id, String host, long token) {
@@ -172,7 +174,8 @@ class SystemTablesTest {
   @Test
   void describeReturnsTheOutputOfCqlsh() {
     assertThat(cql.rows("DESCRIBE CLUSTER"))
-        .containsExactly("'test cluster' 'Murmur3Partitioner' 'DynamicEndpointSnitch'");
+        .containsExactly(
+            "'test cluster' 'Murmur3Partitioner' 'DynamicEndpointSnitch' {'100': ['/127.0.0.1:7000'], '200': ['/127.0.0.2:7000']}");
     assertThat(cql.rows("DESCRIBE KEYSPACES")).contains("'ks' 'keyspace' 'ks'");
     assertThat(cql.rows("DESCRIBE TABLES")).contains("'ks' 'table' 't'");
     assertThat(cql.rows("DESCRIBE TYPES")).containsExactly("'ks' 'type' 'address'");
@@ -230,6 +233,72 @@ class SystemTablesTest {
             Response.SchemaChanged.class, changed -> assertThat(changed.warnings()).hasSize(1));
     cql.coordinator.dead.add(new UUID(8, 8));
     cql.run(two.replace(": 2", ": 1")); // undoes it
+  }
+
+  @Test
+  void aPageOfADescriptionIsNotContinuedInAnotherSchema() {
+    cql.pageSize = 1;
+    cql.pagingState = ((Response.Rows) cql.run("DESCRIBE ks")).pagingState();
+    assertThat(cql.rows("DESCRIBE ks")).singleElement().asString().contains("CREATE TYPE");
+    cql.run("CREATE TYPE a (b int)");
+    assertThat(cql.error("DESCRIBE ks")).startsWith("The schema has changed");
+    cql.pagingState = new byte[3];
+    assertThat(cql.error("DESCRIBE ks")).isEqualTo("Invalid paging state.");
+  }
+
+  /** Drivers read the schema in pages while other clients change it. */
+  @Test
+  void aSystemTableIsContinuedAfterItsLastRowWhenEarlierRowsAppear() {
+    String query = "SELECT column_name FROM system_schema.columns WHERE keyspace_name = 'ks'";
+    cql.pageSize = 2;
+    cql.pagingState = ((Response.Rows) cql.run(query)).pagingState();
+    cql.run("ALTER TABLE t ADD a int");
+    assertThat(cql.rows(query)).containsExactly("'v'");
+  }
+
+  @Test
+  void theInternalsOfATableAreItsIdAndItsDroppedColumns() {
+    cql.run("ALTER TABLE t ADD (a frozen<address>, b text)");
+    cql.run("ALTER TABLE t DROP (a, b) USING TIMESTAMP 5000");
+    cql.run("ALTER TABLE t ADD b blob");
+    cql.run("DROP TYPE address");
+    String id = cql.rows("SELECT id FROM system_schema.tables WHERE keyspace_name = 'ks'").get(0);
+    String script = statements("DESCRIBE t WITH INTERNALS");
+    assertThat(script)
+        .contains("a frozen<tuple<text>>,", ") WITH ID = " + id + "\n    AND CLUSTERING ORDER")
+        .endsWith(
+            """
+            ALTER TABLE ks.t DROP a USING TIMESTAMP 5000;
+            ALTER TABLE ks.t DROP b USING TIMESTAMP 5000;
+            ALTER TABLE ks.t ADD b blob;\
+            """);
+    String plain = statements("DESCRIBE t");
+    cql.run("DROP TABLE t");
+    List.of(script.split("(?<=;)\n", -1)).forEach(cql::run);
+    assertThat(statements("DESCRIBE t")).isEqualTo(plain);
+  }
+
+  @Test
+  void virtualTablesAreDescribedInComments() {
+    assertThat(cql.rows("DESCRIBE FULL SCHEMA"))
+        .anyMatch(row -> row.contains("CREATE KEYSPACE system_schema "))
+        .filteredOn(row -> row.startsWith("'system_views'"))
+        .hasSize(2)
+        .allMatch(row -> row.contains("'/*\nWarning: ") && row.endsWith(";\n*/'"));
+  }
+
+  /** Scripts that set up a cluster of Cassandra have such statements. */
+  @Test
+  void moreReplicasForRolesAndTracesAreIgnored() {
+    String replication = " WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}";
+    assertThat(cql.run("ALTER KEYSPACE system_auth" + replication))
+        .isEqualTo(Response.VoidResult.INSTANCE);
+    assertThat(cql.error("ALTER KEYSPACE system" + replication)).contains("not user-modifiable");
+  }
+
+  private String statements(String describe) {
+    String row = cql.rows(describe).get(0);
+    return row.substring(row.indexOf("CREATE "), row.length() - 1).replace("''", "'");
   }
 
   @Test

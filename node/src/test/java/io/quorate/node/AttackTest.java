@@ -72,6 +72,7 @@ class AttackTest {
           "CREATE TYPE shop.t (x int)",
           "ALTER TYPE shop.t ADD y int",
           "DROP TYPE IF EXISTS shop.t",
+          "DROP MATERIALIZED VIEW IF EXISTS shop.v",
           "CREATE INDEX ON shop.orders (card) USING 'sai'",
           "DROP INDEX shop.by_card",
           "CREATE ROLE boss WITH SUPERUSER = true",

@@ -29,9 +29,10 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>The files in {@code src/test/resources/answers} contain statements with Cassandra's answers,
  * in the format of {@link Transcript}. The ones in {@code stored} are about rows that must survive
  * a change of the schema. They and two files about indexes are also run with a flush, a compaction
- * or a power loss after each statement. Each SELECT is also read in small pages. To write the
- * answers anew, start Cassandra and run the tests of this class with {@code -Dcassandra=HOST}. With
- * {@code -Dtranscripts=REGEX}, only the files whose names match are run or written.
+ * or a power loss after each statement. Each SELECT and DESCRIBE is also read in small pages. To
+ * write the answers anew, start Cassandra and run the tests of this class with {@code
+ * -Dcassandra=HOST}. With {@code -Dtranscripts=REGEX}, only the files whose names match are run or
+ * written.
  */
 class CassandraAnswersTest {
   private static final Path TRANSCRIPTS = Path.of("src/test/resources/answers");
@@ -93,7 +94,7 @@ class CassandraAnswersTest {
   /** Checks that small pages together have the rows of the whole answer. */
   private void checkPages(Step step, List<String> whole) {
     boolean isPlain = step.values() == null && !step.onlyPrepares();
-    if (!step.statement().startsWith("SELECT") || !isPlain || whole.size() < 2) {
+    if (!step.statement().matches("(SELECT|DESCRIBE) .*") || !isPlain || whole.size() < 2) {
       return;
     }
     for (int pageSize = 1; pageSize <= 3; pageSize++) {
@@ -107,6 +108,7 @@ class CassandraAnswersTest {
           return;
         }
         assertThat(response).as(step.statement()).isInstanceOf(Response.Rows.class);
+        assertThat(lines).as(step.statement()).hasSizeLessThanOrEqualTo(1 + pageSize);
         rows.addAll(lines.subList(1, lines.size()));
         state = ((Response.Rows) response).pagingState();
       } while (state != null && rows.size() <= whole.size());

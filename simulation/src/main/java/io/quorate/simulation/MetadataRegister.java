@@ -187,7 +187,9 @@ final class MetadataRegister {
         options.memtable(),
         options.readRepair(),
         options.speculativeRetry(),
-        options.additionalWritePolicy());
+        options.additionalWritePolicy(),
+        options.allowAutoSnapshot(),
+        options.incrementalBackups());
   }
 
   /** An operation of a client. It ends once, with the answer or the client's timeout. */

@@ -87,7 +87,9 @@ final class SmallRows {
         usual.memtable(),
         usual.readRepair(),
         usual.speculativeRetry(),
-        usual.additionalWritePolicy());
+        usual.additionalWritePolicy(),
+        usual.allowAutoSnapshot(),
+        usual.incrementalBackups());
   }
 
   private static byte[] key(int number) {

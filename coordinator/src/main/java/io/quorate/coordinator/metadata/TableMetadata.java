@@ -36,7 +36,25 @@ public final class TableMetadata {
    * The last drop of a column. Cells that were written up to {@code droppedAtMicros} are never
    * shown again, even if the column is added again.
    */
-  public record DroppedColumn(ColumnMetadata column, long droppedAtMicros) {}
+  public record DroppedColumn(ColumnMetadata column, long droppedAtMicros) {
+    /** Returns the type with tuples in place of user types, which may have been dropped since. */
+    public CqlType typeWithoutUserTypes() {
+      return withTuples(column.type());
+    }
+
+    private static CqlType withTuples(CqlType type) {
+      List<CqlType> parts = type.parts().stream().map(part -> withTuples(part).freeze()).toList();
+      return switch (type) {
+        case CqlType.Scalar scalar -> scalar;
+        case CqlType.ListType list -> new CqlType.ListType(parts.get(0), list.isFrozen());
+        case CqlType.SetType set -> new CqlType.SetType(parts.get(0), set.isFrozen());
+        case CqlType.MapType map -> new CqlType.MapType(parts.get(0), parts.get(1), map.isFrozen());
+        case CqlType.VectorType vector -> new CqlType.VectorType(parts.get(0), vector.dimension());
+        case CqlType.UserType user when !user.isFrozen() -> user; // a tuple is stored differently
+        case CqlType.TupleType _, CqlType.UserType _ -> new CqlType.TupleType(parts);
+      };
+    }
+  }
 
   /** Creates a table without secondary indexes. */
   public TableMetadata(

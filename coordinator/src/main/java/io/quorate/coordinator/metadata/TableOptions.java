@@ -24,7 +24,9 @@ public record TableOptions(
     String memtable,
     String readRepair,
     String speculativeRetry,
-    String additionalWritePolicy) {
+    String additionalWritePolicy,
+    boolean allowAutoSnapshot,
+    boolean incrementalBackups) {
 
   /** The package of Cassandra's compaction strategies. */
   public static final String STRATEGIES = "org.apache.cassandra.db.compaction.";
@@ -49,7 +51,9 @@ public record TableOptions(
           "",
           "BLOCKING",
           "99p",
-          "99p");
+          "99p",
+          true,
+          true);
 
   public TableOptions {
     caching = sorted(caching);

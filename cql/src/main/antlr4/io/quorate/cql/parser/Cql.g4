@@ -27,6 +27,7 @@ statement
     | dropTypeStatement
     | createIndexStatement
     | dropIndexStatement
+    | dropUnsupportedStatement
     | describeStatement
     | roleStatement
     | unsupportedStatement
@@ -130,7 +131,8 @@ ifClause : IF EXISTS | IF condition (AND condition)* ;
 
 condition
     : column=identifier ('[' element=term ']' | '.' field=identifier)?
-      (comparison value=term | IN inValues | CONTAINS KEY? value=term)
+      (comparison value=term | IN inValues)
+    | column=identifier CONTAINS KEY? value=term
     ;
 
 deleteStatement
@@ -144,7 +146,7 @@ deletion
     ;
 
 batchStatement
-    : BEGIN kind=(UNLOGGED | COUNTER)? BATCH usingClause? (batchEntry ';'*)* APPLY BATCH
+    : BEGIN kind=(UNLOGGED | COUNTER)? BATCH usingClause? (batchEntry ';'?)* APPLY BATCH
     ;
 
 batchEntry : insertStatement | updateStatement | deleteStatement ;
@@ -252,6 +254,7 @@ describeStatement
       | CLUSTER
       | KEYSPACES
       | TABLES
+      | COLUMNFAMILIES
       | TYPES
       | FUNCTIONS
       | AGGREGATES
@@ -330,16 +333,19 @@ resource
 unsupportedStatement
     : CREATE MATERIALIZED what=VIEW anything
     | ALTER MATERIALIZED what=VIEW anything
-    | DROP MATERIALIZED what=VIEW anything
     | CREATE (OR REPLACE)? what=FUNCTION anything
-    | DROP what=FUNCTION anything
     | CREATE (OR REPLACE)? what=AGGREGATE anything
-    | DROP what=AGGREGATE anything
-    | (CREATE | DROP) what=TRIGGER anything
+    | CREATE what=TRIGGER anything
     | ALTER (TABLE | COLUMNFAMILY) ifExists? tableName DROP COMPACT what=STORAGE
     ;
 
 anything : ~';'* ;
+
+dropUnsupportedStatement
+    : DROP MATERIALIZED VIEW ifExists? tableName
+    | DROP (FUNCTION | AGGREGATE) ifExists? tableName (signature='(' (type (',' type)*)? ')')?
+    | DROP TRIGGER ifExists? identifier ON tableName
+    ;
 
 // ---- terms
 
@@ -394,7 +400,7 @@ identifier : IDENTIFIER | QUOTED | unreserved ;
 
 unreserved
     : ACCESS | AGGREGATE | AGGREGATES | ALL | ANN | AS | BETWEEN | CAST | CIDRS | CLUSTER
-    | CLUSTERING | COMPACT | CONTAINS | COUNT | COUNTER | CUSTOM | DATACENTERS | DEFAULT
+    | CLUSTERING | COLUMNFAMILIES | COMPACT | CONTAINS | COUNT | COUNTER | CUSTOM | DATACENTERS | DEFAULT
     | DISTINCT | EXISTS | FILTERING | FROZEN | FUNCTION | FUNCTIONS | GENERATED
     | GROUP | HASHED | IDENTITY | INDEXES | INTERNALS | JSON | KEY | KEYS | KEYSPACES | LIKE | LIST | LOGIN
     | MASKED | MBEAN | MBEANS | NODES | NOSUPERUSER | ONLY | OPTIONS
@@ -426,6 +432,7 @@ CAST : 'CAST' ;
 CIDRS : 'CIDRS' ;
 CLUSTER : 'CLUSTER' ;
 CLUSTERING : 'CLUSTERING' ;
+COLUMNFAMILIES : 'COLUMNFAMILIES' ;
 COLUMNFAMILY : 'COLUMNFAMILY' ;
 COMPACT : 'COMPACT' ;
 CONTAINS : 'CONTAINS' ;

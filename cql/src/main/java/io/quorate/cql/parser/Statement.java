@@ -261,11 +261,23 @@ public sealed interface Statement {
   record DropIndex(QualifiedName index, boolean ifExists) implements SchemaStatement {}
 
   /**
+   * A DROP of a view, function, aggregate or trigger. None of them exists, but scripts that set up
+   * a schema often begin with {@code DROP ... IF EXISTS}.
+   *
+   * @param kind the words before the name in an error, such as {@code Materialized view}
+   * @param signature the argument types in parentheses; empty if the statement has none
+   */
+  record DropUnsupported(String kind, QualifiedName name, String signature, boolean ifExists)
+      implements SchemaStatement {}
+
+  /**
    * A DESCRIBE statement.
    *
    * @param name null if the subject needs none
+   * @param withInternals whether tables are shown with their ids and their dropped columns
    */
-  record Describe(Subject subject, @Nullable QualifiedName name) implements Statement {
+  record Describe(Subject subject, @Nullable QualifiedName name, boolean withInternals)
+      implements Statement {
 
     /** The kind of object to describe. */
     public enum Subject {

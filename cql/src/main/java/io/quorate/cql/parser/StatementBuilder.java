@@ -60,6 +60,8 @@ final class StatementBuilder {
           new Statement.DropIndex(
               table(tree.dropIndexStatement().tableName()),
               tree.dropIndexStatement().ifExists() != null);
+      case CqlParser.RULE_dropUnsupportedStatement ->
+          dropUnsupported(tree.dropUnsupportedStatement());
       case CqlParser.RULE_describeStatement -> describe(tree.describeStatement());
       case CqlParser.RULE_roleStatement -> RoleStatementBuilder.statement(tree.roleStatement());
       case CqlParser.RULE_unsupportedStatement -> unsupported(tree.unsupportedStatement());
@@ -339,7 +341,10 @@ final class StatementBuilder {
   static Map<String, String> map(CqlParser.MapLiteralContext tree) {
     Map<String, String> map = new LinkedHashMap<>();
     for (CqlParser.MapEntryContext entry : tree.mapEntry()) {
-      map.put(TermBuilder.plain(entry.key), TermBuilder.plain(entry.value));
+      String key = TermBuilder.plain(entry.key);
+      if (map.put(key, TermBuilder.plain(entry.value)) != null) {
+        throw new SyntaxException("Multiple definition for property " + key);
+      }
     }
     return map;
   }
@@ -533,7 +538,7 @@ final class StatementBuilder {
       subject = Describe.Subject.CLUSTER;
     } else if (tree.KEYSPACES() != null) {
       subject = Describe.Subject.KEYSPACES;
-    } else if (tree.TABLES() != null) {
+    } else if (tree.TABLES() != null || tree.COLUMNFAMILIES() != null) {
       subject = Describe.Subject.TABLES;
     } else if (tree.TYPES() != null) {
       subject = Describe.Subject.TYPES;
@@ -547,7 +552,8 @@ final class StatementBuilder {
           subject,
           tree.identifier() == null
               ? null
-              : new QualifiedName(null, TermBuilder.name(tree.identifier())));
+              : new QualifiedName(null, TermBuilder.name(tree.identifier())),
+          tree.INTERNALS() != null);
     } else if (tree.TABLE() != null || tree.COLUMNFAMILY() != null) {
       subject = Describe.Subject.TABLE;
     } else if (tree.TYPE() != null) {
@@ -563,7 +569,27 @@ final class StatementBuilder {
     } else {
       subject = Describe.Subject.ANY;
     }
-    return new Describe(subject, tree.tableName() == null ? null : table(tree.tableName()));
+    return new Describe(
+        subject,
+        tree.tableName() == null ? null : table(tree.tableName()),
+        tree.INTERNALS() != null);
+  }
+
+  private static Statement dropUnsupported(CqlParser.DropUnsupportedStatementContext tree) {
+    String kind;
+    if (tree.TRIGGER() != null) {
+      kind = "Trigger '" + TermBuilder.name(tree.identifier()) + "' on";
+    } else if (tree.VIEW() != null) {
+      kind = "Materialized view";
+    } else {
+      kind = tree.FUNCTION() != null ? "Function" : "Aggregate";
+    }
+    List<String> types = tree.type().stream().map(StatementBuilder::type).toList();
+    return new Statement.DropUnsupported(
+        kind,
+        table(tree.tableName()),
+        tree.signature == null ? "" : "(" + String.join(", ", types) + ")",
+        tree.ifExists() != null);
   }
 
   /** Returns the words that name the statement, such as {@code CREATE MATERIALIZED VIEW}. */

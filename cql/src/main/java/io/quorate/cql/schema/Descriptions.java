@@ -3,9 +3,11 @@ package io.quorate.cql.schema;
 import io.quorate.coordinator.metadata.ColumnMetadata;
 import io.quorate.coordinator.metadata.IndexMetadata;
 import io.quorate.coordinator.metadata.KeyspaceMetadata;
+import io.quorate.coordinator.metadata.NodeInfo;
 import io.quorate.coordinator.metadata.Replication;
 import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.coordinator.metadata.TableOptions;
+import io.quorate.coordinator.metadata.TokenRing;
 import io.quorate.cql.expression.Masks;
 import io.quorate.cql.expression.ResultRows;
 import io.quorate.cql.parser.QualifiedName;
@@ -13,19 +15,23 @@ import io.quorate.cql.parser.Statement.Describe;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Schema;
+import io.quorate.cql.system.SystemTables;
 import io.quorate.cql.system.VirtualTable;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.Response;
 import io.quorate.protocol.ResultMetadata;
+import io.quorate.protocol.types.CqlType.ListType;
+import io.quorate.protocol.types.CqlType.MapType;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.CqlType.UserType;
 import io.quorate.protocol.types.Identifiers;
+import io.quorate.protocol.types.JavaValues;
 import io.quorate.sstable.commitlog.SyncMode;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -38,10 +44,18 @@ import org.jspecify.annotations.Nullable;
 public final class Descriptions {
   private Descriptions() {}
 
+  private static final String AND = "\n    AND ";
+
   private static final ResultMetadata NAMES = columns("keyspace_name", "type", "name");
   private static final ResultMetadata STATEMENTS =
       columns("keyspace_name", "type", "name", "create_statement");
   private static final ResultMetadata CLUSTER = columns("cluster", "partitioner", "snitch");
+  private static final ColumnSpec OWNERSHIP =
+      new ColumnSpec(
+          "system",
+          "describe",
+          "range_ownership",
+          new MapType(Scalar.TEXT, new ListType(Scalar.TEXT, true), true));
 
   /** A described object: a keyspace, table, index or type. */
   private record Entry(String keyspace, String type, String name, String statement) {}
@@ -54,39 +68,37 @@ public final class Descriptions {
   }
 
   public static Response.Rows describe(Describe describe, Schema schema, ExecutionContext context) {
+    Stream<Entry> entries = entries(describe, schema);
     return switch (describe.subject()) {
-      case CLUSTER ->
-          rows(
-              CLUSTER,
-              List.of(
-                  List.of(
-                      schema.system().clusterName(),
-                      "Murmur3Partitioner",
-                      "DynamicEndpointSnitch")));
-      case SCHEMA -> statements(schema.metadata().keyspaces().stream().flatMap(Descriptions::all));
+      case CLUSTER -> cluster(schema);
+      case KEYSPACES, TABLES, TYPES, FUNCTIONS, AGGREGATES -> page(NAMES, entries, schema, context);
+      default -> page(STATEMENTS, entries, schema, context);
+    };
+  }
+
+  private static Stream<Entry> entries(Describe describe, Schema schema) {
+    boolean internals = describe.withInternals();
+    return switch (describe.subject()) {
+      case CLUSTER, FUNCTIONS, AGGREGATES -> Stream.empty();
+      case SCHEMA -> schema.metadata().keyspaces().stream().flatMap(each -> all(each, internals));
       case FULL_SCHEMA ->
-          statements(
-              Stream.concat(
-                  schema.metadata().keyspaces().stream().flatMap(Descriptions::all),
-                  schema.system().tables().stream().map(table -> entry(table.metadata()))));
-      case KEYSPACES -> names(keyspaceNames(schema));
-      case TABLES -> names(tables(schema));
+          keyspaceNames(schema).flatMap(name -> all(keyspace(name, schema), internals));
+      case KEYSPACES -> keyspaceNames(schema).map(name -> new Entry(name, "keyspace", name, ""));
+      case TABLES -> tables(schema);
       case TYPES ->
-          names(
-              schema.metadata().keyspaces().stream()
-                  .filter(keyspace -> isListed(keyspace.name(), schema))
-                  .flatMap(keyspace -> keyspace.types().values().stream())
-                  .map(Descriptions::entry));
-      case FUNCTIONS, AGGREGATES -> names(Stream.empty());
-      case KEYSPACE -> statements(all(keyspace(describe.name(), schema)));
-      case ONLY_KEYSPACE -> statements(Stream.of(entry(keyspace(describe.name(), schema))));
-      case TABLE -> statements(withIndexes(table(required(describe), schema)));
-      case TYPE -> statements(Stream.of(entry(type(required(describe), schema))));
-      case INDEX -> statements(Stream.of(index(required(describe), schema)));
+          schema.metadata().keyspaces().stream()
+              .filter(keyspace -> isListed(keyspace.name(), schema))
+              .flatMap(keyspace -> keyspace.types().values().stream())
+              .map(Descriptions::entry);
+      case KEYSPACE -> all(keyspace(describe, schema), internals);
+      case ONLY_KEYSPACE -> Stream.of(entry(keyspace(describe, schema)));
+      case TABLE -> withIndexes(table(required(describe), schema), internals);
+      case TYPE -> Stream.of(entry(type(required(describe), schema)));
+      case INDEX -> Stream.of(index(required(describe), schema));
       case MATERIALIZED_VIEW -> throw notFound("Materialized view", describe, schema);
       case FUNCTION -> throw notFound("User defined function", describe, schema);
       case AGGREGATE -> throw notFound("User defined aggregate", describe, schema);
-      case ANY -> any(required(describe), schema);
+      case ANY -> any(required(describe), internals, schema);
     };
   }
 
@@ -94,47 +106,59 @@ public final class Descriptions {
     return Objects.requireNonNull(describe.name());
   }
 
-  private static Response.Rows rows(ResultMetadata metadata, List<List<String>> values) {
+  /** Returns the page that a request asks for. */
+  private static Response.Rows page(
+      ResultMetadata columns, Stream<Entry> entries, Schema schema, ExecutionContext context) {
+    List<Entry> all = entries.toList();
+    DescriptionPage page =
+        DescriptionPage.of(all.size(), schema.metadata().schemaVersion(), context.parameters());
     ResultRows rows = new ResultRows();
-    for (List<String> row : values) {
-      List<byte @Nullable []> bytes = new ArrayList<>();
-      row.forEach(text -> bytes.add(text.getBytes(StandardCharsets.UTF_8)));
-      rows.add(bytes);
+    for (Entry entry : all.subList(page.start(), page.end())) {
+      rows.add(
+          texts(
+                  Identifiers.quoteIfNeeded(entry.keyspace()),
+                  entry.type(),
+                  Identifiers.quoteIfNeeded(entry.name()),
+                  entry.statement())
+              .subList(0, columns.columns().size()));
     }
-    return rows.toResponse(metadata, true, false, null);
+    return rows.toResponse(columns, true, false, page.next());
   }
 
-  private static Response.Rows names(Stream<Entry> entries) {
-    return rows(
-        NAMES,
-        entries
-            .map(entry ->
-                List.of(
-                    Identifiers.quoteIfNeeded(entry.keyspace()),
-                    entry.type(),
-                    Identifiers.quoteIfNeeded(entry.name())))
-            .toList());
+  private static List<byte @Nullable []> texts(String... texts) {
+    List<byte @Nullable []> values = new ArrayList<>();
+    Stream.of(texts).forEach(text -> values.add(JavaValues.encode(Scalar.TEXT, text)));
+    return values;
   }
 
-  private static Response.Rows statements(Stream<Entry> entries) {
-    return rows(
-        STATEMENTS,
-        entries
-            .map(entry ->
-                List.of(
-                    Identifiers.quoteIfNeeded(entry.keyspace()),
-                    entry.type(),
-                    Identifiers.quoteIfNeeded(entry.name()),
-                    entry.statement()))
-            .toList());
+  /** Describes the cluster. After USE, it has the replicas of each range by its last token. */
+  private static Response.Rows cluster(Schema schema) {
+    List<ColumnSpec> columns = new ArrayList<>(CLUSTER.columns());
+    List<byte @Nullable []> values =
+        texts(schema.system().clusterName(), "Murmur3Partitioner", "DynamicEndpointSnitch");
+    String keyspace = schema.currentKeyspace();
+    if (keyspace != null && schema.metadata().keyspace(keyspace) != null) {
+      Map<String, List<String>> owners = new TreeMap<>();
+      TokenRing ring = schema.metadata().ring();
+      for (int range = 0; range < ring.rangeCount(); range++) {
+        List<NodeInfo> replicas = schema.metadata().replicas(keyspace, ring.token(range));
+        owners.put(
+            Long.toString(ring.token(range)),
+            replicas.stream().map(node -> "/" + node.internode()).toList());
+      }
+      columns.add(OWNERSHIP);
+      values.add(JavaValues.encode(OWNERSHIP.type(), owners));
+    }
+    ResultRows rows = new ResultRows();
+    rows.add(values);
+    return rows.toResponse(new ResultMetadata(columns), true, false, null);
   }
 
-  private static Stream<Entry> keyspaceNames(Schema schema) {
+  private static Stream<String> keyspaceNames(Schema schema) {
     return Stream.concat(
             schema.metadata().keyspaces().stream().map(KeyspaceMetadata::name),
             schema.system().keyspaces().stream())
-        .sorted()
-        .map(name -> new Entry(name, "keyspace", name, ""));
+        .sorted();
   }
 
   private static Stream<Entry> tables(Schema schema) {
@@ -153,7 +177,7 @@ public final class Descriptions {
 
   /** Returns the keyspace of an object, which must exist. */
   private static String keyspaceOf(QualifiedName name, Schema schema) {
-    return keyspace(new QualifiedName(null, schema.keyspaceOf(name)), schema).name();
+    return keyspace(schema.keyspaceOf(name), schema).name();
   }
 
   private static RequestException notFound(String kind, Describe describe, Schema schema) {
@@ -162,11 +186,16 @@ public final class Descriptions {
         "%s '%s' not found in '%s'".formatted(kind, name.name(), keyspaceOf(name, schema)));
   }
 
-  private static KeyspaceMetadata keyspace(@Nullable QualifiedName name, Schema schema) {
+  private static KeyspaceMetadata keyspace(Describe describe, Schema schema) {
+    QualifiedName name = describe.name();
     String wanted = name != null ? name.name() : schema.currentKeyspace();
     if (wanted == null) {
       throw RequestException.invalid("No keyspace specified and no current keyspace");
     }
+    return keyspace(wanted, schema);
+  }
+
+  private static KeyspaceMetadata keyspace(String wanted, Schema schema) {
     if (schema.system().isSystem(wanted)) {
       SortedMap<String, TableMetadata> tables = new TreeMap<>();
       for (VirtualTable table : schema.system().tables()) {
@@ -213,36 +242,30 @@ public final class Descriptions {
     return type;
   }
 
-  /** Describes a keyspace with this name if there is one, otherwise a table, index or type. */
-  private static Response.Rows any(QualifiedName name, Schema schema) {
+  /** Describes a keyspace with this name if there is one, otherwise a table or an index. */
+  private static Stream<Entry> any(QualifiedName name, boolean internals, Schema schema) {
     if (name.keyspace() == null && schema.hasKeyspace(name.name())) {
-      return statements(all(keyspace(name, schema)));
+      return all(keyspace(name.name(), schema), internals);
     }
-    String keyspace = keyspaceOf(name, schema);
-    KeyspaceMetadata found = schema.metadata().keyspace(keyspace);
-    boolean isTable =
-        schema.system().table(keyspace, name.name()) != null
-            || (found != null && found.table(name.name()) != null);
-    if (isTable) {
-      return statements(withIndexes(table(name, schema)));
+    KeyspaceMetadata keyspace = keyspace(schema.keyspaceOf(name), schema);
+    TableMetadata table = keyspace.table(name.name());
+    if (table != null) {
+      return withIndexes(table, internals);
     }
     if (schema.tableOfIndex(name) != null) {
-      return statements(Stream.of(index(name, schema)));
-    }
-    if (found != null && found.type(name.name()) != null) {
-      return statements(Stream.of(entry(type(name, schema))));
+      return Stream.of(index(name, schema));
     }
     throw RequestException.invalid(
-        "'" + name.name() + "' not found in keyspace '" + keyspace + "'");
+        "'" + name.name() + "' not found in keyspace '" + keyspace.name() + "'");
   }
 
   // ---- statements
 
-  private static Stream<Entry> all(KeyspaceMetadata keyspace) {
+  private static Stream<Entry> all(KeyspaceMetadata keyspace, boolean internals) {
     return Stream.of(
             Stream.of(entry(keyspace)),
             sortedByDependency(keyspace).stream().map(Descriptions::entry),
-            keyspace.tables().values().stream().flatMap(Descriptions::withIndexes))
+            keyspace.tables().values().stream().flatMap(table -> withIndexes(table, internals)))
         .flatMap(entries -> entries);
   }
 
@@ -272,6 +295,11 @@ public final class Descriptions {
   }
 
   private static Entry entry(KeyspaceMetadata keyspace) {
+    if (SystemTables.isVirtual(keyspace.name())) {
+      String name = keyspace.name();
+      return new Entry(
+          name, "keyspace", name, virtual("Keyspace", name, "VIRTUAL KEYSPACE " + name + ";"));
+    }
     String statement =
         "CREATE KEYSPACE "
             + Identifiers.quoteIfNeeded(keyspace.name())
@@ -282,6 +310,13 @@ public final class Descriptions {
             + commitLogSync(keyspace.commitLogSync())
             + ";";
     return new Entry(keyspace.name(), "keyspace", keyspace.name(), statement);
+  }
+
+  /** Returns a comment in place of a statement, so that a script with it can be run. */
+  private static String virtual(String kind, String name, String structure) {
+    return ("/*\nWarning: %s %s is a virtual %s and cannot be recreated with CQL.\n"
+            + "Structure, for reference:\n%s\n*/")
+        .formatted(kind, name, kind.toLowerCase(Locale.ROOT), structure);
   }
 
   /** Our own option. It is included only if it was set, so that Cassandra accepts the statement. */
@@ -307,18 +342,46 @@ public final class Descriptions {
     return new Entry(type.keyspace(), "type", type.name(), out.append(");").toString());
   }
 
-  private static Entry entry(TableMetadata table) {
+  private static Entry entry(TableMetadata table, boolean internals) {
     List<ColumnMetadata> columns = new ArrayList<>(table.columns());
     // Among the static columns, and among the regular ones, those with one cell come first.
     columns.sort(
         Comparator.comparing(ColumnMetadata::kind)
             .thenComparing(each -> each.type().isMultiCell()));
-    return new Entry(table.keyspace(), "table", table.name(), createTable(table, columns));
+    String statement;
+    if (SystemTables.isVirtual(table.keyspace())) {
+      String structure = head(table, columns) + clusteringOrder(table) + "comment = '';";
+      statement = virtual("Table", table.toString(), "VIRTUAL " + structure);
+    } else {
+      statement = internals ? withInternals(table, columns) : createTable(table, columns);
+    }
+    return new Entry(table.keyspace(), "table", table.name(), statement);
   }
 
-  private static Stream<Entry> withIndexes(TableMetadata table) {
+  /** Returns statements that create a table with its dropped columns, and then drop them. */
+  private static String withInternals(TableMetadata table, List<ColumnMetadata> columns) {
+    List<ColumnMetadata> first = new ArrayList<>(columns);
+    first.removeIf(column -> !column.isPrimaryKey() && table.dropped(column.name()) != null);
+    StringBuilder changes = new StringBuilder();
+    for (TableMetadata.DroppedColumn dropped : table.dropped()) {
+      ColumnMetadata old = dropped.column();
+      ColumnMetadata now = table.column(old.name());
+      if (now == null
+          || !now.isPrimaryKey()) { // a key can be renamed to the name of a dropped column
+        first.add(
+            new ColumnMetadata(
+                old.name(), dropped.typeWithoutUserTypes(), old.kind(), -1, false, old.id()));
+        changes.append('\n').append(SchemaScript.drop(table, dropped));
+        changes.append(now == null ? "" : "\n" + SchemaScript.add(table, now));
+      }
+    }
+    return "CREATE " + head(table, first) + "ID = " + table.id() + AND + tail(table) + changes;
+  }
+
+  private static Stream<Entry> withIndexes(TableMetadata table, boolean internals) {
     return Stream.concat(
-        Stream.of(entry(table)), table.indexes().stream().map(index -> entry(table, index)));
+        Stream.of(entry(table, internals)),
+        table.indexes().stream().map(index -> entry(table, index)));
   }
 
   private static Entry index(QualifiedName name, Schema schema) {
@@ -326,7 +389,7 @@ public final class Descriptions {
     if (table == null) {
       throw RequestException.invalid(
           "Table for existing index '%s' not found in '%s'"
-              .formatted(name.name(), schema.keyspaceOf(name)));
+              .formatted(name.name(), keyspaceOf(name, schema)));
     }
     return entry(table, Objects.requireNonNull(table.index(name.name())));
   }
@@ -351,7 +414,12 @@ public final class Descriptions {
 
   /** Returns the statement that creates a table, with its columns in a given order. */
   static String createTable(TableMetadata table, List<ColumnMetadata> columns) {
-    StringBuilder out = new StringBuilder("CREATE TABLE ");
+    return "CREATE " + head(table, columns) + tail(table);
+  }
+
+  /** Returns the text from the word TABLE to the word WITH. */
+  private static String head(TableMetadata table, List<ColumnMetadata> columns) {
+    StringBuilder out = new StringBuilder("TABLE ");
     out.append(Identifiers.quoteIfNeeded(table.keyspace())).append('.');
     out.append(Identifiers.quoteIfNeeded(table.name())).append(" (\n");
     boolean simpleKey = table.partitionKey().size() == 1 && table.clustering().isEmpty();
@@ -373,17 +441,21 @@ public final class Descriptions {
     if (!simpleKey) {
       out.append("    PRIMARY KEY (").append(key(table)).append(")\n");
     }
-    out.append(") WITH ");
-    if (!table.clustering().isEmpty()) {
-      out.append(
-          table.clustering().stream()
-              .map(column ->
-                  Identifiers.quoteIfNeeded(column.name())
-                      + (column.descending() ? " DESC" : " ASC"))
-              .collect(Collectors.joining(", ", "CLUSTERING ORDER BY (", ")\n    AND ")));
-    }
-    options(table.options(), out);
-    return out.append(';').toString();
+    return out.append(") WITH ").toString();
+  }
+
+  /** Returns the text after the word WITH. */
+  private static String tail(TableMetadata table) {
+    return clusteringOrder(table) + options(table.options()) + ";";
+  }
+
+  private static String clusteringOrder(TableMetadata table) {
+    return table.clustering().isEmpty()
+        ? ""
+        : table.clustering().stream()
+            .map(column ->
+                Identifiers.quoteIfNeeded(column.name()) + (column.descending() ? " DESC" : " ASC"))
+            .collect(Collectors.joining(", ", "CLUSTERING ORDER BY (", ")" + AND));
   }
 
   private static String key(TableMetadata table) {
@@ -398,11 +470,11 @@ public final class Descriptions {
         .collect(Collectors.joining(", "));
   }
 
-  private static void options(TableOptions options, StringBuilder out) {
+  private static String options(TableOptions options) {
     List<String> lines =
         List.of(
             "additional_write_policy = " + quoted(options.additionalWritePolicy()),
-            "allow_auto_snapshot = true",
+            "allow_auto_snapshot = " + options.allowAutoSnapshot(),
             "bloom_filter_fp_chance = " + options.bloomFilterFpChance(),
             "caching = " + map(options.caching()),
             "cdc = " + options.cdc(),
@@ -414,13 +486,13 @@ public final class Descriptions {
             "default_time_to_live = " + options.defaultTimeToLiveSeconds(),
             "extensions = {}",
             "gc_grace_seconds = " + options.gcGraceSeconds(),
-            "incremental_backups = true",
+            "incremental_backups = " + options.incrementalBackups(),
             "max_index_interval = " + options.maxIndexInterval(),
             "memtable_flush_period_in_ms = " + options.memtableFlushPeriodMillis(),
             "min_index_interval = " + options.minIndexInterval(),
             "read_repair = " + quoted(options.readRepair()),
             "speculative_retry = " + quoted(options.speculativeRetry()));
-    out.append(String.join("\n    AND ", lines));
+    return String.join(AND, lines);
   }
 
   private static String quoted(String text) {

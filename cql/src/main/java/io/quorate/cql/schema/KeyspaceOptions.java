@@ -1,6 +1,7 @@
 package io.quorate.cql.schema;
 
 import io.quorate.coordinator.metadata.ClusterMetadata;
+import io.quorate.coordinator.metadata.KeyspaceMetadata;
 import io.quorate.coordinator.metadata.NodeInfo;
 import io.quorate.coordinator.metadata.Replication;
 import io.quorate.cql.request.RequestException;
@@ -82,11 +83,13 @@ record KeyspaceOptions(
     if (strategy == null) {
       throw RequestException.config("Missing replication strategy class");
     }
-    // An existing keyspace would lose replicas without notice if it got the default.
-    if (options.isEmpty() && metadata.keyspace(keyspace) == null) {
-      options.put("replication_factor", "1");
-    }
     String name = strategy.substring(strategy.lastIndexOf('.') + 1);
+    KeyspaceMetadata old = metadata.keyspace(keyspace);
+    if (old == null && options.isEmpty()) {
+      options.put("replication_factor", "1");
+    } else if (old != null && (options.isEmpty() || options.containsKey("replication_factor"))) {
+      keepFactors(old.replication(), name, options);
+    }
     return switch (name) {
       case "SimpleStrategy" -> simple(keyspace, options);
       case "NetworkTopologyStrategy" -> networkTopology(keyspace, options, metadata);
@@ -100,6 +103,17 @@ record KeyspaceOptions(
                   + strategy
                   + "'");
     };
+  }
+
+  /**
+   * Adds the factors that a keyspace has, unless it changes its strategy. As in Cassandra, {@code
+   * replication_factor} does not change a data centre that has replicas already.
+   */
+  private static void keepFactors(Replication old, String strategy, Map<String, String> options) {
+    Map<String, String> factors = new TreeMap<>(old.asMap());
+    if (String.valueOf(factors.remove("class")).endsWith("." + strategy)) {
+      factors.forEach(options::putIfAbsent);
+    }
   }
 
   private static Replication simple(String keyspace, Map<String, String> options) {

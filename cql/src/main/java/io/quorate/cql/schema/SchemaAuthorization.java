@@ -48,6 +48,8 @@ final class SchemaAuthorization {
           Permissions.require(access, DROP, beside(drop.type(), schema));
       case Statement.CreateIndex create ->
           Permissions.require(access, ALTER, table(create.table(), schema));
+      case Statement.DropUnsupported drop ->
+          Permissions.require(access, DROP, beside(drop.name(), schema));
       case Statement.DropIndex drop -> {
         TableMetadata table = schema.tableOfIndex(drop.index());
         if (table != null) {

@@ -187,6 +187,13 @@ public final class SchemaChanges {
       }
       case Statement.CreateIndex create -> createIndex(create, schema);
       case Statement.DropIndex drop -> dropIndex(drop, schema);
+      case Statement.DropUnsupported drop -> {
+        String name = keyspace(drop.name(), schema) + "." + drop.name().name() + drop.signature();
+        if (!drop.ifExists()) {
+          throw RequestException.invalid(drop.kind() + " '" + name + "' doesn't exist");
+        }
+        yield null;
+      }
       case Statement.CreateType create -> createType(create, schema);
       case Statement.AlterType alter -> alterType(alter, schema);
       case Statement.DropType drop -> {
@@ -236,6 +243,9 @@ public final class SchemaChanges {
   }
 
   private @Nullable Planned alterKeyspace(Statement.AlterKeyspace alter, Schema schema) {
+    if (SystemTables.REPLICATED_IN_CASSANDRA.contains(alter.name())) {
+      return null;
+    }
     notSystem(alter.name());
     KeyspaceMetadata old = schema.metadata().keyspace(alter.name());
     if (old == null) {
@@ -464,6 +474,12 @@ public final class SchemaChanges {
       throw RequestException.config(
           "These options of compaction or compression can be used when all nodes run this version;"
               + " upgrade the others first");
+    }
+    if (!(table.options().allowAutoSnapshot() && table.options().incrementalBackups())
+        && !schema.metadata().isKnownToAll(Feature.BACKUP_OPTIONS)) {
+      throw RequestException.config(
+          "allow_auto_snapshot and incremental_backups can be false when all nodes run this"
+              + " version; upgrade the others first");
     }
     if (table.isCounter() && table.options().defaultTimeToLiveSeconds() > 0) {
       throw RequestException.invalid("Cannot set default_time_to_live on a table with counters");

@@ -65,7 +65,7 @@ public final class SchemaScript {
       DroppedColumn before = dropped.get(id);
       if (before != null) {
         first.add(before.column());
-        changes.add(drop(table, before.column()) + time(before));
+        changes.add(drop(table, before));
         if (now != null) {
           changes.add(add(table, now));
         }
@@ -102,15 +102,15 @@ public final class SchemaScript {
         name.toString(), CqlType.Scalar.INT, ColumnMetadata.Kind.REGULAR, -1, false, id);
   }
 
-  private static String time(DroppedColumn column) {
-    return " USING TIMESTAMP " + column.droppedAtMicros() + ";";
+  static String drop(TableMetadata table, DroppedColumn column) {
+    return drop(table, column.column()) + " USING TIMESTAMP " + column.droppedAtMicros() + ";";
   }
 
   private static String drop(TableMetadata table, ColumnMetadata column) {
     return alter(table) + " DROP " + Identifiers.quoteIfNeeded(column.name());
   }
 
-  private static String add(TableMetadata table, ColumnMetadata column) {
+  static String add(TableMetadata table, ColumnMetadata column) {
     return alter(table)
         + " ADD "
         + Identifiers.quoteIfNeeded(column.name())

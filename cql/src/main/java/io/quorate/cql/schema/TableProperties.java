@@ -57,6 +57,8 @@ final class TableProperties {
     String readRepair = o.readRepair();
     String speculativeRetry = o.speculativeRetry();
     String additionalWritePolicy = o.additionalWritePolicy();
+    boolean allowAutoSnapshot = o.allowAutoSnapshot();
+    boolean incrementalBackups = o.incrementalBackups();
     switch (name) {
       case "comment" -> comment = text(name, value);
       case "bloom_filter_fp_chance" -> {
@@ -91,8 +93,9 @@ final class TableProperties {
       case "speculative_retry" -> speculativeRetry = RetryPolicies.normal(text(name, value));
       case "additional_write_policy" ->
           additionalWritePolicy = RetryPolicies.normal(text(name, value));
-      // Cassandra's tools write the next four properties into scripts. They have no effect.
-      case "allow_auto_snapshot", "incremental_backups" -> bool(name, value);
+      case "allow_auto_snapshot" -> allowAutoSnapshot = bool(name, value);
+      case "incremental_backups" -> incrementalBackups = bool(name, value);
+      // Cassandra's tools write the next two properties into scripts. They have no effect.
       case "extensions" -> map(name, value);
       case "id" -> {
         if (!text(name, value).matches("\\p{XDigit}{8}(-\\p{XDigit}{4}){4}\\p{XDigit}{8}")) {
@@ -119,7 +122,9 @@ final class TableProperties {
         memtable,
         readRepair,
         speculativeRetry,
-        additionalWritePolicy);
+        additionalWritePolicy,
+        allowAutoSnapshot,
+        incrementalBackups);
   }
 
   private static Map<String, String> caching(Map<String, String> options) {

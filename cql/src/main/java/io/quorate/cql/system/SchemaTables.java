@@ -1,6 +1,8 @@
 package io.quorate.cql.system;
 
 import io.quorate.coordinator.Coordinator;
+import io.quorate.coordinator.index.ColumnIndex;
+import io.quorate.coordinator.index.TextAnalyzer;
 import io.quorate.coordinator.metadata.ColumnMask;
 import io.quorate.coordinator.metadata.ColumnMetadata;
 import io.quorate.coordinator.metadata.ColumnMetadata.Kind;
@@ -28,7 +30,11 @@ import java.util.function.Supplier;
 /** The tables with information about the schema: system_schema and system_virtual_schema. */
 final class SchemaTables {
   private static final String SCHEMA = "system_schema";
-  static final String VIRTUAL = "system_virtual_schema";
+  private static final String VIRTUAL = "system_virtual_schema";
+  private static final String VIEWS = "system_views";
+
+  /** The keyspaces that drivers find in {@code system_virtual_schema}. */
+  static final List<String> VIRTUAL_KEYSPACES = List.of(VIEWS, VIRTUAL);
 
   private static final String OPTIONS =
       "additional_write_policy text, allow_auto_snapshot boolean, bloom_filter_fp_chance double,"
@@ -112,10 +118,16 @@ final class SchemaTables {
             "aggregate_name text CK, argument_types frozen<list<text>> CK, final_func text,"
                 + " initcond text, return_type text, state_func text, state_type text"),
         VirtualTable.of(
+            VIEWS,
+            "sai_column_indexes",
+            "keyspace_name text PK, index_name text CK, analyzer text, column_name text,"
+                + " is_building boolean, is_queryable boolean, is_string boolean, table_name text",
+            rows -> tables().forEach(table -> attachedIndexes(table, rows))),
+        VirtualTable.of(
             VIRTUAL,
             "keyspaces",
             "keyspace_name text PK",
-            rows -> rows.begin().set("keyspace_name", VIRTUAL)),
+            rows -> VIRTUAL_KEYSPACES.forEach(name -> rows.begin().set("keyspace_name", name))),
         VirtualTable.of(
             VIRTUAL,
             "tables",
@@ -128,7 +140,7 @@ final class SchemaTables {
             rows ->
                 virtualTables.get().stream()
                     .map(VirtualTable::metadata)
-                    .filter(table -> table.keyspace().equals(VIRTUAL))
+                    .filter(table -> VIRTUAL_KEYSPACES.contains(table.keyspace()))
                     .forEach(table -> columns(table, rows))));
   }
 
@@ -144,7 +156,7 @@ final class SchemaTables {
     }
     virtualTables.get().stream()
         .map(VirtualTable::metadata)
-        .filter(table -> !table.keyspace().equals(VIRTUAL))
+        .filter(table -> !VIRTUAL_KEYSPACES.contains(table.keyspace()))
         .forEach(tables::add);
     return tables;
   }
@@ -174,6 +186,7 @@ final class SchemaTables {
         .set("table_name", table.name())
         .set("flags", table.isCounter() ? Set.of("compound", "counter") : Set.of("compound"))
         .set("additional_write_policy", options.additionalWritePolicy())
+        .set("allow_auto_snapshot", options.allowAutoSnapshot() ? null : false)
         .set("bloom_filter_fp_chance", options.bloomFilterFpChance())
         .set("caching", options.caching())
         .set("cdc", options.cdc() ? true : null)
@@ -186,6 +199,7 @@ final class SchemaTables {
         .set("extensions", Map.of())
         .set("gc_grace_seconds", options.gcGraceSeconds())
         .set("id", table.id())
+        .set("incremental_backups", options.incrementalBackups() ? null : false)
         .set("max_index_interval", options.maxIndexInterval())
         .set("memtable", options.memtable().isEmpty() ? null : options.memtable())
         .set("memtable_flush_period_in_ms", options.memtableFlushPeriodMillis())
@@ -258,7 +272,7 @@ final class SchemaTables {
               "dropped_time",
               Instant.ofEpochMilli(Math.floorDiv(dropped.droppedAtMicros(), 1_000L)))
           .set("kind", dropped.column().kind().text())
-          .set("type", dropped.column().type().toString());
+          .set("type", dropped.typeWithoutUserTypes().toString());
     }
   }
 
@@ -279,6 +293,24 @@ final class SchemaTables {
     }
   }
 
+  private void attachedIndexes(TableMetadata table, VirtualTable.Rows rows) {
+    for (ColumnIndex index : ColumnIndex.of(table)) {
+      if (index.metadata().kind() == IndexMetadata.Kind.SAI) {
+        boolean keepsText = index.analyzer().equals(TextAnalyzer.NONE);
+        CqlType type = ColumnIndex.valueType(index.column().type(), index.metadata().target());
+        rows.begin()
+            .set("keyspace_name", table.keyspace())
+            .set("index_name", index.metadata().name())
+            .set("analyzer", keepsText ? "NoOpAnalyzer" : "NonTokenizingAnalyzer")
+            .set("column_name", index.column().name())
+            .set("is_building", !coordinator.isBuilt(table, index))
+            .set("is_queryable", true)
+            .set("is_string", ColumnIndex.isText(type))
+            .set("table_name", table.name());
+      }
+    }
+  }
+
   private void types(VirtualTable.Rows rows) {
     for (KeyspaceMetadata keyspace : coordinator.metadata().keyspaces()) {
       for (CqlType.UserType type : keyspace.types().values()) {
@@ -294,7 +326,7 @@ final class SchemaTables {
   private void virtualTables(VirtualTable.Rows rows) {
     virtualTables.get().stream()
         .map(VirtualTable::metadata)
-        .filter(table -> table.keyspace().equals(VIRTUAL))
+        .filter(table -> VIRTUAL_KEYSPACES.contains(table.keyspace()))
         .forEach(table ->
             rows.begin()
                 .set("keyspace_name", table.keyspace())

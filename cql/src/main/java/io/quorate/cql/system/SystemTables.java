@@ -6,6 +6,7 @@ import io.quorate.sstable.row.TokenRange;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +15,13 @@ import org.jspecify.annotations.Nullable;
 public final class SystemTables {
   /** The keyspace with the roles. It is the only system keyspace that needs a permission. */
   public static final String AUTH = "system_auth";
+
+  /**
+   * The keyspaces to which Cassandra's documentation says to give more replicas. Quorate needs no
+   * replicas for them, and ignores such a statement.
+   */
+  public static final Set<String> REPLICATED_IN_CASSANDRA =
+      Set.of(AUTH, "system_distributed", "system_traces");
 
   private final Map<String, Map<String, VirtualTable>> byKeyspace = new TreeMap<>();
   private final Collection<VirtualTable> all;
@@ -57,6 +65,11 @@ public final class SystemTables {
   /** Returns whether a keyspace is a system keyspace, which cannot be changed. */
   public boolean isSystem(String keyspace) {
     return byKeyspace.containsKey(keyspace);
+  }
+
+  /** Returns whether clients are told that the tables of a keyspace are not stored. */
+  public static boolean isVirtual(String keyspace) {
+    return SchemaTables.VIRTUAL_KEYSPACES.contains(keyspace);
   }
 
   /** The names of the system keyspaces, sorted. */

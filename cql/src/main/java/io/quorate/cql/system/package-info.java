@@ -1,7 +1,7 @@
 /**
- * The virtual tables {@code system}, {@code system_schema}, {@code system_virtual_schema} and
- * {@code system_traces}, with the columns that drivers and cqlsh expect from Cassandra 5.0. {@link
- * io.quorate.cql.system.SystemTables} contains all of them. A {@link
+ * The virtual tables {@code system}, {@code system_schema}, {@code system_views}, {@code
+ * system_virtual_schema} and {@code system_traces}, with the columns that drivers and cqlsh expect
+ * from Cassandra 5.0. {@link io.quorate.cql.system.SystemTables} contains all of them. A {@link
  * io.quorate.cql.system.VirtualTable} has metadata, and rows that are computed from the cluster
  * metadata for each query. The estimates of sizes come from the storage engine. Immutable, safe for
  * concurrent use.

@@ -316,9 +316,13 @@ public record Conditions(
             && first.type() instanceof ListType list
             && list.element().equals(condition.type());
     if (!isListed) {
-      condition
-          .values()
-          .forEach(each -> values.add(normal(condition.type(), bound(each, context))));
+      ValueSlot slot = new ValueSlot();
+      for (Expression each : condition.values()) {
+        each.evaluate(context, slot);
+        if (!slot.isUnset()) {
+          values.add(normal(condition.type(), slot.isNull() ? null : slot.copy()));
+        }
+      }
       return values;
     }
     byte[] listed = bound(Objects.requireNonNull(first), context);

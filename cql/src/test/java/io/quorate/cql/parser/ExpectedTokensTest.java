@@ -41,7 +41,7 @@ class ExpectedTokensTest {
   @Test
   void nothingIsExpectedAfterAnErrorOrInAStatementThatIsNotSupported() {
     assertThat(after("SELECT FROM FROM")).isEqualTo(ExpectedTokens.NONE);
-    assertThat(after("DROP TRIGGER a ON")).isEqualTo(ExpectedTokens.NONE);
+    assertThat(after("CREATE TRIGGER a ON")).isEqualTo(ExpectedTokens.NONE);
     assertThat(after("(".repeat(1_000))).isEqualTo(ExpectedTokens.NONE);
     assertThat(after("SELECT ".repeat(10_000))).isEqualTo(ExpectedTokens.NONE);
   }
