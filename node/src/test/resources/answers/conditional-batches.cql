@@ -81,12 +81,9 @@ SELECT * FROM t
 BEGIN BATCH UPDATE t SET s = 1 WHERE k = 1 IF s = null; INSERT INTO t (k, c, v) VALUES (1, 5, 50); APPLY BATCH
 -> [applied] boolean
 -> true
-// Quorate reads no other row for a condition on static columns. So the clustering column is null.
 BEGIN BATCH UPDATE t SET s = 2 WHERE k = 1 IF s = 5; INSERT INTO t (k, c, v) VALUES (1, 6, 60); APPLY BATCH
 -> [applied] boolean | k int | c int | s int
 -> false | 1 | 1 | 1
-=> [applied] boolean | k int | c int | s int
-=> false | 1 | null | 1
 BEGIN BATCH UPDATE t SET s = 2 WHERE k = 1 IF s = 1; UPDATE t SET v = 51 WHERE k = 1 AND c = 5 IF v = 0; APPLY BATCH
 -> [applied] boolean | k int | c int | s int | v int
 -> false | 1 | 5 | 1 | 50
@@ -148,3 +145,70 @@ SELECT * FROM t
 -> 1 | 5 | 1 | 52 | null
 -> 1 | 6 | 1 | 60 | null
 -> 1 | 7 | 1 | 2 | null
+
+// A condition on a static column is not one on the row that the statement writes.
+CREATE TABLE versioned (k int, c int, s int static, z int static, v int, PRIMARY KEY (k, c))
+INSERT INTO versioned (k, s) VALUES (1, 1)
+BEGIN BATCH INSERT INTO versioned (k, c) VALUES (1, 1) IF NOT EXISTS; UPDATE versioned SET v = 1 WHERE k = 1 AND c = 1 IF s = 1; APPLY BATCH
+-> [applied] boolean
+-> true
+BEGIN BATCH INSERT INTO versioned (k, c) VALUES (1, 1) IF NOT EXISTS; UPDATE versioned SET v = 1 WHERE k = 1 AND c = 1 IF s = 1; APPLY BATCH
+-> [applied] boolean | k int | c int | s int | z int | v int
+-> false | 1 | 1 | 1 | null | 1
+BEGIN BATCH INSERT INTO versioned (k, s) VALUES (1, 1) IF NOT EXISTS; UPDATE versioned SET v = 1 WHERE k = 1 AND c = 1 IF s = 1; APPLY BATCH
+-> INVALID Cannot mix IF conditions and IF NOT EXISTS for the same row
+BEGIN BATCH UPDATE versioned SET v = 2 WHERE k = 1 AND c = 1 IF s = 1; UPDATE versioned SET v = 2 WHERE k = 1 AND c = 2 IF v = 1; APPLY BATCH
+-> [applied] boolean | k int | c int | s int | v int
+-> false | 1 | null | 1 | null
+
+// Static values are shown if they have conditions, or if a statement with conditions writes some.
+UPDATE versioned SET v = 2, z = 1 WHERE k = 1 AND c = 5 IF v = 1
+-> [applied] boolean | v int
+-> false | null
+UPDATE versioned SET v = 2 WHERE k = 1 AND c = 5 IF v = 1 AND z = 1
+-> [applied] boolean
+-> false
+BEGIN BATCH INSERT INTO versioned (k, c) VALUES (1, 1) IF NOT EXISTS; UPDATE versioned SET z = 1 WHERE k = 1; APPLY BATCH
+-> [applied] boolean | k int | c int | s int | z int | v int
+-> false | 1 | 1 | null | null | 1
+
+// A batch with conditions can replace a partition or a range: its other changes are not deleted.
+CREATE TABLE replaced (k int, c int, d int, s int static, v int, l list<int>, PRIMARY KEY (k, c, d))
+INSERT INTO replaced (k, c, d, s, v) VALUES (1, 1, 1, 1, 1) IF NOT EXISTS
+-> [applied] boolean
+-> true
+BEGIN BATCH DELETE FROM replaced WHERE k = 1; UPDATE replaced SET s = 2 WHERE k = 1 IF s = 1; INSERT INTO replaced (k, c, d, l) VALUES (1, 2, 1, [1]); APPLY BATCH
+-> [applied] boolean
+-> true
+SELECT * FROM replaced
+-> k int | c int | d int | s int | l list<int> | v int
+-> 1 | 2 | 1 | 2 | [1] | null
+BEGIN BATCH INSERT INTO replaced (k, c, d, v) VALUES (1, 2, 2, 2) IF NOT EXISTS; DELETE FROM replaced WHERE k = 1 AND c = 2; APPLY BATCH
+-> [applied] boolean
+-> true
+SELECT * FROM replaced
+-> k int | c int | d int | s int | l list<int> | v int
+-> 1 | 2 | 2 | 2 | null | 2
+BEGIN BATCH DELETE FROM replaced WHERE k = 1 AND c = 2 AND d >= 2; UPDATE replaced SET l = l + [2] WHERE k = 1 AND c = 2 AND d = 2 IF v = 2; APPLY BATCH
+-> [applied] boolean
+-> true
+SELECT * FROM replaced
+-> k int | c int | d int | s int | l list<int> | v int
+-> 1 | 2 | 2 | 2 | [2] | null
+// The deletion of a single row still wins.
+BEGIN BATCH DELETE FROM replaced WHERE k = 1 AND c = 2 AND d = 2 IF EXISTS; INSERT INTO replaced (k, c, d, v) VALUES (1, 2, 2, 3); APPLY BATCH
+-> [applied] boolean
+-> true
+SELECT * FROM replaced
+-> k int | c int | d int | s int | l list<int> | v int
+-> 1 | null | null | 2 | null | null
+CREATE TABLE replaced_row (k int PRIMARY KEY, v int, w int)
+INSERT INTO replaced_row (k, v) VALUES (1, 1) IF NOT EXISTS
+-> [applied] boolean
+-> true
+BEGIN BATCH DELETE FROM replaced_row WHERE k = 1 IF v = 1; INSERT INTO replaced_row (k, w) VALUES (1, 2); APPLY BATCH
+-> [applied] boolean
+-> true
+SELECT * FROM replaced_row
+-> k int | v int | w int
+-> 1 | null | 2

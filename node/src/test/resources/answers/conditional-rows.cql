@@ -76,12 +76,9 @@ INSERT INTO t (k, s) VALUES (3, 9) IF NOT EXISTS
 INSERT INTO t (k, c) VALUES (3, 1) IF NOT EXISTS
 -> [applied] boolean
 -> true
-// Quorate reads no other row for a condition on static columns. So the clustering column is null.
 INSERT INTO t (k, s) VALUES (3, 9) IF NOT EXISTS
 -> [applied] boolean | k int | c int | s int | s2 int | v int | w int
 -> false | 3 | 1 | 9 | null | null | null
-=> [applied] boolean | k int | c int | s int | s2 int | v int | w int
-=> false | 3 | null | 9 | null | null | null
 INSERT INTO t (k, c) VALUES (4, 1)
 INSERT INTO t (k, s) VALUES (4, 9) IF NOT EXISTS
 -> [applied] boolean
@@ -143,12 +140,9 @@ DELETE s FROM t WHERE k = 1 AND c = 2 IF v = 20
 -> true
 DELETE s FROM t WHERE k = 1 AND c = 2 IF s = null
 -> INVALID Invalid restrictions on clustering columns since the DELETE statement modifies only static columns
-// Quorate reads no other row for a condition on static columns. So the clustering column is null.
 DELETE s FROM t WHERE k = 1 IF EXISTS
 -> [applied] boolean | k int | c int | s int | s2 int | v int | w int
 -> false | 1 | 2 | null | null | null | null
-=> [applied] boolean
-=> false
 DELETE s2 FROM t WHERE k = 3 IF EXISTS
 -> [applied] boolean
 -> true
@@ -247,3 +241,40 @@ INSERT INTO "Mixed" ("K", "Value") VALUES (1, 1) IF NOT EXISTS
 UPDATE "Mixed" SET "Value" = 2 WHERE "K" = 1 IF "Value" = 3
 -> [applied] boolean | Value int
 -> false | 1
+
+// If conditions on static columns fail, the answer shows the first row of the partition.
+CREATE TABLE first (k int, c int, s int static, v int, PRIMARY KEY (k, c))
+INSERT INTO first (k, c, v) VALUES (1, 0, 0)
+INSERT INTO first (k, c, v) VALUES (1, 1, 1)
+INSERT INTO first (k, c, v) VALUES (1, 2, 2)
+DELETE FROM first WHERE k = 1 AND c = 0
+UPDATE first SET s = 2 WHERE k = 1 IF s = 5
+-> [applied] boolean | s int
+-> false | null
+UPDATE first SET s = 2 WHERE k = 2 IF s = 5
+-> [applied] boolean
+-> false
+UPDATE first SET s = 2 WHERE k = 1 IF EXISTS
+-> [applied] boolean | k int | c int | s int | v int
+-> false | 1 | 1 | null | null
+UPDATE first SET v = 2 WHERE k = 1 AND c = 7 IF s = 5
+-> [applied] boolean | s int
+-> false | null
+DELETE FROM first WHERE k = 1 AND c = 7 IF s = 1
+-> [applied] boolean | s int
+-> false | null
+INSERT INTO first (k, s) VALUES (1, 1) IF NOT EXISTS
+-> [applied] boolean
+-> true
+INSERT INTO first (k, s) VALUES (1, 2) IF NOT EXISTS
+-> [applied] boolean | k int | c int | s int | v int
+-> false | 1 | 1 | 1 | null
+BEGIN BATCH UPDATE first SET v = 9 WHERE k = 1 AND c = 2 IF s = 5; APPLY BATCH
+-> [applied] boolean | k int | c int | s int
+-> false | 1 | 1 | 1
+BEGIN BATCH UPDATE first SET s = 9 WHERE k = 1 IF s = 5; UPDATE first SET v = 9 WHERE k = 1 AND c = 2 IF v = 2; APPLY BATCH
+-> [applied] boolean | k int | c int | s int | v int
+-> false | 1 | 2 | 1 | 2
+BEGIN BATCH INSERT INTO first (k, s) VALUES (1, 2) IF NOT EXISTS; INSERT INTO first (k, c, v) VALUES (1, 2, 9); APPLY BATCH
+-> [applied] boolean | k int | c int | s int | v int
+-> false | 1 | 1 | 1 | 1

@@ -347,3 +347,9 @@ CREATE CUSTOM INDEX ON o (x) USING 'org.apache.cassandra.index.sasi.SASIIndex' W
 CREATE CUSTOM INDEX ON o (z) USING 'org.apache.cassandra.index.sasi.SASIIndex' WITH OPTIONS = {'analyzer_class': 'org.apache.cassandra.index.sasi.analyzer.StandardAnalyzer', 'tokenization_enable_stemming': 'true'}
 -> SERVER_ERROR java.lang.RuntimeException: java.lang.reflect.InvocationTargetException
 => INVALID The option tokenization_enable_stemming is not supported yet
+
+// A field of a user type cannot be indexed alone.
+CREATE TYPE pair (a int, b int)
+CREATE TABLE pairs (k int PRIMARY KEY, f frozen<pair>)
+CREATE INDEX ON pairs (f.a) USING 'sai'
+-> SYNTAX_ERROR

@@ -3,15 +3,8 @@ package io.quorate.cql;
 import io.quorate.coordinator.Coordinator.TableMutation;
 import io.quorate.coordinator.RequestFailure;
 import io.quorate.coordinator.SerialStatement;
-import io.quorate.coordinator.metadata.ColumnMetadata;
 import io.quorate.coordinator.metadata.Feature;
 import io.quorate.coordinator.metadata.TableMetadata;
-import io.quorate.cql.expression.ColumnSlots;
-import io.quorate.cql.expression.ColumnValue;
-import io.quorate.cql.expression.Masks;
-import io.quorate.cql.expression.ResultRows;
-import io.quorate.cql.expression.RowBuffer;
-import io.quorate.cql.expression.RowSource;
 import io.quorate.cql.parser.Statement.Conditions.Kind;
 import io.quorate.cql.request.ChangeSize;
 import io.quorate.cql.request.ElementIds;
@@ -19,10 +12,10 @@ import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.where.ClusteringSlices;
 import io.quorate.cql.write.BatchMerge;
+import io.quorate.cql.write.Conditions;
 import io.quorate.cql.write.ModificationPlan;
 import io.quorate.cql.write.StoredLists;
 import io.quorate.protocol.BoundValues;
-import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.Envelope;
 import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.Opcode;
@@ -30,10 +23,7 @@ import io.quorate.protocol.ProtocolVersion;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Request;
 import io.quorate.protocol.RequestCodec;
-import io.quorate.protocol.Response;
-import io.quorate.protocol.ResultMetadata;
 import io.quorate.protocol.types.ByteSink;
-import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.InvalidValueException;
 import io.quorate.protocol.types.RowKey;
 import io.quorate.sstable.row.FragmentMerger;
@@ -44,11 +34,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A conditional statement, or a batch with conditions, with its values. The node that proposes the
@@ -114,22 +103,28 @@ final class ConditionalStatement implements SerialStatement {
     checkKinds();
   }
 
-  /** Refuses different kinds of conditions on one row. */
+  /** Refuses different kinds of conditions on one row. The static columns count as a row. */
   private void checkKinds() {
     Map<byte[], Kind> kinds = new TreeMap<>(Arrays::compareUnsigned);
     for (Part part : parts) {
-      Kind kind = part.plan().conditions().kind();
-      if (kind != Kind.NONE) {
-        byte[] row = part.plan().conditionalRow(part.rows());
-        Kind other = kinds.putIfAbsent(row == null ? RowKey.staticRow() : row, kind);
-        if (other != null && other != kind) {
-          throw RequestException.invalid(
-              kind != Kind.COLUMNS && other != Kind.COLUMNS
-                  ? "Cannot mix IF EXISTS and IF NOT EXISTS conditions for the same row"
-                  : "Cannot mix IF conditions and IF %sEXISTS for the same row"
-                      .formatted(kind == Kind.EXISTS ? "" : "NOT "));
-        }
+      Conditions conditions = part.plan().conditions();
+      byte[] row = part.plan().conditionalRow(part.rows());
+      if (conditions.areOnRow() && row != null) {
+        checkKind(conditions.kind(), kinds.putIfAbsent(row, conditions.kind()));
       }
+      if (conditions.areOnStaticRow()) {
+        checkKind(conditions.kind(), kinds.putIfAbsent(RowKey.staticRow(), conditions.kind()));
+      }
+    }
+  }
+
+  private static void checkKind(Kind kind, @Nullable Kind earlier) {
+    if (earlier != null && earlier != kind) {
+      throw RequestException.invalid(
+          kind != Kind.COLUMNS && earlier != Kind.COLUMNS
+              ? "Cannot mix IF EXISTS and IF NOT EXISTS conditions for the same row"
+              : "Cannot mix IF conditions and IF %sEXISTS for the same row"
+                  .formatted(kind == Kind.EXISTS ? "" : "NOT "));
     }
   }
 
@@ -256,14 +251,14 @@ final class ConditionalStatement implements SerialStatement {
 
   @Override
   public ReadLimits rows(long nowSeconds) {
-    return rowsOf(parts, true, nowSeconds);
+    return rowsOf(parts, nowSeconds);
   }
 
-  private static ReadLimits rowsOf(List<Part> parts, boolean includeStatic, long nowSeconds) {
+  private static ReadLimits rowsOf(List<Part> parts, long nowSeconds) {
     List<Slice> slices = new ArrayList<>();
     parts.forEach(part -> slices.addAll(part.rows()));
     return new ReadLimits(
-        ClusteringSlices.normalized(slices), includeStatic, false, Integer.MAX_VALUE, nowSeconds);
+        ClusteringSlices.normalized(slices), true, false, Integer.MAX_VALUE, nowSeconds);
   }
 
   @Override
@@ -306,8 +301,11 @@ final class ConditionalStatement implements SerialStatement {
     List<TableMutation> changes = new ArrayList<>();
     FragmentWriter writer = new FragmentWriter();
     for (Part part : parts) {
-      ExecutionContext at =
-          context.withValues(part.values()).at(timestampMicros, nowSeconds, ids, size);
+      // As in Cassandra, the deletion of a partition or range spares the other changes of the
+      // batch. It still covers all stored rows, whose timestamps are less than that of the batch.
+      boolean isEarlier = parts.size() > 1 && part.plan().deletesRange();
+      long micros = isEarlier ? timestampMicros - 1 : timestampMicros;
+      ExecutionContext at = context.withValues(part.values()).at(micros, nowSeconds, ids, size);
       byte[] change = part.plan().change(key, stored, at, writer);
       if (change.length > 0) {
         changes.add(new TableMutation(table, change));
@@ -316,81 +314,23 @@ final class ConditionalStatement implements SerialStatement {
     return changes.isEmpty() ? new byte[0] : BatchMerge.byPartition(changes).get(0).mutation();
   }
 
-  // ---- the answer to the client
-
   /**
-   * Returns the result: whether the statement was applied, and if not, the rows that were found.
+   * Returns the result for the client.
    *
-   * @param isBatch whether the client sent a batch, whose result also has the keys of the rows
+   * @param isBatch whether the client sent a batch
    */
-  Response result(Outcome outcome, boolean isBatch) {
-    List<ColumnSpec> specs = new ArrayList<>();
-    specs.add(new ColumnSpec(table.keyspace(), table.name(), "[applied]", Scalar.BOOLEAN));
-    byte[] applied = {(byte) (outcome.applied() ? 1 : 0)};
-    ResultRows rows = new ResultRows();
-    if (!outcome.applied()) {
-      List<ColumnMetadata> shown = shown(isBatch);
-      RowBuffer buffer = new RowBuffer(shown.size(), context);
-      RowSource source = new RowSource(ColumnSlots.of(table, shown), buffer);
-      source.begin(context.coordinator().token(key), key, conditionalRows(outcome, shown), false);
-      List<ColumnValue> columns = new ArrayList<>();
-      columns.add(new ColumnValue.Fixed(Scalar.BOOLEAN, applied));
-      for (int slot = 0; slot < shown.size(); slot++) {
-        ColumnMetadata column = shown.get(slot);
-        columns.add(Masks.visible(table, column, new ColumnValue.Plain(column.type(), slot)));
-      }
-      while (source.next()) {
-        rows.add(columns, buffer);
-      }
-      if (rows.count() == 0 && source.hasStatic()) {
-        rows.add(columns, buffer);
-      }
-      if (rows.count() > 0) {
-        shown.forEach(column ->
-            specs.add(
-                new ColumnSpec(table.keyspace(), table.name(), column.name(), column.type())));
-      }
-    }
-    if (rows.count() == 0) {
-      rows.add(List.of(applied));
-    }
-    return rows.toResponse(new ResultMetadata(specs), true, false, null);
-  }
-
-  /**
-   * Returns the rows with conditions. A batch may have read others, which it only writes. As in
-   * Cassandra, a failed {@code IF EXISTS} shows static columns only if the statement writes some.
-   */
-  private byte[] conditionalRows(Outcome outcome, List<ColumnMetadata> shown) {
-    List<Part> conditional = parts.stream().filter(part -> part.plan().isConditional()).toList();
-    boolean showsStatic =
-        conditional.stream().allMatch(part -> part.plan().conditions().kind() == Kind.COLUMNS)
-            ? shown.stream().anyMatch(column -> column.kind() == ColumnMetadata.Kind.STATIC)
-            : parts.stream().anyMatch(part -> !part.plan().staticOperations().isEmpty());
-    // The proposer has removed expired values already.
-    return new FragmentMerger()
-        .begin()
-        .add(outcome.rows().fragment())
-        .merge(rowsOf(conditional, showsStatic, 0))
-        .fragment();
-  }
-
-  /** Returns the columns with conditions, or all columns if a row has to exist or must not. */
-  private List<ColumnMetadata> shown(boolean isBatch) {
-    Set<ColumnMetadata> shown = new LinkedHashSet<>();
-    for (Part part : parts) {
-      if (part.plan().isConditional()) {
-        List<ColumnMetadata> columns = part.plan().conditions().shown();
-        if (columns.isEmpty()) {
-          return table.columns();
-        }
-        if (isBatch) {
-          shown.addAll(table.partitionKey());
-          shown.addAll(table.clustering());
-        }
-        shown.addAll(columns);
-      }
-    }
-    return List.copyOf(shown);
+  ConditionalResult result(Outcome outcome, boolean isBatch) {
+    List<Part> onRows = parts.stream().filter(part -> part.plan().conditions().areOnRow()).toList();
+    // A batch may have read other rows, which it only writes.
+    ReadLimits rows = rowsOf(onRows, 0); // the proposer has removed expired values
+    List<ModificationPlan> plans = parts.stream().map(Part::plan).toList();
+    return new ConditionalResult(
+        plans,
+        isBatch,
+        key,
+        context,
+        outcome.applied()
+            ? null
+            : new FragmentMerger().begin().add(outcome.rows().fragment()).merge(rows).fragment());
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.cql;
 
+import io.quorate.coordinator.PartitionRead;
 import io.quorate.coordinator.RequestFailure;
 import io.quorate.coordinator.SerialStatement;
 import io.quorate.cql.functions.TimeUuids;
@@ -11,9 +12,11 @@ import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;
+import io.quorate.sstable.row.ReadResult;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Executes the conditional updates of clients. Immutable. */
 final class ConditionalUpdates {
@@ -71,7 +74,10 @@ final class ConditionalUpdates {
             new Answer<>() {
               @Override
               public void succeeded(SerialStatement.Outcome outcome) {
-                Errors.answering(answer, () -> answer.accept(statement.result(outcome, isBatch)));
+                Errors.answering(
+                    answer,
+                    () ->
+                        answer(statement.result(outcome, isBatch), context, deadlineNanos, answer));
               }
 
               @Override
@@ -79,6 +85,30 @@ final class ConditionalUpdates {
                 answer.accept(failure.response());
               }
             });
+  }
+
+  /** Answers with a result, after reading the first row of the partition if it is shown. */
+  private static void answer(
+      ConditionalResult result,
+      ExecutionContext context,
+      long deadlineNanos,
+      Consumer<Response> answer) {
+    PartitionRead firstRow = result.firstRow();
+    if (firstRow == null) {
+      answer.accept(result.response(null));
+      return;
+    }
+    Consumer<@Nullable ReadResult> finish =
+        row -> Errors.answering(answer, () -> answer.accept(result.response(row)));
+    boolean isLocal = context.parameters().serialConsistency() == ConsistencyLevel.LOCAL_SERIAL;
+    context
+        .coordinator()
+        .read(
+            firstRow,
+            isLocal ? ConsistencyLevel.LOCAL_QUORUM : ConsistencyLevel.QUORUM,
+            deadlineNanos,
+            // The outcome is known without the row. An error would hide it from the client.
+            Answer.of(finish::accept, failure -> finish.accept(null)));
   }
 
   /** Refuses the id of a request whose outcome the replicas may have forgotten already. */

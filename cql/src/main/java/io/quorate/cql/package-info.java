@@ -9,7 +9,8 @@
  *       BatchText} describe statements for traces and logs.
  *   <li>{@code Authorization}: the permissions that a plan needs.
  *   <li>{@code ConditionalUpdates}: starts statements with {@code IF}. A {@code
- *       ConditionalStatement} is sent to the proposer, which evaluates it.
+ *       ConditionalStatement} is sent to the proposer, which evaluates it. {@code
+ *       ConditionalResult} is the answer.
  * </ul>
  *
  * <p>The packages, from the lowest to the highest. Each may use only those before it:

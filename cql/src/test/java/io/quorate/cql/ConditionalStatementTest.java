@@ -48,6 +48,23 @@ class ConditionalStatementTest {
   }
 
   @Test
+  void aLockInAStaticColumnIsRefusedWithoutAnotherRead() {
+    cql.run("INSERT INTO t (k, c, s) VALUES (1, 1, 5)");
+    assertThat(answer("UPDATE t SET s = 6 WHERE k = 1 IF s = null"))
+        .isEqualTo("[applied] s: false 5");
+    assertThat(cql.coordinator.reads).isZero();
+  }
+
+  @Test
+  void theOutcomeIsReturnedWhenTheFirstRowCannotBeRead() {
+    cql.run("INSERT INTO t (k, c, s) VALUES (1, 1, 5)");
+    String insert = "INSERT INTO t (k, s) VALUES (1, 6) IF NOT EXISTS";
+    assertThat(answer(insert)).startsWith("[applied] k c s a l m v: false 1 1 5");
+    cql.coordinator.failsReads = true;
+    assertThat(answer(insert)).startsWith("[applied] k c s a l m v: false 1 null 5");
+  }
+
+  @Test
   void aRowIsInsertedOnce() {
     assertThat(answer("INSERT INTO t (k, c, v) VALUES (1, 1, 10) IF NOT EXISTS"))
         .isEqualTo("[applied]: true");

@@ -60,6 +60,10 @@ final class FakeCoordinator implements Coordinator {
 
   ClusterMetadata metadata = withConditionalUpdates();
   @Nullable RequestFailure failNext;
+
+  /** Makes all reads of single partitions time out. */
+  boolean failsReads;
+
   boolean lastBatchLogged;
 
   /** Nodes that are down. */
@@ -284,7 +288,9 @@ final class FakeCoordinator implements Coordinator {
       ConsistencyLevel level,
       long deadlineNanos,
       Answer<ReadResult, RequestFailure> answer) {
-    if (!fails(answer)) {
+    if (failsReads) {
+      answer.failed(RequestFailure.readTimeout(level, 0, 1, false));
+    } else if (!fails(answer)) {
       reads++;
       onRead.run();
       answer.succeeded(

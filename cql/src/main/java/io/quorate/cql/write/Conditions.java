@@ -74,6 +74,23 @@ public record Conditions(
     return columns.stream().map(Condition::column).distinct().toList();
   }
 
+  /** Returns whether a condition is about a row, and not about the static columns. */
+  public boolean areOnRow() {
+    return switch (kind) {
+      case NONE -> false;
+      case EXISTS, NOT_EXISTS -> !isOfStaticRow;
+      case COLUMNS ->
+          columns.stream().anyMatch(each -> each.column().kind() != ColumnMetadata.Kind.STATIC);
+    };
+  }
+
+  /** Returns whether a condition is about the static columns. */
+  public boolean areOnStaticRow() {
+    return kind == Kind.COLUMNS
+        ? columns.stream().anyMatch(each -> each.column().kind() == ColumnMetadata.Kind.STATIC)
+        : kind != Kind.NONE && isOfStaticRow;
+  }
+
   // ---- planning
 
   static Conditions of(

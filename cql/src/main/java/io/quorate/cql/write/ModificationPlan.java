@@ -93,6 +93,12 @@ public record ModificationPlan(
     return !conditions.isEmpty();
   }
 
+  /** Returns whether the statement deletes a partition, or rows without naming their whole keys. */
+  public boolean deletesRange() {
+    return target == Target.DELETED_PARTITION
+        || (target == Target.DELETED_ROWS && !restrictions.fixes(table.clustering().getLast()));
+  }
+
   /** Returns the key of the only partition that the statement writes. */
   public byte[] singleKey(ExecutionContext context) {
     List<byte[]> keys = restrictions.keys(table.partitionKey().size(), context);

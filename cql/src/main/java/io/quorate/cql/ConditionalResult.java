@@ -1,0 +1,174 @@
+package io.quorate.cql;
+
+import io.quorate.coordinator.PartitionRead;
+import io.quorate.coordinator.metadata.ColumnMetadata;
+import io.quorate.coordinator.metadata.TableMetadata;
+import io.quorate.cql.expression.ColumnSlots;
+import io.quorate.cql.expression.ColumnValue;
+import io.quorate.cql.expression.Masks;
+import io.quorate.cql.expression.ResultRows;
+import io.quorate.cql.expression.RowBuffer;
+import io.quorate.cql.expression.RowSource;
+import io.quorate.cql.request.ExecutionContext;
+import io.quorate.cql.write.ModificationPlan;
+import io.quorate.protocol.ColumnSpec;
+import io.quorate.protocol.Response;
+import io.quorate.protocol.ResultMetadata;
+import io.quorate.protocol.types.CqlType.Scalar;
+import io.quorate.sstable.row.ReadLimits;
+import io.quorate.sstable.row.ReadResult;
+import io.quorate.sstable.row.Slice;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The result of a conditional statement: whether it was applied, and if not, the rows that were
+ * found. It shows the values that Cassandra would have read for the statement, and no others. Used
+ * for one answer.
+ */
+final class ConditionalResult {
+  private final List<ModificationPlan> plans;
+  private final TableMetadata table;
+  private final byte[] key;
+  private final ExecutionContext context;
+
+  /** The static row and the rows with conditions; null if the statement was applied. */
+  private final byte @Nullable [] found;
+
+  /** The columns after {@code [applied]}. */
+  private final List<ColumnMetadata> shown;
+
+  /**
+   * Creates the result of a decision.
+   *
+   * @param isBatch whether the client sent a batch, whose result also has the keys of the rows
+   */
+  ConditionalResult(
+      List<ModificationPlan> plans,
+      boolean isBatch,
+      byte[] key,
+      ExecutionContext context,
+      byte @Nullable [] found) {
+    this.plans = plans;
+    this.table = plans.getFirst().table();
+    this.key = key;
+    this.context = context;
+    this.found = found;
+    this.shown = found == null ? List.of() : shown(isBatch);
+  }
+
+  /** Returns the columns with conditions, or all columns if a row has to exist or must not. */
+  private List<ColumnMetadata> shown(boolean isBatch) {
+    Set<ColumnMetadata> columns = new LinkedHashSet<>();
+    if (isBatch) {
+      columns.addAll(table.partitionKey());
+      columns.addAll(table.clustering());
+    }
+    for (ModificationPlan plan : plans) {
+      if (plan.isConditional() && plan.conditions().shown().isEmpty()) {
+        return table.columns();
+      }
+      columns.addAll(plan.conditions().shown());
+    }
+    return List.copyOf(columns);
+  }
+
+  /**
+   * Returns whether Cassandra reads a column: it has a condition, or columns of its kind change.
+   */
+  private boolean isRead(ColumnMetadata column) {
+    Predicate<ModificationPlan> changesKind =
+        isStatic(column)
+            ? plan -> plan.isConditional() && !plan.staticOperations().isEmpty()
+            : plan -> table.clustering().isEmpty() || !plan.restrictions().clustering().isEmpty();
+    return column.isPrimaryKey()
+        || plans.stream()
+            .anyMatch(changesKind.or(plan -> plan.conditions().shown().contains(column)));
+  }
+
+  private static boolean isStatic(ColumnMetadata column) {
+    return column.kind() == ColumnMetadata.Kind.STATIC;
+  }
+
+  /** Returns whether a static column that is read has a value. */
+  private boolean hasStaticValue(byte[] fragment) {
+    List<ColumnMetadata> columns =
+        table.columns().stream().filter(each -> isStatic(each) && isRead(each)).toList();
+    RowBuffer buffer = new RowBuffer(columns.size(), context);
+    return source(fragment, columns, buffer).hasStatic()
+        && IntStream.range(0, columns.size()).anyMatch(slot -> buffer.copy(slot) != null);
+  }
+
+  private RowSource source(byte[] fragment, List<ColumnMetadata> columns, RowBuffer buffer) {
+    RowSource source = new RowSource(ColumnSlots.of(table, columns), buffer);
+    source.begin(context.coordinator().token(key), key, fragment, false);
+    return source;
+  }
+
+  /**
+   * Returns the read of the first row of the partition; null if the result does not depend on it.
+   * Cassandra shows this row if conditions on static columns alone have failed. The row is not part
+   * of the decision, so a lock in a static column does not pay for it.
+   */
+  @Nullable PartitionRead firstRow() {
+    if (found == null
+        || plans.stream().anyMatch(plan -> plan.conditions().areOnRow())
+        || (shown.stream().allMatch(ConditionalResult::isStatic) && hasStaticValue(found))) {
+      return null;
+    }
+    ReadLimits limits = new ReadLimits(List.of(Slice.ALL), false, false, 1, context.nowSeconds());
+    return new PartitionRead(table, context.coordinator().token(key), key, limits);
+  }
+
+  /**
+   * Returns the answer.
+   *
+   * @param firstRow the result of {@link #firstRow}; null if it was not read
+   */
+  Response response(@Nullable ReadResult firstRow) {
+    List<ColumnSpec> specs = new ArrayList<>();
+    specs.add(new ColumnSpec(table.keyspace(), table.name(), "[applied]", Scalar.BOOLEAN));
+    ResultRows rows = found == null ? new ResultRows() : rows(found, firstRow);
+    if (rows.count() == 0) {
+      rows.add(List.of(new byte[] {(byte) (found == null ? 1 : 0)}));
+    } else {
+      shown.forEach(column ->
+          specs.add(new ColumnSpec(table.keyspace(), table.name(), column.name(), column.type())));
+    }
+    return rows.toResponse(new ResultMetadata(specs), true, false, null);
+  }
+
+  private ResultRows rows(byte[] fragment, @Nullable ReadResult firstRow) {
+    List<ColumnValue> columns = new ArrayList<>();
+    columns.add(new ColumnValue.Fixed(Scalar.BOOLEAN, new byte[] {0}));
+    for (int slot = 0; slot < shown.size(); slot++) {
+      ColumnMetadata column = shown.get(slot);
+      columns.add(
+          isRead(column)
+              ? Masks.visible(table, column, new ColumnValue.Plain(column.type(), slot))
+              : new ColumnValue.Fixed(column.type(), null));
+    }
+    ResultRows rows = new ResultRows();
+    RowBuffer buffer = new RowBuffer(shown.size(), context);
+    RowSource source = source(fragment, shown, buffer);
+    while (source.next()) {
+      rows.add(columns, buffer);
+    }
+    RowBuffer first = new RowBuffer(shown.size(), context);
+    if (firstRow != null && source(firstRow.fragment(), shown, first).next()) {
+      IntStream.range(0, shown.size())
+          .filter(slot -> isStatic(shown.get(slot)))
+          .forEach(slot -> first.set(slot, buffer.copy(slot)));
+      rows.add(columns, first);
+    }
+    if (rows.count() == 0 && hasStaticValue(fragment)) {
+      rows.add(columns, buffer);
+    }
+    return rows;
+  }
+}
