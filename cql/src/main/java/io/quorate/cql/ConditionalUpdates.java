@@ -108,7 +108,7 @@ final class ConditionalUpdates {
             isLocal ? ConsistencyLevel.LOCAL_QUORUM : ConsistencyLevel.QUORUM,
             deadlineNanos,
             // The outcome is known without the row. An error would hide it from the client.
-            Answer.of(finish::accept, failure -> finish.accept(null)));
+            Answer.of(finish, failure -> finish.accept(null)));
   }
 
   /** Refuses the id of a request whose outcome the replicas may have forgotten already. */
