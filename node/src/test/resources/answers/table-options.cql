@@ -53,24 +53,19 @@ ALTER TABLE o WITH compaction = {'class': 'SizeTieredCompactionStrategy', 'min_t
 -> CONFIG_ERROR Min compaction threshold (got 8) cannot be greater than max compaction threshold (got 4)
 ALTER TABLE o WITH compaction = {'class': 'SizeTieredCompactionStrategy', 'min_sstable_size': -1}
 -> CONFIG_ERROR min_sstable_size must be non negative: -1
-=> CONFIG_ERROR '-1' is not allowed for min_sstable_size; expected is a whole number from 0 to 9223372036854775807
 ALTER TABLE o WITH compaction = {'class': 'SizeTieredCompactionStrategy', 'bucket_low': 1, 'bucket_high': 1}
 -> CONFIG_ERROR bucket_high value (1.0) is less than or equal to the bucket_low value (1.0)
 ALTER TABLE o WITH compaction = {'class': 'SizeTieredCompactionStrategy', 'enabled': 'x'}
 -> CONFIG_ERROR enabled should either be 'true' or 'false', not x
-=> CONFIG_ERROR 'x' is not allowed for enabled; expected is one of true, false
 ALTER TABLE o WITH compaction = {'class': 'SizeTieredCompactionStrategy', 'tombstone_threshold': -1}
 -> CONFIG_ERROR tombstone_threshold must be greater than 0, but was -1.000000
-=> CONFIG_ERROR '-1' is not allowed for tombstone_threshold; expected is a number from 0.0 to 1.0
+=> CONFIG_ERROR tombstone_threshold must be greater than 0, but was -1
 ALTER TABLE o WITH compaction = {'class': 'LeveledCompactionStrategy', 'sstable_size_in_mb': 0}
 -> CONFIG_ERROR sstable_size_in_mb must be larger than 0, but was 0
-=> CONFIG_ERROR '0' is not allowed for sstable_size_in_mb; expected is a whole number from 1 to 1048576
 ALTER TABLE o WITH compaction = {'class': 'TimeWindowCompactionStrategy', 'compaction_window_unit': 'WEEKS'}
 -> CONFIG_ERROR WEEKS is not valid for compaction_window_unit
-=> CONFIG_ERROR 'WEEKS' is not allowed for compaction_window_unit; expected is one of MINUTES, HOURS, DAYS
 ALTER TABLE o WITH compaction = {'class': 'TimeWindowCompactionStrategy', 'compaction_window_size': 0}
 -> CONFIG_ERROR 0 must be greater than 1 for compaction_window_size
-=> CONFIG_ERROR '0' is not allowed for compaction_window_size; expected is a whole number from 1 to 1000000
 ALTER TABLE o WITH compaction = {'class': 'UnifiedCompactionStrategy', 'min_threshold': 2}
 -> CONFIG_ERROR Properties specified [min_threshold] are not understood by UnifiedCompactionStrategy
 ALTER TABLE o WITH compaction = {'class': 'UnifiedCompactionStrategy', 'scaling_parameters': 'x'}
@@ -124,15 +119,12 @@ ALTER TABLE o WITH compression = {'class': 'LZ4Compressor', 'chunk_length_in_kb'
 -> CONFIG_ERROR chunk_length_in_kb must be a power of 2
 ALTER TABLE o WITH compression = {'class': 'LZ4Compressor', 'chunk_length_in_kb': 0}
 -> CONFIG_ERROR Invalid negative or null chunk_length_in_kb
-=> CONFIG_ERROR '0' is not allowed for chunk_length_in_kb; expected is a whole number from 1 to 16384
 ALTER TABLE o WITH compression = {'class': 'LZ4Compressor', 'chunk_length_in_kb': 'x'}
 -> CONFIG_ERROR Invalid value for chunk_length_in_kb
-=> CONFIG_ERROR 'x' is not allowed for chunk_length_in_kb; expected is a whole number from 1 to 16384
 ALTER TABLE o WITH compression = {'class': 'LZ4Compressor', 'chunk_length_in_kb': 16, 'min_compress_ratio': 0.5}
 -> CONFIG_ERROR min_compress_ratio can either be 0 or greater than or equal to 1
 ALTER TABLE o WITH compression = {'class': 'LZ4Compressor', 'chunk_length_in_kb': 16, 'min_compress_ratio': -1}
 -> CONFIG_ERROR Invalid negative min_compress_ratio
-=> CONFIG_ERROR '-1' is not allowed for min_compress_ratio; expected is a number from 0.0 to 1.7976931348623157E308
 ALTER TABLE o WITH compression = {'sstable_compression': 'LZ4Compressor'}
 -> CONFIG_ERROR Missing sub-option 'class' for the 'compression' option.
 ALTER TABLE o WITH compression = {'class': 'LZ4Compressor', 'chunk_length_kb': 4}
@@ -342,3 +334,18 @@ CREATE TABLE d (z int, y text, c int, b int, s int static, "A" list<int>, a int,
 DESCRIBE TABLE d
 -> keyspace_name text | type text | name text | create_statement text
 -> 'answers' | 'table' | 'd' | 'CREATE TABLE answers.d (\n    z int,\n    y text,\n    c int,\n    b int,\n    s int static,\n    a int,\n    "A" list<int>,\n    PRIMARY KEY ((z, y), c, b)\n) WITH CLUSTERING ORDER BY (c DESC, b ASC)\n    AND additional_write_policy = ''99p''\n    AND allow_auto_snapshot = true\n    AND bloom_filter_fp_chance = 0.1\n    AND caching = {''keys'': ''ALL'', ''rows_per_partition'': ''NONE''}\n    AND cdc = false\n    AND comment = ''it''''s''\n    AND compaction = {''class'': ''org.apache.cassandra.db.compaction.LeveledCompactionStrategy'', ''max_threshold'': ''32'', ''min_threshold'': ''4''}\n    AND compression = {''chunk_length_in_kb'': ''16'', ''class'': ''org.apache.cassandra.io.compress.LZ4Compressor''}\n    AND memtable = ''default''\n    AND crc_check_chance = 1.0\n    AND default_time_to_live = 0\n    AND extensions = {}\n    AND gc_grace_seconds = 864000\n    AND incremental_backups = true\n    AND max_index_interval = 2048\n    AND memtable_flush_period_in_ms = 0\n    AND min_index_interval = 128\n    AND read_repair = ''BLOCKING''\n    AND speculative_retry = ''99p'';'
+
+// Units of timestamps, and the ranges of further options
+ALTER TABLE o WITH compaction = {'class': 'TimeWindowCompactionStrategy', 'timestamp_resolution': 'MILLISECONDS'}
+ALTER TABLE o WITH compaction = {'class': 'TimeWindowCompactionStrategy', 'timestamp_resolution': 'DAYS'}
+-> CONFIG_ERROR DAYS is not valid for timestamp_resolution
+ALTER TABLE o WITH compaction = {'class': 'TimeWindowCompactionStrategy', 'expired_sstable_check_frequency_seconds': '-1'}
+-> CONFIG_ERROR expired_sstable_check_frequency_seconds must not be negative, but was -1
+ALTER TABLE o WITH compaction = {'class': 'SizeTieredCompactionStrategy', 'tombstone_compaction_interval': '0'}
+ALTER TABLE o WITH compaction = {'class': 'SizeTieredCompactionStrategy', 'tombstone_compaction_interval': '-1'}
+-> CONFIG_ERROR tombstone_compaction_interval must be greater than 0, but was -1
+ALTER TABLE o WITH compaction = {'class': 'SizeTieredCompactionStrategy', 'tombstone_threshold': '2'}
+ALTER TABLE o WITH compaction = {'class': 'SizeTieredCompactionStrategy', 'unchecked_tombstone_compaction': '1'}
+-> CONFIG_ERROR 'unchecked_tombstone_compaction' should be either 'true' or 'false', not '1'
+ALTER TABLE o WITH compaction = {'class': 'LeveledCompactionStrategy', 'fanout_size': '0'}
+-> CONFIG_ERROR fanout_size must be larger than 0, but was 0

@@ -99,8 +99,7 @@ class ErrorWordingTest {
             + " allowed for scaling_parameters; expected are numbers, or T and L with a number of"
             + " 2 or more, or N, with commas between",
         "ALTER TABLE t WITH compaction = {'class': 'TimeWindowCompactionStrategy',"
-            + " 'compaction_window_unit': 'weeks'} | 'weeks' is not allowed for"
-            + " compaction_window_unit; expected is one of MINUTES, HOURS, DAYS",
+            + " 'compaction_window_unit': 'weeks'} | weeks is not valid for compaction_window_unit",
         "ALTER TABLE t WITH compression = {'class': 'LZ4Compressor', 'chunk_length_in_kb': 5} |"
             + " chunk_length_in_kb must be a power of 2",
         "CREATE TABLE n (k counter PRIMARY KEY, v int) | counter type is not supported for PRIMARY"

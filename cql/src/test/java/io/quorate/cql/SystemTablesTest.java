@@ -51,6 +51,9 @@ class SystemTablesTest {
                 new TreeSet<>(List.of(Feature.CONDITIONAL_UPDATES)))));
     assertThat(cql.error(snappy)).endsWith("upgrade the others first");
     cql.run(snappy.replace("Snappy", "Zstd"));
+    String windows = "{'class': 'TimeWindowCompactionStrategy', 'timestamp_resolution': 'SECONDS'}";
+    assertThat(cql.error("ALTER TABLE u WITH compaction = " + windows))
+        .endsWith("upgrade the others first");
     assertThat(cql.error("ALTER TABLE u WITH incremental_backups = false"))
         .endsWith("upgrade the others first");
   }

@@ -86,6 +86,9 @@ public final class Feature {
   /** The reply to a forwarded conditional update can name a function that has failed. */
   public static final String FUNCTION_FAILURES = "function-failures";
 
+  /** Time windows have other units than microseconds, and options for tombstones wider ranges. */
+  public static final String WIDER_COMPACTION_OPTIONS = "wider-compaction-options";
+
   /** The features that this build supports. */
   public static final SortedSet<String> KNOWN =
       Collections.unmodifiableSortedSet(
@@ -104,6 +107,7 @@ public final class Feature {
                   REPLICATION_IN_STEPS,
                   ALL_VECTORS,
                   BACKUP_OPTIONS,
+                  WIDER_COMPACTION_OPTIONS,
                   FUNCTION_FAILURES,
                   CANARIES,
                   REPAIRS,

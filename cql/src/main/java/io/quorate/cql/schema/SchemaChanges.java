@@ -469,8 +469,11 @@ public final class SchemaChanges {
   }
 
   private static void checkOptions(TableMetadata table, Schema schema) {
-    if (StorageOptions.areNew(table.options())
-        && !schema.metadata().isKnownToAll(Feature.ALL_STORAGE_OPTIONS)) {
+    ClusterMetadata metadata = schema.metadata();
+    if ((StorageOptions.areNew(table.options())
+            && !metadata.isKnownToAll(Feature.ALL_STORAGE_OPTIONS))
+        || (StorageOptions.areWider(table.options())
+            && !metadata.isKnownToAll(Feature.WIDER_COMPACTION_OPTIONS))) {
       throw RequestException.config(
           "These options of compaction or compression can be used when all nodes run this version;"
               + " upgrade the others first");

@@ -33,6 +33,61 @@ final class StorageOptions {
   private static final List<String> OF_TIERS =
       List.of("min_threshold", "max_threshold", "bucket_low", "bucket_high", "min_sstable_size");
 
+  /**
+   * A mistake for which Cassandra has its own words. The engine finds all others.
+   *
+   * @param wrong a regular expression for the wrong values
+   * @param message the error, with {@code %s} for the value
+   */
+  private record Mistake(String option, String wrong, String message) {}
+
+  private static final String NEGATIVE = "-[\\d.]+";
+  private static final String NOT_POSITIVE = "0|-\\d+";
+  private static final String NO_BOOLEAN = "(?i)(?!(true|false)$).*";
+  private static final String NO_INTEGER = "(?![+-]?\\d+$).*";
+
+  private static final List<Mistake> MISTAKES =
+      List.of(
+          new Mistake("enabled", NO_BOOLEAN, "enabled should either be 'true' or 'false', not %s"),
+          new Mistake(
+              "unchecked_tombstone_compaction",
+              NO_BOOLEAN,
+              "'unchecked_tombstone_compaction' should be either 'true' or 'false', not '%s'"),
+          new Mistake(
+              "tombstone_compaction_interval",
+              NEGATIVE,
+              "tombstone_compaction_interval must be greater than 0, but was %s"),
+          new Mistake(
+              "tombstone_threshold",
+              NEGATIVE,
+              "tombstone_threshold must be greater than 0, but was %s"),
+          new Mistake("min_sstable_size", NEGATIVE, "min_sstable_size must be non negative: %s"),
+          new Mistake(
+              "sstable_size_in_mb",
+              NOT_POSITIVE,
+              "sstable_size_in_mb must be larger than 0, but was %s"),
+          new Mistake("fanout_size", NOT_POSITIVE, "fanout_size must be larger than 0, but was %s"),
+          new Mistake(
+              "compaction_window_unit",
+              "(?i)(?!(MINUTES|HOURS|DAYS)$).*",
+              "%s is not valid for compaction_window_unit"),
+          new Mistake(
+              "compaction_window_size",
+              NOT_POSITIVE,
+              "%s must be greater than 1 for compaction_window_size"),
+          new Mistake(
+              "timestamp_resolution",
+              "(?i)(?!(MILLI|MICRO|NANO)?SECONDS$).*",
+              "%s is not valid for timestamp_resolution"),
+          new Mistake(
+              "expired_sstable_check_frequency_seconds",
+              NEGATIVE,
+              "expired_sstable_check_frequency_seconds must not be negative, but was %s"),
+          new Mistake(
+              "chunk_length_in_kb", NOT_POSITIVE, "Invalid negative or null chunk_length_in_kb"),
+          new Mistake("chunk_length_in_kb", NO_INTEGER, "Invalid value for chunk_length_in_kb"),
+          new Mistake("min_compress_ratio", NEGATIVE, "Invalid negative min_compress_ratio"));
+
   static Map<String, String> compaction(Map<String, String> options) {
     if (!options.containsKey("class")) {
       throw RequestException.config("Missing sub-option 'class' for the 'compaction' option");
@@ -126,11 +181,27 @@ final class StorageOptions {
 
   private static void checkWithEngine(
       Map<String, String> options, Consumer<Map<String, String>> read) {
+    for (Mistake mistake : MISTAKES) {
+      String value = options.get(mistake.option());
+      if (value != null && value.matches(mistake.wrong())) {
+        throw RequestException.config(mistake.message().replace("%s", value));
+      }
+    }
     try {
       read.accept(options);
     } catch (IllegalArgumentException e) {
       throw RequestException.config(String.valueOf(e.getMessage()));
     }
+  }
+
+  /** Returns whether only a node with {@code Feature.WIDER_COMPACTION_OPTIONS} can read them. */
+  static boolean areWider(TableOptions options) {
+    Map<String, String> given = options.compaction();
+    return !given
+            .getOrDefault("timestamp_resolution", "MICROSECONDS")
+            .equalsIgnoreCase("MICROSECONDS")
+        || Double.parseDouble(given.getOrDefault("tombstone_threshold", "0")) > 1
+        || Double.parseDouble(given.getOrDefault("tombstone_compaction_interval", "1")) == 0;
   }
 
   /** Returns whether a node without {@code Feature.ALL_STORAGE_OPTIONS} could not read them. */

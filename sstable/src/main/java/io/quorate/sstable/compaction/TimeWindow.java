@@ -3,9 +3,14 @@ package io.quorate.sstable.compaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 
-/** Divides time into windows. Only SSTables of the same window are merged. */
-record TimeWindow(long windowMicros, SizeTiered tiers) implements CompactionStrategy {
+/**
+ * Divides time into windows. Only SSTables of the same window are merged.
+ *
+ * @param window the length of a window, in the unit of the table's timestamps
+ */
+record TimeWindow(long window, SizeTiered tiers) implements CompactionStrategy {
 
   static TimeWindow read(OptionReader in) {
     long unitSeconds =
@@ -15,18 +20,27 @@ record TimeWindow(long windowMicros, SizeTiered tiers) implements CompactionStra
           default -> 86_400;
         };
     int size = in.whole("compaction_window_size", 1, 1, 1_000_000);
-    in.choice("timestamp_resolution", "MICROSECONDS", "MICROSECONDS");
+    TimeUnit resolution =
+        TimeUnit.valueOf(
+            in.choice(
+                "timestamp_resolution",
+                "MICROSECONDS",
+                "SECONDS",
+                "MILLISECONDS",
+                "MICROSECONDS",
+                "NANOSECONDS"));
     CompactionSettings.readExpiredCheckSeconds(in);
     in.notYet("unsafe_aggressive_sstable_expiration");
-    return new TimeWindow(unitSeconds * size * 1_000_000, SizeTiered.read(in));
+    return new TimeWindow(
+        resolution.convert(unitSeconds * size, TimeUnit.SECONDS), SizeTiered.read(in));
   }
 
   @Override
   public List<CompactionPlan> due(List<CompactionCandidate> tables) {
     List<CompactionPlan> plans = new ArrayList<>();
     TreeMap<Long, List<CompactionCandidate>> windows = windows(tables);
-    windows.forEach((window, inWindow) -> {
-      if (window.equals(windows.lastKey())) {
+    windows.forEach((number, inWindow) -> {
+      if (number.equals(windows.lastKey())) {
         plans.addAll(tiers.due(inWindow));
       } else {
         List<CompactionCandidate> free = inWindow.stream().filter(table -> !table.busy()).toList();
@@ -51,7 +65,7 @@ record TimeWindow(long windowMicros, SizeTiered tiers) implements CompactionStra
     for (CompactionCandidate table : tables) {
       windows
           .computeIfAbsent(
-              Math.floorDiv(table.maxTimestampMicros(), windowMicros), w -> new ArrayList<>())
+              Math.floorDiv(table.maxTimestampMicros(), window), w -> new ArrayList<>())
           .add(table);
     }
     return windows;

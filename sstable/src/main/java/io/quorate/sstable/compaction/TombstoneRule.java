@@ -11,7 +11,8 @@ import java.util.List;
  *
  * @param enabled false for time windows without any of the options: an old window expires as a
  *     whole
- * @param threshold the SSTable is rewritten when a greater share of its data is purgeable, 0 to 1
+ * @param threshold the SSTable is rewritten when a greater share of its data is purgeable; never if
+ *     it is 1 or more
  * @param intervalSeconds least age of the SSTable. The share is an estimate, and without this an
  *     SSTable could be rewritten again and again
  * @param unchecked whether to ignore older data in other SSTables, which keeps tombstones from
@@ -26,8 +27,8 @@ public record TombstoneRule(
   static TombstoneRule read(String strategy, OptionReader in) {
     return new TombstoneRule(
         !strategy.equals("TimeWindowCompactionStrategy") || NAMES.stream().anyMatch(in::isGiven),
-        in.real(NAMES.get(0), 0.2, 0, 1),
-        in.wholeLong(NAMES.get(1), 86_400, 1, Long.MAX_VALUE),
+        in.real(NAMES.get(0), 0.2, 0, Double.MAX_VALUE),
+        Math.max(1, in.wholeLong(NAMES.get(1), 86_400, 0, Long.MAX_VALUE)),
         in.flag(NAMES.get(2), false));
   }
 

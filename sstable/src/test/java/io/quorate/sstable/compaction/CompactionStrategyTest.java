@@ -107,7 +107,7 @@ class CompactionStrategyTest {
       if (table.strategy instanceof TimeWindow windows) {
         assertThat(
                 plan.inputs().stream()
-                    .map(in -> Math.floorDiv(in.maxTimestampMicros(), windows.windowMicros()))
+                    .map(in -> Math.floorDiv(in.maxTimestampMicros(), windows.window()))
                     .distinct())
             .as("seed %d: windows are not mixed", seed)
             .hasSize(1);
@@ -160,6 +160,18 @@ class CompactionStrategyTest {
     table.flushAt(5, 10 * MIB);
     table.settle(random);
     assertThat(table.tables.stream().filter(t -> t.bytes() > 245 * MIB)).hasSize(1);
+  }
+
+  @Test
+  void windowsHaveTheUnitOfTheTimestamps() {
+    CompactionStrategy daily =
+        strategy("class", "TimeWindowCompactionStrategy", "timestamp_resolution", "MILLISECONDS");
+    SimulatedCompaction table = new SimulatedCompaction(daily, 1L << 50);
+    for (long day = 0; day < 10; day++) {
+      table.flushAt(day * 86_400_000L, 10 * MIB);
+      table.settle(new Random(1));
+    }
+    assertThat(table.tables).hasSize(10);
   }
 
   /** Checks the figures of the default strategy in docs/compaction.md. */
