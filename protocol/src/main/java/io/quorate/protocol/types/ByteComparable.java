@@ -50,6 +50,12 @@ import java.util.List;
 public final class ByteComparable {
   private ByteComparable() {}
 
+  /**
+   * The limit for decoded values. The encoding omits the last fields of a user type if they are
+   * null, so three bytes can stand for 40,000.
+   */
+  private static final int MAX_DECODED_BYTES = 64 << 20;
+
   private static final int END = 0x38;
   private static final int NULL = 0x3C;
   private static final int EMPTY = 0x3E;
@@ -111,6 +117,14 @@ public final class ByteComparable {
       return Integer.compare(left.length, right.length);
     }
     return Arrays.compareUnsigned(encode(type, left), encode(type, right));
+  }
+
+  /**
+   * Returns bytes whose unsigned order is that of {@link #compare}. A value that is compared with
+   * many others is thus encoded only once.
+   */
+  public static byte[] sortKey(CqlType type, byte[] value) {
+    return value.length == 0 ? value : encode(type, value);
   }
 
   private static void scalar(Scalar type, byte[] bytes, int offset, int length, ByteSink out) {
@@ -217,6 +231,7 @@ public final class ByteComparable {
     out.writeByte(negative ? DECIMAL_NEGATIVE : DECIMAL_POSITIVE);
     int from = out.length();
     String digits = ExactNumbers.checked(unscaled).abs().toString();
+    ExactNumbers.checkDigits(digits.length()); // the limit of the decoder
     long exponent = digits.length() - (long) BigEndian.readInt(bytes, offset);
     varint(BigInteger.valueOf(exponent), out);
     int significant = digits.length();
@@ -423,7 +438,7 @@ public final class ByteComparable {
       int start = at + 1;
       if (negative) {
         ByteSink inverted = new ByteSink();
-        inverted.write(bytes, start, bytes.length - start);
+        inverted.write(bytes, start, endOfNegative(start) - start);
         inverted.invertFrom(0);
         form = inverted.toByteArray();
         start = 0;
@@ -456,6 +471,17 @@ public final class ByteComparable {
       out.writeInt(value.scale());
       out.write(value.unscaledValue().toByteArray());
       return at + 1 + (i + 1 - start);
+    }
+
+    /** Returns the offset after the inverted exponent and digits of a negative decimal. */
+    private int endOfNegative(int start) {
+      // An exponent has at most five bytes, so its length is in its first byte.
+      int head = ~bytes[start] & 0xFF;
+      int at = start + 1 + (head >= 0x80 ? head - 0x80 : 0x7F - head);
+      while (bytes[at] != ~0) {
+        at++;
+      }
+      return at + 1;
     }
 
     /**
@@ -502,6 +528,7 @@ public final class ByteComparable {
         at = elements.marked(type.element(), at);
         Vints.write(element.length() - Integer.BYTES, out);
         out.write(element.array(), Integer.BYTES, element.length() - Integer.BYTES);
+        checkSize();
       }
       return at;
     }
@@ -544,7 +571,15 @@ public final class ByteComparable {
         throw new InvalidValueException(
             "The byte-comparable form of a " + type + " has no end marker");
       }
+      checkSize();
       return at + 1;
+    }
+
+    private void checkSize() {
+      if (out.length() > MAX_DECODED_BYTES) {
+        throw new InvalidValueException(
+            "A stored value has more than " + MAX_DECODED_BYTES + " bytes with all its fields");
+      }
     }
 
     private int marked(CqlType type, int at) {

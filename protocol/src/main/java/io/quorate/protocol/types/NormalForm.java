@@ -26,6 +26,11 @@ import java.util.TreeMap;
  * and cells are sorted when they are written.
  */
 public final class NormalForm {
+  /** A field that a client omits takes no space, but four bytes in the normal form. */
+  private static final int MAX_ADDED_FIELDS = 4 << 20;
+
+  private int addedFields;
+
   private NormalForm() {}
 
   /** Returns whether values of a type may need to be normalized. */
@@ -43,8 +48,16 @@ public final class NormalForm {
     };
   }
 
-  /** Returns the normal form of a value that {@link ValueCheck} has accepted. */
+  /**
+   * Returns the normal form of a value that {@link ValueCheck} has accepted.
+   *
+   * @throws InvalidValueException if the value omits too many fields
+   */
   public static byte[] of(CqlType type, byte[] bytes, int offset, int length) {
+    return new NormalForm().written(type, bytes, offset, length);
+  }
+
+  private byte[] written(CqlType type, byte[] bytes, int offset, int length) {
     ByteSink out = new ByteSink(length);
     write(type, bytes, offset, length, out);
     return out.toByteArray();
@@ -133,14 +146,14 @@ public final class NormalForm {
     return cursor.isNull() || isNormal(type, cursor.bytes(), cursor.offset(), cursor.length());
   }
 
-  private static void write(CqlType type, byte[] bytes, int offset, int length, ByteSink out) {
+  private void write(CqlType type, byte[] bytes, int offset, int length, ByteSink out) {
     switch (type.kind()) {
       case SCALAR -> out.write(bytes, offset, length);
       case VECTOR -> {
         VectorType vector = (VectorType) type;
         ElementCursor cursor = ElementCursor.of(vector, bytes, offset, length);
         while (cursor.next()) {
-          byte[] element = of(vector.element(), bytes, cursor.offset(), cursor.length());
+          byte[] element = written(vector.element(), bytes, cursor.offset(), cursor.length());
           Parts.writeElement(vector, element, out);
         }
       }
@@ -165,20 +178,23 @@ public final class NormalForm {
     }
   }
 
-  private static void writeFields(
+  private void writeFields(
       List<CqlType> fields, byte[] bytes, int offset, int length, ByteSink out) {
     ElementCursor cursor = ElementCursor.ofTuple(bytes, offset, length);
     for (CqlType field : fields) {
       if (cursor.next()) {
         write(field, cursor, out);
-      } else {
+      } else if (++addedFields <= MAX_ADDED_FIELDS) {
         out.writeInt(-1);
+      } else {
+        throw new InvalidValueException(
+            "A value may omit at most " + MAX_ADDED_FIELDS + " fields of tuples and user types");
       }
     }
   }
 
   /** Writes sorted elements. Of equal keys, the first key and the last value are kept. */
-  private static void writeSorted(
+  private void writeSorted(
       CqlType key,
       CqlType value,
       byte[] bytes,
@@ -209,13 +225,13 @@ public final class NormalForm {
   }
 
   /** Encodes an element with its length. */
-  private static byte[] written(CqlType type, ElementCursor cursor) {
+  private byte[] written(CqlType type, ElementCursor cursor) {
     ByteSink out = new ByteSink(Math.max(0, cursor.length()) + 4);
     write(type, cursor, out);
     return out.toByteArray();
   }
 
-  private static void write(CqlType type, ElementCursor cursor, ByteSink out) {
+  private void write(CqlType type, ElementCursor cursor, ByteSink out) {
     if (cursor.isNull()) {
       out.writeInt(-1);
       return;

@@ -27,6 +27,13 @@ import org.jspecify.annotations.Nullable;
 public final class ValueFormat {
   private ValueFormat() {}
 
+  /**
+   * The JSON of a short value can be huge: each use of a user type repeats the names of its fields,
+   * and each map in the key of another map doubles the backslashes.
+   */
+  private static final int MAX_JSON_LENGTH = 16 << 20;
+
+  private static final HexFormat UPPER_CASE_HEX = HexFormat.of().withUpperCase();
   private static final DateTimeFormatter TIMESTAMP =
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS'Z'", Locale.ROOT)
           .withZone(ZoneOffset.UTC);
@@ -43,8 +50,21 @@ public final class ValueFormat {
   /** Returns JSON as in {@code SELECT JSON} and {@code toJson}, or {@code null} for no bytes. */
   public static String toJson(CqlType type, byte @Nullable [] value) {
     StringBuilder out = new StringBuilder();
-    json(type, JavaValues.decode(type, value), out);
+    appendJson(type, value, out);
     return out.toString();
+  }
+
+  /**
+   * Appends a value as JSON.
+   *
+   * @throws InvalidValueException if {@code out} becomes too long
+   */
+  public static void appendJson(CqlType type, byte @Nullable [] value, StringBuilder out) {
+    if (value == null) {
+      out.append("null");
+    } else {
+      json(type, value, 0, value.length, out);
+    }
   }
 
   /** Returns a scalar without quotes, for display in a table. */
@@ -135,83 +155,87 @@ public final class ValueFormat {
     out.append(brackets.charAt(1));
   }
 
-  private static void json(CqlType type, @Nullable Object value, StringBuilder out) {
-    if (value == null) {
+  /** Reads the encoded value directly. As Java objects, a collection takes many times its size. */
+  private static void json(CqlType type, byte[] bytes, int offset, int length, StringBuilder out) {
+    if (length < 0) {
       out.append("null");
-      return;
+    } else if (type instanceof Scalar scalar) {
+      jsonScalar(scalar, JavaValues.decode(type, bytes, offset, length), out);
+    } else {
+      ElementCursor parts = ElementCursor.of(type, bytes, offset, length);
+      boolean isObject = type instanceof MapType || type instanceof UserType;
+      out.append(isObject ? '{' : '[');
+      if (type instanceof TupleType || type instanceof UserType) {
+        jsonFields(type, parts, out);
+      } else {
+        jsonElements(type, parts, out);
+      }
+      out.append(isObject ? '}' : ']');
     }
-    switch (type.kind()) {
-      case SCALAR -> {
-        Scalar scalar = (Scalar) type;
-        String text = plain(scalar, value);
-        boolean isFinite =
-            !(value instanceof Double d && !Double.isFinite(d))
-                && !(value instanceof Float f && !Float.isFinite(f));
-        if (scalar == Scalar.BOOLEAN || scalar.isNumeric()) {
-          out.append(isFinite ? text : "null"); // JSON has neither NaN nor infinity
-        } else {
-          quote(text, out);
-        }
+    checkLength(out);
+  }
+
+  private static void json(CqlType type, ElementCursor part, StringBuilder out) {
+    json(type, part.bytes(), part.offset(), part.length(), out);
+  }
+
+  private static void jsonScalar(Scalar type, @Nullable Object value, StringBuilder out) {
+    // JSON has neither NaN nor infinity.
+    if (value == null
+        || (value instanceof Double d && !Double.isFinite(d))
+        || (value instanceof Float f && !Float.isFinite(f))) {
+      out.append("null");
+    } else if (type == Scalar.BOOLEAN || type.isNumeric()) {
+      out.append(plain(type, value));
+    } else {
+      quote(plain(type, value), out);
+    }
+  }
+
+  private static void jsonElements(CqlType type, ElementCursor parts, StringBuilder out) {
+    CqlType element = type instanceof MapType map ? map.value() : type.parts().get(0);
+    for (String separator = ""; parts.next(); separator = ", ") {
+      out.append(separator);
+      if (type instanceof MapType map) {
+        jsonKey(map.key(), parts, out);
+        parts.next();
       }
-      case LIST -> jsonAll(((ListType) type).element(), (Collection<?>) value, out);
-      case SET -> jsonAll(((SetType) type).element(), (Collection<?>) value, out);
-      case VECTOR -> jsonAll(((VectorType) type).element(), (Collection<?>) value, out);
-      case MAP -> {
-        MapType map = (MapType) type;
-        out.append('{');
-        String separator = "";
-        for (Map.Entry<?, ?> entry : ((Map<?, ?>) value).entrySet()) {
-          out.append(separator);
-          StringBuilder key = new StringBuilder();
-          json(map.key(), entry.getKey(), key);
-          // A JSON key is always a string.
-          if (key.charAt(0) == '"') {
-            out.append(key);
-          } else {
-            quote(key.toString(), out);
-          }
-          out.append(": ");
-          json(map.value(), entry.getValue(), out);
-          separator = ", ";
-        }
-        out.append('}');
+      json(element, parts, out);
+    }
+  }
+
+  /** Appends the key of a map, which is always a string in JSON. */
+  private static void jsonKey(CqlType type, ElementCursor key, StringBuilder out) {
+    int start = out.length();
+    json(type, key, out);
+    if (out.charAt(start) != '"') {
+      String text = out.substring(start);
+      out.setLength(start);
+      quote(text, out);
+    }
+    out.append(": ");
+  }
+
+  private static void jsonFields(CqlType type, ElementCursor fields, StringBuilder out) {
+    List<CqlType> types = type.parts();
+    for (int i = 0; i < types.size(); i++) {
+      out.append(i == 0 ? "" : ", ");
+      if (type instanceof UserType user) {
+        quoteName(user.fieldNames().get(i), out);
+        out.append(": ");
       }
-      case TUPLE -> {
-        Iterator<CqlType> types = ((TupleType) type).fieldTypes().iterator();
-        out.append('[');
-        String separator = "";
-        for (Object field : (List<?>) value) {
-          out.append(separator);
-          json(types.next(), field, out);
-          separator = ", ";
-        }
-        out.append(']');
-      }
-      case USER -> {
-        Iterator<CqlType> types = ((UserType) type).fieldTypes().iterator();
-        out.append('{');
-        String separator = "";
-        for (Map.Entry<?, ?> field : ((Map<?, ?>) value).entrySet()) {
-          out.append(separator);
-          quoteName((String) field.getKey(), out);
-          out.append(": ");
-          json(types.next(), field.getValue(), out);
-          separator = ", ";
-        }
-        out.append('}');
+      if (fields.next()) {
+        json(types.get(i), fields, out);
+      } else {
+        out.append("null");
       }
     }
   }
 
-  private static void jsonAll(CqlType element, Collection<?> values, StringBuilder out) {
-    out.append('[');
-    String separator = "";
-    for (Object value : values) {
-      out.append(separator);
-      json(element, value, out);
-      separator = ", ";
+  private static void checkLength(StringBuilder json) {
+    if (json.length() > MAX_JSON_LENGTH) {
+      throw new InvalidValueException("The JSON has more than " + MAX_JSON_LENGTH + " characters");
     }
-    out.append(']');
   }
 
   /**
@@ -237,12 +261,13 @@ public final class ValueFormat {
         case '\t' -> out.append("\\t");
         default -> {
           if (c < 0x20) {
-            out.append(String.format("\\u%04X", (int) c));
+            out.append("\\u").append(UPPER_CASE_HEX.toHexDigits(c));
           } else {
             out.append(c);
           }
         }
       }
+      checkLength(out);
     }
     out.append('"');
   }

@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -22,12 +23,45 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** If this breaks, rows are returned in the wrong order, or a slice misses rows. */
 class ByteComparableTest {
+  /** A stored key has no trailing nulls, and its type may have got thousands of fields since. */
+  @Test
+  void aShortKeyIsNotDecodedToGigabytes() {
+    CqlType.UserType narrow =
+        new CqlType.UserType("ks", "u", List.of("a"), List.of(CqlType.Scalar.INT), true);
+    CqlType wide =
+        narrow.withFields(
+            Collections.nCopies(9_000, "a"), Collections.nCopies(9_000, CqlType.Scalar.INT));
+    CqlType list = new CqlType.ListType(narrow, true);
+    byte[] key =
+        ByteComparable.encode(
+            list, JavaValues.encode(list, Collections.nCopies(100_000, Map.of("a", 1))));
+    assertThatThrownBy(
+            () -> ByteComparable.decode(new CqlType.ListType(wide, true), key, 0, new ByteSink()))
+        .hasMessageContaining("with all its fields");
+  }
+
+  /** A key is decoded in place, among the other rows of its page. */
+  @Test
+  @Timeout(20)
+  void aNegativeDecimalDoesNotCopyTheBytesAfterIt() {
+    CqlType type = CqlType.Scalar.DECIMAL;
+    byte[] value = JavaValues.encode(type, new BigDecimal("-1.5"));
+    byte[] page = Arrays.copyOf(ByteComparable.encode(type, value), 4 << 20);
+    ByteSink out = new ByteSink();
+    for (int i = 0; i < 50_000; i++) {
+      out.clear();
+      ByteComparable.decode(type, page, 0, out);
+    }
+    assertThat(out.toByteArray()).isEqualTo(value);
+  }
+
   private static final int ROUNDS = 4_000;
   private static final long SEED = 20_261_120L;
 
