@@ -264,7 +264,8 @@ final class RangeReader {
       ReadResult result =
           assembler.assemble(
               merger, limits(from, to, rowsHere), command.pageBytes(), rowsLeftToVisit);
-      rowsLeftToVisit -= merger.visitedRows();
+      // Each further slice takes about as long as a row, even if it is empty.
+      rowsLeftToVisit -= merger.visitedRows() + Math.max(0, command.limits().slices().size() - 1);
       deletedRows += merger.deletedRows();
       append(key, result.fragment());
       liveRows += result.liveRows();

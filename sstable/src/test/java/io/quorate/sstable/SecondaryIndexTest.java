@@ -12,6 +12,7 @@ import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.index.Candidates;
 import io.quorate.sstable.index.SecondaryIndex;
 import io.quorate.sstable.index.TermRange;
+import io.quorate.sstable.memtable.Memtable;
 import io.quorate.sstable.row.ApplyOutcome;
 import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.FragmentWriter;
@@ -23,6 +24,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -195,6 +197,20 @@ class SecondaryIndexTest {
     assertThat(search(OF_ROWS, TermRange.of(bytes("3399.")), 10))
         .containsExactly(new RangePosition(token(key), bytes(key), rowKey(0)));
     assertFindsRareWord();
+  }
+
+  /** Otherwise a write of 70 KB takes 800 MB, and does so again when the commit log is replayed. */
+  @Test
+  void theIndexesOfATableShareTheMemoryForAnUpdate() {
+    String key = "k".repeat(60_000);
+    FragmentWriter update =
+        new FragmentWriter().begin(TABLE, token(key), bytes(key)).beginRow(rowKey(0));
+    for (int i = 1_000; i < 1_140; i++) {
+      update.cell(1, bytes("" + i), ++timestamp, bytes(i + "."));
+    }
+    Memtable memtable = new Memtable(Collections.nCopies(100, OF_ROWS));
+    memtable.put(Mutation.of(update.endRow().finish()));
+    assertThat(memtable.memoryBytes()).isLessThan(32 << 20);
   }
 
   @Test

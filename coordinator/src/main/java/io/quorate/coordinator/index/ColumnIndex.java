@@ -181,7 +181,7 @@ public final class ColumnIndex implements SecondaryIndex {
   }
 
   private void addCells(RowReader row, Terms out) {
-    while (row.nextCell() && row.columnId() <= column.id()) {
+    while (row.nextCell() && row.columnId() <= column.id() && out.wantsMore(0)) {
       if (row.columnId() != column.id() || !row.isLiveCell(ANY_TIME)) {
         continue;
       }
@@ -216,9 +216,14 @@ public final class ColumnIndex implements SecondaryIndex {
       out.add(term, 0, term.length);
       return;
     }
-    for (byte[] word : analyzer.words(Arrays.copyOfRange(bytes, offset, offset + length))) {
-      byte[] term = term(word, 0, word.length);
-      out.add(term, 0, term.length);
+    if (out.wantsMore(length)) {
+      analyzer.anyWord(
+          Arrays.copyOfRange(bytes, offset, offset + length),
+          word -> {
+            byte[] term = term(word, 0, word.length);
+            out.add(term, 0, term.length);
+            return !out.wantsMore(0);
+          });
     }
   }
 

@@ -3,11 +3,10 @@ package io.quorate.coordinator.index;
 import io.quorate.coordinator.metadata.IndexMetadata;
 import java.nio.charset.StandardCharsets;
 import java.text.Normalizer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntUnaryOperator;
-import java.util.regex.Matcher;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
@@ -103,29 +102,29 @@ public record TextAnalyzer(
     return value == null ? otherwise : Boolean.parseBoolean(value);
   }
 
-  /** Returns the words of a text. Text and words are in UTF-8. */
-  public List<byte[]> words(byte[] utf8) {
+  /**
+   * Passes the words of a text to a test, until one of them passes it. The words are not collected,
+   * because a value can have millions. Text and words are in UTF-8.
+   */
+  public boolean anyWord(byte[] utf8, Predicate<byte[]> test) {
     String text = normalized(new String(utf8, StandardCharsets.UTF_8));
-    List<byte[]> words = new ArrayList<>();
-    switch (split) {
-      case NONE -> words.add(bytes(text));
-      case DELIMITER -> {
-        for (int start = 0; start < text.length(); ) {
-          int found = text.indexOf(delimiter, start);
-          int end = found < 0 ? text.length() : found;
-          if (end > start) {
-            words.add(bytes(text.substring(start, end)));
-          }
-          start = end + Character.charCount(delimiter);
-        }
+    return switch (split) {
+      case NONE -> test.test(bytes(text));
+      case DELIMITER -> anyDelimited(text, test);
+      case WORDS -> WORD.matcher(text).results().anyMatch(word -> test.test(bytes(word.group())));
+    };
+  }
+
+  private boolean anyDelimited(String text, Predicate<byte[]> test) {
+    for (int start = 0; start < text.length(); ) {
+      int found = text.indexOf(delimiter, start);
+      int end = found < 0 ? text.length() : found;
+      if (end > start && test.test(bytes(text.substring(start, end)))) {
+        return true;
       }
-      case WORDS -> {
-        for (Matcher word = WORD.matcher(text); word.find(); ) {
-          words.add(bytes(word.group()));
-        }
-      }
+      start = end + Character.charCount(delimiter);
     }
-    return words;
+    return false;
   }
 
   /** Returns a text in the form of a word, without splitting it. */

@@ -71,7 +71,8 @@ class ColumnIndexTest {
   void noTextTakesQuadraticTime() {
     TextAnalyzer analyzer = sai(4, Target.SIMPLE, FOLDING).analyzer();
     for (String part : List.of("Σ", "İ", "\u0301\u0316")) {
-      assertThat(analyzer.words(("a" + part.repeat(1 << 20)).getBytes(UTF_8))).hasSize(1);
+      byte[] text = ("a" + part.repeat(1 << 20)).getBytes(UTF_8);
+      assertThat(analyzer.anyWord(text, word -> word[0] == 'a')).isTrue();
     }
   }
 

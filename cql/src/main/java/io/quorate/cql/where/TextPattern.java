@@ -48,7 +48,7 @@ record TextPattern(ColumnIndex index, byte[] word, boolean isOpenAtStart, boolea
   }
 
   boolean matches(byte[] text) {
-    return index.analyzer().words(text).stream().anyMatch(this::matchesWord);
+    return index.analyzer().anyWord(text, this::matchesWord);
   }
 
   private boolean matchesWord(byte[] other) {

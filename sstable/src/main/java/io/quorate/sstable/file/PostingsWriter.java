@@ -52,10 +52,15 @@ final class PostingsWriter {
     this.postings = new Postings(index);
   }
 
-  /** Adds the next row. */
-  void addRow(byte[] key, int keyOffset, int keyLength, byte[] body, int offset, int length)
+  /**
+   * Adds the next row.
+   *
+   * @param indexCount the number of indexes that get the row
+   */
+  void addRow(
+      byte[] key, int keyOffset, int keyLength, byte[] body, int offset, int length, int indexCount)
       throws IOException {
-    postings.beginUpdate();
+    postings.beginUpdate(indexCount);
     postings.addRow(key, keyOffset, keyLength, body, offset, length);
     if (postings.memoryBytes() >= segmentBytes || !postings.isComplete()) {
       endSegment();

@@ -133,7 +133,9 @@ public final class SSTableWriter {
       endBlock();
     }
     for (int i = 0; i < postings.size() && keyLength > step.partitionLength; i++) {
-      postings.get(i).addRow(key, keyOffset, keyLength, value, valueOffset, valueLength);
+      postings
+          .get(i)
+          .addRow(key, keyOffset, keyLength, value, valueOffset, valueLength, postings.size());
     }
   }
 

@@ -30,6 +30,9 @@ public final class CandidateSearch {
   /** The largest size of all collected keys. */
   private static final int MAX_BYTES = 1 << 20;
 
+  /** In a scan, a row counts once more for each such number of bytes, since its terms take time. */
+  private static final int ROW_BYTES = 1 << 10;
+
   private final SecondaryIndex index;
   private final TermRange terms;
   private final byte[] after;
@@ -119,7 +122,7 @@ public final class CandidateSearch {
    * @param above a key that the wanted candidates are above; may be empty
    * @param last the last wanted candidate; null for the end of the source
    * @param mostRows limits the work. After this number of rows, the whole search ends
-   * @return the number of rows that were read
+   * @return the number of rows that were read, in which a large row counts several times
    */
   public int scan(EntryCursor rows, byte[] above, byte @Nullable [] last, int mostRows)
       throws IOException {
@@ -147,7 +150,8 @@ public final class CandidateSearch {
         if (!isHead && match.test(rows)) {
           add(key.toBytes());
         }
-        if (++read >= mostRows) {
+        read += 1 + rows.valueLength() / ROW_BYTES;
+        if (read >= mostRows) {
           endAt(key.toBytes());
           break;
         }
@@ -173,6 +177,11 @@ public final class CandidateSearch {
     @Override
     public void add(byte[] bytes, int offset, int length) {
       isFound |= terms.contains(bytes, offset, length);
+    }
+
+    @Override
+    public boolean wantsMore(int bytes) {
+      return !isFound;
     }
   }
 

@@ -31,5 +31,14 @@ public interface SecondaryIndex {
   interface Terms {
     /** Adds a term. No term of an index may be a prefix of another one. */
     void add(byte[] bytes, int offset, int length);
+
+    /**
+     * Returns whether further terms are wanted. An index asks before expensive work.
+     *
+     * @param bytes the size of the value that the index would then analyse
+     */
+    default boolean wantsMore(int bytes) {
+      return true;
+    }
   }
 }

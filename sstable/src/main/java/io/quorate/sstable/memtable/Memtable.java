@@ -73,7 +73,7 @@ public final class Memtable {
         key, mutation.token(), bytes, mutation.keyOffset(), mutation.keyLength());
     int partitionLength = key.length();
     for (Postings ofIndex : postings) {
-      ofIndex.beginUpdate();
+      ofIndex.beginUpdate(postings.length);
     }
     // A new reader is cheaper than a reused one, whose references the collector has to track.
     FragmentReader fragment = new FragmentReader();

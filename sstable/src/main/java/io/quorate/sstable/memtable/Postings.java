@@ -12,10 +12,14 @@ import io.quorate.sstable.row.RowReader;
  */
 public final class Postings {
   /**
-   * The most memory for the postings of one update. Each posting repeats the key of its row, so a
-   * large collection under a long key could otherwise take gigabytes.
+   * The limit for the postings of one update, which the indexes of a table share equally. Each
+   * posting repeats the key of its row, so a large collection under a long key could otherwise take
+   * gigabytes. Repeated postings and analysed text count too, because they take time.
    */
-  private static final int MAX_UPDATE_BYTES = 8 << 20;
+  private static final int MAX_UPDATE_BYTES = 16 << 20;
+
+  /** The estimated memory of a posting without its key. */
+  private static final int POSTING_BYTES = 32;
 
   private final SecondaryIndex index;
   private final Entries entries = new Entries();
@@ -23,8 +27,8 @@ public final class Postings {
   private final ByteWriter candidate = new ByteWriter(64);
   private final ByteWriter posting = new ByteWriter(64);
   private final byte[] termLength = new byte[1];
-  private final SecondaryIndex.Terms adder = this::addTerm;
-  private long mostBytes;
+  private final SecondaryIndex.Terms adder = new Adder();
+  private long bytesLeft;
   private boolean isComplete = true;
 
   public Postings(SecondaryIndex index) {
@@ -35,9 +39,13 @@ public final class Postings {
     return index;
   }
 
-  /** Begins an update. Called before its rows are added. */
-  public void beginUpdate() {
-    mostBytes = memoryBytes() + MAX_UPDATE_BYTES;
+  /**
+   * Begins an update. Called before its rows are added.
+   *
+   * @param indexCount the number of indexes that get the update
+   */
+  public void beginUpdate(int indexCount) {
+    bytesLeft = MAX_UPDATE_BYTES / indexCount;
   }
 
   /** Adds the postings of one version of a row. */
@@ -51,15 +59,24 @@ public final class Postings {
     }
   }
 
-  private void addTerm(byte[] term, int offset, int length) {
-    isComplete &= memoryBytes() <= mostBytes;
-    if (isComplete) {
+  private final class Adder implements SecondaryIndex.Terms {
+    @Override
+    public boolean wantsMore(int bytes) {
+      bytesLeft -= bytes;
+      isComplete &= bytesLeft >= 0;
+      return isComplete;
+    }
+
+    @Override
+    public void add(byte[] term, int offset, int length) {
       int stored = Math.min(length, PostingKeys.MAX_TERM_BYTES);
-      termLength[0] = (byte) stored;
-      posting.clear();
-      posting.put(term, offset, stored);
-      posting.put(candidate.bytes(), 0, candidate.length());
-      tree.findOrAdd(posting.bytes(), posting.length(), termLength, 0, 1);
+      if (wantsMore(stored + candidate.length() + POSTING_BYTES)) {
+        termLength[0] = (byte) stored;
+        posting.clear();
+        posting.put(term, offset, stored);
+        posting.put(candidate.bytes(), 0, candidate.length());
+        tree.findOrAdd(posting.bytes(), posting.length(), termLength, 0, 1);
+      }
     }
   }
 

@@ -98,6 +98,9 @@ public final class FragmentAssembler {
       throws IOException {
     boolean first = true;
     for (Slice slice : limits.slices()) {
+      if (!first && !partition.hasRowBelow(slice.end())) {
+        continue; // a read may have thousands of slices, and a seek costs far more than this test
+      }
       partition.seekAtOrAfter(first && staticLeads ? RowKeys.LOWEST : aboveStatic(slice.start()));
       first = false;
       while (partition.next(slice.end())) {
@@ -132,8 +135,11 @@ public final class FragmentAssembler {
   private void assembleBackwards(PartitionMerger partition, ReadLimits limits) throws IOException {
     List<Slice> slices = limits.slices();
     for (int i = slices.size() - 1; i >= 0; i--) {
-      partition.seekBefore(slices.get(i).end());
       byte[] start = aboveStatic(slices.get(i).start());
+      if (i < slices.size() - 1 && !partition.hasRowFrom(start)) {
+        continue;
+      }
+      partition.seekBefore(slices.get(i).end());
       while (partition.previous(start)) {
         add(partition, false);
         if (isEnough(partition.row().live, limits.liveRows())) {

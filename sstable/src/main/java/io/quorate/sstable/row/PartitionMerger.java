@@ -135,6 +135,20 @@ public final class PartitionMerger {
     }
   }
 
+  /** Returns whether a source has a row below a bound, at or after its position. */
+  boolean hasRowBelow(byte[] bound) {
+    RowCursor least = first(1);
+    return least != null
+        && RowKeys.compare(bound, least.keyBytes, least.keyOffset, least.keyLength) > 0;
+  }
+
+  /** Returns whether a source has a row from a bound on, at or before its position. */
+  boolean hasRowFrom(byte[] bound) {
+    RowCursor greatest = first(-1);
+    return greatest != null
+        && RowKeys.compare(bound, greatest.keyBytes, greatest.keyOffset, greatest.keyLength) <= 0;
+  }
+
   /** Merges the next row; false at the end of the partition or at the limit. */
   public boolean next() throws IOException {
     return next(RowKeys.HIGHEST);

@@ -85,10 +85,19 @@ public record RangeTombstone(byte[] start, byte[] end, Deletion deletion) {
       return ranges;
     }
     List<RangeTombstone> parts = new ArrayList<>();
+    int first = 0;
     for (Slice slice : slices) {
       byte[] low = greater(slice.start(), from);
       byte[] high = lesser(slice.end(), to);
-      for (RangeTombstone range : ranges) {
+      // Both lists are sorted, so a range that ends before this slice is before all later ones.
+      while (first < ranges.size() && Arrays.compareUnsigned(ranges.get(first).end, low) <= 0) {
+        first++;
+      }
+      for (int i = first; i < ranges.size(); i++) {
+        RangeTombstone range = ranges.get(i);
+        if (Arrays.compareUnsigned(range.start, high) >= 0) {
+          break;
+        }
         byte[] start = greater(low, range.start);
         byte[] end = lesser(high, range.end);
         if (Arrays.compareUnsigned(start, end) < 0) {
