@@ -212,7 +212,7 @@ public interface Coordinator {
    *     requested although {@code next} is set, for example where many rows were deleted
    */
   record RangeRows(List<PartitionRows> partitions, @Nullable RangePosition next) {
-    long sizeBytes() {
+    public long sizeBytes() {
       long bytes = 0;
       for (PartitionRows partition : partitions) {
         bytes += partition.key().length + partition.fragment().length;

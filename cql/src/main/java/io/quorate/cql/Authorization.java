@@ -55,6 +55,10 @@ final class Authorization {
   private static void check(ModificationPlan modification, Access access) {
     TableMetadata table = modification.table();
     Permissions.require(access, MODIFY, table);
+    if (table.hasMasks()) {
+      // The error for a wrong index shows the length of a list, also after a guess was removed.
+      checkConditions(access, table, modification.readLists());
+    }
     if (modification.isConditional()) {
       Permissions.require(access, SELECT, table);
       if (table.hasMasks()) {

@@ -10,6 +10,7 @@ import io.quorate.cql.expression.ResultRows;
 import io.quorate.cql.expression.RowBuffer;
 import io.quorate.cql.expression.RowSource;
 import io.quorate.cql.request.ExecutionContext;
+import io.quorate.cql.request.RequestException;
 import io.quorate.cql.write.ModificationPlan;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.Response;
@@ -105,6 +106,7 @@ final class ConditionalResult {
   }
 
   private RowSource source(byte[] fragment, List<ColumnMetadata> columns, RowBuffer buffer) {
+    context.work().resetTurn();
     RowSource source = new RowSource(ColumnSlots.of(table, columns), buffer);
     source.begin(context.coordinator().token(key), key, fragment, false);
     return source;
@@ -157,6 +159,10 @@ final class ConditionalResult {
     RowBuffer buffer = new RowBuffer(shown.size(), context);
     RowSource source = source(fragment, shown, buffer);
     while (source.next()) {
+      // Each row repeats the static columns, so the result can be far larger than the fragment.
+      if (rows.sizeBytes() > Math.max(2L * fragment.length, context.memory().limitBytes())) {
+        throw RequestException.noMemory();
+      }
       rows.add(columns, buffer);
     }
     RowBuffer first = new RowBuffer(shown.size(), context);

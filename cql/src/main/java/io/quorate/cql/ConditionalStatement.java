@@ -10,6 +10,7 @@ import io.quorate.cql.request.ChangeSize;
 import io.quorate.cql.request.ElementIds;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.RequestException;
+import io.quorate.cql.request.Work;
 import io.quorate.cql.where.ClusteringSlices;
 import io.quorate.cql.write.BatchMerge;
 import io.quorate.cql.write.Conditions;
@@ -265,10 +266,11 @@ final class ConditionalStatement implements SerialStatement {
   public Evaluation evaluate(byte[] fragment, long timestampMicros, long nowSeconds) {
     ElementIds ids = ElementIds.of(timestampMicros);
     ChangeSize size = new ChangeSize();
+    Work work = new Work(context.clock());
     try {
       for (Part part : parts) {
         ExecutionContext at =
-            context.withValues(part.values()).at(timestampMicros, nowSeconds, ids, size);
+            context.withValues(part.values()).at(timestampMicros, nowSeconds, ids, size, work);
         ModificationPlan plan = part.plan();
         if (plan.isConditional()) {
           if (!plan.conditions().hold(key, fragment, plan.conditionalRow(part.rows()), at)) {
@@ -276,7 +278,7 @@ final class ConditionalStatement implements SerialStatement {
           }
         }
       }
-      return new Applied(change(fragment, timestampMicros, nowSeconds, ids, size));
+      return new Applied(change(fragment, timestampMicros, nowSeconds, ids, size, work));
     } catch (RequestException | InvalidValueException e) {
       return new Refused(failure(e));
     }
@@ -292,7 +294,12 @@ final class ConditionalStatement implements SerialStatement {
   }
 
   private byte[] change(
-      byte[] fragment, long timestampMicros, long nowSeconds, ElementIds ids, ChangeSize size) {
+      byte[] fragment,
+      long timestampMicros,
+      long nowSeconds,
+      ElementIds ids,
+      ChangeSize size,
+      Work work) {
     StoredLists stored = null;
     if (parts.stream().anyMatch(part -> part.plan().readsLists())) {
       stored = new StoredLists(table, nowSeconds);
@@ -305,7 +312,8 @@ final class ConditionalStatement implements SerialStatement {
       // batch. It still covers all stored rows, whose timestamps are less than that of the batch.
       boolean isEarlier = parts.size() > 1 && part.plan().deletesRange();
       long micros = isEarlier ? timestampMicros - 1 : timestampMicros;
-      ExecutionContext at = context.withValues(part.values()).at(micros, nowSeconds, ids, size);
+      ExecutionContext at =
+          context.withValues(part.values()).at(micros, nowSeconds, ids, size, work);
       byte[] change = part.plan().change(key, stored, at, writer);
       if (change.length > 0) {
         changes.add(new TableMutation(table, change));

@@ -5,6 +5,7 @@ import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.cql.expression.Expression;
 import io.quorate.cql.expression.ExpressionBuilder;
 import io.quorate.cql.expression.Markers;
+import io.quorate.cql.expression.PlanSize;
 import io.quorate.cql.parser.CqlText;
 import io.quorate.cql.parser.Statement;
 import io.quorate.cql.parser.Term;
@@ -29,12 +30,22 @@ final class Planner {
   private Planner() {}
 
   static PreparedStatement prepare(String query, Schema schema) {
+    return prepare(query, schema, new PlanSize());
+  }
+
+  /**
+   * Plans one of the statements of a request.
+   *
+   * @param size counts the plans of all these statements
+   */
+  static PreparedStatement prepare(String query, Schema schema, PlanSize size) {
+    int bytesBefore = size.bytes();
     CqlText.Parsed parsed = CqlText.parse(query);
     Markers markers = new Markers(parsed.markerCount());
     if (parsed.statement() instanceof Statement.SchemaStatement && parsed.markerCount() > 0) {
       throw RequestException.invalid("A change of the schema cannot have bind markers");
     }
-    Plan plan = plan(parsed.statement(), query, schema, markers);
+    Plan plan = plan(parsed.statement(), query, schema, markers, size);
     return new PreparedStatement(
         schema.metadata().schemaVersion(),
         PreparedStatement.id(query, schema.currentKeyspace()),
@@ -42,7 +53,8 @@ final class Planner {
         schema.currentKeyspace(),
         plan,
         parsed.markerCount() == 0 ? ResultMetadata.EMPTY : new ResultMetadata(markers.specs()),
-        partitionKeyIndexes(plan, markers));
+        partitionKeyIndexes(plan, markers),
+        size.bytes() - bytesBefore);
   }
 
   private static List<Integer> partitionKeyIndexes(Plan plan, Markers markers) {
@@ -63,12 +75,13 @@ final class Planner {
         table.partitionKey().stream().map(ColumnMetadata::name).toList());
   }
 
-  private static Plan plan(Statement statement, String query, Schema schema, Markers markers) {
+  private static Plan plan(
+      Statement statement, String query, Schema schema, Markers markers, PlanSize size) {
     return switch (statement) {
-      case Statement.Select select -> select(select, schema, markers);
+      case Statement.Select select -> select(select, schema, markers, size);
       case Statement.Modification modification ->
-          new Plan.Write(modification(modification, schema, markers));
-      case Statement.Batch batch -> batch(batch, schema, markers);
+          new Plan.Write(modification(modification, schema, markers, size));
+      case Statement.Batch batch -> batch(batch, schema, markers, size);
       case Statement.Unsupported unsupported -> throw RequestException.notYet(unsupported.what());
       case Statement.Truncate _,
           Statement.Use _,
@@ -81,26 +94,29 @@ final class Planner {
   }
 
   private static ExpressionBuilder expressions(
-      TableMetadata table, Schema schema, Markers markers) {
+      TableMetadata table, Schema schema, Markers markers, PlanSize size) {
     List<CqlType> keyTypes = table.partitionKey().stream().map(ColumnMetadata::type).toList();
-    return new ExpressionBuilder(markers, schema.userTypes(table.keyspace()), keyTypes);
+    return new ExpressionBuilder(markers, size, schema.userTypes(table.keyspace()), keyTypes);
   }
 
-  private static Plan select(Statement.Select select, Schema schema, Markers markers) {
+  private static Plan select(
+      Statement.Select select, Schema schema, Markers markers, PlanSize size) {
     @Nullable VirtualTable virtual = schema.virtualTable(select.table());
     TableMetadata table = virtual != null ? virtual.metadata() : schema.table(select.table());
     SelectPlan plan =
-        SelectPlanner.plan(table, select, expressions(table, schema, markers), virtual != null);
+        SelectPlanner.plan(
+            table, select, expressions(table, schema, markers, size), virtual != null);
     return virtual != null ? new Plan.ReadVirtual(plan, virtual) : new Plan.Read(plan);
   }
 
   private static ModificationPlan modification(
-      Statement.Modification modification, Schema schema, Markers markers) {
+      Statement.Modification modification, Schema schema, Markers markers, PlanSize size) {
     TableMetadata table = schema.table(modification.table());
-    return new ModificationPlanner(table, expressions(table, schema, markers)).plan(modification);
+    return new ModificationPlanner(table, expressions(table, schema, markers, size))
+        .plan(modification);
   }
 
-  private static Plan batch(Statement.Batch batch, Schema schema, Markers markers) {
+  private static Plan batch(Statement.Batch batch, Schema schema, Markers markers, PlanSize size) {
     if (batch.attributes().timeToLive() != null) {
       throw RequestException.invalid("Global TTL on the BATCH statement is not supported.");
     }
@@ -118,7 +134,7 @@ final class Planner {
     }
     List<ModificationPlan> plans = new ArrayList<>();
     for (Statement.Modification modification : batch.modifications()) {
-      ModificationPlan plan = modification(modification, schema, markers);
+      ModificationPlan plan = modification(modification, schema, markers, size);
       if (batch.attributes().timestamp() != null) {
         if (plan.table().isCounter()) {
           throw RequestException.invalid(
@@ -128,7 +144,7 @@ final class Planner {
           throw RequestException.invalid(
               "Timestamp must be set either on BATCH or individual statements");
         }
-        plan = plan.withTimestamp(timestamp(batch, plan.table(), schema, markers));
+        plan = plan.withTimestamp(timestamp(batch, plan.table(), schema, markers, size));
       }
       plans.add(plan);
     }
@@ -156,8 +172,8 @@ final class Planner {
   }
 
   private static Expression timestamp(
-      Statement.Batch batch, TableMetadata table, Schema schema, Markers markers) {
-    return expressions(table, schema, markers)
+      Statement.Batch batch, TableMetadata table, Schema schema, Markers markers, PlanSize size) {
+    return expressions(table, schema, markers, size)
         .build(
             Objects.requireNonNull(batch.attributes().timestamp()),
             new ColumnSpec(table.keyspace(), table.name(), "[timestamp]", Scalar.BIGINT));

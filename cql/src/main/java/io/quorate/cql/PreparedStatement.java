@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param schemaVersion the latest schema version for which the plan was found valid
  * @param keyspace the default keyspace when it was prepared
+ * @param termBytes the estimated size of the terms in the plan
  */
 record PreparedStatement(
     UUID schemaVersion,
@@ -27,10 +28,11 @@ record PreparedStatement(
     @Nullable String keyspace,
     Plan plan,
     ResultMetadata markers,
-    List<Integer> partitionKeyIndexes)
+    List<Integer> partitionKeyIndexes,
+    int termBytes)
     implements ExecutedStatement {
 
-  /** The estimated size of a plan without its text. */
+  /** The estimated size of a plan without its text and its terms. */
   private static final int PLAN_BYTES = 2_000;
 
   private static final int MARKER_BYTES = 200;
@@ -97,7 +99,14 @@ record PreparedStatement(
       }
     }
     return new PreparedStatement(
-        metadata.schemaVersion(), id, query, keyspace, plan, markers, partitionKeyIndexes);
+        metadata.schemaVersion(),
+        id,
+        query,
+        keyspace,
+        plan,
+        markers,
+        partitionKeyIndexes,
+        termBytes);
   }
 
   /**
@@ -113,6 +122,6 @@ record PreparedStatement(
 
   int weightBytes() {
     int characters = query.length() + (keyspace == null ? 0 : keyspace.length());
-    return characters * 2 + PLAN_BYTES + MARKER_BYTES * markers.columns().size();
+    return characters * 2 + PLAN_BYTES + termBytes + MARKER_BYTES * markers.columns().size();
   }
 }

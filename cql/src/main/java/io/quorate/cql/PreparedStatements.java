@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * The prepared statements of a node, with plans that follow the schema. Safe for concurrent use.
  */
 final class PreparedStatements {
-  private static final long MAX_BYTES = 32L << 20;
+  private static final int MAX_BYTES = 32 << 20;
 
   /** A prime, so that a client with a cycle of statements mostly gets each of them recorded. */
   private static final int RECORDED_SHARE = 31;
@@ -26,7 +26,8 @@ final class PreparedStatements {
   private final Cache<Md5, PreparedStatement> cache =
       Caffeine.newBuilder()
           .maximumWeight(MAX_BYTES)
-          .weigher((Md5 id, PreparedStatement statement) -> statement.weightBytes())
+          // A statement that is heavier than the cache could be prepared, but never executed.
+          .weigher((Md5 id, PreparedStatement each) -> Math.min(each.weightBytes(), MAX_BYTES / 2))
           .executor(Runnable::run)
           .build();
 

@@ -6,6 +6,7 @@ import io.quorate.coordinator.SerialStatement;
 import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.coordinator.roles.Access;
 import io.quorate.coordinator.roles.Permission;
+import io.quorate.cql.expression.PlanSize;
 import io.quorate.cql.functions.TimeUuids;
 import io.quorate.cql.parser.Statement;
 import io.quorate.cql.read.Reads;
@@ -198,11 +199,12 @@ public final class QueryProcessor {
   private List<PreparedStatement> statements(Request.Batch request, @Nullable String keyspace) {
     checkBatchSize(request.statements().size());
     List<PreparedStatement> statements = new ArrayList<>(request.statements().size());
+    PlanSize size = new PlanSize();
     for (Request.Batch.Statement part : request.statements()) {
       statements.add(
           switch (part) {
             case Request.Batch.Prepared byId -> prepared.known(byId.statementId());
-            case Request.Batch.Text text -> Planner.prepare(text.query(), schema(keyspace));
+            case Request.Batch.Text text -> Planner.prepare(text.query(), schema(keyspace), size);
           });
     }
     return statements;

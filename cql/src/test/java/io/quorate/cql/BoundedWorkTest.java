@@ -85,7 +85,8 @@ class BoundedWorkTest {
             "[" + "s, ".repeat(10_000) + "s]",
             "s + ".repeat(80) + "s",
             "to_json(".repeat(40) + "s" + ")".repeat(40))) {
-      assertThat(cql.error("SELECT " + selector + " FROM t")).contains("more than 16777216 bytes");
+      assertThat(cql.error("SELECT " + selector + " FROM t"))
+          .containsPattern("more than \\d+ (bytes|characters)");
     }
     assertThat(
             cql.error(
@@ -182,6 +183,27 @@ class BoundedWorkTest {
           .as(statement)
           .isNotInstanceOf(Response.Failure.class);
     }
+  }
+
+  /** A key that can be encoded, but not decoded, would make its partition unreadable. */
+  @Test
+  void everyDecimalKeyThatIsAcceptedCanBeRead() {
+    cql.run("CREATE TABLE d (k int, c decimal, PRIMARY KEY (k, c))");
+    String insert = "INSERT INTO d (k, c) VALUES (1, ?)";
+    BigDecimal power = new BigDecimal(BigInteger.TEN.pow(10_000));
+    assertThat(failure(cql.execute(insert, power.add(BigDecimal.ONE))))
+        .contains("more than 10000 digits");
+    cql.execute(insert, power.subtract(BigDecimal.ONE));
+    assertThat(cql.rows("SELECT c FROM d")).containsExactly("9".repeat(10_000));
+  }
+
+  /** The name of a marker is made of other names, and may be longer than the protocol allows. */
+  @Test
+  void longNamesOfMarkersAreCut() {
+    String name = "n".repeat(65_530);
+    cql.run("CREATE TABLE t (k int PRIMARY KEY, " + name + " list<int>)");
+    assertThat(cql.execute("UPDATE t SET " + name + " = [?] WHERE k = 1", 7))
+        .isEqualTo(Response.VoidResult.INSTANCE);
   }
 
   /** A short request can write a large value to many partitions and rows. */

@@ -34,10 +34,16 @@ import org.jspecify.annotations.Nullable;
 /** A client of a query processor, with a coordinator in memory. Statements and results are text. */
 public final class Cql {
   final FakeCoordinator coordinator = new FakeCoordinator();
-  final ClientState client = new ClientState(new MemoryBudget(64 << 20).open(), null);
+  final MemoryBudget memory = new MemoryBudget(64 << 20);
+  final ClientState client = new ClientState(memory.open(), null);
   final TestShards shards = new TestShards(2);
   final QueryProcessor processor;
   long wallSeconds = 1_000_000;
+
+  /** The time that passes with each reading of the monotonic clock. */
+  long nanosPerReading;
+
+  private long passedNanos;
   int pageSize;
   byte @Nullable [] pagingState;
 
@@ -66,7 +72,8 @@ public final class Cql {
         new Clock() {
           @Override
           public long nanos() {
-            return wallMicros() * 1_000;
+            passedNanos += nanosPerReading;
+            return wallMicros() * 1_000 + passedNanos;
           }
 
           @Override

@@ -555,6 +555,7 @@ class QueryProcessorTest {
     for (PagingState state :
         List.of(
             new PagingState(token, key, aboveAll, true, 10, 10),
+            new PagingState(token, key, new byte[70_000], true, 10, 10),
             new PagingState(token, key, null, true, 0, 10),
             new PagingState(token, key, null, true, -1, 10),
             new PagingState(token, key, null, true, 10, -1))) {
@@ -568,6 +569,9 @@ class QueryProcessorTest {
         assertThat(cql.error(select)).isEqualTo("Invalid value for the paging state");
       }
     }
+    cql.pagingState = new PagingState(token, key, null, true, 10, 10).encode();
+    assertThat(cql.error("SELECT a FROM t WHERE token(k) < " + token))
+        .isEqualTo("Invalid value for the paging state");
     cql.pagingState = new PagingState(token, key, new byte[0], true, 10, 0).encode();
     assertThat(cql.rows("SELECT a FROM t WHERE k = 1")).isEmpty();
     cql.pagingState = new PagingState(token, key, new byte[0], true, 2, 10).encode();

@@ -82,6 +82,28 @@ class RoleStatementsTest {
     assertThat(Cql.rows(ask(client, select))).containsExactly("null {9: 9} [{9: 9}] 1 null null");
   }
 
+  /** A role could remove a guess, and then learn from an index whether the list is shorter. */
+  @Test
+  void aMaskedListIsNotSearchedByAWrite() {
+    cql.run("CREATE TABLE m (k int PRIMARY KEY, l list<int> MASKED WITH mask_null())");
+    cql.run("INSERT INTO m (k, l) VALUES (1, [4, 5])");
+    cql.run("GRANT MODIFY ON m TO anna");
+    ClientState client =
+        new ClientState(
+            new MemoryBudget(1 << 20).open(),
+            new Login(anna(), "", InetAddress.getLoopbackAddress(), "dc", new RoleUsage(0)));
+    for (String change : List.of("l[9] = 1", "l = l - [4]")) {
+      assertThat(ask(client, "UPDATE ks.m SET " + change + " WHERE k = 1"))
+          .isInstanceOfSatisfying(
+              Response.Failure.class,
+              failure -> assertThat(failure.code()).isEqualTo(ErrorCode.UNAUTHORIZED));
+    }
+    ask(client, "UPDATE ks.m SET l = l + [6] WHERE k = 1");
+    cql.run("GRANT SELECT_MASKED ON m TO anna");
+    ask(client, "UPDATE ks.m SET l[0] = 1 WHERE k = 1");
+    assertThat(cql.rows("SELECT l FROM m")).containsExactly("[1, 5, 6]");
+  }
+
   /** Otherwise its changes would keep a concurrent {@code DROP ROLE} in conflict. */
   @Test
   void aRoleCannotChangeItselfWithoutPause() {

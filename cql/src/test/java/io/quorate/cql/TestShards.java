@@ -1,5 +1,7 @@
 package io.quorate.cql;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
 import io.quorate.environment.Timer;
@@ -15,6 +17,9 @@ final class TestShards {
   private final List<TestShard> all = new ArrayList<>();
   private final Queue<Task> tasks = new ArrayDeque<>();
   private int current;
+
+  /** The number of times that a request has let others run. */
+  int pauses;
 
   TestShards(int count) {
     for (int i = 0; i < count; i++) {
@@ -70,7 +75,10 @@ final class TestShards {
 
     @Override
     public Timer schedule(long delayNanos, Runnable task) {
-      throw new UnsupportedOperationException("the language sets no timers");
+      assertThat(delayNanos).as("the language only pauses").isZero();
+      pauses++;
+      tasks.add(new Task(index, task));
+      return () -> {};
     }
 
     @Override

@@ -82,7 +82,7 @@ final class SimulatedNode {
                         .parts()
                         .queries()
                         .newSession(
-                            new MemoryBudget(1 << 20).open(), new InetSocketAddress(0), null);
+                            new MemoryBudget(64 << 20).open(), new InetSocketAddress(0), null);
               }
 
               @Override

@@ -13,16 +13,30 @@ import org.jspecify.annotations.Nullable;
  */
 public record Aggregate(Supplier<Accumulator> accumulator, @Nullable ColumnValue argument) {
 
+  /** The estimated size of a state without the value that it keeps. */
+  private static final int STATE_BYTES = 64;
+
   /** Returns the value of the first row. A column that is selected beside aggregates uses this. */
   static Aggregate first(ColumnValue value) {
     return new Aggregate(First::new, value);
+  }
+
+  /** Adds a row to the aggregates. Returns the estimated size of all their states. */
+  public static long add(List<State> states, RowBuffer row) {
+    long bytes = 0;
+    for (State state : states) {
+      state.add(row);
+      bytes += STATE_BYTES + state.largestBytes;
+    }
+    row.context().work().examined(states.size());
+    return bytes;
   }
 
   /** Returns a row with the results, from which the columns are computed. */
   public static RowBuffer results(List<State> states, ExecutionContext context) {
     RowBuffer results = new RowBuffer(states.size(), context);
     for (int slot = 0; slot < states.size(); slot++) {
-      results.set(slot, states.get(slot).accumulator().result());
+      results.set(slot, states.get(slot).accumulator.result());
     }
     return results;
   }
@@ -32,9 +46,22 @@ public record Aggregate(Supplier<Accumulator> accumulator, @Nullable ColumnValue
   }
 
   /** The accumulated state of one execution, which owns it. */
-  public record State(Accumulator accumulator, @Nullable ColumnValue argument) {
-    public void add(RowBuffer row) {
-      accumulator.add(argument == null ? null : argument.bytes(row));
+  public static final class State {
+    private final Accumulator accumulator;
+    private final @Nullable ColumnValue argument;
+
+    /** The size of the largest argument, which the accumulator may have kept. */
+    private int largestBytes;
+
+    private State(Accumulator accumulator, @Nullable ColumnValue argument) {
+      this.accumulator = accumulator;
+      this.argument = argument;
+    }
+
+    private void add(RowBuffer row) {
+      byte[] value = argument == null ? null : argument.bytes(row);
+      largestBytes = Math.max(largestBytes, value == null ? 0 : value.length);
+      accumulator.add(value);
     }
   }
 

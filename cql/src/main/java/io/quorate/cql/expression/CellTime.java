@@ -45,6 +45,7 @@ record CellTime(Term.CellTime.Kind kind, int slot, ColumnValue of) implements Co
     if (cells.isEmpty()) {
       return null;
     }
+    row.context().work().computed((long) cells.size() * Long.BYTES);
     CqlType type = type();
     if (type instanceof ListType) {
       List<byte @Nullable []> times = new ArrayList<>();

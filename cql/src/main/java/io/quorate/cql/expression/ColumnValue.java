@@ -8,8 +8,8 @@ import io.quorate.protocol.types.BigEndian;
 import io.quorate.protocol.types.ByteSink;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.CqlType.Scalar;
-import io.quorate.protocol.types.JavaValues;
 import io.quorate.protocol.types.ValueFormat;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -93,7 +93,7 @@ public interface ColumnValue {
   record Composite(CqlType type, List<ColumnValue> parts) implements ColumnValue {
     @Override
     public byte[] bytes(RowBuffer row) {
-      return values(parts, row).join(type);
+      return values(parts, row).join(type, row.context());
     }
   }
 
@@ -136,9 +136,14 @@ public interface ColumnValue {
         ColumnValue column = columns.get(i);
         byte[] value = column.bytes(row);
         boolean isEmpty = value != null && value.length == 0 && column.type() != Scalar.BLOB;
-        out.append(isEmpty ? "\"\"" : ValueFormat.toJson(column.type(), value));
+        if (isEmpty) {
+          out.append("\"\"");
+        } else {
+          ValueFormat.appendJson(column.type(), value, out);
+        }
       }
-      return JavaValues.encode(Scalar.TEXT, out.append('}').toString());
+      row.context().work().examined(out.length());
+      return out.append('}').toString().getBytes(StandardCharsets.UTF_8);
     }
   }
 

@@ -27,8 +27,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks the terms of a selection, and converts them to {@link ColumnValue}s. Used once. */
 public final class ColumnValueBuilder {
-  /** A name has at most 65,535 bytes in the protocol, and a character has up to three. */
-  private static final int MAX_NAME_LENGTH = 20_000;
 
   private final TableMetadata table;
   private final RowBuffer.Layout layout;
@@ -68,8 +66,7 @@ public final class ColumnValueBuilder {
 
   /** Returns the name of a term, cut to a length that the protocol can carry. */
   public String name(Term term) {
-    String name = types.name(term);
-    return name.length() > MAX_NAME_LENGTH ? name.substring(0, MAX_NAME_LENGTH) : name;
+    return Markers.shortened(types.name(term));
   }
 
   public Function function(Term.Call call) {
@@ -88,6 +85,12 @@ public final class ColumnValueBuilder {
    * @throws RequestException with the same message as in Cassandra
    */
   public ColumnValue value(Term term, @Nullable CqlType expected) {
+    ColumnValue value = converted(term, expected);
+    expressions.size().add(value.type());
+    return value;
+  }
+
+  private ColumnValue converted(Term term, @Nullable CqlType expected) {
     return switch (term) {
       case Term.Column name -> {
         ColumnMetadata column = column(name);

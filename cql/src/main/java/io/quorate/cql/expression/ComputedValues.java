@@ -35,14 +35,19 @@ final class ComputedValues {
   }
 
   /** Returns the value of a type that has these parts. */
-  byte[] join(CqlType type) {
-    return Parts.join(type, values);
+  byte[] join(CqlType type, ExecutionContext context) {
+    byte[] value = Parts.join(type, values);
+    context.work().computed(value.length);
+    return value;
   }
 
   /** Returns the result of a function with these arguments. */
   byte @Nullable [] passTo(ScalarFunction function, ExecutionContext context) {
     try {
-      return function.body().apply(context, values);
+      context.work().examined(bytes);
+      byte[] result = function.body().apply(context, values);
+      context.work().computed(result == null ? 0 : result.length);
+      return result;
     } catch (FunctionFailure e) {
       List<String> types = function.parameters().stream().map(CqlType::toString).toList();
       throw new RequestException(

@@ -56,6 +56,7 @@ public sealed interface Expression {
     @Override
     public void evaluate(ExecutionContext context, ValueSlot out) {
       out.set(value == null ? null : value.bytes());
+      context.work().computed(Math.max(0, out.length));
     }
   }
 
@@ -85,6 +86,7 @@ public sealed interface Expression {
           throw RequestException.invalid(String.valueOf(e.getMessage()));
         }
       }
+      context.work().computed(Math.max(0, Math.max(length, out.length)));
     }
   }
 
@@ -122,7 +124,7 @@ public sealed interface Expression {
   record Composite(CqlType type, List<Expression> parts) implements Expression {
     @Override
     public void evaluate(ExecutionContext context, ValueSlot out) {
-      out.set(values(parts, context).join(type));
+      out.set(values(parts, context).join(type, context));
     }
   }
 

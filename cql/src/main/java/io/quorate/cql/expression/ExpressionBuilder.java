@@ -29,19 +29,25 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ExpressionBuilder {
   private final Markers markers;
+  private final PlanSize size;
   private final TermTypes types;
 
   /**
    * @param keyTypes the types of the partition key, which are the arguments of {@code token()}
    */
   public ExpressionBuilder(
-      Markers markers, TypeParser.UserTypes userTypes, List<CqlType> keyTypes) {
+      Markers markers, PlanSize size, TypeParser.UserTypes userTypes, List<CqlType> keyTypes) {
     this.markers = markers;
-    this.types = new TermTypes(userTypes, new Functions(keyTypes), null);
+    this.size = size;
+    this.types = new TermTypes(userTypes, new Functions(keyTypes), size, null);
   }
 
   public Markers markers() {
     return markers;
+  }
+
+  PlanSize size() {
+    return size;
   }
 
   public TermTypes types() {
@@ -54,6 +60,8 @@ public final class ExpressionBuilder {
    * @throws RequestException with the same message as in Cassandra
    */
   public Expression build(Term term, ColumnSpec receiver) {
+    size.add(receiver.name());
+    size.add(receiver.type());
     return switch (term) {
       case Term.Literal literal -> literal(literal, receiver);
       case Term.Marker marker -> markers.bind(marker, receiver);

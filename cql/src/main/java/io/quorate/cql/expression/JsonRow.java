@@ -23,7 +23,7 @@ public record JsonRow(TableMetadata table, Expression text, boolean keepsOmitted
 
   @Override
   public Map<String, byte @Nullable []> decode(ExecutionContext context) {
-    JsonDecoder decoder = new JsonDecoder();
+    JsonDecoder decoder = new JsonDecoder(context);
     Map<String, byte @Nullable []> values = new HashMap<>();
     for (Map.Entry<?, ?> member : members(decoder, text.bytes(context)).entrySet()) {
       String name = JsonDecoder.name((String) member.getKey());

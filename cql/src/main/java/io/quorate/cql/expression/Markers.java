@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The bind markers of a statement and their types. Used for the planning of one statement. */
 public final class Markers {
+  /** A name has at most 65,535 bytes in the protocol, and a character has up to three. */
+  private static final int MAX_NAME_LENGTH = 20_000;
+
   private final @Nullable ColumnSpec[] specs;
   private final @Nullable String[] partitionKeyColumns;
 
@@ -19,10 +22,15 @@ public final class Markers {
 
   /** Records the type of a marker. */
   public Expression bind(Term.Marker marker, ColumnSpec receiver) {
-    String name = marker.name() != null ? marker.name() : receiver.name();
+    String name = shortened(marker.name() != null ? marker.name() : receiver.name());
     specs[marker.index()] =
         new ColumnSpec(receiver.keyspace(), receiver.table(), name, receiver.type());
     return new Expression.Bound(receiver.type(), marker.index(), receiver.name());
+  }
+
+  /** Returns the name of a marker or result column, cut to a length that the protocol can carry. */
+  static String shortened(String name) {
+    return name.length() > MAX_NAME_LENGTH ? name.substring(0, MAX_NAME_LENGTH) : name;
   }
 
   /** Records that a marker contains a column of the partition key. */

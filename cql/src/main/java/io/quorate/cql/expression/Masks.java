@@ -98,7 +98,8 @@ public final class Masks {
 
   private static ColumnMask.Argument constant(
       Term argument, ColumnSpec receiver, TypeParser.UserTypes userTypes) {
-    ExpressionBuilder expressions = new ExpressionBuilder(new Markers(0), userTypes, List.of());
+    ExpressionBuilder expressions =
+        new ExpressionBuilder(new Markers(0), new PlanSize(), userTypes, List.of());
     if (!(expressions.build(argument, receiver) instanceof Expression.Constant constant)) {
       throw RequestException.invalid("The arguments of " + receiver.name() + " must be literals");
     }

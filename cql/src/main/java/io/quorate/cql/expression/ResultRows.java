@@ -30,9 +30,13 @@ public class ResultRows {
   public final void add(List<ColumnValue> columns, RowBuffer row) {
     for (int i = 0; i < columns.size(); i++) {
       columns.get(i).write(row, rows);
+      account();
     }
     count++;
   }
+
+  /** Called after each value, because one row can repeat a large column thousands of times. */
+  protected void account() {}
 
   public final void add(List<byte @Nullable []> values) {
     for (byte[] value : values) {

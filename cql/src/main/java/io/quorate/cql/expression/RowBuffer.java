@@ -94,6 +94,7 @@ public final class RowBuffer {
   }
 
   public byte @Nullable [] copy(int slot) {
+    context.work().computed(Math.max(0, lengths[slot]));
     return lengths[slot] < 0
         ? null
         : Arrays.copyOfRange(bytes[slot], offsets[slot], offsets[slot] + lengths[slot]);

@@ -318,7 +318,11 @@ public final class RowSource {
       int lengthAt = collections.length();
       collections.writeInt(0);
       ByteComparable.decode(keyType, body.bytes(), body.pathOffset(), collections);
-      collections.overwriteInt(lengthAt, collections.length() - lengthAt - 4);
+      int length = collections.length() - lengthAt - 4;
+      collections.overwriteInt(lengthAt, length);
+      if (!(keyType instanceof Scalar)) {
+        row.context().work().computed(length); // a path omits the null fields of user types
+      }
     }
 
     private void nulls(int until) {

@@ -49,21 +49,27 @@ public final class TermTypes {
 
   private final TypeParser.UserTypes userTypes;
   private final Functions functions;
+  private final PlanSize size;
 
   /** The table of a selection; null for other terms. */
   private final @Nullable TableMetadata table;
 
   private final IdentityHashMap<Term, Known> known = new IdentityHashMap<>(2);
 
-  TermTypes(TypeParser.UserTypes userTypes, Functions functions, @Nullable TableMetadata table) {
+  TermTypes(
+      TypeParser.UserTypes userTypes,
+      Functions functions,
+      PlanSize size,
+      @Nullable TableMetadata table) {
     this.userTypes = userTypes;
     this.functions = functions;
+    this.size = size;
     this.table = table;
   }
 
   /** Returns the rules for a selection from a table. */
   TermTypes selecting(TableMetadata selected) {
-    return new TermTypes(userTypes, functions, selected);
+    return new TermTypes(userTypes, functions, size, selected);
   }
 
   /** A term with the answers that were found for it. */
@@ -265,6 +271,14 @@ public final class TermTypes {
   }
 
   private @Nullable CqlType infer(Term term, boolean isExact) {
+    CqlType type = inferred(term, isExact);
+    if (type != null && !(type instanceof Scalar)) {
+      size.add(type);
+    }
+    return type;
+  }
+
+  private @Nullable CqlType inferred(Term term, boolean isExact) {
     return switch (term) {
       case Term.Literal literal -> isExact ? null : preferred(literal);
       case Term.Hint hint -> table == null ? parse(hint.type()) : parse(hint.type()).freeze();

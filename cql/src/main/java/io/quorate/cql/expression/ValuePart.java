@@ -34,6 +34,7 @@ sealed interface ValuePart extends ColumnValue {
     if (whole == null) {
       return null;
     }
+    row.context().work().examined(whole.length);
     List<byte @Nullable []> parts = Parts.split(type, whole);
     Span span = span(parts, row.context());
     int width = type instanceof MapType ? 2 : 1;

@@ -5,7 +5,7 @@
  *
  * <ul>
  *   <li>{@code TermTypes}: infers the types of parsed terms. {@code Markers} collects the types of
- *       bind markers.
+ *       bind markers. {@code PlanSize} limits the size of all these types.
  *   <li>{@code ExpressionBuilder}: converts a term to an {@code Expression}. {@code JsonRow}: the
  *       values of an INSERT JSON. {@code ComputedValues}: the arguments of a call.
  *   <li>{@code Selection}: the columns of a result. {@code ColumnValueBuilder} converts each

@@ -9,6 +9,7 @@ import io.quorate.protocol.types.JavaValues;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -79,6 +80,7 @@ final class Aggregates {
     private final int sign;
 
     private byte @Nullable [] extreme;
+    private byte[] extremeKey = {};
 
     Extreme(CqlType type, int sign) {
       this.type = type;
@@ -87,9 +89,13 @@ final class Aggregates {
 
     @Override
     public void add(byte @Nullable [] value) {
-      if (value != null
-          && (extreme == null || sign * ByteComparable.compare(type, value, extreme) > 0)) {
+      if (value == null) {
+        return;
+      }
+      byte[] key = ByteComparable.sortKey(type, value);
+      if (extreme == null || sign * Arrays.compareUnsigned(key, extremeKey) > 0) {
         extreme = value;
+        extremeKey = key;
       }
     }
 

@@ -18,7 +18,7 @@ final class CollectionFunctions {
   /** An implementation on the {@link Parts} of a collection that is not null. */
   @FunctionalInterface
   private interface OnParts {
-    byte @Nullable [] apply(List<byte @Nullable []> parts);
+    byte @Nullable [] apply(ScalarFunction.Context context, List<byte @Nullable []> parts);
   }
 
   static List<Template> templates() {
@@ -44,7 +44,7 @@ final class CollectionFunctions {
         call,
         type,
         result,
-        parts -> {
+        (context, parts) -> {
           List<byte @Nullable []> half = new ArrayList<>();
           for (int i = returnsKeys ? 0 : 1; i < parts.size(); i += 2) {
             half.add(parts.get(i));
@@ -59,7 +59,8 @@ final class CollectionFunctions {
       throw call.wrongType(0, type, "a collection argument");
     }
     int partsPerEntry = type.parts().size();
-    return function(call, type, Scalar.INT, parts -> BigEndian.ofInt(parts.size() / partsPerEntry));
+    return function(
+        call, type, Scalar.INT, (context, parts) -> BigEndian.ofInt(parts.size() / partsPerEntry));
   }
 
   private static Function aggregate(Template.Call call, String name) {
@@ -76,9 +77,12 @@ final class CollectionFunctions {
         call,
         type,
         element,
-        parts -> {
+        (context, parts) -> {
           Accumulator accumulator = aggregate.accumulator().get();
-          parts.forEach(accumulator::add);
+          for (byte[] part : parts) {
+            context.computed(0); // the sum so far can be a decimal with 10,000 digits
+            accumulator.add(part);
+          }
           return accumulator.result();
         });
   }
@@ -90,7 +94,7 @@ final class CollectionFunctions {
         result,
         (context, of) -> {
           byte[] collection = of.getFirst();
-          return collection == null ? null : body.apply(Parts.split(type, collection));
+          return collection == null ? null : body.apply(context, Parts.split(type, collection));
         });
   }
 }

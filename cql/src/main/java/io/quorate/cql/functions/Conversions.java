@@ -96,7 +96,7 @@ final class Conversions {
             return null;
           }
           try {
-            JsonDecoder decoder = new JsonDecoder();
+            JsonDecoder decoder = new JsonDecoder(context);
             return decoder.decode(type, decoder.parse(text));
           } catch (InvalidValueException e) {
             throw FunctionFailure.of(name, parameters, e);

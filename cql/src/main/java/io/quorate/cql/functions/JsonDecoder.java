@@ -31,7 +31,12 @@ public final class JsonDecoder {
   private static final int MAX_FIELDS = 10 * JsonReader.MAX_VALUES;
 
   private final JsonReader reader = new JsonReader();
+  private final ScalarFunction.Context context;
   private int fields;
+
+  public JsonDecoder(ScalarFunction.Context context) {
+    this.context = context;
+  }
 
   @Nullable Object parse(String text) {
     return reader.parse(text, "Could not decode JSON string '" + shown(text) + "'");
@@ -62,9 +67,12 @@ public final class JsonDecoder {
     if (json == null) {
       return null;
     }
-    if (type instanceof Scalar scalar) {
-      return scalar(scalar, json);
-    }
+    byte[] value = type instanceof Scalar scalar ? scalar(scalar, json) : composite(type, json);
+    context.computed(value.length);
+    return value;
+  }
+
+  private byte[] composite(CqlType type, Object json) {
     Object value = json instanceof String text ? parse(text) : json;
     List<byte @Nullable []> parts =
         switch (type) {

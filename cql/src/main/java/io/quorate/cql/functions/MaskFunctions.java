@@ -32,6 +32,9 @@ public final class MaskFunctions {
   /** The limit for the default value of a type, which grows with each vector in a vector. */
   private static final int MAX_DEFAULT_BYTES = 8 << 20;
 
+  /** A larger default value is computed for each row, so that plans stay small. */
+  private static final int MAX_KEPT_BYTES = 256;
+
   static List<Template> templates() {
     List<String> partial = List.of("[text|varchar|ascii]", "int", "int", "[text]");
     return List.of(
@@ -73,7 +76,8 @@ public final class MaskFunctions {
           name.equals("mask_replace") ? type : isPartial(name) && i < 3 ? Scalar.INT : Scalar.TEXT);
     }
     CqlType result = name.equals("mask_hash") ? Scalar.BLOB : type;
-    byte[] fixed = name.equals("mask_default") ? defaultValue(type) : null;
+    boolean isKept = name.equals("mask_default") && defaultBytes(type) <= MAX_KEPT_BYTES;
+    byte[] fixed = isKept ? defaultValue(type) : null;
     return new ScalarFunction(
         name,
         List.copyOf(parameters),
@@ -87,12 +91,16 @@ public final class MaskFunctions {
    * @throws InvalidValueException for an invalid padding or algorithm
    */
   public static void check(String name, CqlType type, List<byte @Nullable []> arguments) {
-    of(name, type, arguments.size()); // refuses a default value that is too large
-    apply(name, type, arguments);
+    if (name.equals("mask_default")) {
+      defaultBytes(type);
+    } else {
+      apply(name, type, arguments);
+    }
   }
 
   private static byte @Nullable [] apply(String name, CqlType type, List<byte @Nullable []> of) {
     return switch (name) {
+      case "mask_default" -> defaultValue(type);
       case "mask_replace" -> of.get(1);
       case "mask_inner", "mask_outer" -> partial(name, type, of);
       case "mask_hash" -> hash(of.getFirst(), text(of, 1, "SHA-256"));
@@ -147,20 +155,37 @@ public final class MaskFunctions {
     }
   }
 
+  /**
+   * Returns about the size of the default value of a type.
+   *
+   * @throws InvalidValueException if it is too large
+   */
+  private static long defaultBytes(CqlType type) {
+    long bytes =
+        switch (type) {
+          case Scalar scalar -> defaultValue(scalar).length;
+          case VectorType vector -> (1 + defaultBytes(vector.element())) * vector.dimension();
+          default ->
+              type.isCollection()
+                  ? Integer.BYTES
+                  : type.parts().stream()
+                      .mapToLong(part -> Integer.BYTES + defaultBytes(part))
+                      .sum();
+        };
+    if (bytes > MAX_DEFAULT_BYTES) {
+      throw new InvalidValueException("The default value of " + type + " is too large");
+    }
+    return bytes;
+  }
+
   private static byte[] defaultValue(CqlType type) {
     if (type instanceof Scalar scalar) {
       return defaultValue(scalar);
     }
     List<byte @Nullable []> parts = new ArrayList<>();
     int copies = type instanceof VectorType vector ? vector.dimension() : 1;
-    long bytes = 0;
     for (CqlType part : type.isCollection() ? List.<CqlType>of() : type.parts()) {
-      byte[] value = defaultValue(part);
-      bytes += (value.length + 1L) * copies;
-      if (bytes > MAX_DEFAULT_BYTES) {
-        throw new InvalidValueException("The default value of " + type + " is too large");
-      }
-      parts.addAll(Collections.nCopies(copies, value));
+      parts.addAll(Collections.nCopies(copies, defaultValue(part)));
     }
     return Parts.join(type, parts);
   }

@@ -28,6 +28,9 @@ public record ScalarFunction(String name, List<CqlType> parameters, CqlType resu
 
     /** Returns the token of the partition key with these columns. */
     long token(List<byte[]> key);
+
+    /** Reports one step of a long calculation. Throws if the request has computed too much. */
+    void computed(long bytes);
   }
 
   /** An implementation on the objects of {@link JavaValues}. */

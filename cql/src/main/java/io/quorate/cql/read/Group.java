@@ -34,8 +34,9 @@ final class Group {
     return true;
   }
 
-  void add(RowBuffer row) {
-    aggregates.forEach(state -> state.add(row));
+  /** Adds a row. Returns the estimated size of this group. */
+  long add(RowBuffer row) {
+    return Aggregate.add(aggregates, row);
   }
 
   /** Returns the row from which the selected columns are computed. */

@@ -155,7 +155,10 @@ final class KeyCursor extends SelectCursor implements Answer<ReadResult, Request
   public void succeeded(ReadResult result) {
     try {
       PartitionKey key = keys.get(current);
-      addPartition(key.token(), key.key(), result.fragment(), result.reached(), false);
+      if (!addPartition(key.token(), key.key(), result.fragment(), result.reached(), false)) {
+        execution.pause(result.fragment().length, () -> succeeded(result));
+        return;
+      }
       boolean goesOn = result.cut() && !budget.isPartitionFull() && !remainingSlices().isEmpty();
       if (!goesOn) {
         endGroup();

@@ -1,6 +1,7 @@
 package io.quorate.cql.read;
 
 import io.quorate.cql.request.RequestException;
+import io.quorate.cql.where.ClusteringSlices;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.types.BigEndian;
@@ -86,6 +87,7 @@ public record PagingState(
     // The checksum detects accidental changes. A client could still construct an invalid state.
     if (state.remaining <= 0
         || state.remainingInPartition < 0
+        || (rowKey != null && rowKey.length > ClusteringSlices.MAX_KEY_LENGTH)
         || (rowKey != null && Arrays.compareUnsigned(rowKey, RowKeys.highest()) >= 0)) {
       throw invalid();
     }

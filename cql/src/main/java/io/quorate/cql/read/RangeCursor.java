@@ -71,6 +71,9 @@ final class RangeCursor extends SelectCursor implements Answer<RangeRows, Reques
     if (last == null) {
       return RangePosition.startOf(first);
     }
+    if (last.token() > lastToken) {
+      throw PagingState.invalid();
+    }
     byte[] rowKey = last.rowKey();
     return rowKey == null
         ? RangePosition.afterPartition(last.token(), last.key())
@@ -122,8 +125,12 @@ final class RangeCursor extends SelectCursor implements Answer<RangeRows, Reques
 
   @Override
   public void succeeded(RangeRows result) {
+    continueWith(result, 0);
+  }
+
+  private void continueWith(RangeRows result, int firstPartition) {
     try {
-      if (!add(result)) {
+      if (!add(result, firstPartition)) {
         return;
       }
     } catch (RuntimeException e) {
@@ -133,17 +140,22 @@ final class RangeCursor extends SelectCursor implements Answer<RangeRows, Reques
     execution.advance();
   }
 
-  /** Adds partitions to the page. Returns false if the page has ended. */
-  private boolean add(RangeRows result) {
+  /** Adds partitions to the page. Returns false if the page has ended, or pauses. */
+  private boolean add(RangeRows result, int firstPartition) {
     skipsHiddenRows = false;
     List<PartitionRows> partitions = result.partitions();
-    for (int i = 0; i < partitions.size(); i++) {
+    for (int i = firstPartition; i < partitions.size(); i++) {
       PartitionRows partition = partitions.get(i);
       if (!endGroupBefore(partition)) {
         return false;
       }
       byte[] reached = reached(result, i);
-      addPartition(partition.token(), partition.key(), partition.fragment(), reached, isLimited);
+      if (!addPartition(
+          partition.token(), partition.key(), partition.fragment(), reached, isLimited)) {
+        int current = i;
+        execution.pause(result.sizeBytes(), () -> continueWith(result, current));
+        return false;
+      }
       if (budget.isSpent()) {
         execution.finish(null);
         return false;

@@ -70,20 +70,20 @@ public final class Reads {
       return;
     }
     long deadlineNanos = context.deadlineNanos(timeouts.readMillis());
+    Shard here = shards.currentOrFirst();
     if (keys.size() != 1
         || !context.coordinator().answersAlone(plan.table(), keys.getFirst().token(), level)) {
-      SelectExecution.start(plan, keys, context, deadlineNanos, knownMetadata, answer);
+      SelectExecution.start(here, plan, keys, context, deadlineNanos, knownMetadata, answer);
       return;
     }
-    Shard here = shards.currentOrFirst();
     Shard owner = shards.owner(keys.getFirst().token());
     Consumer<Response> back =
         owner.equals(here)
             ? answer
             : response -> handOver(response, here, answer, context.memory());
     // The task is also queued if the owner is this shard. Tasks for other shards are sent first.
-    owner.execute(
-        () -> SelectExecution.start(plan, keys, context, deadlineNanos, knownMetadata, back));
+    owner.execute(() ->
+        SelectExecution.start(owner, plan, keys, context, deadlineNanos, knownMetadata, back));
   }
 
   /** Executes a SELECT on a system table. */
@@ -107,15 +107,17 @@ public final class Reads {
     ResponseReceiver answer = context.receiver();
     context.refuseCausality("A read without a partition key");
     long deadlineNanos = context.deadlineNanos(timeouts.rangeMillis());
+    Shard here = shards.currentOrFirst();
     (plan.restrictions().usesIndex() ? searches : scans)
-        .get(shards.currentOrFirst().index())
+        .get(here.index())
         .add(
             last -> {
               Trace trace = answer.trace();
               if (trace != null) {
                 trace.add("the scan begins; each shard runs a few at the same time");
               }
-              SelectExecution.start(plan, List.of(), context, deadlineNanos, knownMetadata, last);
+              SelectExecution.start(
+                  here, plan, List.of(), context, deadlineNanos, knownMetadata, last);
             },
             client.admitScan(answer));
   }

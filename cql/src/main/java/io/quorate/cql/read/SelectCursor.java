@@ -19,6 +19,9 @@ abstract class SelectCursor {
   /** The number of rows to request when it is unknown how many of them the page will contain. */
   static final int CHUNK_ROWS = 1_000;
 
+  /** The time that a read takes for each slice, as a number of bytes. */
+  private static final int SLICE_BYTES = 16;
+
   final SelectExecution execution;
   final SelectPlan plan;
   final ExecutionContext context;
@@ -53,6 +56,9 @@ abstract class SelectCursor {
 
   /** The position of the group's first row, if the groups are sorted. */
   private byte @Nullable [] groupSortKey;
+
+  /** True while {@link #addPartition} has stopped because the turn was over. */
+  private boolean isPaused;
 
   /** True if the last partition was left before its last row. */
   boolean stoppedInside;
@@ -108,14 +114,23 @@ abstract class SelectCursor {
    * @param reached the row at which the read was cut off, so that more rows may follow; null if the
    *     partition was read to its end; empty if the next piece was read already
    * @param isLimited whether the replicas applied the limit per partition
+   * @return false if the turn is over. After a pause, the caller repeats the call for the other
+   *     rows
    */
-  final void addPartition(
+  final boolean addPartition(
       long token, byte[] key, byte[] fragment, byte @Nullable [] reached, boolean isLimited) {
-    stoppedInside = false;
-    if (!Arrays.equals(key, partitionKey)) {
-      beginPartition(key);
+    if (!isPaused) {
+      stoppedInside = false;
+      if (!Arrays.equals(key, partitionKey)) {
+        beginPartition(key);
+      }
+      context.work().examined(fragment.length + (long) SLICE_BYTES * slices.size());
+      context.work().beginRow();
+      source.begin(token, key, fragment, plan.reversed());
     }
-    source.begin(token, key, fragment, plan.reversed());
+    if (pauses()) {
+      return false;
+    }
     if (plan.distinct()) {
       if (!rowSeen && (source.hasStatic() || source.next())) {
         rowSeen = true;
@@ -129,8 +144,13 @@ abstract class SelectCursor {
       }
       addRows(reached, isLimited);
     }
-    rows.account();
     context.guardrails().limitTombstones(source.deletedRows(), plan.table(), context);
+    return !isPaused;
+  }
+
+  private boolean pauses() {
+    isPaused = context.work().isTurnOver();
+    return isPaused;
   }
 
   private void beginPartition(byte[] key) {
@@ -153,6 +173,11 @@ abstract class SelectCursor {
       addRow(rows.isSorted() ? source.rowKeyPrefix(plan.orderedColumns()) : null);
       if (budget.isPageFull() || group != null) {
         resumeAfter = source.rowKey();
+      }
+      context.work().examined(0);
+      context.work().beginRow();
+      if (pauses()) {
+        return;
       }
     }
     endPartition(reached, isLimited);
@@ -183,7 +208,7 @@ abstract class SelectCursor {
       group = new Group(grouping, plan.selection(), row);
       groupSortKey = sortKey;
     }
-    group.add(row);
+    rows.holdAggregates(group.add(row));
   }
 
   final boolean isInGroup() {

@@ -4,6 +4,8 @@ import io.quorate.coordinator.RequestFailure;
 import io.quorate.cql.request.Errors;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.RequestException;
+import io.quorate.cql.request.Work;
+import io.quorate.environment.Shard;
 import io.quorate.protocol.Md5;
 import io.quorate.protocol.Response;
 import java.util.List;
@@ -16,13 +18,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Owned by the shard that runs it. The coordinator may answer a read before the call returns.
  * {@link #advance} turns this recursion into a loop, so that a million partitions do not need a
- * million stack frames.
+ * million stack frames. The execution {@linkplain #pause pauses} when its turn is over ({@link
+ * Work}).
  */
 final class SelectExecution {
   final SelectPlan plan;
   final ExecutionContext context;
   final long deadlineNanos;
   final SelectedRows rows;
+  private final Shard shard;
   private final @Nullable Md5 knownMetadata;
   private final Consumer<Response> answer;
   private final SelectCursor cursor;
@@ -33,10 +37,12 @@ final class SelectExecution {
   /**
    * Reads a page and answers exactly once, also in case of an error.
    *
+   * @param shard the calling shard
    * @param keys the result of {@link PartitionKey#all}; empty if the plan is not by key
    * @param knownMetadata the metadata id that the client knows, or null if it needs the metadata
    */
   static void start(
+      Shard shard,
       SelectPlan plan,
       List<PartitionKey> keys,
       ExecutionContext context,
@@ -45,7 +51,9 @@ final class SelectExecution {
       Consumer<Response> answer) {
     SelectExecution execution;
     try {
-      execution = new SelectExecution(plan, keys, context, deadlineNanos, knownMetadata, answer);
+      context.work().resetTurn();
+      execution =
+          new SelectExecution(shard, plan, keys, context, deadlineNanos, knownMetadata, answer);
     } catch (RuntimeException e) {
       Errors.answer(answer, e);
       return;
@@ -54,12 +62,14 @@ final class SelectExecution {
   }
 
   private SelectExecution(
+      Shard shard,
       SelectPlan plan,
       List<PartitionKey> keys,
       ExecutionContext context,
       long deadlineNanos,
       @Nullable Md5 knownMetadata,
       Consumer<Response> answer) {
+    this.shard = shard;
     this.plan = plan;
     this.context = context;
     this.deadlineNanos = deadlineNanos;
@@ -76,6 +86,8 @@ final class SelectExecution {
     byte[] state = context.parameters().pagingState();
     PagingState last = state == null ? null : PagingState.decode(state);
     this.cursor = plan.isByKey() ? new KeyCursor(this, keys, last) : new RangeCursor(this, last);
+    // The keys, slices and filters stay in memory while the execution waits for replicas.
+    rows.hold(context.work().computedBytes());
   }
 
   /** Starts the execution, or continues it after a read. */
@@ -94,6 +106,28 @@ final class SelectExecution {
       }
     } while (again && !done);
     running = false;
+    context.work().resetTurn();
+  }
+
+  /**
+   * Lets the shard serve other requests, and then continues unless the request has timed out.
+   *
+   * @param heldBytes the size of the rows that were read, but not yet added to the page
+   */
+  void pause(long heldBytes, Runnable rest) {
+    rows.hold(heldBytes);
+    // A timer runs after the shard has read its sockets, which a task does not wait for.
+    shard.schedule(
+        0,
+        () -> {
+          if (context.clock().nanos() - deadlineNanos > 0) {
+            failed(RequestFailure.readTimeout(context.parameters().consistency(), 0, 1, false));
+          } else {
+            rows.hold(-heldBytes);
+            context.work().resetTurn();
+            rest.run();
+          }
+        });
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.quorate.cql.read;
 
 import io.quorate.cql.expression.Aggregate;
+import io.quorate.cql.expression.ColumnValue;
 import io.quorate.cql.expression.ResultRows;
 import io.quorate.cql.expression.RowBuffer;
 import io.quorate.cql.expression.Selection;
@@ -16,12 +17,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The rows of one page of a SELECT. They are encoded at once, or aggregated, or kept until they can
- * be sorted. Their size is reported to the memory account of the connection. Owned by its
- * execution.
+ * be sorted. Their size, and that of the other state of the execution, is reported to the memory
+ * account of the connection. Owned by its execution.
  */
 final class SelectedRows extends ResultRows {
   /** The smallest step in which the size of the rows is reported to the memory account. */
   private static final int ACCOUNT_STEP_BYTES = 64 << 10;
+
+  /** The estimated size of a value in {@link #toSort} without its bytes. */
+  private static final int VALUE_BYTES = 24;
 
   private final SelectPlan plan;
   private final ExecutionContext context;
@@ -32,11 +36,14 @@ final class SelectedRows extends ResultRows {
 
   private final List<SortedRow> toSort;
 
-  /** The size of the values in {@link #toSort}. */
-  private int sortedBytes;
+  /** The memory beside the encoded rows and the aggregates, such as that of {@link #toSort}. */
+  private long heldBytes;
+
+  /** The largest size that the aggregates, or those of a group, have had. */
+  private long aggregateBytes;
 
   /** The number of bytes that were reported to the memory account. */
-  private int accountedBytes;
+  private long accountedBytes;
 
   @SuppressWarnings("ArrayRecordComponent") // never compared
   private record SortedRow(byte[] rowKey, List<byte @Nullable []> values) {}
@@ -69,7 +76,7 @@ final class SelectedRows extends ResultRows {
   boolean add(RowBuffer row, byte @Nullable [] sortKey) {
     Selection selection = plan.selection();
     if (plan.aggregatesAll()) {
-      aggregates.forEach(state -> state.add(row));
+      holdAggregates(Aggregate.add(aggregates, row));
       return false;
     }
     if (sortKey == null) {
@@ -77,15 +84,35 @@ final class SelectedRows extends ResultRows {
       return true;
     }
     List<byte @Nullable []> values = new ArrayList<>(selection.columns().size());
-    selection.columns().forEach(column -> values.add(column.bytes(row)));
+    for (ColumnValue column : selection.columns()) {
+      byte[] value = column.bytes(row);
+      values.add(value);
+      hold(VALUE_BYTES + (value == null ? 0 : value.length));
+    }
+    hold(VALUE_BYTES + sortKey.length);
     toSort.add(new SortedRow(sortKey, values));
-    values.forEach(value -> sortedBytes += value == null ? 0 : value.length);
     return false;
   }
 
-  /** Reports the size of the rows to the memory account. */
-  void account() {
-    int bytes = sizeBytes() + sortedBytes - accountedBytes;
+  /**
+   * Counts memory that the execution holds.
+   *
+   * @param bytes negative if the memory is free again
+   */
+  void hold(long bytes) {
+    heldBytes += bytes;
+    account();
+  }
+
+  /** Counts the current size of the aggregates. */
+  void holdAggregates(long bytes) {
+    aggregateBytes = Math.max(aggregateBytes, bytes);
+    account();
+  }
+
+  @Override
+  protected void account() {
+    long bytes = sizeBytes() + heldBytes + aggregateBytes - accountedBytes;
     if (bytes < ACCOUNT_STEP_BYTES) {
       return;
     }

@@ -3,10 +3,7 @@ package io.quorate.cql.read;
 import io.quorate.coordinator.metadata.ColumnMetadata;
 import io.quorate.coordinator.roles.Access;
 import io.quorate.coordinator.roles.Permission;
-import io.quorate.cql.expression.Aggregate;
-import io.quorate.cql.expression.ResultRows;
 import io.quorate.cql.expression.RowBuffer;
-import io.quorate.cql.expression.Selection;
 import io.quorate.cql.request.Errors;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.PartitionKeyFormat;
@@ -37,36 +34,41 @@ final class VirtualExecution {
   private final SelectPlan plan;
   private final ExecutionContext context;
   private final RowFilter filter;
+  private final long limit;
   private final long perPartition;
 
   /** The position in the table of the column of each slot. */
   private final int[] positions;
 
-  /** The matching rows, or the results of their groups. */
-  private final List<Selected> selected = new ArrayList<>();
-
   /** The end of the previous page; null for the first page. */
   private final @Nullable PagingState previous;
+
+  private final SelectedRows rows;
+
+  /** The number of rows or groups that the current partition has had so far. */
+  private long inPartition;
+
+  /** The end of this page so far. */
+  private @Nullable PagingState end;
+
+  /** True if a further row did not fit on this page. */
+  private boolean hasMore;
 
   /** A row with the keys that it would have in a stored table. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Keyed(long token, byte[] key, byte[] rowKey, VirtualTable.Row row) {}
 
-  /**
-   * A row of the result.
-   *
-   * @param source the row of the table, or the first row of a group
-   */
-  private record Selected(Keyed source, RowBuffer row) {}
-
   private VirtualExecution(SelectPlan plan, ExecutionContext context) {
     this.plan = plan;
     this.context = context;
+    this.rows = new SelectedRows(plan, context, false);
     this.filter = RowFilter.of(plan.restrictions().filters(), plan.filterSlots(), context);
+
     this.perPartition = plan.distinct() ? 1 : SelectPlan.limit(plan.perPartitionLimit(), context);
     this.positions = plan.columns().stream().mapToInt(plan.table().columns()::indexOf).toArray();
     byte[] state = context.parameters().pagingState();
     this.previous = state == null ? null : PagingState.decode(state);
+    this.limit = previous == null ? SelectPlan.limit(plan.limit(), context) : previous.remaining();
   }
 
   /**
@@ -103,10 +105,14 @@ final class VirtualExecution {
 
   private static Response.Rows run(
       SelectPlan plan, List<VirtualTable.Row> virtualRows, ExecutionContext context) {
-    plan.selection().checkInputs(context);
+    context.work().resetTurn();
     VirtualExecution execution = new VirtualExecution(plan, context);
-    execution.partitions(virtualRows).forEach(execution::addPartition);
-    return execution.response();
+    try {
+      execution.partitions(virtualRows).forEach(execution::addPartition);
+      return execution.rows.response(null, execution.hasMore ? execution.end : null);
+    } finally {
+      execution.rows.release();
+    }
   }
 
   /** Returns the rows that the role may see and that the keys select, in the order of a table. */
@@ -117,6 +123,9 @@ final class VirtualExecution {
     Map<ByteBuffer, List<Keyed>> byKey = new LinkedHashMap<>();
     for (VirtualTable.Row virtual : virtualRows) {
       Keyed keyed = keyed(virtual);
+      if (slices.size() > 1) {
+        context.work().examined(slices.size());
+      }
       if ((seesAll || virtual.isOpenTo(access.name()))
           && slices.stream()
               .anyMatch(slice -> slice.contains(keyed.rowKey, 0, keyed.rowKey.length))) {
@@ -153,38 +162,51 @@ final class VirtualExecution {
 
   private void addPartition(List<Keyed> partition) {
     Comparator<Keyed> order = Comparator.comparing(Keyed::rowKey, Arrays::compareUnsigned);
+    List<Keyed> sorted =
+        partition.stream().sorted(plan.reversed() ? order.reversed() : order).toList();
     Grouping grouping = plan.grouping();
-    List<Keyed> sources = new ArrayList<>();
-    List<RowBuffer> added = new ArrayList<>();
+    inPartition = 0;
     Group group = null;
-    for (Keyed keyed :
-        partition.stream().sorted(plan.reversed() ? order.reversed() : order).toList()) {
-      RowBuffer row = buffer(keyed);
+    int groupStart = 0;
+    for (int i = 0; i < sorted.size() && !hasMore; i++) {
+      context.work().beginRow();
+      RowBuffer row = buffer(sorted.get(i));
       if (!filter.accepts(row)) {
         continue;
       }
       if (grouping == null) {
-        sources.add(keyed);
-        added.add(row);
+        add(sorted.get(i), row);
         continue;
       }
       if (group != null && !group.includes(row)) {
-        added.add(group.results(context));
+        add(sorted.get(groupStart), group.results(context));
         group = null;
       }
       if (group == null) {
-        sources.add(keyed);
         group = new Group(grouping, plan.selection(), row);
+        groupStart = i;
       }
-      group.add(row);
+      rows.holdAggregates(group.add(row));
     }
     if (group != null) {
-      added.add(group.results(context));
+      add(sorted.get(groupStart), group.results(context));
     }
-    for (int i = 0; i < Math.min(added.size(), perPartition); i++) {
-      if (!wasReturned(sources.get(i))) {
-        selected.add(new Selected(sources.get(i), added.get(i)));
-      }
+  }
+
+  /**
+   * Adds a matching row, or the results of a group, if it belongs on this page.
+   *
+   * @param source the row of the table, or the first row of the group
+   */
+  private void add(Keyed source, RowBuffer row) {
+    if (inPartition++ >= perPartition || wasReturned(source) || rows.count() >= limit) {
+      return;
+    }
+    int pageSize = context.parameters().pageSize();
+    hasMore = pageSize > 0 && rows.count() == pageSize;
+    if (!hasMore) {
+      rows.add(row, null);
+      end = new PagingState(source.token, source.key, source.rowKey, true, limit - rows.count(), 0);
     }
   }
 
@@ -206,27 +228,5 @@ final class VirtualExecution {
       row.set(slot, keyed.row.value(positions[slot]));
     }
     return row;
-  }
-
-  private Response.Rows response() {
-    Selection selection = plan.selection();
-    long limit = previous == null ? SelectPlan.limit(plan.limit(), context) : previous.remaining();
-    ResultRows rows = new ResultRows();
-    if (plan.aggregatesAll()) {
-      List<Aggregate.State> aggregates = selection.beginAggregates();
-      selected.forEach(each -> aggregates.forEach(state -> state.add(each.row)));
-      rows.add(selection.columns(), Aggregate.results(aggregates, context));
-      return rows.toResponse(selection.metadata(), true, false, null);
-    }
-    int pageSize = context.parameters().pageSize();
-    long wanted = Math.min(limit, selected.size());
-    int count = (int) (pageSize > 0 ? Math.min(wanted, pageSize) : wanted);
-    selected.subList(0, count).forEach(each -> rows.add(selection.columns(), each.row));
-    byte[] state = null;
-    if (count < wanted) {
-      Keyed last = selected.get(count - 1).source;
-      state = new PagingState(last.token, last.key, last.rowKey, true, limit - count, 0).encode();
-    }
-    return rows.toResponse(selection.metadata(), true, false, state);
   }
 }

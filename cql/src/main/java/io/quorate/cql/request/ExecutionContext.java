@@ -30,6 +30,7 @@ public final class ExecutionContext implements ScalarFunction.Context {
   private final long nowSeconds;
   private final ElementIds elementIds;
   private final ChangeSize changeSize;
+  private final Work work;
   private final ResponseReceiver receiver;
   private long timestampMicros;
 
@@ -95,6 +96,7 @@ public final class ExecutionContext implements ScalarFunction.Context {
             : parameters.nowSeconds(),
         ElementIds.of(node.timeUuids()),
         new ChangeSize(),
+        new Work(node.clock()),
         receiver);
   }
 
@@ -108,6 +110,7 @@ public final class ExecutionContext implements ScalarFunction.Context {
       long nowSeconds,
       ElementIds elementIds,
       ChangeSize changeSize,
+      Work work,
       ResponseReceiver receiver) {
     this.node = node;
     this.memory = memory;
@@ -118,6 +121,7 @@ public final class ExecutionContext implements ScalarFunction.Context {
     this.nowSeconds = nowSeconds;
     this.elementIds = elementIds;
     this.changeSize = changeSize;
+    this.work = work;
     this.receiver = receiver;
   }
 
@@ -133,13 +137,15 @@ public final class ExecutionContext implements ScalarFunction.Context {
         nowSeconds,
         elementIds,
         changeSize,
+        work,
         receiver);
   }
 
   /** Returns a context for the evaluation of a conditional update at a given time. */
-  public ExecutionContext at(long micros, long seconds, ElementIds ids, ChangeSize size) {
+  public ExecutionContext at(
+      long micros, long seconds, ElementIds ids, ChangeSize size, Work itsWork) {
     return new ExecutionContext(
-        node, memory, access, parameters, values, micros, seconds, ids, size, receiver);
+        node, memory, access, parameters, values, micros, seconds, ids, size, itsWork, receiver);
   }
 
   public MemoryBudget.Account memory() {
@@ -277,6 +283,16 @@ public final class ExecutionContext implements ScalarFunction.Context {
   /** Returns the size of the changes of all statements of the request. */
   public ChangeSize changeSize() {
     return changeSize;
+  }
+
+  /** Returns the work of all statements of the request. */
+  public Work work() {
+    return work;
+  }
+
+  @Override
+  public void computed(long bytes) {
+    work.computed(bytes);
   }
 
   /** Returns the identifiers for elements that the request writes to lists. */

@@ -6,7 +6,8 @@
  *       its rights.
  *   <li>{@code Schema}: finds keyspaces, tables and columns by name.
  *   <li>{@code ExecutionContext}: the bound values and the time of one execution. It also has the
- *       {@code ChangeSize} and the {@code ElementIds} of the request.
+ *       {@code ChangeSize} and the {@code ElementIds} of the request. {@code Work} limits its time
+ *       and memory.
  *   <li>{@code ResponseReceiver}: gets the response. For statistics and logs, it also gets the
  *       {@code RequestKind} and the {@code ExecutedStatement}.
  *   <li>{@code RequestException}: a refusal. {@code Errors} converts exceptions to responses.

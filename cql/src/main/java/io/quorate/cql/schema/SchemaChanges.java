@@ -555,7 +555,7 @@ public final class SchemaChanges {
       size += TypeSize.of(type);
       checkSize("Type " + keyspace + "." + create.type().name(), size);
       checkDepth("Type " + keyspace + "." + create.type().name(), TypeSize.depth(type) + 1);
-      names.add(field.name());
+      names.add(checkedField(field.name()));
       types.add(type);
     }
     return new Planned(
@@ -569,6 +569,14 @@ public final class SchemaChanges {
                 schema.metadata().isKnownToAll(Feature.SCHEMA_KEEPS_ROWS)),
             create.ifNotExists()),
         new SchemaChange(Change.CREATED, Target.TYPE, keyspace, create.type().name()));
+  }
+
+  /** Limits the name of a field, because the metadata repeats it wherever its type is used. */
+  private static String checkedField(String name) {
+    if (name.length() > MAX_TABLE_NAME_LENGTH) {
+      throw RequestException.invalid(tooLong("Field", name, MAX_TABLE_NAME_LENGTH));
+    }
+    return name;
   }
 
   private static CqlType fieldType(
@@ -660,14 +668,14 @@ public final class SchemaChanges {
         refuseIfUsedInKeys(found, before, newField);
         checkSizesWith(found, before, type);
         checkVectors(type, schema);
-        names.add(add.field().name());
+        names.add(checkedField(add.field().name()));
         types.add(type);
       }
       case Statement.RenameFields rename -> {
         for (Statement.Renaming renaming : rename.renamings()) {
           int at = before.fieldIndex(renaming.from());
           if (at >= 0) {
-            names.set(at, renaming.to());
+            names.set(at, checkedField(renaming.to()));
           } else if (!rename.ifExists()) {
             throw RequestException.invalid(
                 "Unkown field %s in user type %s.%s"

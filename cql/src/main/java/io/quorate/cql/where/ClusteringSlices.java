@@ -26,8 +26,11 @@ public final class ClusteringSlices {
 
   private static final byte[] EMPTY = {};
 
+  /** The size of an array without its elements. */
+  private static final int ARRAY_BYTES = 16;
+
   /** Nodes send keys and bounds with a length of two bytes, and a bound is one byte longer. */
-  private static final int MAX_KEY_LENGTH = 0xFFFF - 1;
+  public static final int MAX_KEY_LENGTH = 0xFFFF - 1;
 
   /** Nodes send the number of slices in two bytes. */
   private static final int MAX_SLICES = 0xFFFF;
@@ -83,11 +86,16 @@ public final class ClusteringSlices {
         prefixes,
         restriction.columns(),
         equal.evaluate(context),
-        equal.isOne() ? Operator.EQUAL : Operator.IN);
+        equal.isOne() ? Operator.EQUAL : Operator.IN,
+        context);
   }
 
   private static List<byte[]> extended(
-      List<byte[]> prefixes, List<ColumnMetadata> columns, List<byte[]> values, Operator operator) {
+      List<byte[]> prefixes,
+      List<ColumnMetadata> columns,
+      List<byte[]> values,
+      Operator operator,
+      ExecutionContext context) {
     List<byte[]> result = new ArrayList<>();
     long bytes = 0;
     for (byte[] value : values) {
@@ -102,7 +110,7 @@ public final class ClusteringSlices {
       for (byte[] prefix : prefixes) {
         byte[] key = prefix;
         for (int i = 0; i < components.size(); i++) {
-          key = append(key, columns.get(i), components.get(i));
+          key = append(key, columns.get(i), components.get(i), context);
         }
         result.add(key);
         bytes += key.length;
@@ -119,7 +127,7 @@ public final class ClusteringSlices {
     long bytes = 0;
     for (ClusteringRestriction.Exclusion each : range.excluded()) {
       List<byte[]> values = each.values().evaluate(context);
-      for (byte[] key : extended(prefixes, each.columns(), values, Operator.NOT_IN)) {
+      for (byte[] key : extended(prefixes, each.columns(), values, Operator.NOT_IN, context)) {
         slices.add(startingWith(key));
         bytes += key.length;
         Restrictions.checkSize(slices.size(), bytes, "rows");
@@ -142,10 +150,12 @@ public final class ClusteringSlices {
     return intersection(slices, gaps);
   }
 
-  private static byte[] append(byte[] prefix, ColumnMetadata column, byte[] value) {
+  private static byte[] append(
+      byte[] prefix, ColumnMetadata column, byte[] value, ExecutionContext context) {
     ByteSink out = new ByteSink(prefix.length + value.length + 8);
     out.write(prefix);
     appendComponent(column, value, 0, value.length, out);
+    context.work().computed(out.length() + ARRAY_BYTES);
     return out.toByteArray();
   }
 
@@ -206,7 +216,7 @@ public final class ClusteringSlices {
     byte[] equalSoFar = prefix;
     for (int i = 0; i < components.size(); i++) {
       ColumnMetadata column = bound.columns().get(i);
-      byte[] key = append(equalSoFar, column, components.get(i));
+      byte[] key = append(equalSoFar, column, components.get(i), context);
       boolean inclusive = bound.inclusive() && i == components.size() - 1;
       byte[] whole = equalSoFar.length == 0 ? RowKeys.highest() : after(equalSoFar);
       if (greater != column.descending()) {

@@ -191,6 +191,7 @@ public record Restrictions(
           List<byte[]> longer = new ArrayList<>(combination);
           longer.add(alternative);
           extended.add(longer);
+          context.work().computed((long) longer.size() * Long.BYTES);
           checkSize(extended.size(), 0, "partitions");
         }
       }
@@ -205,6 +206,7 @@ public record Restrictions(
         keys.add(key);
       }
       bytes += key.length;
+      context.work().computed(key.length);
       checkSize(keys.size(), bytes, "partitions");
     }
     return Collections.unmodifiableList(keys);

@@ -31,13 +31,17 @@ public final class RowFilter {
   /** Further conditions are only checked: each search takes a round trip. */
   private static final int MAX_SEARCHES = 4;
 
+  /** The estimated size of a value and its sort key without their bytes. */
+  private static final int VALUE_BYTES = 80;
+
   private final List<Condition> conditions;
 
   /**
    * One condition.
    *
-   * @param values the values to compare with; empty for {@code IN}
-   * @param alternatives the values of {@code IN}, each in the form that {@link #comparable} returns
+   * @param values the values of the relation
+   * @param sortKeys their {@linkplain ByteComparable#sortKey sort keys}, which are computed once
+   *     for all rows and elements
    * @param index finds the rows that may meet the condition; null if there is no such index
    * @param pattern replaces the comparison of values for text in an index
    */
@@ -48,12 +52,12 @@ public final class RowFilter {
       Operator operator,
       @Nullable Key key,
       List<byte[]> values,
-      SortedSet<byte[]> alternatives,
+      SortedSet<byte[]> sortKeys,
       @Nullable ColumnIndex index,
       @Nullable TextPattern pattern) {}
 
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  private record Key(byte[] bytes) {}
+  private record Key(byte[] bytes, byte[] sortKey) {}
 
   private RowFilter(List<Condition> conditions) {
     this.conditions = conditions;
@@ -72,7 +76,7 @@ public final class RowFilter {
       Expression keyExpression = filter.elementKey();
       byte[] key =
           keyExpression == null ? null : required(keyExpression, "map key", column, context);
-      boolean isIn = filter.operator().takesList();
+
       List<byte[]> values =
           filter.values() instanceof AllowedValues.One one
               ? List.of(
@@ -84,9 +88,12 @@ public final class RowFilter {
               filter.column().type(),
               filter.comparedType(),
               filter.operator(),
-              key == null ? null : new Key(key),
-              isIn ? List.of() : values,
-              alternatives(filter.comparedType(), isIn ? values : List.of()),
+              key == null
+                  ? null
+                  : new Key(
+                      key, ByteComparable.sortKey(filter.column().type().parts().getFirst(), key)),
+              values,
+              sortKeys(filter.comparedType(), values, context),
               filter.index(),
               pattern(filter, values)));
     }
@@ -159,22 +166,15 @@ public final class RowFilter {
     return value;
   }
 
-  /** Encodes the values of {@code IN} once, because an execution may check many rows. */
-  private static SortedSet<byte[]> alternatives(CqlType type, List<byte[]> values) {
-    SortedSet<byte[]> alternatives = new TreeSet<>(Arrays::compareUnsigned);
+  private static SortedSet<byte[]> sortKeys(
+      CqlType type, List<byte[]> values, ExecutionContext context) {
+    SortedSet<byte[]> sortKeys = new TreeSet<>(Arrays::compareUnsigned);
     for (byte[] value : values) {
-      alternatives.add(comparable(type, value));
+      byte[] sortKey = ByteComparable.sortKey(type, value);
+      context.work().computed(sortKey.length + VALUE_BYTES);
+      sortKeys.add(sortKey);
     }
-    return alternatives;
-  }
-
-  /**
-   * Returns bytes that are the same for equal values. An empty value of a type with a fixed length
-   * has no encoding. It stays empty, and so it equals only another empty value.
-   */
-  private static byte[] comparable(CqlType type, byte[] value) {
-    boolean hasNoEncoding = value.length == 0 && type.fixedLengthBytes() != CqlType.VARIABLE_LENGTH;
-    return hasNoEncoding ? value : ByteComparable.encode(type, value);
+    return sortKeys;
   }
 
   public boolean isEmpty() {
@@ -194,19 +194,19 @@ public final class RowFilter {
   private static boolean holds(Condition condition, byte[] value) {
     Key key = condition.key();
     if (key != null) {
-      return entryHolds(condition, key.bytes(), value);
+      return entryHolds(condition, key, value);
     }
     return switch (condition.operator()) {
       case CONTAINS, CONTAINS_KEY -> contains(condition, value);
       case NOT_CONTAINS, NOT_CONTAINS_KEY -> !contains(condition, value);
-      case NOT_IN -> !condition.alternatives().contains(comparable(condition.type(), value));
-      case NOT_EQUAL -> compare(condition, value, condition.values().get(0)) != 0;
-      case IN -> condition.alternatives().contains(comparable(condition.type(), value));
+      case NOT_IN -> !condition.sortKeys().contains(sortKey(condition, value));
+      case NOT_EQUAL -> compare(condition, value) != 0;
+      case IN -> condition.sortKeys().contains(sortKey(condition, value));
       case EQUAL, LIKE -> matches(condition, value);
-      case LESS -> compare(condition, value, condition.values().get(0)) < 0;
-      case LESS_OR_EQUAL -> compare(condition, value, condition.values().get(0)) <= 0;
-      case GREATER -> compare(condition, value, condition.values().get(0)) > 0;
-      case GREATER_OR_EQUAL -> compare(condition, value, condition.values().get(0)) >= 0;
+      case LESS -> compare(condition, value) < 0;
+      case LESS_OR_EQUAL -> compare(condition, value) <= 0;
+      case GREATER -> compare(condition, value) > 0;
+      case GREATER_OR_EQUAL -> compare(condition, value) >= 0;
       case IS_NOT_NULL ->
           throw new IllegalStateException(
               "this operator was refused when the statement was prepared");
@@ -215,13 +215,16 @@ public final class RowFilter {
 
   private static boolean matches(Condition condition, byte[] value) {
     TextPattern pattern = condition.pattern();
-    return pattern == null
-        ? compare(condition, value, condition.values().get(0)) == 0
-        : pattern.matches(value);
+    return pattern == null ? compare(condition, value) == 0 : pattern.matches(value);
   }
 
-  private static int compare(Condition condition, byte[] left, byte[] right) {
-    return ByteComparable.compare(condition.type(), left, right);
+  /** Compares a stored value with the only value of a condition. */
+  private static int compare(Condition condition, byte[] value) {
+    return Arrays.compareUnsigned(sortKey(condition, value), condition.sortKeys().first());
+  }
+
+  private static byte[] sortKey(Condition condition, byte[] value) {
+    return ByteComparable.sortKey(condition.type(), value);
   }
 
   private static boolean contains(Condition condition, byte[] value) {
@@ -236,14 +239,15 @@ public final class RowFilter {
     return false;
   }
 
-  private static boolean entryHolds(Condition condition, byte[] key, byte[] value) {
+  private static boolean entryHolds(Condition condition, Key key, byte[] value) {
     CqlType keyType = ((MapType) condition.columnType()).key();
     ElementCursor cursor = ElementCursor.ofCollection(value, 0, value.length, 2);
     while (cursor.next()) {
-      boolean isKey = ByteComparable.compare(keyType, element(cursor), key) == 0;
+      boolean isKey =
+          Arrays.equals(ByteComparable.sortKey(keyType, element(cursor)), key.sortKey());
       cursor.next();
       if (isKey) {
-        boolean isEqual = compare(condition, element(cursor), condition.values().get(0)) == 0;
+        boolean isEqual = compare(condition, element(cursor)) == 0;
         return isEqual == (condition.operator() == Operator.EQUAL);
       }
     }

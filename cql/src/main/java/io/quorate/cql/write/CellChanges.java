@@ -1,6 +1,7 @@
 package io.quorate.cql.write;
 
 import io.quorate.cql.request.ValueSlot;
+import io.quorate.cql.request.Work;
 import io.quorate.sstable.row.FragmentWriter;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -83,9 +84,10 @@ final class CellChanges {
   }
 
   /** Returns the elements of the column's list by path, after the earlier operations. */
-  NavigableMap<byte[], byte[]> list() {
+  NavigableMap<byte[], byte[]> list(Work work) {
     NavigableMap<byte[], byte[]> elements =
         Objects.requireNonNull(stored).elements(Objects.requireNonNull(rowKey), columnId);
+    work.examined((long) elements.size() * Long.BYTES);
     byPath.forEach((path, change) -> elements.compute(path, (same, old) -> change.value()));
     return elements;
   }

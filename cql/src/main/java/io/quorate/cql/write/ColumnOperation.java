@@ -142,10 +142,12 @@ sealed interface ColumnOperation {
       Parts.split(column.type(), list).forEach(value -> removed.add(Objects.requireNonNull(value)));
       CqlType type = column.type().parts().getFirst();
       changes
-          .list()
+          .list(context.work())
           .forEach((path, value) -> {
             // The type may have got new fields since the element was stored.
-            if (removed.contains(NormalForm.of(type, value, 0, value.length))) {
+            byte[] normal = NormalForm.of(type, value, 0, value.length);
+            context.work().examined(normal.length);
+            if (removed.contains(normal)) {
               changes.remove(path);
             }
           });
@@ -158,7 +160,8 @@ sealed interface ColumnOperation {
     @Override
     public void apply(ExecutionContext context, CellChanges changes) {
       byte[] path =
-          pathAt(Objects.requireNonNull(index.bytes(context)), changes, "set an element on");
+          pathAt(
+              Objects.requireNonNull(index.bytes(context)), context, changes, "set an element on");
       ValueSlot slot = changes.slot();
       value.evaluate(context, slot);
       if (!slot.isUnset()) {
@@ -173,7 +176,7 @@ sealed interface ColumnOperation {
     public void apply(ExecutionContext context, CellChanges changes) {
       byte[] given = index.bytes(context);
       if (given != null) {
-        changes.remove(pathAt(given, changes, "delete an element from"));
+        changes.remove(pathAt(given, context, changes, "delete an element from"));
       }
     }
   }
@@ -237,12 +240,13 @@ sealed interface ColumnOperation {
   }
 
   /** Returns the path of the element of a list that has an index. */
-  private static byte[] pathAt(byte[] encodedIndex, CellChanges changes, String action) {
+  private static byte[] pathAt(
+      byte[] encodedIndex, ExecutionContext context, CellChanges changes, String action) {
     if (encodedIndex.length == 0) {
       throw RequestException.invalid("Invalid empty value for list index");
     }
     int index = BigEndian.readInt(encodedIndex, 0);
-    List<byte[]> paths = List.copyOf(changes.list().keySet());
+    List<byte[]> paths = List.copyOf(changes.list(context.work()).keySet());
     if (paths.isEmpty()) {
       throw RequestException.invalid("Attempted to " + action + " a list which is null");
     }

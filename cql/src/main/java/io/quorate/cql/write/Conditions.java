@@ -226,6 +226,8 @@ public record Conditions(
             .add(fragment)
             .merge(new ReadLimits(slices, true, false, Integer.MAX_VALUE, context.nowSeconds()))
             .fragment();
+    context.work().examined(fragment.length);
+    context.work().beginRow();
     List<ColumnMetadata> needed = shown();
     RowBuffer buffer = new RowBuffer(needed.size(), context);
     RowSource source = new RowSource(ColumnSlots.of(table, needed), buffer);
@@ -255,12 +257,9 @@ public record Conditions(
     }
     byte[] value = part(condition, column, context);
     if (operator == Operator.IN) {
-      for (byte[] each : alternatives(condition, context)) {
-        if (isEqual(condition.type(), value, each)) {
-          return true;
-        }
-      }
-      return false;
+      byte[] stored = sortKey(condition.type(), value);
+      return alternatives(condition, context).stream()
+          .anyMatch(each -> Arrays.equals(stored, sortKey(condition.type(), each)));
     }
     byte[] expected = normal(condition.type(), bound(condition.values().get(0), context));
     if (operator == Operator.EQUAL || operator == Operator.NOT_EQUAL) {
@@ -295,6 +294,12 @@ public record Conditions(
     return (one == null || other == null)
         ? one == null && other == null
         : ByteComparable.compare(type, one, other) == 0;
+  }
+
+  /** Returns bytes that are the same for all values that are {@linkplain #isEqual equal}. */
+  private static byte @Nullable [] sortKey(CqlType type, byte @Nullable [] value) {
+    byte[] present = orNull(type, value);
+    return present == null ? null : ByteComparable.sortKey(type, present);
   }
 
   /** An empty collection that is not frozen is not stored, so it is the same as null. */
@@ -381,11 +386,12 @@ public record Conditions(
       return null;
     }
     if (condition.column().type() instanceof MapType map && key != null) {
+      byte[] wanted = sortKey(map.key(), key);
       ElementCursor cursor = ElementCursor.ofCollection(column, 0, column.length, 2);
       while (cursor.next()) {
         byte[] candidate = element(cursor);
         cursor.next();
-        if (candidate != null && ByteComparable.compare(map.key(), candidate, key) == 0) {
+        if (Arrays.equals(sortKey(map.key(), candidate), wanted)) {
           return element(cursor);
         }
       }
@@ -413,11 +419,13 @@ public record Conditions(
     if (column == null) {
       return false;
     }
+    byte[] wantedKey = sortKey(condition.type(), wanted);
     int perEntry = condition.column().type() instanceof MapType ? 2 : 1;
     int which = perEntry == 2 && condition.operator() == Operator.CONTAINS ? 1 : 0;
     ElementCursor cursor = ElementCursor.ofCollection(column, 0, column.length, perEntry);
     for (int i = 0; cursor.next(); i++) {
-      if (i % perEntry == which && isEqual(condition.type(), element(cursor), wanted)) {
+      if (i % perEntry == which
+          && Arrays.equals(sortKey(condition.type(), element(cursor)), wantedKey)) {
         return true;
       }
     }

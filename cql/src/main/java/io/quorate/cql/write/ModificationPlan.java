@@ -113,6 +113,15 @@ public record ModificationPlan(
     return readsLists(rowOperations) || readsLists(staticOperations);
   }
 
+  /** Returns the lists whose stored elements the statement needs. */
+  public List<ColumnMetadata> readLists() {
+    return Stream.concat(staticOperations.stream(), rowOperations.stream())
+        .filter(ColumnOperation::readsList)
+        .map(ColumnOperation::column)
+        .distinct()
+        .toList();
+  }
+
   private static boolean readsLists(List<ColumnOperation> operations) {
     for (int i = 0; i < operations.size(); i++) {
       if (operations.get(i).readsList()) {

@@ -8,6 +8,7 @@ import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.cql.request.Errors;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.RequestException;
+import io.quorate.cql.request.Work;
 import io.quorate.cql.where.ClusteringSlices;
 import io.quorate.environment.Answer;
 import io.quorate.protocol.ConsistencyLevel;
@@ -38,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReadBeforeWrite implements Answer<ReadResult, RequestFailure> {
   private final Iterator<BoundModification> parts;
+  private final Work work;
   private final long deadlineNanos;
   private final Consumer<Response> answer;
   private final Consumer<List<TableMutation>> then;
@@ -63,6 +65,7 @@ final class ReadBeforeWrite implements Answer<ReadResult, RequestFailure> {
       Consumer<Response> answer,
       Consumer<List<TableMutation>> then) {
     this.parts = parts.iterator();
+    this.work = parts.getFirst().context().work();
     this.deadlineNanos = deadlineNanos;
     this.answer = answer;
     this.then = then;
@@ -96,6 +99,7 @@ final class ReadBeforeWrite implements Answer<ReadResult, RequestFailure> {
       Errors.answering(answer, this::step);
     }
     running = false;
+    work.resetTurn();
   }
 
   /** Starts the next read, or passes on the mutations. */
@@ -155,6 +159,7 @@ final class ReadBeforeWrite implements Answer<ReadResult, RequestFailure> {
   }
 
   private void add(Partition read, ReadResult result) {
+    work.examined(result.fragment().length);
     read.stored.add(result.fragment());
     byte[] last = result.reached();
     if (last != null) {

@@ -19,6 +19,7 @@ import io.quorate.raft.ReadOutcome;
 import io.quorate.raft.Refusal;
 import io.quorate.raft.StateHash;
 import io.quorate.raft.StateMachine;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -119,7 +120,13 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
   public void change(
       MetadataChange change, long deadlineNanos, Answer<ChangeOutcome, RequestFailure> answer) {
     Shard caller = environment.shards().currentOrFirst();
-    byte[] command = MetadataCodec.encode(change);
+    byte[] command;
+    try {
+      command = MetadataCodec.encode(change);
+    } catch (UncheckedIOException tooLong) {
+      answer.failed(RequestFailure.invalid("A name or text can have at most 65535 bytes"));
+      return;
+    }
     shard.execute(() ->
         raft()
             .propose(
