@@ -251,6 +251,16 @@ class MultipliedWorkTest {
     assertThat(cql.coordinator.reads).isLessThan(10);
   }
 
+  /** Replicas on this shard answer by tasks, and the shard reads no socket while it has tasks. */
+  @Test
+  void aScanPausesAlsoIfItsReadsFindNoRows() {
+    cql.run("CREATE TABLE t (k int, c int, PRIMARY KEY (k, c))");
+    cql.nanosPerReading = 11_000_000;
+    Response response = cql.execute("SELECT * FROM t WHERE c IN ? ALLOW FILTERING", numbers(300));
+    assertThat(Cql.rows(response)).isEmpty();
+    assertThat(cql.shards.pauses).isPositive();
+  }
+
   /** A second read could see a later batch, of which the first rows have nothing. */
   @ParameterizedTest
   @ValueSource(

@@ -19,9 +19,6 @@ abstract class SelectCursor {
   /** The number of rows to request when it is unknown how many of them the page will contain. */
   static final int CHUNK_ROWS = 1_000;
 
-  /** The time that a read takes for each slice, as a number of bytes. */
-  private static final int SLICE_BYTES = 16;
-
   final SelectExecution execution;
   final SelectPlan plan;
   final ExecutionContext context;
@@ -124,7 +121,7 @@ abstract class SelectCursor {
       if (!Arrays.equals(key, partitionKey)) {
         beginPartition(key);
       }
-      context.work().examined(fragment.length + (long) SLICE_BYTES * slices.size());
+      context.work().examined(fragment.length);
       context.work().beginRow();
       source.begin(token, key, fragment, plan.reversed());
     }

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * Work}).
  */
 final class SelectExecution {
+  /** The time that a read takes for each slice, as a number of bytes. */
+  private static final long SLICE_BYTES = 16;
+
   final SelectPlan plan;
   final ExecutionContext context;
   final long deadlineNanos;
@@ -100,13 +103,18 @@ final class SelectExecution {
     do {
       again = false;
       try {
-        cursor.read();
+        // The turn goes on during a read, because the read may run on this shard.
+        context.work().examined(SLICE_BYTES * cursor.slices.size());
+        if (context.work().isTurnOver()) {
+          pause(0, this::advance);
+        } else {
+          cursor.read();
+        }
       } catch (RuntimeException e) {
         failed(e);
       }
     } while (again && !done);
     running = false;
-    context.work().resetTurn();
   }
 
   /**

@@ -103,7 +103,7 @@ public final class Work {
     return turn == Turn.OVER;
   }
 
-  /** Forgets the time of the last turn. Called when the request waits, or has waited. */
+  /** Forgets the time of the last turn. Called after a pause, and after other waits. */
   public void resetTurn() {
     turn = Turn.UNTIMED;
   }
