@@ -126,7 +126,9 @@ class QuorateTest {
     assertThat(run("nodetool", "getendpoints", "ks")).isEqualTo(2);
     assertThat(run("up", "--nodes", "many")).isEqualTo(2);
     assertThat(run("up", "--set", "data_directory=/var/lib/quorate")).isEqualTo(2);
-    assertThat(err.toString()).contains("use --dir");
+    assertThat(run("up", "--set", "listen_address=127.0.0.5")).isEqualTo(2);
+    assertThat(run("up", "--set", "internode_port=7100")).isEqualTo(2);
+    assertThat(err.toString()).contains("use --dir", "use --address", "use --internode-port");
     assertThat(run("drill", "leader-kiled")).isEqualTo(2);
     assertThat(run("drill", "--rate", "0")).isEqualTo(2);
     assertThat(run("bench", "schema", "--changes", "0")).isEqualTo(2);

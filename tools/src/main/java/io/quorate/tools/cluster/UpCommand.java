@@ -41,6 +41,13 @@ import picocli.CommandLine.Spec;
 public final class UpCommand implements Callable<Integer> {
   private static final String DEFAULT_HEAP = "512m";
 
+  /** The keys that differ between nodes, or from which the seeds are computed. */
+  private static final Map<String, String> OPTION_FOR_KEY =
+      Map.of(
+          "data_directory", "--dir, which has the data of all nodes",
+          "listen_address", "--address, which gives each node an address of its own",
+          "internode_port", "--internode-port, which also changes the seeds");
+
   @Option(names = "--nodes", paramLabel = "N", description = "number of nodes (default: 3)")
   private @Nullable Integer nodes;
 
@@ -107,9 +114,10 @@ public final class UpCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    if (overrides.containsKey("data_directory")) {
-      throw misuse(
-          "--set data_directory is not possible: use --dir, which has the data of all nodes");
+    for (String key : overrides.keySet()) {
+      if (OPTION_FOR_KEY.containsKey(key)) {
+        throw misuse("--set " + key + " is not possible: use " + OPTION_FOR_KEY.get(key));
+      }
     }
     long begin = System.nanoTime();
     PrintWriter out = spec.commandLine().getOut();
