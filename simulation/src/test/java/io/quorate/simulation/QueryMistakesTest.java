@@ -57,13 +57,13 @@ class QueryMistakesTest {
     INTERSECTS_BEYOND_THE_END_OF_A_LIST(
         "coordinator.CandidateLists", "at >= 0 || !candidates.covers(wanted)", "at >= 0"),
     TRUSTS_CANDIDATES(
-        "cql.SelectCursor", "!filter.accepts(row)", "searches.isEmpty() && !filter.accepts(row)"),
+        "cql.read.SelectCursor", "!filter.accepts(row)", "searches.isEmpty() && !filter.accepts(row)"),
     SKIPS_SSTABLES_OLDER_THAN_THE_INDEX(
         "sstable.file.SSTable",
         "search.scan(cursor(buffers, waits), RowKeys.LOWEST, null, effort);",
         "{}"),
     SKIPS_MEMTABLES_THAT_ARE_FLUSHED("sstable.IndexReader", "frozen.search(search, effort);", "{}"),
-    ENDS_A_PAGE_WITHIN_A_GROUP("cql.SelectCursor", "return group == null && (", "return (");
+    ENDS_A_PAGE_WITHIN_A_GROUP("cql.read.SelectCursor", "return group == null && (", "return (");
 
     private final Edit edit;
 
