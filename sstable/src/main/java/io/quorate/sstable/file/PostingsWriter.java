@@ -1,10 +1,8 @@
 package io.quorate.sstable.file;
 
 import io.quorate.sstable.index.SecondaryIndex;
-import io.quorate.sstable.memtable.Postings;
+import io.quorate.sstable.memtable.PostingSorter;
 import io.quorate.sstable.row.ByteWriter;
-import io.quorate.sstable.row.EntryCursor;
-import io.quorate.sstable.row.RowKeys;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -36,7 +34,12 @@ final class PostingsWriter {
   private final long segmentBytes;
   private final ByteWriter segments = new ByteWriter(256);
   private int segmentCount;
-  private Postings postings;
+  private PostingSorter postings;
+
+  /** The {@link SSTableIndex} of the segment that is being written. */
+  private final ByteWriter index = new ByteWriter(256);
+
+  private int blockCount;
 
   private final ByteWriter block = new ByteWriter(2 * BLOCK_BYTES);
   private final ByteWriter restarts = new ByteWriter(64);
@@ -46,10 +49,10 @@ final class PostingsWriter {
   /**
    * @param segmentBytes the memory for sorting
    */
-  PostingsWriter(SecondaryIndex index, long segmentBytes, Blocks file) {
+  PostingsWriter(SecondaryIndex secondary, long segmentBytes, Blocks file) {
     this.file = file;
     this.segmentBytes = segmentBytes;
-    this.postings = new Postings(index);
+    this.postings = new PostingSorter(secondary);
   }
 
   /**
@@ -72,68 +75,58 @@ final class PostingsWriter {
     if (last.length == 0) {
       return;
     }
-    ByteWriter index = new ByteWriter(256);
+    index.clear();
+    blockCount = 0;
     if (postings.isComplete()) {
-      writeBlocks(postings.scanCursor(), index);
+      writeBlocks();
     }
     segments.putLengthPrefixed(last, 0, last.length);
     segments.putByte(postings.isComplete() ? 1 : 0);
     segments.putLengthPrefixed(index.bytes(), 0, index.length());
     segmentCount++;
-    postings = new Postings(postings.index());
+    postings = new PostingSorter(postings.index());
   }
 
-  private void writeBlocks(EntryCursor sorted, ByteWriter index) throws IOException {
-    if (!sorted.seekAtOrAfter(RowKeys.LOWEST, 0)) {
-      return;
+  /** Writes the postings of a segment. */
+  private void writeBlocks() throws IOException {
+    postings.drain(this::addEntry);
+    if (blockEntries > 0) {
+      lastKey.putByte(0);
+      endBlock(lastKey.bytes(), 0, lastKey.length());
+      lastKey.clear();
     }
-    index.putInt(0);
-    int blockCount = 1;
-    lastKey.clear();
-    do {
-      int shared = sharedWithLast(sorted);
-      if (block.length() >= BLOCK_BYTES) {
-        endBlock(index, sorted.keyBytes(), sorted.keyOffset(), shared + 1);
-        blockCount++;
-      }
-      addEntry(sorted, shared);
-    } while (sorted.next());
-    lastKey.putByte(0);
-    endBlock(index, lastKey.bytes(), 0, lastKey.length());
-    index.setInt(0, blockCount);
   }
 
-  private int sharedWithLast(EntryCursor posting) {
-    int start = posting.keyOffset();
-    return Arrays.mismatch(
-        lastKey.bytes(),
-        0,
-        lastKey.length(),
-        posting.keyBytes(),
-        start,
-        start + posting.keyLength());
-  }
-
-  private void addEntry(EntryCursor posting, int sharedWithLast) {
-    int shared = sharedWithLast;
+  private void addEntry(byte[] key, int offset, int length, int termLength) throws IOException {
+    int shared =
+        Arrays.mismatch(lastKey.bytes(), 0, lastKey.length(), key, offset, offset + length);
+    if (shared < 0) {
+      return; // a list has the same element twice, or a partition the same term in each row
+    }
+    if (block.length() >= BLOCK_BYTES) {
+      endBlock(key, offset, shared + 1);
+    }
     if (BlockUnpacker.isRestart(blockEntries++)) {
       restarts.putInt(block.length());
       shared = 0;
     }
-    int rest = posting.keyLength() - shared;
+    int rest = length - shared;
     block.putUvarint(shared);
     block.putUvarint(rest);
-    block.putUvarint(posting.valueLength());
-    block.put(posting.keyBytes(), posting.keyOffset() + shared, rest);
-    block.put(posting.valueBytes(), posting.valueOffset(), posting.valueLength());
+    block.putUvarint(1);
+    block.put(key, offset + shared, rest);
+    block.putByte(termLength);
     lastKey.setLength(shared);
-    lastKey.put(posting.keyBytes(), posting.keyOffset() + shared, rest);
+    lastKey.put(key, offset + shared, rest);
   }
 
-  private void endBlock(ByteWriter index, byte[] divider, int offset, int length)
-      throws IOException {
+  private void endBlock(byte[] divider, int offset, int length) throws IOException {
     block.put(restarts.bytes(), 0, restarts.length());
     block.putInt(restarts.length() / Integer.BYTES);
+    if (blockCount++ == 0) {
+      index.putInt(0);
+    }
+    index.setInt(0, blockCount);
     file.append(block, index);
     index.putLengthPrefixed(divider, offset, length);
     block.clear();

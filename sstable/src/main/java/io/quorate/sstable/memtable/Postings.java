@@ -1,105 +1,28 @@
 package io.quorate.sstable.memtable;
 
-import io.quorate.sstable.index.PostingKeys;
 import io.quorate.sstable.index.SecondaryIndex;
-import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.EntryCursor;
-import io.quorate.sstable.row.RowReader;
 
-/**
- * The postings of one index in memory, sorted: those of a memtable, or of a part of an SSTable that
- * is being written. Not thread-safe while rows are added.
- */
-public final class Postings {
-  /**
-   * The limit for the postings of one update, which the indexes of a table share equally. Each
-   * posting repeats the key of its row, so a large collection under a long key could otherwise take
-   * gigabytes. Repeated postings and analysed text count too, because they take time.
-   */
-  private static final int MAX_UPDATE_BYTES = 16 << 20;
-
-  /** The estimated memory of a posting without its key. */
-  private static final int POSTING_BYTES = 32;
-
-  private final SecondaryIndex index;
+/** The postings of one index of a memtable. They are always sorted. Owned by the memtable. */
+final class Postings extends PostingCollector {
   private final Entries entries = new Entries();
   private final EntryTree tree = new EntryTree(entries, true);
-  private final ByteWriter candidate = new ByteWriter(64);
-  private final ByteWriter posting = new ByteWriter(64);
-  private final byte[] termLength = new byte[1];
-  private final SecondaryIndex.Terms adder = new Adder();
-  private long bytesLeft;
-  private boolean isComplete = true;
 
-  public Postings(SecondaryIndex index) {
-    this.index = index;
+  Postings(SecondaryIndex index) {
+    super(index);
   }
 
-  public SecondaryIndex index() {
-    return index;
+  @Override
+  void store(byte[] key, int keyLength, byte[] value) {
+    tree.findOrAdd(key, keyLength, value, 0, value.length);
   }
 
-  /**
-   * Begins an update. Called before its rows are added.
-   *
-   * @param indexCount the number of indexes that get the update
-   */
-  public void beginUpdate(int indexCount) {
-    bytesLeft = MAX_UPDATE_BYTES / indexCount;
-  }
-
-  /** Adds the postings of one version of a row. */
-  public void addRow(
-      byte[] key, int keyOffset, int keyLength, byte[] body, int bodyOffset, int bodyLength) {
-    candidate.clear();
-    PostingKeys.writeCandidate(index, key, keyOffset, keyLength, candidate);
-    if (isComplete) {
-      RowReader row = new RowReader().reset(body, bodyOffset, bodyLength);
-      index.terms(key, keyOffset, keyLength, row, adder);
-    }
-  }
-
-  private final class Adder implements SecondaryIndex.Terms {
-    @Override
-    public boolean wantsMore(int bytes) {
-      bytesLeft -= bytes;
-      isComplete &= bytesLeft >= 0;
-      return isComplete;
-    }
-
-    @Override
-    public void add(byte[] term, int offset, int length) {
-      int stored = Math.min(length, PostingKeys.MAX_TERM_BYTES);
-      if (wantsMore(stored + candidate.length() + POSTING_BYTES)) {
-        termLength[0] = (byte) stored;
-        posting.clear();
-        posting.put(term, offset, stored);
-        posting.put(candidate.bytes(), 0, candidate.length());
-        tree.findOrAdd(posting.bytes(), posting.length(), termLength, 0, 1);
-      }
-    }
-  }
-
-  /** Returns false if postings were left out, because an update had too many. */
-  public boolean isComplete() {
-    return isComplete;
-  }
-
-  /** Returns the candidate that stands for the last added row; empty before the first one. */
-  public byte[] lastCandidate() {
-    return candidate.toBytes();
-  }
-
-  /** A cursor over the postings in order. Valid until the next row is added. */
-  public EntryCursor cursor() {
+  /** Returns a cursor over the postings in order. It is valid until the next row is added. */
+  EntryCursor cursor() {
     return tree.cursor();
   }
 
-  /** Like {@link #cursor}, but faster when all postings are read. */
-  public EntryCursor scanCursor() {
-    return tree.scanCursor();
-  }
-
+  @Override
   public long memoryBytes() {
     return tree.entryCount() == 0 ? 0 : entries.memoryBytes() + tree.memoryBytes();
   }

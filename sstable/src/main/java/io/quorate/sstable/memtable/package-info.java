@@ -7,7 +7,9 @@
  *   <li>{@code Slab}: the memory of a memtable, handed out from large arrays. {@code Entries}: the
  *       keys and values in it.
  *   <li>{@code EntryTree}: a B+tree that keeps the entries in order.
- *   <li>{@link io.quorate.sstable.memtable.Postings}: a secondary index of the updates.
+ *   <li>{@code Postings}: a secondary index of the updates. {@link
+ *       io.quorate.sstable.memtable.PostingSorter} sorts the postings for an SSTable. Both get
+ *       their postings from {@code PostingCollector}.
  *   <li>{@link io.quorate.sstable.memtable.MemtableCopy}: entries copied for a read on another
  *       thread.
  * </ul>

@@ -1,0 +1,94 @@
+package io.quorate.sstable.memtable;
+
+import io.quorate.sstable.index.PostingKeys;
+import io.quorate.sstable.index.SecondaryIndex;
+import io.quorate.sstable.row.ByteWriter;
+import io.quorate.sstable.row.RowReader;
+
+/**
+ * Converts rows to the postings of one index. A subclass stores the postings. Not thread-safe while
+ * rows are added.
+ */
+public abstract sealed class PostingCollector permits Postings, PostingSorter {
+  /**
+   * The limit for the postings of one update, which the indexes of a table share equally. Each
+   * posting repeats the key of its row, so a large collection under a long key could otherwise take
+   * gigabytes. Repeated postings and analysed text count too, because they take time.
+   */
+  private static final int MAX_UPDATE_BYTES = 16 << 20;
+
+  /** The estimated memory of a posting without its key. */
+  private static final int POSTING_BYTES = 32;
+
+  private final SecondaryIndex index;
+  private final ByteWriter candidate = new ByteWriter(64);
+  private final ByteWriter posting = new ByteWriter(64);
+  private final byte[] termLength = new byte[1];
+  private final SecondaryIndex.Terms adder = new Adder();
+  private long bytesLeft;
+  private boolean isComplete = true;
+
+  PostingCollector(SecondaryIndex index) {
+    this.index = index;
+  }
+
+  public final SecondaryIndex index() {
+    return index;
+  }
+
+  /**
+   * Begins an update. Called before its rows are added.
+   *
+   * @param indexCount the number of indexes that get the update
+   */
+  public final void beginUpdate(int indexCount) {
+    bytesLeft = MAX_UPDATE_BYTES / indexCount;
+  }
+
+  /** Adds the postings of one version of a row. */
+  public final void addRow(
+      byte[] key, int keyOffset, int keyLength, byte[] body, int bodyOffset, int bodyLength) {
+    candidate.clear();
+    PostingKeys.writeCandidate(index, key, keyOffset, keyLength, candidate);
+    if (isComplete) {
+      RowReader row = new RowReader().reset(body, bodyOffset, bodyLength);
+      index.terms(key, keyOffset, keyLength, row, adder);
+    }
+  }
+
+  private final class Adder implements SecondaryIndex.Terms {
+    @Override
+    public boolean wantsMore(int bytes) {
+      bytesLeft -= bytes;
+      isComplete &= bytesLeft >= 0;
+      return isComplete;
+    }
+
+    @Override
+    public void add(byte[] term, int offset, int length) {
+      int stored = Math.min(length, PostingKeys.MAX_TERM_BYTES);
+      if (wantsMore(stored + candidate.length() + POSTING_BYTES)) {
+        termLength[0] = (byte) stored;
+        posting.clear();
+        posting.put(term, offset, stored);
+        posting.put(candidate.bytes(), 0, candidate.length());
+        store(posting.bytes(), posting.length(), termLength);
+      }
+    }
+  }
+
+  /** Stores a posting, which has the form of {@link PostingKeys}. It may have been added before. */
+  abstract void store(byte[] key, int keyLength, byte[] value);
+
+  /** Returns false if postings were left out, because an update had too many. */
+  public final boolean isComplete() {
+    return isComplete;
+  }
+
+  /** Returns the candidate that stands for the last added row; empty before the first one. */
+  public final byte[] lastCandidate() {
+    return candidate.toBytes();
+  }
+
+  public abstract long memoryBytes();
+}
