@@ -24,6 +24,10 @@ public final class RequestException extends RuntimeException {
     return new RequestException(ErrorCode.INVALID, message, new ErrorDetails.None());
   }
 
+  public static RequestException syntax(String message) {
+    return new RequestException(ErrorCode.SYNTAX_ERROR, message, new ErrorDetails.None());
+  }
+
   public static RequestException config(String message) {
     return new RequestException(ErrorCode.CONFIG_ERROR, message, new ErrorDetails.None());
   }

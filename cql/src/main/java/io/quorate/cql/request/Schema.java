@@ -27,7 +27,21 @@ public record Schema(
     return keyspace;
   }
 
-  KeyspaceMetadata keyspace(String name) {
+  /** Returns the keyspace of a name in a change of the schema. Refuses a system keyspace. */
+  public String modifiableKeyspaceOf(QualifiedName name) {
+    String keyspace = keyspaceOf(name);
+    checkModifiable(keyspace);
+    return keyspace;
+  }
+
+  /** Refuses a change of a system keyspace. */
+  public void checkModifiable(String keyspace) {
+    if (system.isSystem(keyspace)) {
+      throw RequestException.unauthorized(keyspace + " keyspace is not user-modifiable.");
+    }
+  }
+
+  public KeyspaceMetadata keyspace(String name) {
     KeyspaceMetadata keyspace = metadata.keyspace(name);
     if (keyspace == null) {
       if (system.isSystem(name)) {

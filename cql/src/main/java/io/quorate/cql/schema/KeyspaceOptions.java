@@ -5,8 +5,6 @@ import io.quorate.coordinator.metadata.KeyspaceMetadata;
 import io.quorate.coordinator.metadata.NodeInfo;
 import io.quorate.coordinator.metadata.Replication;
 import io.quorate.cql.request.RequestException;
-import io.quorate.protocol.ErrorCode;
-import io.quorate.protocol.ErrorDetails;
 import io.quorate.sstable.commitlog.SyncMode;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,11 +33,7 @@ record KeyspaceOptions(
         case "durable_writes" ->
             durableWrites = TableProperties.bool("durable_writes", property.getValue());
         case "commitlog_sync" -> commitLogSync = commitLogSync(property.getValue());
-        default ->
-            throw new RequestException(
-                ErrorCode.SYNTAX_ERROR,
-                "Unknown property '" + property.getKey() + "'",
-                new ErrorDetails.None());
+        default -> throw RequestException.syntax("Unknown property '" + property.getKey() + "'");
       }
     }
     return new KeyspaceOptions(replication, durableWrites, commitLogSync);

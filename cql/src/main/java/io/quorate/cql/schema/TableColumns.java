@@ -36,10 +36,10 @@ final class TableColumns {
     String table = create.table().name();
     long size = 0;
     for (Statement.ColumnDefinition column : create.columns()) {
-      CqlType type = SchemaChanges.parse(column.type(), userTypes);
+      CqlType type = TypeParser.parse(column.type(), userTypes);
       size += TypeSize.of(type);
-      SchemaChanges.checkSize("Table " + keyspace + "." + table, size);
-      SchemaChanges.checkDepth("Table " + keyspace + "." + table, TypeSize.depth(type));
+      SchemaLimits.checkSize("Table " + keyspace + "." + table, size);
+      SchemaLimits.checkDepth("Table " + keyspace + "." + table, TypeSize.depth(type));
       if (types.put(column.name(), type) != null) {
         throw RequestException.invalid(
             "Duplicate column '" + column.name() + "' declaration for table '" + table + "'");
@@ -202,10 +202,10 @@ final class TableColumns {
         }
         throw RequestException.invalid("Column with name '" + column.name() + "' already exists");
       }
-      CqlType type = SchemaChanges.parse(column.type(), userTypes);
+      CqlType type = TypeParser.parse(column.type(), userTypes);
       size += TypeSize.of(type);
-      SchemaChanges.checkSize("Table " + before, size);
-      SchemaChanges.checkDepth("Table " + before, TypeSize.depth(type));
+      SchemaLimits.checkSize("Table " + before, size);
+      SchemaLimits.checkDepth("Table " + before, TypeSize.depth(type));
       if (before.isCounter() != (type == Scalar.COUNTER)) {
         throw RequestException.config(
             before
@@ -349,7 +349,7 @@ final class TableColumns {
     }
     List<ColumnMetadata> columns = new ArrayList<>();
     for (ColumnMetadata each : source.columns()) {
-      CqlType type = SchemaChanges.parse(each.type().toString(), (keyspace, name) -> to.type(name));
+      CqlType type = TypeParser.parse(each.type().toString(), (keyspace, name) -> to.type(name));
       columns.add(
           new ColumnMetadata(
                   each.name(),

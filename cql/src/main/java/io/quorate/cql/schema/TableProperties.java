@@ -2,8 +2,6 @@ package io.quorate.cql.schema;
 
 import io.quorate.coordinator.metadata.TableOptions;
 import io.quorate.cql.request.RequestException;
-import io.quorate.protocol.ErrorCode;
-import io.quorate.protocol.ErrorDetails;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -102,9 +100,7 @@ final class TableProperties {
           throw RequestException.config("Invalid table id");
         }
       }
-      default ->
-          throw new RequestException(
-              ErrorCode.SYNTAX_ERROR, "Unknown property '" + name + "'", new ErrorDetails.None());
+      default -> throw RequestException.syntax("Unknown property '" + name + "'");
     }
     return new TableOptions(
         comment,
@@ -176,10 +172,8 @@ final class TableProperties {
   }
 
   private static RequestException wrongKind(String name, String expected) {
-    return new RequestException(
-        ErrorCode.SYNTAX_ERROR,
-        "Invalid value for property '" + name + "'. It should be a " + expected,
-        new ErrorDetails.None());
+    return RequestException.syntax(
+        "Invalid value for property '" + name + "'. It should be a " + expected);
   }
 
   static Map<String, String> map(String name, Object value) {
@@ -196,10 +190,7 @@ final class TableProperties {
       case "true", "1", "yes" -> true;
       case "false", "0", "no" -> false;
       default ->
-          throw new RequestException(
-              ErrorCode.SYNTAX_ERROR,
-              "Invalid boolean value " + value + " for '" + name + "'",
-              new ErrorDetails.None());
+          throw RequestException.syntax("Invalid boolean value " + value + " for '" + name + "'");
     };
   }
 
@@ -207,10 +198,7 @@ final class TableProperties {
     try {
       return Double.parseDouble(text(name, value));
     } catch (NumberFormatException e) {
-      throw new RequestException(
-          ErrorCode.SYNTAX_ERROR,
-          "Invalid double value " + value + " for '" + name + "'",
-          new ErrorDetails.None());
+      throw RequestException.syntax("Invalid double value " + value + " for '" + name + "'");
     }
   }
 
@@ -219,10 +207,7 @@ final class TableProperties {
     try {
       number = Integer.parseInt(text(name, value));
     } catch (NumberFormatException e) {
-      throw new RequestException(
-          ErrorCode.SYNTAX_ERROR,
-          "Invalid integer value " + value + " for '" + name + "'",
-          new ErrorDetails.None());
+      throw RequestException.syntax("Invalid integer value " + value + " for '" + name + "'");
     }
     if (number < least || number > most) {
       throw RequestException.config(

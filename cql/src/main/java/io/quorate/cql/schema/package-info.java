@@ -2,9 +2,11 @@
  * Statements that change or describe the schema.
  *
  * <ul>
- *   <li>{@code SchemaChanges}: the entry point for CREATE, ALTER and DROP. It converts a statement
- *       to a change of the metadata, and proposes it. {@code SchemaAuthorization}: the permissions
- *       that it needs.
+ *   <li>{@code SchemaChanges}: the entry point for CREATE, ALTER and DROP. It proposes the {@code
+ *       PlannedChange} that {@code KeyspaceChanges}, {@code TableChanges} or {@code TypeChanges}
+ *       makes of a statement.
+ *   <li>{@code SchemaAuthorization}: the permissions that a statement needs. {@code SchemaLimits}:
+ *       the limits of names and types.
  *   <li>{@code KeyspaceOptions}: the replication of a keyspace.
  *   <li>{@code TableColumns}: the columns and the primary key of a table. {@code TableProperties}:
  *       its options, with {@code StorageOptions} and {@code RetryPolicies}.

@@ -1,0 +1,230 @@
+package io.quorate.cql.schema;
+
+import io.quorate.coordinator.Coordinator;
+import io.quorate.coordinator.metadata.ClusterMetadata;
+import io.quorate.coordinator.metadata.ColumnMetadata;
+import io.quorate.coordinator.metadata.Feature;
+import io.quorate.coordinator.metadata.KeyspaceMetadata;
+import io.quorate.coordinator.metadata.MetadataChange;
+import io.quorate.coordinator.metadata.TableMetadata;
+import io.quorate.coordinator.metadata.TableOptions;
+import io.quorate.cql.parser.QualifiedName;
+import io.quorate.cql.parser.Statement;
+import io.quorate.cql.request.RequestException;
+import io.quorate.cql.request.Schema;
+import io.quorate.environment.Randomness;
+import io.quorate.protocol.QueryParameters;
+import io.quorate.protocol.SchemaChange;
+import io.quorate.protocol.SchemaChange.Change;
+import io.quorate.protocol.SchemaChange.Target;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Plans the statements that create, alter and drop tables and their indexes. A null result means
+ * that there is nothing to do.
+ */
+final class TableChanges {
+  private final Coordinator coordinator;
+  private final Randomness random;
+
+  TableChanges(Coordinator coordinator, Randomness random) {
+    this.coordinator = coordinator;
+    this.random = random;
+  }
+
+  @Nullable PlannedChange createTable(Statement.CreateTable create, Schema schema) {
+    String keyspace = schema.modifiableKeyspaceOf(create.table());
+    SchemaLimits.checkTableName(keyspace, create.table().name());
+    if (schema.metadata().keyspace(keyspace) == null) {
+      throw RequestException.invalid("Keyspace '" + keyspace + "' doesn't exist");
+    }
+    if (create.ifNotExists() && schema.metadata().table(keyspace, create.table().name()) != null) {
+      return null;
+    }
+    if (create.compactStorage()) {
+      throw RequestException.notYet("COMPACT STORAGE");
+    }
+    TableOptions options = TableProperties.ofNewTable(create.properties());
+    List<ColumnMetadata> columns = TableColumns.of(create, keyspace, schema.userTypes(keyspace));
+    return creating(
+        newTable(keyspace, create.table(), columns, options), create.ifNotExists(), schema);
+  }
+
+  PlannedChange createTableLike(Statement.CreateTableLike like, Schema schema) {
+    String keyspace = schema.modifiableKeyspaceOf(like.table());
+    SchemaLimits.checkTableName(keyspace, like.table().name());
+    String sourceKeyspace = schema.modifiableKeyspaceOf(like.source());
+    KeyspaceMetadata from = existing("Source", sourceKeyspace, schema);
+    TableMetadata source = from.table(like.source().name());
+    if (source == null) {
+      throw RequestException.invalid(
+          "Source Table '" + sourceKeyspace + "." + like.source().name() + "' doesn't exist");
+    }
+    KeyspaceMetadata to = existing("Target", keyspace, schema);
+    TableMetadata table =
+        newTable(
+            keyspace,
+            like.table(),
+            TableColumns.copied(source, from, to),
+            TableProperties.apply(like.properties(), source.options()));
+    return creating(
+        like.withIndexes() ? IndexDefinitions.copied(source, to, table) : table,
+        like.ifNotExists(),
+        schema);
+  }
+
+  private static KeyspaceMetadata existing(String role, String name, Schema schema) {
+    KeyspaceMetadata keyspace = schema.metadata().keyspace(name);
+    if (keyspace == null) {
+      throw RequestException.invalid(role + " Keyspace '" + name + "' doesn't exist");
+    }
+    return keyspace;
+  }
+
+  private TableMetadata newTable(
+      String keyspace, QualifiedName name, List<ColumnMetadata> columns, TableOptions options) {
+    return new TableMetadata(
+        random.nextUuid(), keyspace, name.name(), columns, List.of(), columns.size(), options);
+  }
+
+  private static PlannedChange creating(TableMetadata table, boolean ifNotExists, Schema schema) {
+    if (table.isCounter() && !schema.metadata().isKnownToAll(Feature.COUNTERS)) {
+      throw RequestException.invalid(
+          "A table with counters can be created once all nodes run a version that supports them");
+    }
+    checkOptions(table, schema);
+    checkMasks(table, schema);
+    table.columns().forEach(column -> SchemaLimits.checkVectors(column.type(), schema));
+    return new PlannedChange(
+        new MetadataChange.CreateTable(table, ifNotExists),
+        new SchemaChange(Change.CREATED, Target.TABLE, table.keyspace(), table.name()));
+  }
+
+  @Nullable PlannedChange alterTable(Statement.AlterTable alter, Schema schema) {
+    String keyspace = schema.modifiableKeyspaceOf(alter.table());
+    TableMetadata before = schema.metadata().table(keyspace, alter.table().name());
+    if (before == null) {
+      if (alter.ifExists()) {
+        return null;
+      }
+      throw RequestException.invalid(
+          "Table '" + keyspace + "." + alter.table().name() + "' doesn't exist");
+    }
+    TableMetadata after =
+        switch (alter.change()) {
+          case Statement.AddColumns add ->
+              TableColumns.added(
+                  before,
+                  add,
+                  schema.userTypes(keyspace),
+                  schema.metadata().isKnownToAll(Feature.SCHEMA_KEEPS_ROWS));
+          case Statement.DropColumns drop ->
+              TableColumns.dropped(before, drop, droppedAtMicros(drop));
+          case Statement.RenameColumns rename -> TableColumns.renamed(before, rename);
+          case Statement.AlterColumnType type ->
+              throw RequestException.invalid("Altering column types is no longer supported");
+          case Statement.MaskColumn mask ->
+              TableColumns.masked(before, mask, schema.userTypes(keyspace));
+          case Statement.SetOptions set -> {
+            if (set.properties().containsKey("id")) {
+              throw RequestException.config("Cannot alter table id.");
+            }
+            yield before.withOptions(TableProperties.apply(set.properties(), before.options()));
+          }
+        };
+    checkOptions(after, schema);
+    checkMasks(after, schema);
+    after.columns().forEach(column -> SchemaLimits.checkVectors(column.type(), schema));
+    return altering(before, after);
+  }
+
+  private static @Nullable PlannedChange altering(TableMetadata before, TableMetadata after) {
+    return after.equals(before)
+        ? null
+        : new PlannedChange(
+            new MetadataChange.AlterTable(before, after),
+            new SchemaChange(Change.UPDATED, Target.TABLE, before.keyspace(), before.name()));
+  }
+
+  private static void checkMasks(TableMetadata table, Schema schema) {
+    if (table.hasMasks() && !schema.metadata().isKnownToAll(Feature.ROLES)) {
+      throw RequestException.invalid(
+          "Columns can be masked when all nodes run this version; upgrade the others first");
+    }
+  }
+
+  private static void checkOptions(TableMetadata table, Schema schema) {
+    ClusterMetadata metadata = schema.metadata();
+    if ((StorageOptions.areNew(table.options())
+            && !metadata.isKnownToAll(Feature.ALL_STORAGE_OPTIONS))
+        || (StorageOptions.areWider(table.options())
+            && !metadata.isKnownToAll(Feature.WIDER_COMPACTION_OPTIONS))) {
+      throw RequestException.config(
+          "These options of compaction or compression can be used when all nodes run this version;"
+              + " upgrade the others first");
+    }
+    if (!(table.options().allowAutoSnapshot() && table.options().incrementalBackups())
+        && !schema.metadata().isKnownToAll(Feature.BACKUP_OPTIONS)) {
+      throw RequestException.config(
+          "allow_auto_snapshot and incremental_backups can be false when all nodes run this"
+              + " version; upgrade the others first");
+    }
+    if (table.isCounter() && table.options().defaultTimeToLiveSeconds() > 0) {
+      throw RequestException.invalid("Cannot set default_time_to_live on a table with counters");
+    }
+  }
+
+  /**
+   * The time up to which the cells of dropped columns are hidden.
+   *
+   * @throws RequestException when this node's clock is wrong and the statement has no timestamp
+   */
+  private long droppedAtMicros(Statement.DropColumns drop) {
+    Long given = drop.timestampMicros();
+    long micros = given == null ? coordinator.nextTimestampMicros() : given;
+    if (given == null && micros == QueryParameters.NO_TIMESTAMP) {
+      throw RequestException.wrongClock(coordinator);
+    }
+    return micros;
+  }
+
+  PlannedChange dropTable(Statement.DropTable drop, Schema schema) {
+    String keyspace = schema.modifiableKeyspaceOf(drop.table());
+    return new PlannedChange(
+        new MetadataChange.DropTable(keyspace, drop.table().name(), drop.ifExists()),
+        new SchemaChange(Change.DROPPED, Target.TABLE, keyspace, drop.table().name()));
+  }
+
+  // ---- indexes
+
+  @Nullable PlannedChange createIndex(Statement.CreateIndex create, Schema schema) {
+    String keyspaceName = schema.modifiableKeyspaceOf(create.table());
+    KeyspaceMetadata keyspace = schema.metadata().keyspace(keyspaceName);
+    if (keyspace == null) {
+      throw RequestException.invalid("Keyspace '" + keyspaceName + "' doesn't exist");
+    }
+    TableMetadata table = keyspace.table(create.table().name());
+    if (table == null) {
+      throw RequestException.invalid("Table '" + create.table().name() + "' doesn't exist");
+    }
+    if (!schema.metadata().isKnownToAll(Feature.INDEXES)) {
+      throw RequestException.invalid(
+          "An index can be created when all nodes run this version; upgrade the others first");
+    }
+    return altering(table, IndexDefinitions.added(keyspace, table, create));
+  }
+
+  @Nullable PlannedChange dropIndex(Statement.DropIndex drop, Schema schema) {
+    String keyspace = schema.modifiableKeyspaceOf(drop.index());
+    TableMetadata table = schema.tableOfIndex(drop.index());
+    if (table == null && !drop.ifExists()) {
+      // The last quotation mark is Cassandra's.
+      throw RequestException.invalid(
+          "Index '" + keyspace + "." + drop.index().name() + "' doesn't exist'");
+    }
+    return table == null
+        ? null
+        : altering(table, IndexDefinitions.dropped(table, drop.index().name()));
+  }
+}

@@ -1,0 +1,203 @@
+package io.quorate.cql.schema;
+
+import io.quorate.coordinator.metadata.ColumnMetadata;
+import io.quorate.coordinator.metadata.Feature;
+import io.quorate.coordinator.metadata.KeyspaceMetadata;
+import io.quorate.coordinator.metadata.MetadataChange;
+import io.quorate.coordinator.metadata.TableMetadata;
+import io.quorate.cql.parser.Statement;
+import io.quorate.cql.request.RequestException;
+import io.quorate.cql.request.Schema;
+import io.quorate.protocol.SchemaChange;
+import io.quorate.protocol.SchemaChange.Change;
+import io.quorate.protocol.SchemaChange.Target;
+import io.quorate.protocol.types.CqlType;
+import io.quorate.protocol.types.CqlType.Scalar;
+import io.quorate.protocol.types.CqlType.UserType;
+import io.quorate.protocol.types.TypeParser;
+import io.quorate.protocol.types.TypeSize;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Plans CREATE, ALTER and DROP TYPE. A null result means that there is nothing to do. */
+final class TypeChanges {
+  private TypeChanges() {}
+
+  static PlannedChange createType(Statement.CreateType create, Schema schema) {
+    String keyspace = schema.modifiableKeyspaceOf(create.type());
+    SchemaLimits.checkTypeName(create.type().name());
+    List<String> names = new ArrayList<>();
+    List<CqlType> types = new ArrayList<>();
+    long size = 0;
+    for (Statement.ColumnDefinition field : create.fields()) {
+      if (names.contains(field.name())) {
+        throw RequestException.invalid(
+            "Duplicate field name '" + field.name() + "' in type '" + create.type().name() + "'");
+      }
+      CqlType type = fieldType(field, schema.userTypes(keyspace));
+      SchemaLimits.checkVectors(type, schema);
+      size += TypeSize.of(type);
+      SchemaLimits.checkSize("Type " + keyspace + "." + create.type().name(), size);
+      SchemaLimits.checkDepth(
+          "Type " + keyspace + "." + create.type().name(), TypeSize.depth(type) + 1);
+      names.add(SchemaLimits.checkedField(field.name()));
+      types.add(type);
+    }
+    return new PlannedChange(
+        new MetadataChange.CreateType(
+            new UserType(
+                keyspace,
+                create.type().name(),
+                names,
+                types,
+                false,
+                schema.metadata().isKnownToAll(Feature.SCHEMA_KEEPS_ROWS)),
+            create.ifNotExists()),
+        new SchemaChange(Change.CREATED, Target.TYPE, keyspace, create.type().name()));
+  }
+
+  private static CqlType fieldType(
+      Statement.ColumnDefinition field, TypeParser.UserTypes userTypes) {
+    CqlType type = TypeParser.parse(field.type(), userTypes);
+    if (type == Scalar.COUNTER) {
+      throw RequestException.invalid("A user type cannot contain counters");
+    }
+    if (type instanceof UserType user && !user.isFrozen()) {
+      throw RequestException.invalid("A user type cannot contain non-frozen UDTs");
+    }
+    return type;
+  }
+
+  static @Nullable PlannedChange alterType(Statement.AlterType alter, Schema schema) {
+    String keyspace = schema.modifiableKeyspaceOf(alter.type());
+    KeyspaceMetadata found = schema.metadata().keyspace(keyspace);
+    UserType before = found == null ? null : found.type(alter.type().name());
+    if (found == null || before == null) {
+      if (alter.ifExists()) {
+        return null;
+      }
+      throw RequestException.invalid(
+          "Type " + keyspace + "." + alter.type().name() + " doesn't exist");
+    }
+    List<String> names = new ArrayList<>(before.fieldNames());
+    List<CqlType> types = new ArrayList<>(before.fieldTypes());
+    switch (alter.change()) {
+      case Statement.AddField add -> {
+        if (names.contains(add.field().name())) {
+          if (add.ifNotExists()) {
+            return null;
+          }
+          throw RequestException.invalid(
+              "Cannot add field "
+                  + add.field().name()
+                  + " to type "
+                  + keyspace
+                  + "."
+                  + before.name()
+                  + ": a field with name "
+                  + add.field().name()
+                  + " already exists");
+        }
+        CqlType type = fieldType(add.field(), schema.userTypes(keyspace));
+        String newField =
+            "Cannot add new field "
+                + add.field().name()
+                + " of type "
+                + type
+                + " to user type "
+                + keyspace
+                + "."
+                + before.name();
+        if (type.mentions(before)) {
+          throw RequestException.invalid(newField + " as it would create a circular reference");
+        }
+        refuseIfUsedInKeys(found, before, newField);
+        checkSizesWith(found, before, type);
+        SchemaLimits.checkVectors(type, schema);
+        names.add(SchemaLimits.checkedField(add.field().name()));
+        types.add(type);
+      }
+      case Statement.RenameFields rename -> {
+        for (Statement.Renaming renaming : rename.renamings()) {
+          int at = before.fieldIndex(renaming.from());
+          if (at >= 0) {
+            names.set(at, SchemaLimits.checkedField(renaming.to()));
+          } else if (!rename.ifExists()) {
+            throw RequestException.invalid(
+                "Unkown field %s in user type %s.%s"
+                    .formatted(renaming.from(), keyspace, before.name()));
+          }
+        }
+        Set<String> seen = new HashSet<>();
+        for (String name : names) {
+          if (!seen.add(name)) {
+            throw RequestException.invalid("Duplicate field name " + name + " in type " + keyspace);
+          }
+        }
+        if (names.equals(before.fieldNames())) {
+          return null;
+        }
+      }
+      case Statement.AlterFieldType field ->
+          throw RequestException.invalid("Altering field types is no longer supported");
+    }
+    boolean isGrowable =
+        before.isGrowable()
+            || (types.size() > before.fieldTypes().size()
+                && schema.metadata().isKnownToAll(Feature.SCHEMA_KEEPS_ROWS));
+    return new PlannedChange(
+        new MetadataChange.AlterType(
+            before, before.withFields(names, types).withGrowable(isGrowable)),
+        new SchemaChange(Change.UPDATED, Target.TYPE, keyspace, before.name()));
+  }
+
+  /** Checks all types and tables that contain a user type, because they get its new field, too. */
+  private static void checkSizesWith(KeyspaceMetadata keyspace, UserType grown, CqlType newField) {
+    for (UserType type : keyspace.types().values()) {
+      checkSizeWith("Type " + keyspace.name() + "." + type.name(), List.of(type), grown, newField);
+    }
+    for (TableMetadata table : keyspace.tables().values()) {
+      List<CqlType> types = table.columns().stream().map(ColumnMetadata::type).toList();
+      checkSizeWith("Table " + table, types, grown, newField);
+    }
+  }
+
+  private static void checkSizeWith(
+      String typeOrTable, List<? extends CqlType> types, UserType grown, CqlType newField) {
+    long uses = types.stream().mapToLong(type -> TypeSize.uses(type, grown)).sum();
+    if (uses > 0) {
+      long size = types.stream().mapToLong(TypeSize::of).sum();
+      SchemaLimits.checkSize(typeOrTable, size + uses * TypeSize.of(newField));
+      types.forEach(
+          type -> SchemaLimits.checkDepth(typeOrTable, TypeSize.depthWith(type, grown, newField)));
+    }
+  }
+
+  private static void refuseIfUsedInKeys(
+      KeyspaceMetadata keyspace, UserType type, String newField) {
+    List<TableMetadata> fixing = keyspace.tablesBlockingNewField(type);
+    if (fixing.isEmpty()) {
+      return;
+    }
+    String tables = fixing.stream().map(TableMetadata::toString).collect(Collectors.joining(", "));
+    throw RequestException.invalid(
+        newField
+            + (type.isGrowable()
+                ? " as the type is being used in partition key by the following tables: " + tables
+                : " as the keys of these tables were stored by an early build that does not support"
+                    + " this: "
+                    + tables
+                    + ". Copy their rows to tables with a new type"));
+  }
+
+  static PlannedChange dropType(Statement.DropType drop, Schema schema) {
+    String keyspace = schema.modifiableKeyspaceOf(drop.type());
+    return new PlannedChange(
+        new MetadataChange.DropType(keyspace, drop.type().name(), drop.ifExists()),
+        new SchemaChange(Change.DROPPED, Target.TYPE, keyspace, drop.type().name()));
+  }
+}
