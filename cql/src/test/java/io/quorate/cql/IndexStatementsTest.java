@@ -7,15 +7,10 @@ import io.quorate.coordinator.metadata.ClusterMetadata;
 import io.quorate.coordinator.metadata.Feature;
 import io.quorate.coordinator.metadata.MetadataChange;
 import io.quorate.coordinator.metadata.MetadataCodec;
-import io.quorate.coordinator.metadata.NodeInfo;
 import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.cql.schema.SchemaScript;
-import io.quorate.environment.Endpoint;
-import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -27,24 +22,8 @@ class IndexStatementsTest {
   private final Cql cql = new Cql();
 
   IndexStatementsTest() {
-    register(Feature.KNOWN);
+    cql.otherNodeKnows(Feature.KNOWN);
     cql.run("CREATE TABLE t (k int PRIMARY KEY, v text, m map<int, int>)");
-  }
-
-  private void register(Set<String> features) {
-    Endpoint address = new Endpoint("127.0.0.3", 7000);
-    NodeInfo node =
-        new NodeInfo(
-            new UUID(9, 9),
-            address,
-            address,
-            "dc",
-            "rack",
-            "5.0.9",
-            List.of(300L),
-            new TreeSet<>(features));
-    ChangeOutcome outcome = cql.coordinator.metadata.apply(new MetadataChange.RegisterNode(node));
-    cql.coordinator.metadata = ((ChangeOutcome.Applied) outcome).metadata();
   }
 
   private static TableMetadata table(ClusterMetadata metadata, String name) {
@@ -53,9 +32,9 @@ class IndexStatementsTest {
 
   @Test
   void anIndexWaitsUntilAllNodesAreUpgraded() {
-    register(Set.of(Feature.CONDITIONAL_UPDATES));
+    cql.otherNodeKnows(Set.of(Feature.CONDITIONAL_UPDATES));
     assertThat(cql.error("CREATE INDEX ON t (v)")).contains("upgrade the others first");
-    register(Feature.KNOWN);
+    cql.otherNodeKnows(Feature.KNOWN);
     cql.run("CREATE INDEX ON t (v)");
   }
 

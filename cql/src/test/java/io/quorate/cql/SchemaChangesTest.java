@@ -3,11 +3,8 @@ package io.quorate.cql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.metadata.ChangeOutcome;
-import io.quorate.coordinator.metadata.ClusterMetadata;
 import io.quorate.coordinator.metadata.Feature;
 import io.quorate.coordinator.metadata.MetadataChange;
-import io.quorate.coordinator.metadata.NodeInfo;
-import io.quorate.environment.Endpoint;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.ErrorDetails;
@@ -16,8 +13,7 @@ import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.CqlType.UserType;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeSet;
-import java.util.UUID;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -178,20 +174,7 @@ class SchemaChangesTest {
 
   @Test
   void vectorsThatOlderNodesCannotReadWaitForTheUpgrade() {
-    Endpoint address = new Endpoint("127.0.0.3", 7000);
-    NodeInfo older =
-        new NodeInfo(
-            new UUID(9, 9),
-            address,
-            address,
-            "datacenter1",
-            "rack1",
-            "5.0.9",
-            List.of(300L),
-            new TreeSet<>(List.of(Feature.CONDITIONAL_UPDATES)));
-    ClusterMetadata alone = cql.coordinator.metadata;
-    cql.coordinator.metadata =
-        ((ChangeOutcome.Applied) alone.apply(new MetadataChange.RegisterNode(older))).metadata();
+    cql.otherNodeKnows(Set.of(Feature.CONDITIONAL_UPDATES));
     cql.run("CREATE TABLE v (k int PRIMARY KEY, v vector<float, 8192>)");
     cql.run("CREATE TYPE u (v vector<int, 2>)");
     List<String> changes =
