@@ -53,6 +53,24 @@ class LauncherIT {
     return output;
   }
 
+  /** In a source tree, each build is copied to a directory that is named after a process. */
+  @Test
+  void theCopyOfALauncherThatIsStartingIsKept() throws Exception {
+    Path built = Files.createDirectories(home.resolve("tools/target"));
+    Files.move(home.resolve("quorate.jar"), built.resolve("quorate.jar"));
+    Files.move(home.resolve("lib"), built.resolve("lib"));
+    Process ended = new ProcessBuilder("/bin/sh", "-c", "true").start();
+    ended.waitFor();
+    Path unused = Files.createDirectories(home.resolve("target/run/1-" + ended.pid()));
+    Path starting =
+        Files.createDirectories(home.resolve("target/run/2-" + ProcessHandle.current().pid()));
+
+    assertThat(quorate("", "--version")).startsWith("Quorate");
+
+    assertThat(unused).doesNotExist();
+    assertThat(starting).exists();
+  }
+
   @Test
   void serversAndCommandsUseTheStartupCache() throws Exception {
     quorate("", "startup-cache");
