@@ -25,11 +25,14 @@ class QueryMistakesTest {
 
   /**
    * These changes are no mistakes. With them, the small table of the simulation is read as a large
-   * one is: searches and reads end early, and SSTables have many segments of postings.
+   * one is: searches and reads end early, a SELECT often pauses, and SSTables have many segments of
+   * postings.
    */
   private static final List<Edit> TINY_LIMITS =
       List.of(
           new Edit("sstable.ReadEffort", "(4 << 20, 100_000)", "(4 << 20, 5)"),
+          new Edit(
+              "cql.request.Work", "return turn == Turn.OVER;", "return ++uncheckedBytes % 5 == 0;"),
           new Edit(
               "sstable.file.PostingsWriter",
               "postings.memoryBytes() >= segmentBytes",
@@ -57,7 +60,9 @@ class QueryMistakesTest {
     INTERSECTS_BEYOND_THE_END_OF_A_LIST(
         "coordinator.CandidateLists", "at >= 0 || !candidates.covers(wanted)", "at >= 0"),
     TRUSTS_CANDIDATES(
-        "cql.read.SelectCursor", "!filter.accepts(row)", "searches.isEmpty() && !filter.accepts(row)"),
+        "cql.read.SelectCursor",
+        "!filter.accepts(row)",
+        "searches.isEmpty() && !filter.accepts(row)"),
     SKIPS_SSTABLES_OLDER_THAN_THE_INDEX(
         "sstable.file.SSTable",
         "search.scan(cursor(buffers, waits), RowKeys.LOWEST, null, effort);",
