@@ -11,7 +11,7 @@ import io.quorate.environment.Answer;
 import io.quorate.environment.Endpoint;
 import io.quorate.protocol.Response;
 import java.util.List;
-import java.util.TreeSet;
+import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -37,18 +37,7 @@ class SystemTablesTest {
     cql.run("DROP TABLE t"); // a node can be registered only while there are no tables
     String snappy =
         "CREATE TABLE u (k int PRIMARY KEY) WITH compression = {'class': 'SnappyCompressor'}";
-    Endpoint address = new Endpoint("127.0.0.3", 7000);
-    change(
-        new MetadataChange.RegisterNode(
-            new NodeInfo(
-                new UUID(9, 9),
-                address,
-                address,
-                "datacenter1",
-                "rack1",
-                "5.0.9",
-                List.of(300L),
-                new TreeSet<>(List.of(Feature.CONDITIONAL_UPDATES)))));
+    cql.otherNodeKnows(Set.of(Feature.CONDITIONAL_UPDATES));
     assertThat(cql.error(snappy)).endsWith("upgrade the others first");
     cql.run(snappy.replace("Snappy", "Zstd"));
     String windows = "{'class': 'TimeWindowCompactionStrategy', 'timestamp_resolution': 'SECONDS'}";

@@ -181,7 +181,8 @@ public record TypedRelation(
     }
   }
 
-  private static CqlType elementType(ColumnMetadata column, Operator operator) {
+  /** Returns the type of the value that CONTAINS or CONTAINS KEY looks for in a column. */
+  public static CqlType elementType(ColumnMetadata column, Operator operator) {
     boolean key = operator.isAboutKeys();
     return switch (column.type()) {
       case ListType list when !key -> list.element();

@@ -16,6 +16,7 @@ import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Schema;
 import io.quorate.cql.request.ValueSlot;
+import io.quorate.cql.where.TypedRelation;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.types.BigEndian;
 import io.quorate.protocol.types.ByteComparable;
@@ -159,7 +160,7 @@ public record Conditions(
           "Slice conditions ( " + operator + " ) are not supported on durations");
     }
     if (operator == Operator.CONTAINS || operator == Operator.CONTAINS_KEY) {
-      type = elementType(column, operator);
+      type = TypedRelation.elementType(column, operator);
     }
     ColumnSpec receiver = spec;
     if (fieldName != null) {
@@ -176,23 +177,6 @@ public record Conditions(
         field,
         operator,
         values(parsed.value(), receiver, operator, expressions));
-  }
-
-  private static CqlType elementType(ColumnMetadata column, Operator operator) {
-    boolean key = operator == Operator.CONTAINS_KEY;
-    return switch (column.type()) {
-      case ListType list when !key -> list.element();
-      case SetType set when !key -> set.element();
-      case MapType map -> key ? map.key() : map.value();
-      default ->
-          throw RequestException.invalid(
-              "Cannot use "
-                  + operator
-                  + " on non-"
-                  + (key ? "map" : "collection")
-                  + " column "
-                  + column.name());
-    };
   }
 
   /** IN with a marker is kept as one expression whose value is a list. */
