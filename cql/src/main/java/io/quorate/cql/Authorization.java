@@ -56,7 +56,8 @@ final class Authorization {
     TableMetadata table = modification.table();
     Permissions.require(access, MODIFY, table);
     if (table.hasMasks()) {
-      // The error for a wrong index shows the length of a list, also after a guess was removed.
+      // The error for a wrong index shows the length of a list. A client could also remove a
+      // guessed value, and see whether the length changes.
       checkConditions(access, table, modification.readLists());
     }
     if (modification.isConditional()) {

@@ -80,7 +80,9 @@ final class ConditionalResult {
   }
 
   /**
-   * Returns whether Cassandra reads a column: it has a condition, or columns of its kind change.
+   * Returns whether Cassandra reads a column. It reads the primary key and the columns with
+   * conditions. It also reads the static columns, or the regular ones, if the statement changes
+   * such columns.
    */
   private boolean isRead(ColumnMetadata column) {
     Predicate<ModificationPlan> changesKind =
@@ -115,7 +117,7 @@ final class ConditionalResult {
   /**
    * Returns the read of the first row of the partition; null if the result does not depend on it.
    * Cassandra shows this row if conditions on static columns alone have failed. The row is not part
-   * of the decision, so a lock in a static column does not pay for it.
+   * of the decision. It is not read if the static values are the whole result, as for a held lock.
    */
   @Nullable PartitionRead firstRow() {
     if (found == null

@@ -35,7 +35,10 @@ public class ResultRows {
     count++;
   }
 
-  /** Called after each value, because one row can repeat a large column thousands of times. */
+  /**
+   * Lets a subclass count the memory of the rows. Called after each value, because one row can
+   * repeat a large column thousands of times.
+   */
   protected void account() {}
 
   public final void add(List<byte @Nullable []> values) {

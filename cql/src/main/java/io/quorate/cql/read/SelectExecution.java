@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Work}).
  */
 final class SelectExecution {
-  /** The time that a read takes for each slice, as a number of bytes. */
+  /** Each slice of a read counts as this number of bytes of {@link Work}. */
   private static final long SLICE_BYTES = 16;
 
   final SelectPlan plan;
@@ -124,7 +124,7 @@ final class SelectExecution {
    */
   void pause(long heldBytes, Runnable rest) {
     rows.hold(heldBytes);
-    // A timer runs after the shard has read its sockets, which a task does not wait for.
+    // The shard reads its sockets before it runs a timer, but not before it runs a task.
     shard.schedule(
         0,
         () -> {

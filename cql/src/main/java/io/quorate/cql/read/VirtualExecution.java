@@ -211,7 +211,7 @@ final class VirtualExecution {
   }
 
   /**
-   * Returns whether a row is in the partition of the previous page's last row, and not after it.
+   * Returns whether an earlier page has returned a row of the partition in which that page ended.
    */
   private boolean wasReturned(Keyed row) {
     if (previous == null || !Arrays.equals(row.key, previous.key())) {

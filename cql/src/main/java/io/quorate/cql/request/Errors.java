@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts the exceptions of a request to responses. An exception is either a refusal, which is the
- * client's mistake, or a bug. A bug is thrown again, so that the node reports it. Stateless.
+ * Converts the exceptions of a request to responses. An exception is either a refusal of the
+ * request or a bug. A bug is thrown again, so that the node reports it. Stateless.
  */
 public final class Errors {
   private Errors() {}

@@ -10,9 +10,10 @@ import io.quorate.environment.Clock;
  * <p>Memory is limited by the bytes that are computed for one row of a SELECT, or for a whole
  * write.
  *
- * <p>Time is limited by <em>turns</em>. A turn begins when the request gets its shard, and is over
- * after 10 ms. A SELECT then pauses before its next row, so that other requests can run. A request
- * that cannot pause is refused one second later. Most requests are too small to read the clock.
+ * <p>Time is limited by <em>turns</em>. A turn begins at the first reading of the clock, and is
+ * over after 10 ms. A SELECT then pauses before its next row, so that other requests can run. A
+ * request that cannot pause is refused one second later. Most requests are too small to read the
+ * clock.
  *
  * <p>Owned by one shard at a time.
  */
