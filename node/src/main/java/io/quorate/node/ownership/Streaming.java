@@ -11,6 +11,7 @@ import io.quorate.coordinator.metadata.Transition;
 import io.quorate.environment.Shard;
 import io.quorate.sstable.StorageTask;
 import io.quorate.sstable.row.RangePosition;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -126,7 +127,7 @@ public final class Streaming {
   private final StreamingLog doneLog;
   private final Runnable finished;
   private final StorageTask task;
-  private final List<Piece> waiting = new ArrayList<>();
+  private final ArrayDeque<Piece> waiting = new ArrayDeque<>();
   private final List<PieceFetch> running = new ArrayList<>();
 
   /** The names of completed pieces whose rows may not be durable yet, by table. */
@@ -163,12 +164,10 @@ public final class Streaming {
     this.finished = finished;
     this.task = task;
     Set<String> done = doneLog.done();
-    for (Piece piece : all) {
-      if (!done.contains(piece.name())) {
-        waiting.add(piece);
-      }
-    }
-    waiting.sort(Comparator.comparing(piece -> !piece.ofRegisters()));
+    all.stream()
+        .filter(piece -> done.isEmpty() || !done.contains(piece.name()))
+        .sorted(Comparator.comparing(piece -> !piece.ofRegisters()))
+        .forEach(waiting::add);
     openRegisters = (int) waiting.stream().filter(Piece::ofRegisters).count();
     this.pieces = all.size();
     this.donePieces = pieces - waiting.size();
@@ -215,10 +214,6 @@ public final class Streaming {
 
   void start() {
     task.begin(0);
-    if (waiting.isEmpty()) {
-      end();
-      return;
-    }
     startNext();
   }
 
@@ -247,27 +242,35 @@ public final class Streaming {
   }
 
   private void startNext() {
-    while (active < CONCURRENCY
+    while (!stopped
+        && active < CONCURRENCY
         && !waiting.isEmpty()
         && (openRegisters == 0 || waiting.getFirst().ofRegisters())) {
       active++;
       Piece piece = waiting.removeFirst();
-      fetch(piece, RangePosition.startOf(piece.firstToken()));
+      fetchOrSkip(piece, RangePosition.startOf(piece.firstToken()));
+    }
+    if (!stopped && donePieces == pieces) {
+      end();
     }
   }
 
-  private void fetch(Piece piece, RangePosition from) {
-    if (stopped) {
-      return;
+  private void fetchOrSkip(Piece piece, RangePosition from) {
+    if (tables.exists(piece.table())) {
+      Fetching fetching = new Fetching(piece, from);
+      fetching.fetch = fetches.fetch(piece, fetching);
+      running.add(fetching.fetch);
+      fetching.fetch.start(from);
+    } else {
+      countDone(piece);
     }
-    Fetching fetching = new Fetching(piece, from);
-    if (!tables.exists(piece.table())) {
-      fetching.done();
-      return;
-    }
-    fetching.fetch = fetches.fetch(piece, fetching);
-    running.add(fetching.fetch);
-    fetching.fetch.start(from);
+  }
+
+  private void countDone(Piece piece) {
+    active--;
+    openRegisters -= piece.ofRegisters() ? 1 : 0;
+    donePieces++;
+    progress = new Progress(donePieces, pieces, progress.bytes(), null);
   }
 
   private final class Fetching implements RangeFetch.Listener {
@@ -290,16 +293,9 @@ public final class Streaming {
     @Override
     public void done() {
       running.remove(fetch);
-      active--;
-      openRegisters -= piece.ofRegisters() ? 1 : 0;
-      donePieces++;
       record(piece);
-      progress = new Progress(donePieces, pieces, progress.bytes(), null);
-      if (donePieces == pieces) {
-        end();
-      } else {
-        startNext();
-      }
+      countDone(piece);
+      startNext();
     }
 
     @Override
@@ -307,7 +303,14 @@ public final class Streaming {
       running.remove(fetch);
       log.warn("fetching rows of table {} failed; retrying in 1 s: {}", piece.table(), why);
       progress = new Progress(donePieces, pieces, progress.bytes(), why);
-      shard.schedule(PAUSE_NANOS, () -> fetch(piece, reached));
+      shard.schedule(PAUSE_NANOS, this::retry);
+    }
+
+    private void retry() {
+      if (!stopped) {
+        fetchOrSkip(piece, reached);
+        startNext();
+      }
     }
   }
 

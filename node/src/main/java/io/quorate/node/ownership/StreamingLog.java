@@ -1,11 +1,16 @@
 package io.quorate.node.ownership;
 
 import io.quorate.environment.FileSystem;
+import io.quorate.environment.FileSystem.StoredFile;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.zip.CRC32C;
@@ -14,13 +19,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The pieces that have been fetched for a transition, in {@code data/streaming-NUMBER}. A file that
- * is damaged, or belongs to another transition, is ignored, since fetching a piece twice has no
- * effect.
+ * The pieces that have been fetched for a transition, in {@code data/streaming-NUMBER}. Pieces are
+ * appended. Lines that are damaged, or belong to another transition, are ignored, since fetching a
+ * piece twice has no effect.
  *
  * <pre>
- * File := number of the transition | '\n' | (name of a piece | '\n')* | crc32c of all before, hex
+ * File := Line*
+ * Line := crc32c of the rest of the line, hex | ' ' | number of the transition | ' ' | piece | '\n'
  * </pre>
+ *
+ * <p>Safe for concurrent use. At most one write waits for a slow disk. It stores all pieces that
+ * were added until it begins.
  */
 final class StreamingLog {
   private static final Logger log = LoggerFactory.getLogger(StreamingLog.class);
@@ -31,6 +40,12 @@ final class StreamingLog {
   private final Path file;
   private final long transition;
   private final Set<String> done = new LinkedHashSet<>();
+
+  /** The pieces that the next write stores. Guarded by this object. */
+  private List<String> unwritten = new ArrayList<>();
+
+  /** The size of the file; -1 until this object has written it. Owned by the background thread. */
+  private long sizeBytes = -1;
 
   private StreamingLog(FileSystem files, Executor background, Path file, long transition) {
     this.files = files;
@@ -110,42 +125,63 @@ final class StreamingLog {
   }
 
   private void read(String text) {
-    int end = text.lastIndexOf('\n') + 1;
-    String body = text.substring(0, end);
-    if (!checksum(body).equals(text.substring(end))) {
-      log.warn("{} is damaged; fetching all rows again", file);
-      return;
-    }
-    String[] lines = body.split("\n", -1);
-    if (lines[0].equals(Long.toString(transition))) {
-      for (int i = 1; i < lines.length - 1; i++) {
-        done.add(lines[i]);
+    for (String line : text.split("\n", -1)) {
+      String[] fields = line.split(" ", 3);
+      if (fields.length == 3 && line.equals(line(fields[2]))) {
+        done.add(fields[2]);
       }
     }
   }
 
-  private static String checksum(String body) {
+  private String line(String piece) {
+    String body = transition + " " + piece;
     CRC32C crc = new CRC32C();
     crc.update(body.getBytes(StandardCharsets.UTF_8));
-    return Long.toHexString(crc.getValue());
+    return Long.toHexString(crc.getValue()) + " " + body;
   }
 
+  /** Returns the pieces that the file had when it was opened. */
   Set<String> done() {
-    return Set.copyOf(done);
+    return Collections.unmodifiableSet(done);
   }
 
   /** Records pieces. If that fails, they are merely fetched again after a restart. */
-  void add(Collection<String> pieces) {
-    done.addAll(pieces);
-    String body = transition + "\n" + String.join("\n", done) + "\n";
-    background.execute(() -> {
-      try {
-        files.replace(file, (body + checksum(body)).getBytes(StandardCharsets.UTF_8));
-      } catch (IOException e) {
-        log.warn(
-            "cannot record the fetched ranges; they are fetched again after a restart: {}",
-            e.getMessage());
+  synchronized void add(Collection<String> pieces) {
+    boolean isWritePlanned = !unwritten.isEmpty();
+    if (unwritten.addAll(pieces) && !isWritePlanned) {
+      background.execute(this::write);
+    }
+  }
+
+  private synchronized List<String> takeUnwritten() {
+    List<String> taken = unwritten;
+    unwritten = new ArrayList<>();
+    return taken;
+  }
+
+  private void write() {
+    byte[] added = lines(takeUnwritten());
+    try {
+      if (sizeBytes < 0) { // removes the lines that were ignored, and a torn end
+        byte[] earlier = lines(done);
+        files.replace(file, earlier);
+        sizeBytes = earlier.length;
       }
-    });
+      try (StoredFile out = files.open(file, FileSystem.Mode.READ_WRITE)) {
+        out.write(ByteBuffer.wrap(added), sizeBytes);
+        out.sync();
+      }
+      sizeBytes += added.length;
+    } catch (IOException e) {
+      log.warn(
+          "cannot record the fetched ranges; they are fetched again after a restart: {}",
+          e.getMessage());
+    }
+  }
+
+  private byte[] lines(Collection<String> pieces) {
+    StringBuilder text = new StringBuilder();
+    pieces.forEach(piece -> text.append(line(piece)).append('\n'));
+    return text.toString().getBytes(StandardCharsets.UTF_8);
   }
 }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -28,13 +29,16 @@ class StreamingTest {
   private static final Endpoint SOURCE = new Endpoint("10.0.0.9", 7000);
   private static final Path DATA = Path.of("/data");
 
+  /** The tables from this number on have been dropped. */
+  private static final int FIRST_DROPPED = 100;
+
   /** Tables of which only the first has durable writes. */
   private static final class FirstIsDurable implements Streaming.Tables {
     private final List<UUID> flushed = new ArrayList<>();
 
     @Override
     public boolean exists(UUID table) {
-      return true;
+      return table.getLeastSignificantBits() < FIRST_DROPPED;
     }
 
     @Override
@@ -143,5 +147,16 @@ class StreamingTest {
     streaming.stop("cancelled");
     world.runFor(2 * Streaming.FLUSH_EVERY_NANOS);
     assertThat(log().done()).isEmpty();
+  }
+
+  /** Each of these pieces once took three frames of the stack, whose overflow stops the node. */
+  @Test
+  void thePiecesOfADroppedKeyspaceAreSkipped() throws IOException {
+    start(
+        IntStream.range(FIRST_DROPPED, 20_000)
+            .mapToObj(table -> piece(table, true))
+            .toArray(Piece[]::new));
+    assertThat(running).isEmpty();
+    assertThat(ended).containsExactly("all");
   }
 }
