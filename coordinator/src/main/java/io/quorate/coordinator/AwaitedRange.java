@@ -15,9 +15,12 @@ record AwaitedRange(AwaitedUpdates updates, UUID table, long firstToken, long la
     return firstToken > lastToken;
   }
 
-  /** Returns whether the read waits for the updates of a partition in this token range. */
+  /** Returns whether the read waits for the updates of a partition. */
   boolean includes(Partition partition) {
     boolean isOfDatacenter = !partition.scope().isEmpty();
-    return partition.table().equals(table) && (updates == AwaitedUpdates.ALL || isOfDatacenter);
+    return partition.token() >= firstToken
+        && partition.token() <= lastToken
+        && partition.table().equals(table)
+        && (updates.scope() == AwaitedUpdates.Scope.ALL || isOfDatacenter);
   }
 }

@@ -34,6 +34,7 @@ final class IndexLookup extends TimeoutWheel.Entry {
   private final ClusterMetadata metadata;
   private final ConsistencyLevel level;
   private final long deadlineNanos;
+  private final long timeoutNanos;
   private final Answer<Candidates, RequestFailure> answer;
   private final List<Piece> pieces = new ArrayList<>();
   private final SortedSet<RangePosition> found = new TreeSet<>();
@@ -82,6 +83,7 @@ final class IndexLookup extends TimeoutWheel.Entry {
     this.command = command;
     this.level = level;
     this.deadlineNanos = deadlineNanos;
+    this.timeoutNanos = deadlineNanos - replicas.nowNanos();
     this.answer = answer;
   }
 
@@ -184,7 +186,7 @@ final class IndexLookup extends TimeoutWheel.Entry {
             command.within(from, tokens.getLast().last(), command.limit()),
             tokens,
             request.pieces.stream()
-                .map(piece -> piece.quorum.awaitedUpdates())
+                .map(piece -> piece.quorum.awaitedUpdates(timeoutNanos))
                 .reduce(AwaitedUpdates.NONE, AwaitedUpdates::or));
     Answer<Candidates, Refusal> taker =
         Answer.of(

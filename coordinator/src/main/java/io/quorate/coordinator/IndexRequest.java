@@ -18,7 +18,7 @@ import java.util.UUID;
  *
  * <pre>
  *   request := table 16 | bytes signature | bytes start | bytes end | bytes infix | is one term u8
- *              | position | last token i64 | limit u32 | awaited updates u8, as in limits
+ *              | position | last token i64 | limit u32 | updates
  *              | range count u16 | (first token i64 | last token i64)*
  *   answer  := is truncated u8 | [position reached] | count u16 | position*
  * </pre>
@@ -38,7 +38,7 @@ record IndexRequest(IndexCommand command, List<TokenRange> owned, AwaitedUpdates
     ReadCodec.writePosition(out, command.from());
     out.writeLong(command.lastToken());
     out.writeInt(command.limit());
-    out.writeByte(ReadCodec.flags(updates));
+    ReadCodec.writeUpdates(out, updates);
     out.writeShort(owned.size());
     owned.forEach(range -> out.writeLong(range.first()).writeLong(range.last()));
   }
@@ -55,8 +55,7 @@ record IndexRequest(IndexCommand command, List<TokenRange> owned, AwaitedUpdates
     IndexCommand command =
         new IndexCommand(
             table, signature, terms, ReadCodec.readPosition(in), in.readLong(), in.readInt());
-    AwaitedUpdates updates = ReadCodec.updates(in);
-    in.skipBytes(1);
+    AwaitedUpdates updates = ReadCodec.readUpdates(in);
     List<TokenRange> owned = new ArrayList<>();
     for (int left = in.readUnsignedShort(); left > 0; left--) {
       owned.add(new TokenRange(in.readLong(), in.readLong()));

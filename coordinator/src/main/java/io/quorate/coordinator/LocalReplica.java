@@ -197,7 +197,7 @@ public final class LocalReplica {
 
   private void readHere(
       ReadCommand command, AwaitedUpdates updates, Answer<ReadResult, Refusal> answer) {
-    if (updates == AwaitedUpdates.NONE || registers.areApplied(command.token())) {
+    if (updates.isNone() || registers.areApplied(command.token())) {
       engine.read(command, new EngineAnswer(answer));
     } else {
       registers.await(
@@ -337,10 +337,7 @@ public final class LocalReplica {
       AwaitedRange awaited = new AwaitedRange(updates, rest.tableId(), first, lastTokenOfShard());
       shards
           .owner(first)
-          .execute(
-              updates == AwaitedUpdates.NONE
-                  ? search
-                  : () -> registers.await(awaited, answer, search));
+          .execute(updates.isNone() ? search : () -> registers.await(awaited, answer, search));
     }
 
     private long lastTokenOfShard() {
@@ -387,7 +384,7 @@ public final class LocalReplica {
 
     void read() {
       Shard owner = shards.owner(from.token());
-      if (updates != AwaitedUpdates.NONE) {
+      if (!updates.isNone()) {
         long last = Math.min(whole.endToken(), engine.lastToken(owner.index()));
         Runnable page = () -> runWithinBudget(owner, this::readPage);
         AwaitedRange awaited = new AwaitedRange(updates, whole.tableId(), from.token(), last);

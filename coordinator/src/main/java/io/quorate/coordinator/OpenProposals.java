@@ -21,9 +21,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Reads wait.</b> A client gets the answer to its update as soon as the update is chosen. The
  * replicas apply it to the rows a little later. So a read above ONE waits until the proposals that
- * were open when it arrived are applied or superseded. Example: replicas A and B accept {@code n =
- * 2}, and the client is told "applied". Its next read at QUORUM asks B and C. C has never heard of
- * the update, and B has not applied it yet. B answers when it has.
+ * were open when it arrived have ended. Example: replicas A and B accept {@code n = 2}, and the
+ * client is told "applied". Its next read at QUORUM asks B and C. C has never heard of the update,
+ * and B has not applied it yet. B answers when it has. If B never learns whether the update was
+ * chosen, it refuses the read ({@link SkippedProposals}).
  *
  * <p><b>Settling.</b> If the proposer fails, nobody tells this replica whether the proposal was
  * chosen. After a second, or earlier if a read waits, the partition is settled: its proposer
@@ -50,9 +51,13 @@ final class OpenProposals {
   private static final Refusal TOO_MANY_READS =
       new Refusal("too many reads wait for the outcome of conditional updates");
 
+  private static final Refusal SKIPPED =
+      new Refusal("this replica has just missed conditional updates of these rows");
+
   private final Clock clock;
   private final Shard shard;
   private final Consumer<Partition> settle;
+  private final SkippedProposals skipped;
 
   /** The proposal that was accepted, or was last to be settled, the longest time ago is first. */
   private final Map<Partition, Open> open = new LinkedHashMap<>();
@@ -82,12 +87,14 @@ final class OpenProposals {
   }
 
   private static final class WaitingRead {
+    final AwaitedRange range;
     final Answer<?, Refusal> answer;
     final Runnable read;
     final long sinceNanos;
     final List<Open> awaited = new ArrayList<>();
 
-    WaitingRead(Answer<?, Refusal> answer, Runnable read, long sinceNanos) {
+    WaitingRead(AwaitedRange range, Answer<?, Refusal> answer, Runnable read, long sinceNanos) {
+      this.range = range;
       this.answer = answer;
       this.read = read;
       this.sinceNanos = sinceNanos;
@@ -102,6 +109,7 @@ final class OpenProposals {
     this.clock = clock;
     this.shard = shard;
     this.settle = settle;
+    this.skipped = new SkippedProposals(clock);
   }
 
   /** Tells that all open proposals on the disk were noted. Until then, all reads wait. */
@@ -122,14 +130,19 @@ final class OpenProposals {
     }
   }
 
-  /** Returns whether no read has to wait. */
+  /** Returns whether no read has to wait, and none is refused. */
   boolean isEmpty() {
-    return open.isEmpty() && early == null;
+    return open.isEmpty() && early == null && skipped.isEmpty();
   }
 
   /** Returns whether a partition may have an open proposal. Their number is limited. */
   boolean hasRoomFor(Partition partition) {
     return open.size() < MAX_OPEN || open.containsKey(partition);
+  }
+
+  /** Notes that a proposal is skipped. To be called before its register is noted. */
+  void skipped(Partition partition) {
+    skipped.add(partition);
   }
 
   /** Notes a register that has changed, or was found on the disk. */
@@ -159,15 +172,23 @@ final class OpenProposals {
     read.awaited.remove(closed);
     if (read.awaited.isEmpty()) {
       reads.remove(read);
-      read.read.run();
+      run(read.range, read.answer, read.read);
+    }
+  }
+
+  private void run(AwaitedRange range, Answer<?, Refusal> answer, Runnable read) {
+    if (skipped.concern(range)) {
+      answer.failed(SKIPPED);
+    } else {
+      read.run();
     }
   }
 
   /**
-   * Runs a read of a token range once the proposals that are open there now are applied or
-   * superseded; at once if there are none.
+   * Runs a read of a token range once the proposals that are open there now have ended; at once if
+   * there are none.
    *
-   * @param answer gets a refusal if that takes too long
+   * @param answer gets a refusal if that takes too long, or if the rows may lack a proposal
    */
   void await(AwaitedRange range, Answer<?, Refusal> answer, Runnable read) {
     List<EarlyRead> earlier = early;
@@ -181,10 +202,10 @@ final class OpenProposals {
       return;
     }
     if (open.isEmpty() || range.isEmpty()) {
-      read.run();
+      run(range, answer, read);
       return;
     }
-    WaitingRead waiting = new WaitingRead(answer, read, clock.nanos());
+    WaitingRead waiting = new WaitingRead(range, answer, read, clock.nanos());
     for (List<Open> ofToken :
         byToken.subMap(range.firstToken(), true, range.lastToken(), true).values()) {
       for (Open each : ofToken) {
@@ -194,7 +215,7 @@ final class OpenProposals {
       }
     }
     if (waiting.awaited.isEmpty()) {
-      read.run();
+      run(range, answer, read);
     } else if (reads.size() >= MAX_READS) {
       answer.failed(TOO_MANY_READS);
     } else {

@@ -326,7 +326,7 @@ final class PaxosQueue {
     }
     if (open != null && open.ballot().compareTo(predecessor()) > 0) {
       // A majority may have accepted it, so it must be completed as it is.
-      propose(owners, open.under(nextBallot()), List.of(), null);
+      propose(owners, open.under(nextBallot(), predecessor()), List.of(), null);
     } else {
       read(owners);
     }
@@ -444,6 +444,7 @@ final class PaxosQueue {
       Proposal proposal =
           new Proposal(
               nextBallot(),
+              predecessor(),
               owners.metadata.epoch(),
               turn.rows().nowSeconds(),
               turn.outcomes,
@@ -485,7 +486,7 @@ final class PaxosQueue {
     decided.forEach(each -> each.isRepetition = true);
     ask(
         owners,
-        new PaxosRequest.Accept(partition, predecessor(), evidence, proposal),
+        new PaxosRequest.Accept(partition, evidence, proposal),
         replies -> {
           chosen = proposal;
           chosenNanos = node.clock().nanos();

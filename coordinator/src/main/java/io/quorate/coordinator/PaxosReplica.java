@@ -45,7 +45,8 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>A replica that has accepted the predecessor, but does not know yet that it was chosen, applies
- * it first: a proposer names only chosen proposals as predecessors.
+ * it first: a proposer names only chosen proposals as predecessors. If a commit ends an open
+ * proposal whose outcome stays unknown, the replica records this ({@link SkippedProposals}).
  *
  * <p>Requests arrive on any shard. The shard that owns the partition answers them one after the
  * other, from the registers in memory ({@link HeldRegisters}).
@@ -164,6 +165,12 @@ final class PaxosReplica implements LocalReplica.Registers {
     owner.execute(() -> parts.get(owner.index()).look(List.of(partition), answer));
   }
 
+  /** Tells that a partition has skipped a proposal before the restart. Called on any shard. */
+  void skippedBefore(Partition partition) {
+    OfShard owner = parts.get(shards.owner(partition.token()).index());
+    owner.shard.execute(() -> owner.open.skipped(partition));
+  }
+
   /** Refuses reads that have to wait for {@link #allNoted}. Called on any shard. */
   void refuseEarlyReads(Refusal refusal) {
     parts.forEach(part -> part.shard.execute(() -> part.open.refuseEarlyReads(refusal)));
@@ -222,7 +229,12 @@ final class PaxosReplica implements LocalReplica.Registers {
 
     OfShard(Shard shard) {
       this.shard = shard;
-      this.open = new OpenProposals(clock, shard, partition -> settle.accept(partition));
+      this.open = new OpenProposals(clock, shard, this::settle);
+    }
+
+    private void settle(Partition partition) {
+      // The register may have been restored from other replicas since the proposal was noted.
+      look(List.of(partition), Answer.ended(() -> settle.accept(partition)));
     }
 
     /** Looks whether partitions have open proposals. */
@@ -339,7 +351,8 @@ final class PaxosReplica implements LocalReplica.Registers {
 
         engine.whenSynced(
             partition.token(), SyncStart.AT_ONCE, synced(answer, new PaxosReply.Accepted()));
-      } else if (isReady(register, partition, ballot.term(), accept.predecessor(), answer)) {
+      } else if (isReady(
+          register, partition, ballot.term(), accept.proposal().predecessor(), answer)) {
         compare(
             partition,
             accept.evidence(),
@@ -452,26 +465,48 @@ final class PaxosReplica implements LocalReplica.Registers {
         Term term,
         Ballot predecessor,
         Answer<PaxosReply, Refusal> answer) {
+      // The predecessor comes first. After a promise to a proposer that has failed, this replica
+      // refuses all requests of the present term, and would never learn about its open proposal.
+      if (register.committedBallot().compareTo(predecessor) < 0) {
+        Proposal accepted = register.accepted();
+        if (accepted == null || !accepted.ballot().equals(predecessor)) {
+          answer.succeeded(new PaxosReply.Missing());
+          return false;
+        }
+        if (!apply(register, partition, accepted, answer)) {
+          return false;
+        }
+      }
       if (!register.follows(term)) {
         answer.succeeded(new PaxosReply.Higher(register.promised()));
         return false;
       }
-      if (register.committedBallot().compareTo(predecessor) >= 0) {
-        return true;
-      }
-      Proposal accepted = register.accepted();
-      if (accepted != null && accepted.ballot().equals(predecessor)) {
-        return apply(register, partition, accepted, answer);
-      }
-      answer.succeeded(new PaxosReply.Missing());
-      return false;
+      return true;
     }
 
     /**
-     * Applies a chosen proposal to the rows, and notes it in the register behind them. Returns
-     * false after it has refused the request, because the rows could not be written.
+     * Applies a chosen proposal, after the open one if that was chosen before it. Returns false
+     * after it has refused the request, because the rows could not be written.
      */
     private boolean apply(
+        PaxosRegister register,
+        Partition partition,
+        Proposal chosen,
+        Answer<PaxosReply, Refusal> answer) {
+      Proposal earlier = register.openUpTo(chosen.predecessor());
+      PaxosRegister between = earlier == null ? register : register.withCommitted(earlier);
+      if ((earlier != null && !write(register, partition, earlier, answer))
+          || !write(between, partition, chosen, answer)) {
+        return false;
+      }
+      if (register.isNew(chosen)) {
+        open.note(partition, between.withCommitted(chosen));
+      }
+      return true;
+    }
+
+    /** Writes a chosen proposal to the rows, and notes it in the register behind them. */
+    private boolean write(
         PaxosRegister register,
         Partition partition,
         Proposal chosen,
@@ -484,18 +519,19 @@ final class PaxosReplica implements LocalReplica.Registers {
         return true;
       }
       PaxosRegister after = register.withCommitted(chosen);
-      Mutation change = change(partition, register, after, chosen.outcomes());
+      List<StatementOutcome> outcomes = chosen.outcomes();
+      if (register.isSkippedBy(chosen)) {
+        outcomes = new ArrayList<>(outcomes);
+        outcomes.add(RegisterRows.SKIPPED);
+        open.skipped(partition);
+      }
+      Mutation change = change(partition, register, after, outcomes);
       if (changesRows ? !writeSecond(change, answer) : !write(change, Long.MAX_VALUE, answer)) {
         registers.forget(partition); // it is unknown how much of it was written
         return false;
       }
-      replace(partition, after);
-      return true;
-    }
-
-    private void replace(Partition partition, PaxosRegister after) {
       registers.replace(partition, after);
-      open.note(partition, after);
+      return true;
     }
 
     /**
@@ -533,7 +569,8 @@ final class PaxosReplica implements LocalReplica.Registers {
         Answer<PaxosReply, Refusal> answer,
         PaxosReply reply) {
       if (write(change(partition, before, after, List.of()), Long.MAX_VALUE, answer)) {
-        replace(partition, after);
+        registers.replace(partition, after);
+        open.note(partition, after);
         engine.whenSynced(partition.token(), SyncStart.AT_ONCE, synced(answer, reply));
       }
     }

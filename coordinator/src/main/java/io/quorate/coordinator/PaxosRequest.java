@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  *   partition := table 16 bytes | bytes key | bytes scope
  *   prepare   := 1 | term
  *   read      := 2 | term | predecessor ballot | limits | statement count u16 | statement 16 bytes*
- *   accept    := 3 | predecessor ballot | has evidence u8 | [evidence] | proposal
- *   commit    := 4 | proposal | [is awaited u8]
+ *   accept    := 3 | has evidence u8 | [evidence] | proposal
+ *   commit    := 4 | proposal | is awaited u8
  *   check     := 5 | term | predecessor ballot | has evidence u8 | [evidence]
  *   forget    := 6 | last ballot | is final u8
  *   evidence  := limits | statement count u16 | statement 16 bytes* | digest 16 bytes
@@ -90,8 +90,7 @@ sealed interface PaxosRequest {
    *
    * @param evidence null if a majority has returned the rows before
    */
-  record Accept(
-      Partition partition, Ballot predecessor, @Nullable Evidence evidence, Proposal proposal)
+  record Accept(Partition partition, @Nullable Evidence evidence, Proposal proposal)
       implements PaxosRequest {}
 
   /**
@@ -142,8 +141,7 @@ sealed interface PaxosRequest {
   /** Returns the request for the proposer's own replica, whose rows are the evidence. */
   default PaxosRequest withoutEvidence() {
     return switch (this) {
-      case Accept accept ->
-          new Accept(accept.partition(), accept.predecessor(), null, accept.proposal());
+      case Accept accept -> new Accept(accept.partition(), null, accept.proposal());
       case Check check -> new Check(check.partition(), check.term(), check.predecessor(), null);
       case Prepare prepare -> prepare;
       case Read read -> read;
@@ -180,7 +178,6 @@ sealed interface PaxosRequest {
       }
       case Accept accept -> {
         begin(out, 3);
-        ProposalCodec.writeBallot(out, accept.predecessor());
         writeEvidence(out, accept.evidence());
         ProposalCodec.write(out, accept.proposal());
       }
@@ -262,17 +259,8 @@ sealed interface PaxosRequest {
               ProposalCodec.readBallot(in),
               ReadCodec.readLimits(in),
               readStatements(in));
-      case 3 ->
-          new Accept(
-              partition,
-              ProposalCodec.readBallot(in),
-              readEvidence(in),
-              readProposal(in, partition));
-      case 4 -> {
-        Proposal chosen = readProposal(in, partition);
-        // Earlier builds do not say whether they wait.
-        yield new Commit(partition, chosen, !in.isReadable() || in.readBoolean());
-      }
+      case 3 -> new Accept(partition, readEvidence(in), readProposal(in, partition));
+      case 4 -> new Commit(partition, readProposal(in, partition), in.readBoolean());
       case 5 ->
           new Check(
               partition,

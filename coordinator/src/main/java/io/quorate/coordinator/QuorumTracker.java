@@ -103,6 +103,11 @@ final class QuorumTracker {
     return openByDatacenter == null && required < candidates;
   }
 
+  /** Returns whether each replica that counts has to answer. */
+  boolean needsAll() {
+    return required >= candidates;
+  }
+
   int received() {
     return received;
   }

@@ -206,6 +206,7 @@ final class RangeCoordination extends TimeoutWheel.Entry {
   private final class Piece {
     private final RangeRead piece;
     private final RequestQuorum quorum;
+    private final AwaitedUpdates updates;
 
     /** Live replicas that have not been asked, by preference. */
     private final List<NodeInfo> spare;
@@ -235,6 +236,7 @@ final class RangeCoordination extends TimeoutWheel.Entry {
     Piece(RangeRead piece, RequestQuorum quorum) {
       this.piece = piece;
       this.quorum = quorum;
+      this.updates = quorum.awaitedUpdates(deadlineNanos - replicas.nowNanos());
       this.spare = ReplicaOrder.forRead(replicas, quorum);
     }
 
@@ -284,7 +286,7 @@ final class RangeCoordination extends TimeoutWheel.Entry {
         if (replicas.isStale(metadata.epoch())) {
           taker.failed(Replicas.STALE);
         } else {
-          replicas.readRangeLocally(piece, quorum.awaitedUpdates(), taker);
+          replicas.readRangeLocally(piece, updates, taker);
         }
         return;
       }
@@ -297,7 +299,7 @@ final class RangeCoordination extends TimeoutWheel.Entry {
               new ReplicaResponse<>(replica, replicas.trace(), ReadCodec::readRows, taker),
               deadlineNanos,
               metadata.epoch());
-      ReadCodec.writeRange(request, piece, quorum.awaitedUpdates());
+      ReadCodec.writeRange(request, piece, updates);
       internode.send(replica.internode(), request);
     }
 

@@ -176,6 +176,7 @@ public final class RangeFetch {
     ReadCodec.writePosition(request, first);
     request.writeLong(last);
     request.writeInt(Integer.MAX_VALUE);
+    ReadCodec.writeUpdates(request, AwaitedUpdates.NONE);
     ReadCodec.writeLimits(request, limits);
     if (acceptsDamage) { // only nodes that know repair rounds get it
       request.writeLong(Long.MIN_VALUE).writeByte(1);

@@ -22,10 +22,11 @@ import java.util.UUID;
  * Encoding of reads between nodes.
  *
  * <pre>
- *   read        := table 16 | token i64 | bytes key | limits
- *   range read  := table 16 | position | last token i64 | row limit u32 | limits
- *   limits      := flags u8 (1 static, 2 reversed, 4 awaits updates, 8 only those of
- *                  this data centre) | live rows u32 | now i64 | slice count u16 | slice*
+ *   read        := table 16 | token i64 | bytes key | updates | limits
+ *   range read  := table 16 | position | last token i64 | row limit u32 | updates | limits
+ *   updates     := awaited u8 (0 none, 1 those of this data centre, 2 all) | timeout in ms u32
+ *   limits      := flags u8 (1 static, 2 reversed) | live rows u32 | now i64
+ *                | slice count u16 | slice*
  *   slice       := bytes start | bytes end
  *   position    := token i64 | bytes key | bytes after row
  *   result      := live rows u32 | truncated u8 | [bytes row reached, if truncated] | fragment to the end
@@ -37,8 +38,6 @@ import java.util.UUID;
 final class ReadCodec {
   private static final int STATIC = 1;
   private static final int REVERSED = 2;
-  private static final int AWAITS_UPDATES = 4;
-  private static final int ONLY_OF_DATACENTER = 8;
 
   /** A read that another node has sent. */
   record Received<T>(T command, AwaitedUpdates updates) {}
@@ -50,14 +49,15 @@ final class ReadCodec {
     writeUuid(out, table);
     out.writeLong(token);
     writeBytes(out, key);
-    writeLimits(out, limits, updates);
+    writeUpdates(out, updates);
+    writeLimits(out, limits);
   }
 
   static Received<ReadCommand> readCommand(ByteBuf in) {
     UUID table = readUuid(in);
     long token = in.readLong();
     byte[] key = readKey(in);
-    AwaitedUpdates updates = updates(in);
+    AwaitedUpdates updates = readUpdates(in);
     return new Received<>(new ReadCommand(table, token, key, readLimits(in)), updates);
   }
 
@@ -66,7 +66,8 @@ final class ReadCodec {
     writePosition(out, read.from());
     out.writeLong(read.lastToken());
     out.writeInt(read.rowLimit());
-    writeLimits(out, read.limits(), updates);
+    writeUpdates(out, updates);
+    writeLimits(out, read.limits());
     if (read.sinceMicros() != Long.MIN_VALUE) {
       out.writeLong(read.sinceMicros()); // only nodes that know repair rounds get it
     }
@@ -78,7 +79,7 @@ final class ReadCodec {
     RangePosition from = readPosition(in);
     long lastToken = in.readLong();
     int rowLimit = in.readInt();
-    AwaitedUpdates updates = updates(in);
+    AwaitedUpdates updates = readUpdates(in);
     ReadLimits limits = readLimits(in);
     if (limits.reversed()) {
       throw new IllegalArgumentException("a range is not read backwards");
@@ -148,14 +149,7 @@ final class ReadCodec {
   }
 
   static void writeLimits(ByteBuf out, ReadLimits limits) {
-    writeLimits(out, limits, AwaitedUpdates.NONE);
-  }
-
-  private static void writeLimits(ByteBuf out, ReadLimits limits, AwaitedUpdates updates) {
-    out.writeByte(
-        (limits.includeStatic() ? STATIC : 0)
-            | (limits.reversed() ? REVERSED : 0)
-            | flags(updates));
+    out.writeByte((limits.includeStatic() ? STATIC : 0) | (limits.reversed() ? REVERSED : 0));
     out.writeInt(limits.liveRows());
     out.writeLong(limits.nowSeconds());
     writeUnsignedShort(out, limits.slices().size());
@@ -165,21 +159,26 @@ final class ReadCodec {
     }
   }
 
-  static int flags(AwaitedUpdates updates) {
-    return switch (updates) {
-      case NONE -> 0;
-      case ALL -> AWAITS_UPDATES;
-      case OF_DATACENTER -> AWAITS_UPDATES | ONLY_OF_DATACENTER;
-    };
+  static void writeUpdates(ByteBuf out, AwaitedUpdates updates) {
+    out.writeByte(
+        switch (updates.scope()) {
+          case NONE -> 0;
+          case OF_DATACENTER -> 1;
+          case ALL -> 2;
+        });
+    out.writeInt(updates.timeoutMillis());
   }
 
-  /** Reads the flags of the limits that follow. */
-  static AwaitedUpdates updates(ByteBuf in) {
-    int flags = in.getByte(in.readerIndex());
-    if ((flags & AWAITS_UPDATES) == 0) {
-      return AwaitedUpdates.NONE;
-    }
-    return (flags & ONLY_OF_DATACENTER) == 0 ? AwaitedUpdates.ALL : AwaitedUpdates.OF_DATACENTER;
+  static AwaitedUpdates readUpdates(ByteBuf in) {
+    int code = in.readByte();
+    AwaitedUpdates.Scope scope =
+        switch (code) {
+          case 0 -> AwaitedUpdates.Scope.NONE;
+          case 1 -> AwaitedUpdates.Scope.OF_DATACENTER;
+          case 2 -> AwaitedUpdates.Scope.ALL;
+          default -> throw new IllegalArgumentException("unknown kind of awaited updates " + code);
+        };
+    return new AwaitedUpdates(scope, in.readInt());
   }
 
   static ReadLimits readLimits(ByteBuf in) {

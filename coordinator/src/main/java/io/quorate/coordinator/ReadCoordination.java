@@ -51,6 +51,7 @@ final class ReadCoordination extends TimeoutWheel.Entry {
   private final List<NodeInfo> spare;
 
   private final long deadlineNanos;
+  private final AwaitedUpdates updates;
   private final Answer<ReadResult, RequestFailure> answer;
   private final List<Contact> contacts;
 
@@ -79,6 +80,7 @@ final class ReadCoordination extends TimeoutWheel.Entry {
     this.own = own;
     this.spare = ReplicaOrder.forRead(replicas, quorum);
     this.deadlineNanos = deadlineNanos;
+    this.updates = quorum.awaitedUpdates(deadlineNanos - replicas.nowNanos());
     this.answer = answer;
     this.contacts = new ArrayList<>(quorum.required());
   }
@@ -187,13 +189,7 @@ final class ReadCoordination extends TimeoutWheel.Entry {
     Internode internode = replicas.internode();
     ByteBuf request =
         internode.request(replica.internode(), verb, 128, response, deadlineNanos, quorum.epoch());
-    ReadCodec.write(
-        request,
-        read.table().id(),
-        read.token(),
-        read.key(),
-        read.limits(),
-        quorum.awaitedUpdates());
+    ReadCodec.write(request, read.table().id(), read.token(), read.key(), read.limits(), updates);
     internode.send(replica.internode(), request);
   }
 
@@ -514,7 +510,7 @@ final class ReadCoordination extends TimeoutWheel.Entry {
         if (own != null && !own.isTakenOver()) {
           own.takeOver(this);
         } else {
-          replicas.readLocally(read, quorum.awaitedUpdates(), this);
+          replicas.readLocally(read, updates, this);
         }
         return;
       }

@@ -83,7 +83,7 @@ final class RegisterSweep {
     shard.schedule(FIRST_NANOS, this::repeat);
   }
 
-  /** Notes all proposals that were open when this node was stopped. */
+  /** Notes all proposals that were open or just skipped when this node was stopped. */
   private void noteOpen(RangePosition from) {
     local.readRange(
         registers(from, MAX_PAGE_ROWS),
@@ -97,6 +97,8 @@ final class RegisterSweep {
                         open.add(partition(rows, key));
                       }
                     });
+                RegisterRows.skipped(rows.fragment())
+                    .forEach(key -> replica.skippedBefore(partition(rows, key)));
               }
               noteOpen(open, from, page.next());
             },

@@ -151,7 +151,7 @@ final class RequestQuorum {
     return level != ConsistencyLevel.ONE && level != ConsistencyLevel.LOCAL_ONE;
   }
 
-  /** As {@link #awaitedUpdates()}, for a read that needs only one answer. Allocates nothing. */
+  /** As {@link #awaitedUpdates(long)}, for a read that needs only one answer. Allocates nothing. */
   static AwaitedUpdates awaitedUpdates(
       ClusterMetadata metadata, String keyspace, long token, ConsistencyLevel level) {
     if (!findsWrites(level)) {
@@ -162,12 +162,19 @@ final class RequestQuorum {
         : AwaitedUpdates.OF_DATACENTER;
   }
 
-  /** Returns the conditional updates for which a read at this level waits at each replica. */
-  AwaitedUpdates awaitedUpdates() {
+  /**
+   * Returns the conditional updates for which a read at this level waits at each replica.
+   *
+   * @param timeoutNanos the time from the first request of the read to its deadline
+   */
+  AwaitedUpdates awaitedUpdates(long timeoutNanos) {
     if (!findsWrites(level())) {
       return AwaitedUpdates.NONE;
     }
-    return countsAll() ? AwaitedUpdates.ALL : AwaitedUpdates.OF_DATACENTER;
+    boolean needsAll = tracker.needsAll() && (otherTracker == null || otherTracker.needsAll());
+    return new AwaitedUpdates(
+        countsAll() ? AwaitedUpdates.Scope.ALL : AwaitedUpdates.Scope.OF_DATACENTER,
+        needsAll ? 0 : Math.clamp(timeoutNanos / 1_000_000, 1, Integer.MAX_VALUE));
   }
 
   /** Returns whether the replicas of all data centres count. */

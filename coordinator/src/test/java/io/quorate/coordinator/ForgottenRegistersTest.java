@@ -55,13 +55,10 @@ class ForgottenRegistersTest {
 
   /** Sends an old proposal to a replica. */
   private PaxosReply acceptLate(Peer peer, Term term) {
-    Proposal old = new Proposal(new Ballot(term, 1), 0, 0, List.of(), new byte[0]);
+    Proposal old = new Proposal(new Ballot(term, 1), Ballot.NONE, 0, 0, List.of(), new byte[0]);
     RecordedAnswer<PaxosReply, Refusal> reply = new RecordedAnswer<>();
-    peer.onShard(() ->
-        peer.coordinator
-            .serial()
-            .replica()
-            .handle(new Accept(PARTITION, Ballot.NONE, null, old), reply));
+    peer.onShard(
+        () -> peer.coordinator.serial().replica().handle(new Accept(PARTITION, null, old), reply));
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS);
     return reply.value();
   }

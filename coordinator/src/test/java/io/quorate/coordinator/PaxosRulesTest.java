@@ -158,8 +158,7 @@ class PaxosRulesTest {
         (from, to, request) ->
             switch (request) {
               case Commit commit -> null;
-              case Accept accept when !rule ->
-                  new Accept(accept.partition(), Ballot.NONE, accept.evidence(), accept.proposal());
+              case Accept accept when !rule -> SerialSimulation.withoutPredecessor(accept);
               default -> request;
             };
     assertThat(swap(a, X, 0, 1)).isTrue();
@@ -182,7 +181,7 @@ class PaxosRulesTest {
                     new Check(
                         accept.partition(),
                         accept.proposal().ballot().term(),
-                        accept.predecessor(),
+                        accept.proposal().predecessor(),
                         accept.evidence());
                 case Commit commit when commit.proposal().isEmpty() -> null;
                 default -> request;

@@ -73,16 +73,20 @@ class ReadCodecTest {
         ReadCodec.writePosition(out, position(random));
         out.writeLong(random.nextLong());
         out.writeInt(1 + random.nextInt(1_000));
+        ReadCodec.writeUpdates(
+            out, new AwaitedUpdates(AwaitedUpdates.Scope.ALL, random.nextInt(60_000)));
         ReadCodec.writeLimits(out, limits(random, false));
       }
 
       @Override
       void copy(ByteBuf in, ByteBuf out) {
-        RangeCommand read = ReadCodec.readRange(in).command();
+        ReadCodec.Received<RangeCommand> received = ReadCodec.readRange(in);
+        RangeCommand read = received.command();
         ReadCodec.writeUuid(out, read.tableId());
         ReadCodec.writePosition(out, read.from());
         out.writeLong(read.endToken());
         out.writeInt(read.limits().liveRows());
+        ReadCodec.writeUpdates(out, received.updates());
         ReadCodec.writeLimits(out, read.limits().withLiveRows(read.rowsPerPartition()));
       }
     },

@@ -5,6 +5,7 @@ import io.quorate.coordinator.PaxosRequest.Accept;
 import io.quorate.coordinator.PaxosRequest.Commit;
 import io.quorate.coordinator.SimulatedReplicas.Peer;
 import io.quorate.coordinator.metadata.Replication;
+import io.quorate.coordinator.paxos.Ballot;
 import io.quorate.coordinator.paxos.Proposal;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
@@ -22,6 +23,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Conditional updates on three replicas, from one seed. Clients swap three registers by way of any
@@ -29,15 +32,25 @@ import java.util.concurrent.TimeUnit;
  * lose power, and disagree about who is alive, while messages are lost, doubled and late, and while
  * registers are deleted. Afterwards the history of each register must be linearisable. Two of them
  * are rows of one partition.
+ *
+ * <p>One run of two is <em>hectic</em>: many proposals and reads are lost, and each applied update
+ * is followed at once by one of the other row. So a replica can learn of an update before it has
+ * applied the previous one, while a read waits there.
  */
 final class SerialSimulation {
   private static final int REGISTERS = 3;
+
+  /** Limits the length of the histories of a hectic run. */
+  private static final int MAX_FOLLOWED = 40;
+
   private static final long OPERATION_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final SimulatedReplicas nodes;
   private final Randomness random;
   private final List<List<Operation>> histories = new ArrayList<>();
   private final long[] lastSeen = new long[REGISTERS];
+  private final boolean isHectic;
+  private boolean losesMessages;
   private int open;
   private long nextValue = 1;
   int applied;
@@ -53,6 +66,8 @@ final class SerialSimulation {
     NOT_SYNCED,
     /** Reads at QUORUM do not wait until an accepted update is applied. */
     READS_DO_NOT_WAIT,
+    /** A commit ends the open proposal of a replica, as if that were applied. */
+    SUPERSEDED_IS_APPLIED,
     /** Replicas do not know which statements were decided before. */
     OUTCOMES_NOT_RECORDED
   }
@@ -68,6 +83,9 @@ final class SerialSimulation {
       nodes.peers.forEach(peer -> peer.host.disk().lieAboutSyncs("commitlog"));
     }
     random = nodes.world.random();
+    isHectic = seed % 2 == 0;
+    losesMessages = isHectic;
+    nodes.losesRead = () -> losesMessages && random.nextInt(2) == 0;
     for (int i = 0; i < REGISTERS; i++) {
       histories.add(new ArrayList<>());
     }
@@ -102,6 +120,7 @@ final class SerialSimulation {
     nodes.world.links().heal();
     nodes.world.links().unreliable(0, 0, 0);
     nodes.dead.clear();
+    losesMessages = false;
     for (int i = 0; i < 4; i++) {
       begin();
       nodes.run(TimeUnit.MILLISECONDS.toNanos(700));
@@ -112,29 +131,50 @@ final class SerialSimulation {
     }
   }
 
-  private PaxosRequest alter(Peer from, Peer to, PaxosRequest request) {
+  private @Nullable PaxosRequest alter(Peer from, Peer to, PaxosRequest request) {
+    if (losesMessages && isLost(to, request)) {
+      return null;
+    }
     return switch (bug) {
       case ROWS_NOT_COMPARED -> request.withoutEvidence();
-      case OUTCOMES_NOT_RECORDED ->
-          switch (request) {
-            case Accept accept ->
-                new Accept(
-                    accept.partition(),
-                    accept.predecessor(),
-                    accept.evidence(),
-                    withoutOutcomes(accept.proposal()));
-            case Commit commit ->
-                new Commit(
-                    commit.partition(), withoutOutcomes(commit.proposal()), commit.isAwaited());
-            default -> request;
-          };
+      case OUTCOMES_NOT_RECORDED -> withProposal(request, SerialSimulation::withoutOutcomes);
+      case SUPERSEDED_IS_APPLIED ->
+          request instanceof Commit ? withoutPredecessor(request) : request;
       case NONE, ORDINARY_WRITES, NOT_SYNCED, READS_DO_NOT_WAIT -> request;
+    };
+  }
+
+  /** Each proposal misses another replica, and so do most commits for which nobody waits. */
+  private boolean isLost(Peer to, PaxosRequest request) {
+    return switch (request) {
+      case Accept accept -> to == nodes.peer(1 + accept.proposal().ballot().sequence() % 3);
+      case Commit commit -> !commit.isAwaited() && random.nextInt(3) > 0;
+      default -> false;
+    };
+  }
+
+  static PaxosRequest withoutPredecessor(PaxosRequest request) {
+    return withProposal(request, proposal -> proposal.under(proposal.ballot(), Ballot.NONE));
+  }
+
+  private static PaxosRequest withProposal(PaxosRequest request, UnaryOperator<Proposal> change) {
+    return switch (request) {
+      case Accept accept ->
+          new Accept(accept.partition(), accept.evidence(), change.apply(accept.proposal()));
+      case Commit commit ->
+          new Commit(commit.partition(), change.apply(commit.proposal()), commit.isAwaited());
+      default -> request;
     };
   }
 
   private static Proposal withoutOutcomes(Proposal proposal) {
     return new Proposal(
-        proposal.ballot(), proposal.epoch(), proposal.nowSeconds(), List.of(), proposal.mutation());
+        proposal.ballot(),
+        proposal.predecessor(),
+        proposal.epoch(),
+        proposal.nowSeconds(),
+        List.of(),
+        proposal.mutation());
   }
 
   private Peer anyPeer() {
@@ -143,12 +183,21 @@ final class SerialSimulation {
 
   private void begin() {
     int register = random.nextInt(REGISTERS);
+    if (random.nextInt(3) == 0) {
+      read(anyPeer(), register);
+    } else {
+      update(register);
+    }
+  }
+
+  private void read(Peer peer, int register) {
+    long now = nodes.world.nowNanos();
+    read(peer, register, now, new ReadEnd(register, now));
+  }
+
+  private void update(int register) {
     Peer peer = anyPeer();
     long begin = nodes.world.nowNanos();
-    if (random.nextInt(3) == 0) {
-      read(peer, register, begin, new ReadEnd(register, begin));
-      return;
-    }
     long expected = random.nextInt(5) == 0 ? random.nextLong(nextValue) : lastSeen[register];
     SwapEnd end = new SwapEnd(register, begin, expected, nextValue++);
     nodes.world.after(2 * OPERATION_NANOS, end::noAnswer); // the node may lose its power before
@@ -307,7 +356,12 @@ final class SerialSimulation {
         applied++;
         lastSeen[register] = next;
         end(new Action.Swap(expected, next), nodes.world.nowNanos());
-        nodes.world.after(random.nextLong(500_000), this::readAgain);
+        // Any client must see the update now.
+        nodes.world.after(random.nextLong(500_000), () -> read(anyPeer(), register));
+        if (isHectic && register < 2 && applied < MAX_FOLLOWED) {
+          nodes.peers.forEach(peer -> read(peer, register));
+          update(1 - register);
+        }
       } else {
         lastSeen[register] = SwapStatement.value(outcome.rows().fragment(), register % 2);
         end(new Action.Miss(expected), nodes.world.nowNanos());
@@ -317,12 +371,6 @@ final class SerialSimulation {
     @Override
     public void failed(RequestFailure failure) {
       noAnswer();
-    }
-
-    /** Any client must see the update now. */
-    private void readAgain() {
-      long now = nodes.world.nowNanos();
-      read(anyPeer(), register, now, new ReadEnd(register, now));
     }
 
     void noAnswer() {
@@ -336,7 +384,8 @@ final class SerialSimulation {
     Peer victim = anyPeer();
     String name = victim.host.name();
     long duration = random.nextLong(TimeUnit.SECONDS.toNanos(2));
-    switch (random.nextInt(5)) {
+    switch (random.nextInt(6)) {
+      case 5 -> List.copyOf(nodes.peers).forEach(this::powerLoss);
       case 4 -> victim.onShard(() -> victim.coordinator.serial().sweep().sweep(0, () -> {}));
       case 0 -> {
         for (Peer other : nodes.peers) {

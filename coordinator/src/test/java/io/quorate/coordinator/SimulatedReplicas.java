@@ -56,6 +56,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
@@ -113,6 +114,9 @@ final class SimulatedReplicas {
   }
 
   Alteration alteration = (from, to, request) -> request;
+
+  /** Decides for each read of another node whether it is lost. */
+  BooleanSupplier losesRead = () -> false;
 
   /** False for a bug on purpose: reads at QUORUM do not wait for conditional updates. */
   boolean readsWait = true;
@@ -253,8 +257,10 @@ final class SimulatedReplicas {
     }
 
     private @Nullable ByteBuf altered(Endpoint from, ByteBuf message) {
-      if (message.getByte(0) != 1 || message.getByte(1) != Verb.PAXOS.code()) {
-        return message;
+      Verb verb = message.getByte(0) == 1 ? Verb.of(message.getByte(1)) : null;
+      if (verb != Verb.PAXOS) {
+        boolean isRead = verb == Verb.READ || verb == Verb.READ_DIGEST || verb == Verb.READ_RANGE;
+        return isRead && losesRead.getAsBoolean() ? null : message;
       }
       int head = 22;
       PaxosRequest sent = PaxosRequest.read(message.slice(head, message.readableBytes() - head));

@@ -91,6 +91,25 @@ public record PaxosRegister(
     return chosen.ballot().compareTo(committedBallot()) > 0;
   }
 
+  /**
+   * Returns the open proposal if a chosen ballot shows that it was chosen too; otherwise null. In
+   * one term, a proposer makes the next proposal only after the previous one was chosen.
+   */
+  public @Nullable Proposal openUpTo(Ballot chosen) {
+    Ballot ballot = acceptedBallot();
+    return ballot.term().equals(chosen.term()) && ballot.compareTo(chosen) <= 0 ? open() : null;
+  }
+
+  /**
+   * Returns whether a chosen proposal ends the open one, and leaves it unknown whether that was
+   * chosen: this replica has missed the proposals in between.
+   */
+  public boolean isSkippedBy(Proposal chosen) {
+    return open() != null
+        && chosen.ballot().compareTo(acceptedBallot()) > 0
+        && chosen.predecessor().compareTo(committedBallot()) > 0;
+  }
+
   public PaxosRegister withCommitted(Proposal chosen) {
     return new PaxosRegister(promised, accepted, chosen);
   }

@@ -6,6 +6,8 @@ import java.util.List;
  * An update of a partition on which its replicas agree. It is <em>chosen</em> once a majority has
  * accepted it, and only then applied to the rows.
  *
+ * @param predecessor the latest proposal that its proposer knew to be chosen. A replica accepts a
+ *     proposal only after it has applied the predecessor
  * @param epoch epoch of the metadata with which its statements were evaluated. If the table was
  *     truncated later, the update has no effect
  * @param nowSeconds the time at which expiring values were considered
@@ -14,7 +16,12 @@ import java.util.List;
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record Proposal(
-    Ballot ballot, long epoch, long nowSeconds, List<StatementOutcome> outcomes, byte[] mutation) {
+    Ballot ballot,
+    Ballot predecessor,
+    long epoch,
+    long nowSeconds,
+    List<StatementOutcome> outcomes,
+    byte[] mutation) {
 
   public boolean isEmpty() {
     return mutation.length == 0;
@@ -30,7 +37,7 @@ public record Proposal(
   }
 
   /** Returns the same update under another ballot. Used to complete it in a later term. */
-  public Proposal under(Ballot other) {
-    return new Proposal(other, epoch, nowSeconds, outcomes, mutation);
+  public Proposal under(Ballot other, Ballot itsPredecessor) {
+    return new Proposal(other, itsPredecessor, epoch, nowSeconds, outcomes, mutation);
   }
 }

@@ -11,7 +11,7 @@ import java.util.UUID;
  * <pre>
  *   term     := micros i64 | node 16 bytes
  *   ballot   := term | sequence u32
- *   proposal := ballot | epoch i64 | now in seconds i64
+ *   proposal := ballot | predecessor ballot | epoch i64 | now in seconds i64
  *             | outcome count u16 | outcome* | mutation length u32 | mutation
  *   outcome  := statement 16 bytes | applied u8 | rows length u32 | rows
  * </pre>
@@ -47,6 +47,7 @@ public final class ProposalCodec {
 
   public static void write(ByteBuf out, Proposal proposal) {
     writeBallot(out, proposal.ballot());
+    writeBallot(out, proposal.predecessor());
     out.writeLong(proposal.epoch());
     out.writeLong(proposal.nowSeconds());
     writeOutcomes(out, proposal.outcomes());
@@ -55,7 +56,12 @@ public final class ProposalCodec {
 
   public static Proposal read(ByteBuf in) {
     return new Proposal(
-        readBallot(in), in.readLong(), in.readLong(), readOutcomes(in), readBytes(in));
+        readBallot(in),
+        readBallot(in),
+        in.readLong(),
+        in.readLong(),
+        readOutcomes(in),
+        readBytes(in));
   }
 
   public static void writeOutcomes(ByteBuf out, List<StatementOutcome> outcomes) {

@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  *     cell 0     := applied u8 | rows                      expires
  * </pre>
  *
+ * <p>The outcome of the statement 0 records that the replica has skipped a proposal ({@link
+ * #SKIPPED}).
+ *
  * <p>The timestamp of a register's cell is the time of its term, and its value begins with the rest
  * of the ballot. So the ordinary merging of rows keeps the greatest term and the latest proposals,
  * whatever the order in which the cells arrive. A new owner can therefore fetch registers as it
@@ -47,6 +51,13 @@ public final class RegisterRows {
 
   /** The time for which the outcome of a statement is kept. */
   public static final int OUTCOME_SECONDS = 600;
+
+  /**
+   * Stored like an outcome when the replica skips a proposal ({@link PaxosRegister#isSkippedBy}),
+   * so that it still knows this after a restart. No statement has this id.
+   */
+  public static final StatementOutcome SKIPPED =
+      new StatementOutcome(new UUID(0, 0), false, new byte[0]);
 
   private static final int TABLE_PREFIX_BYTES = 17;
 
@@ -214,6 +225,36 @@ public final class RegisterRows {
   /** Decodes all registers in a fragment of the internal table. */
   public static Map<Key, PaxosRegister> registers(byte[] fragment) {
     Map<Key, PaxosRegister> found = new LinkedHashMap<>();
+    forEachRow(
+        fragment,
+        new byte[0],
+        (key, row) -> {
+          PaxosRegister register = register(row);
+          if (!register.equals(PaxosRegister.EMPTY)) { // a deleted register leaves its key
+            found.put(key, register);
+          }
+        });
+    return found;
+  }
+
+  /** Returns the registers with {@link #SKIPPED} in a fragment of the internal table. */
+  public static List<Key> skipped(byte[] fragment) {
+    List<Key> found = new ArrayList<>();
+    forEachRow(
+        fragment,
+        outcomeKey(new byte[0], SKIPPED.statement()),
+        (key, entry) -> {
+          RowReader row = entry.row(new RowReader());
+          if (row.nextCell() && !row.isTombstone()) {
+            found.add(key);
+          }
+        });
+    return found;
+  }
+
+  /** Visits the rows whose key is the key of a register with a suffix. */
+  private static void forEachRow(
+      byte[] fragment, byte[] suffix, BiConsumer<Key, FragmentReader> visitor) {
     FragmentReader entries = new FragmentReader().reset(fragment);
     for (FragmentReader.Entry entry = entries.next();
         entry != FragmentReader.Entry.END;
@@ -226,17 +267,13 @@ public final class RegisterRows {
         while (key[end] != 0) {
           end++;
         }
-        if (end == key.length - 1) { // the key of an outcome is longer
+        if (Arrays.equals(key, end + 1, key.length, suffix, 0, suffix.length)) {
           String scope =
               new String(key, TABLE_PREFIX_BYTES, end - TABLE_PREFIX_BYTES, StandardCharsets.UTF_8);
-          PaxosRegister register = register(entries);
-          if (!register.equals(PaxosRegister.EMPTY)) { // a deleted register leaves its key
-            found.put(new Key(uuidAt(key, 1), scope), register);
-          }
+          visitor.accept(new Key(uuidAt(key, 1), scope), entries);
         }
       }
     }
-    return found;
   }
 
   private static PaxosRegister register(FragmentReader entry) {
