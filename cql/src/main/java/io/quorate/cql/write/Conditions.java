@@ -33,6 +33,7 @@ import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.Slice;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -70,9 +71,16 @@ public record Conditions(
     return kind == Kind.NONE;
   }
 
-  /** Returns the columns that a refused statement shows; all of the table if the list is empty. */
+  /**
+   * Returns the columns that a refused statement shows; all of the table if the list is empty. As
+   * in Cassandra, the static columns come last.
+   */
   public List<ColumnMetadata> shown() {
-    return columns.stream().map(Condition::column).distinct().toList();
+    return columns.stream()
+        .map(Condition::column)
+        .distinct()
+        .sorted(Comparator.comparing(column -> column.kind() == ColumnMetadata.Kind.STATIC))
+        .toList();
   }
 
   /** Returns whether a condition is about a row, and not about the static columns. */
