@@ -2,8 +2,11 @@ package io.quorate.coordinator;
 
 import io.quorate.coordinator.PaxosRequest.Partition;
 import io.quorate.coordinator.SerialStatement.Outcome;
+import io.quorate.coordinator.metadata.ColumnMetadata;
 import io.quorate.coordinator.paxos.StatementOutcome;
+import io.quorate.protocol.types.CqlType;
 import io.quorate.sstable.row.FragmentMerger;
+import io.quorate.sstable.row.FragmentOverlap;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
@@ -16,8 +19,10 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -204,16 +209,7 @@ final class PaxosTurn {
       if (next == HybridClock.NONE) {
         return false;
       }
-      ReadLimits its = each.statement.rows(rows.nowSeconds());
-      long micros = timestampMicros(next, found, its);
-      if (micros == HybridClock.NONE) {
-        refused.put(
-            each,
-            RequestFailure.invalid(
-                "A value has the greatest possible timestamp, so no update can replace it"));
-        continue;
-      }
-      switch (evaluate(each.statement, found, micros)) {
+      switch (evaluate(each.statement, found, next)) {
         case SerialStatement.Applied applied when applied.mutation().length > maxBytes / 8 * 7 ->
             refused.put(
                 each,
@@ -225,17 +221,14 @@ final class PaxosTurn {
         case SerialStatement.Applied applied -> {
           bytes += applied.mutation().length + OUTCOME_BYTES;
           if (applied.mutation().length > 0) {
-            Mutation mutation = Mutation.of(applied.mutation());
-            byte[] change =
-                Arrays.copyOfRange(
-                    mutation.bytes(), mutation.fragmentOffset(), mutation.sizeBytes());
+            byte[] change = fragment(applied.mutation());
             changes.add(change);
             found = new FragmentMerger().begin().add(found).add(change).merge();
           }
           decide(each, true, new byte[] {0}, true, before);
         }
         case SerialStatement.NotApplied notApplied -> {
-          byte[] seen = Reconciliation.limit(found, its);
+          byte[] seen = Reconciliation.limit(found, each.statement.rows(rows.nowSeconds()));
           if (each.isRepetition) {
             bytes += 2L * recorded(seen).length + OUTCOME_BYTES; // in the proposal, and as a row
           }
@@ -247,8 +240,41 @@ final class PaxosTurn {
     return true;
   }
 
-  /** An exception refuses only its statement. If it left the turn, all waiting ones would fail. */
+  /**
+   * Evaluates a statement with the time of the clock. If its update has to replace data that is not
+   * older, evaluates it again with a timestamp above that data. Other values may have wrong
+   * timestamps far in the future, which the update must not take over.
+   */
   private SerialStatement.Evaluation evaluate(
+      SerialStatement statement, byte[] found, long clockMicros) {
+    SerialStatement.Evaluation first = evaluateAt(statement, found, clockMicros);
+    if (!(first instanceof SerialStatement.Applied applied)
+        || applied.mutation().length == 0
+        || newestMicros(found) < clockMicros) {
+      return first;
+    }
+    Set<Integer> lists =
+        statement.table().columns().stream()
+            .filter(column -> column.type() instanceof CqlType.ListType)
+            .map(ColumnMetadata::id)
+            .collect(Collectors.toSet());
+    long replaced =
+        FragmentOverlap.newestMicros(found, fragment(applied.mutation()), lists::contains);
+    if (replaced == Long.MAX_VALUE) {
+      return new SerialStatement.Refused(
+          RequestFailure.invalid(
+              "A value has the greatest possible timestamp, so no update can replace it"));
+    }
+    return replaced < clockMicros ? first : evaluateAt(statement, found, replaced + 1);
+  }
+
+  private static byte[] fragment(byte[] encoded) {
+    Mutation mutation = Mutation.of(encoded);
+    return Arrays.copyOfRange(mutation.bytes(), mutation.fragmentOffset(), mutation.sizeBytes());
+  }
+
+  /** An exception refuses only its statement. If it left the turn, all waiting ones would fail. */
+  private SerialStatement.Evaluation evaluateAt(
       SerialStatement statement, byte[] found, long micros) {
     try {
       return statement.evaluate(found, micros, rows.nowSeconds());
@@ -279,19 +305,6 @@ final class PaxosTurn {
 
   private static Outcome outcome(boolean applied, byte[] rows) {
     return new Outcome(applied, new ReadResult(rows, 0, null));
-  }
-
-  /**
-   * Returns a timestamp that is greater than those of all rows that a statement replaces; {@link
-   * HybridClock#NONE} if there is none.
-   */
-  private long timestampMicros(long nextMicros, byte[] found, ReadLimits its) {
-    if (newestMicros(found) < nextMicros) {
-      return nextMicros;
-    }
-    // Other rows may have timestamps in the future, which this statement should not take over.
-    long newest = newestMicros(Reconciliation.limit(found, its));
-    return newest == Long.MAX_VALUE ? HybridClock.NONE : Math.max(nextMicros, newest + 1);
   }
 
   private long newestMicros(byte[] fragment) {

@@ -30,7 +30,8 @@ public interface SerialStatement {
    * Checks the conditions.
    *
    * @param fragment the rows of {@link #rows}, and possibly others of the partition
-   * @param timestampMicros timestamp of the update; greater than those of the rows
+   * @param timestampMicros timestamp of the update. If the update has to replace data that is not
+   *     older, the statement is evaluated again with a greater timestamp
    */
   Evaluation evaluate(byte[] fragment, long timestampMicros, long nowSeconds);
 

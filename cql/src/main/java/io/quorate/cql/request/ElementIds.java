@@ -51,7 +51,7 @@ public abstract class ElementIds {
   /**
    * Returns the identifiers for one conditional update.
    *
-   * @param timestampMicros above those of all earlier updates of the row
+   * @param timestampMicros above those of all earlier updates of the lists that it writes
    */
   public static ElementIds of(long timestampMicros) {
     return new ElementIds() {

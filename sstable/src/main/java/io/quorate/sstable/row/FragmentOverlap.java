@@ -1,0 +1,158 @@
+package io.quorate.sstable.row;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.IntPredicate;
+
+/**
+ * Finds the stored data that a change has to replace, so that the change can get a greater
+ * timestamp. A written value has to replace the old value of its cell, and each deletion that
+ * covers the cell. A deletion has to replace the values that it covers, but no other deletion.
+ *
+ * <p>Example: a row has {@code a} with timestamp 900 and {@code b} with timestamp 5. A change of
+ * {@code b} has to exceed 5. The deletion of the row has to exceed 900.
+ */
+public final class FragmentOverlap {
+  private final IntPredicate isOrdered;
+  private final boolean deletesPartition;
+  private final List<RangeTombstone> deletedRanges;
+  private final Map<byte[], ChangedRow> rows = new TreeMap<>(Arrays::compareUnsigned);
+  private long newestMicros = RowReader.NO_TIMESTAMP;
+
+  private record Cell(int column, ByteBuffer path) {
+    static Cell of(RowReader row) {
+      return new Cell(
+          row.columnId(), ByteBuffer.wrap(row.bytes(), row.pathOffset(), row.pathLength()));
+    }
+  }
+
+  private static final class ChangedRow {
+    final Set<Cell> written = new HashSet<>();
+    final Set<Cell> deleted = new HashSet<>();
+    final Set<Integer> writtenColumns = new HashSet<>();
+    final Set<Integer> deletedColumns = new HashSet<>();
+    final boolean hasLiveness;
+    final boolean isDeleted;
+
+    ChangedRow(RowReader row) {
+      hasLiveness = row.hasLiveness();
+      isDeleted = row.hasDeletion();
+      while (row.nextCell()) {
+        if (row.isComplexDeletion()) {
+          deletedColumns.add(row.columnId());
+        } else if (row.isTombstone()) {
+          deleted.add(Cell.of(row));
+        } else {
+          written.add(Cell.of(row));
+          writtenColumns.add(row.columnId());
+        }
+      }
+    }
+
+    boolean writes() {
+      return hasLiveness || !written.isEmpty();
+    }
+  }
+
+  private FragmentOverlap(byte[] change, IntPredicate isOrdered) {
+    this.isOrdered = isOrdered;
+    FragmentReader entries = new FragmentReader().reset(change);
+    deletesPartition = !entries.partitionDeletion().isNone();
+    List<RangeTombstone> ranges = new ArrayList<>();
+    for (var entry = entries.next(); entry != FragmentReader.Entry.END; entry = entries.next()) {
+      if (entry == FragmentReader.Entry.ROW) {
+        rows.put(key(entries), new ChangedRow(entries.row(new RowReader())));
+      } else {
+        ranges.add(entries.rangeTombstone());
+      }
+    }
+    deletedRanges = RangeTombstone.canonical(ranges, Deletion.NONE);
+  }
+
+  /**
+   * Returns the greatest timestamp of the stored data that a change has to replace; {@link
+   * RowReader#NO_TIMESTAMP} if there is none.
+   *
+   * @param isOrdered tells the columns whose new elements must be newer than all stored ones,
+   *     because timestamps give their order
+   */
+  public static long newestMicros(byte[] stored, byte[] change, IntPredicate isOrdered) {
+    return new FragmentOverlap(change, isOrdered).newestOf(stored);
+  }
+
+  private long newestOf(byte[] stored) {
+    FragmentReader entries = new FragmentReader().reset(stored);
+    List<RangeTombstone> ranges = new ArrayList<>();
+    for (var entry = entries.next(); entry != FragmentReader.Entry.END; entry = entries.next()) {
+      if (entry == FragmentReader.Entry.ROW) {
+        visit(key(entries), entries.row(new RowReader()));
+      } else {
+        ranges.add(entries.rangeTombstone());
+      }
+    }
+    List<RangeTombstone> storedRanges = RangeTombstone.canonical(ranges, Deletion.NONE);
+    rows.forEach((key, row) -> {
+      if (row.writes()) {
+        exceed(entries.partitionDeletion().timestampMicros());
+        exceed(covering(storedRanges, key).timestampMicros());
+      }
+    });
+    return newestMicros;
+  }
+
+  private void visit(byte[] key, RowReader stored) {
+    ChangedRow change = rows.get(key);
+    boolean isDeleted =
+        deletesPartition
+            || !covering(deletedRanges, key).isNone()
+            || (change != null && change.isDeleted);
+    if (isDeleted || (change != null && change.hasLiveness)) {
+      exceed(stored.livenessTimestampMicros());
+    }
+    if (change != null && change.writes()) {
+      exceed(stored.deletionTimestampMicros());
+    }
+    while (stored.nextCell()) {
+      boolean isValue = !stored.isTombstone() && !stored.isComplexDeletion();
+      if ((isValue && isDeleted) || (change != null && replaces(change, stored, isValue))) {
+        exceed(stored.timestampMicros());
+      }
+    }
+  }
+
+  private boolean replaces(ChangedRow change, RowReader stored, boolean isValue) {
+    int column = stored.columnId();
+    if (stored.isComplexDeletion() || isOrdered.test(column)) {
+      if (change.writtenColumns.contains(column)) {
+        return true;
+      }
+    } else if (change.written.contains(Cell.of(stored))) {
+      return true;
+    }
+    return isValue
+        && (change.deletedColumns.contains(column) || change.deleted.contains(Cell.of(stored)));
+  }
+
+  private void exceed(long timestampMicros) {
+    newestMicros = Math.max(newestMicros, timestampMicros);
+  }
+
+  private static Deletion covering(List<RangeTombstone> ranges, byte[] key) {
+    RangeTombstone range =
+        RowKeys.isStatic(key, 0, key.length)
+            ? null
+            : RangeTombstone.covering(ranges, key, 0, key.length);
+    return range == null ? Deletion.NONE : range.deletion();
+  }
+
+  private static byte[] key(FragmentReader entry) {
+    return Arrays.copyOfRange(
+        entry.bytes(), entry.keyOffset(), entry.keyOffset() + entry.keyLength());
+  }
+}
