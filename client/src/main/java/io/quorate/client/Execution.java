@@ -337,7 +337,7 @@ final class Execution implements Connection.Callback {
               return;
             }
             if (response instanceof Response.Prepared again) {
-              prepared.preparedAgain(again.markers());
+              prepared.preparedAgain(again);
             }
             send(here);
           }
@@ -514,7 +514,7 @@ final class Execution implements Connection.Callback {
     @Override
     public void responded(Response response, List<String> warnings) {
       if (response instanceof Response.Prepared again) {
-        prepared.preparedAgain(again.markers());
+        prepared.preparedAgain(again);
         hasCopy = false;
       }
     }

@@ -26,7 +26,7 @@ public final class PreparedStatement {
   private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final String query;
-  private final Md5 id;
+
   private final ResultMetadata markers;
   private final String keyspace;
   private final int[] partitionKeyIndexes;
@@ -34,6 +34,7 @@ public final class PreparedStatement {
   private final boolean isRead;
   private final UsualTime usualTime = new UsualTime();
   private final long preparedNanos = System.nanoTime();
+  private volatile Md5 id;
   private volatile ResultMetadata result;
 
   /** True if the markers have other types now. Its values would be stored as something else. */
@@ -83,13 +84,20 @@ public final class PreparedStatement {
   }
 
   /**
-   * Notes the markers that a node has now. The id of a statement depends only on its text, so nodes
-   * also accept it after its table was dropped and created with other types.
+   * Notes the markers that a node has now. With Quorate, the id changes if the table was created
+   * again and a marker has a user type. With Cassandra, it stays the same even for other types.
    */
-  void preparedAgain(ResultMetadata newer) {
-    if (!fits(newer)) {
+  void preparedAgain(Response.Prepared again) {
+    if (again.statementId().equals(id) ? fits(again.markers()) : hasTheseMarkers(again)) {
+      id = again.statementId();
+    } else {
       isStale = true;
     }
+  }
+
+  /** The markers name the table, so a statement with markers cannot move to another keyspace. */
+  private boolean hasTheseMarkers(Response.Prepared again) {
+    return !markers.columns().isEmpty() && markers.equals(again.markers());
   }
 
   /** Returns whether this must not be executed any more. */

@@ -254,6 +254,41 @@ class RetryTest {
     assertThat(prepares).hasValue(3);
   }
 
+  /** Lets each node know a statement only under a new id, as after its table was created again. */
+  private void changeId(List<ColumnSpec> markers) {
+    Md5 other = new Md5(3, 4);
+    for (int i = 0; i < 3; i++) {
+      cluster
+          .node(i)
+          .answers(request -> {
+            if (request instanceof Request.Execute execute) {
+              return execute.statementId().equals(other)
+                  ? Response.VoidResult.INSTANCE
+                  : UNPREPARED;
+            }
+            return new Response.Prepared(
+                other, new ResultMetadata(markers), List.of(), ResultMetadata.EMPTY, false);
+          });
+    }
+  }
+
+  @Test
+  void aStatementTakesANewIdIfItsMarkersAreTheSame() {
+    answerEverywhere(PREPARED);
+    PreparedStatement insert = session.prepare("INSERT INTO t (v) VALUES (?)");
+    changeId(COLUMNS);
+    session.execute(insert.bind(1));
+  }
+
+  @Test
+  void aStatementWithANewIdAndOtherMarkersIsRefused() {
+    answerEverywhere(PREPARED);
+    PreparedStatement insert = session.prepare("INSERT INTO t (v) VALUES (?)");
+    changeId(List.of(column("v", Scalar.FLOAT)));
+    assertThatThrownBy(() -> session.execute(insert.bind(7)))
+        .hasMessageContaining("the types of its columns have changed");
+  }
+
   @Test
   void aReadThatWaitsForASilentNodeIsPreparedOnAnother() {
     requirePreparing();

@@ -19,6 +19,7 @@ import io.quorate.cql.write.StoredLists;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.Envelope;
 import io.quorate.protocol.ErrorDetails;
+import io.quorate.protocol.Md5;
 import io.quorate.protocol.Opcode;
 import io.quorate.protocol.ProtocolVersion;
 import io.quorate.protocol.QueryParameters;
@@ -45,12 +46,13 @@ import org.jspecify.annotations.Nullable;
  * updates of the partition evaluates it. It may get it from another node:
  *
  * <pre>
- *   encoded := name | count u16 | name* | body of a BATCH request of the native protocol, version 5
+ *   encoded := name | count u16 | (name | id)* | body of a BATCH request, protocol version 5
  *   name    := length u16 | bytes
  * </pre>
  *
  * <p>The first name is the partition key. The others are the keyspaces in which the statements were
- * planned, one for each of them; empty if there was none.
+ * planned, one for each of them; empty if there was none. The {@link StatementId} of each statement
+ * shows whether the receiver expects values of the same types.
  *
  * <p>The partition key is sent too, because the statement may contain functions such as {@code
  * uuid()}, which have another value at each evaluation.
@@ -186,6 +188,7 @@ final class ConditionalStatement implements SerialStatement {
     for (int i = 0; i < statements.size(); i++) {
       String keyspace = statements.get(i).keyspace();
       writeName(out, (keyspace == null ? "" : keyspace).getBytes(StandardCharsets.UTF_8));
+      statements.get(i).id().write(out);
       texts.add(new Request.Batch.Text(statements.get(i).query(), values.get(i)));
     }
     QueryParameters given = context.parameters();
@@ -220,14 +223,16 @@ final class ConditionalStatement implements SerialStatement {
    * @param keyspaces in which each statement of the batch was planned; empty if in none
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  record Received(byte[] key, List<String> keyspaces, Request.Batch batch) {
+  record Received(byte[] key, List<String> keyspaces, List<Md5> ids, Request.Batch batch) {
     static Received decode(byte[] encoded) {
       ByteBuffer in = ByteBuffer.wrap(encoded);
       byte[] key = readName(in);
       int count = Short.toUnsignedInt(in.getShort());
       List<String> keyspaces = new ArrayList<>();
+      List<Md5> ids = new ArrayList<>();
       for (int i = 0; i < count; i++) {
         keyspaces.add(new String(readName(in), StandardCharsets.UTF_8));
+        ids.add(new Md5(in.getLong(), in.getLong()));
       }
       byte[] body = Arrays.copyOfRange(encoded, in.position(), encoded.length);
       Envelope envelope = new Envelope(ProtocolVersion.V5, 0, 0, Opcode.BATCH, body);
@@ -236,7 +241,7 @@ final class ConditionalStatement implements SerialStatement {
         throw new IllegalArgumentException(
             count + " keyspaces for " + batch.statements().size() + " statements");
       }
-      return new Received(key, keyspaces, batch);
+      return new Received(key, keyspaces, ids, batch);
     }
 
     private static byte[] readName(ByteBuffer in) {

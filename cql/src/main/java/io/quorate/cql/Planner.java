@@ -46,15 +46,28 @@ final class Planner {
       throw RequestException.invalid("A change of the schema cannot have bind markers");
     }
     Plan plan = plan(parsed.statement(), query, schema, markers, size);
+    String keyspace = isQualified(parsed.statement()) ? null : schema.currentKeyspace();
+    List<ColumnSpec> specs = markers.specs();
     return new PreparedStatement(
         schema.metadata().schemaVersion(),
-        PreparedStatement.id(query, schema.currentKeyspace()),
+        StatementId.of(query, keyspace, specs, plan.tables()),
         query,
-        schema.currentKeyspace(),
+        keyspace,
         plan,
-        parsed.markerCount() == 0 ? ResultMetadata.EMPTY : new ResultMetadata(markers.specs()),
+        PreparedStatement.userTypesOf(plan, schema.metadata()),
+        specs.isEmpty() ? ResultMetadata.EMPTY : new ResultMetadata(specs),
         partitionKeyIndexes(plan, markers),
         size.bytes() - bytesBefore);
+  }
+
+  /** Returns whether a statement is about rows, and names the keyspace of each of its tables. */
+  private static boolean isQualified(Statement statement) {
+    return switch (statement) {
+      case Statement.Select select -> select.table().keyspace() != null;
+      case Statement.Modification modification -> modification.table().keyspace() != null;
+      case Statement.Batch batch -> batch.modifications().stream().allMatch(Planner::isQualified);
+      default -> false;
+    };
   }
 
   private static List<Integer> partitionKeyIndexes(Plan plan, Markers markers) {

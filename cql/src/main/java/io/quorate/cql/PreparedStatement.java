@@ -7,8 +7,10 @@ import io.quorate.cql.request.ExecutedStatement;
 import io.quorate.cql.system.SystemTables;
 import io.quorate.protocol.Md5;
 import io.quorate.protocol.ResultMetadata;
-import io.quorate.protocol.types.ByteSink;
+import io.quorate.protocol.types.CqlType.UserType;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -18,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * A parsed and planned statement. Immutable, shared by all connections.
  *
  * @param schemaVersion the latest schema version for which the plan was found valid
- * @param keyspace the default keyspace when it was prepared
+ * @param keyspace the default keyspace when it was prepared; null if the text needs none
+ * @param userTypes the types of the keyspaces of its tables. A hint can name one that no column has
  * @param termBytes the estimated size of the terms in the plan
  */
 record PreparedStatement(
@@ -27,6 +30,7 @@ record PreparedStatement(
     String query,
     @Nullable String keyspace,
     Plan plan,
+    List<Map<String, UserType>> userTypes,
     ResultMetadata markers,
     List<Integer> partitionKeyIndexes,
     int termBytes)
@@ -36,16 +40,6 @@ record PreparedStatement(
   private static final int PLAN_BYTES = 2_000;
 
   private static final int MARKER_BYTES = 200;
-
-  /** The hash of the keyspace and the text, as in Cassandra, so that it is equal on all nodes. */
-  static Md5 id(String query, @Nullable String keyspace) {
-    ByteSink bytes = new ByteSink(query.length() + 32);
-    if (keyspace != null) {
-      bytes.writeUtf8(keyspace);
-    }
-    bytes.writeUtf8(query);
-    return Md5.of(bytes.array(), 0, bytes.length());
-  }
 
   @Override
   public Subject subject() {
@@ -90,7 +84,9 @@ record PreparedStatement(
     return schemaVersion.equals(metadata.schemaVersion());
   }
 
-  /** Returns this statement for another schema version, or null if its tables have changed. */
+  /**
+   * Returns this statement for another schema version, or null if its tables or types have changed.
+   */
   @Nullable PreparedStatement under(ClusterMetadata metadata) {
     for (TableMetadata table : plan.tables()) {
       TableMetadata now = metadata.table(table.id());
@@ -98,25 +94,38 @@ record PreparedStatement(
         return null;
       }
     }
+    if (!userTypes.equals(userTypesOf(plan, metadata))) {
+      return null;
+    }
     return new PreparedStatement(
         metadata.schemaVersion(),
         id,
         query,
         keyspace,
         plan,
+        userTypes,
         markers,
         partitionKeyIndexes,
         termBytes);
   }
 
+  static List<Map<String, UserType>> userTypesOf(Plan plan, ClusterMetadata metadata) {
+    return plan.tables().stream()
+        .map(TableMetadata::keyspace)
+        .distinct()
+        .<Map<String, UserType>>map(name -> Objects.requireNonNull(metadata.keyspace(name)).types())
+        .toList();
+  }
+
   /**
-   * Returns whether clients that prepared an earlier version of this statement can still bind
-   * values to it.
+   * Returns whether clients that prepared an earlier version of this statement know all that they
+   * need to bind values to it.
    *
    * @param told the version whose markers these clients know
    */
   boolean acceptsValuesOf(PreparedStatement told) {
-    return markers.id().equals(told.markers.id())
+    return id.equals(told.id)
+        && markers.id().equals(told.markers.id())
         && partitionKeyIndexes.equals(told.partitionKeyIndexes);
   }
 

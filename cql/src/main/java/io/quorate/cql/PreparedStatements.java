@@ -37,17 +37,29 @@ final class PreparedStatements {
   }
 
   /**
-   * Plans a statement, unless it is known already.
+   * Plans a statement, and keeps it.
    *
    * @param keyspace of names without one
    */
   PreparedStatement prepare(String text, @Nullable String keyspace) {
-    PreparedStatement known = current(PreparedStatement.id(text, keyspace), false);
-    if (known != null) {
-      return known;
-    }
     PreparedStatement statement = Planner.prepare(text, schema(keyspace));
     cache.put(statement.id(), statement);
+    return statement;
+  }
+
+  /**
+   * Returns a statement that another node has forwarded with its values.
+   *
+   * @throws RequestException if its markers have other types on this node
+   */
+  PreparedStatement forwarded(Md5 id, String text, @Nullable String keyspace) {
+    PreparedStatement known = current(id);
+    PreparedStatement statement = known != null ? known : prepare(text, keyspace);
+    if (!statement.id().equals(id)) {
+      throw RequestException.invalid(
+          "The types of the columns have changed while the statement was executed. It was not"
+              + " applied; prepare it again");
+    }
     return statement;
   }
 
@@ -57,13 +69,9 @@ final class PreparedStatements {
 
   /**
    * Returns the statement with an id, or null if it is unknown. It is planned again if the schema
-   * has changed.
-   *
-   * @param isExecuted whether the client sends values, whose types it learned when it prepared the
-   *     statement. If the markers have other types now, the statement is removed from the cache, so
-   *     that the client prepares it again
+   * has changed. If its markers have changed, it is removed, so that the client prepares it again.
    */
-  private @Nullable PreparedStatement current(Md5 id, boolean isExecuted) {
+  private @Nullable PreparedStatement current(Md5 id) {
     PreparedStatement statement = cache.getIfPresent(id);
     ClusterMetadata metadata = coordinator.metadata();
     if (statement == null || statement.isOf(metadata)) {
@@ -73,12 +81,12 @@ final class PreparedStatements {
     if (renewed == null) {
       // A long statement must not be planned on a shard. When the client prepares it again, another
       // thread plans it.
-      if (isExecuted && statement.query().length() > QueryProcessor.SHORT_TEXT_LENGTH) {
+      if (statement.query().length() > QueryProcessor.SHORT_TEXT_LENGTH) {
         cache.asMap().remove(id, statement);
         return null;
       }
       renewed = Planner.prepare(statement.query(), schema(statement.keyspace()));
-      if (isExecuted && !renewed.acceptsValuesOf(statement)) {
+      if (!renewed.acceptsValuesOf(statement)) {
         cache.asMap().remove(id, statement);
         return null;
       }
@@ -93,7 +101,7 @@ final class PreparedStatements {
    * @throws RequestException if it is unknown, so that the client prepares it again
    */
   PreparedStatement known(Md5 id) {
-    PreparedStatement statement = current(id, true);
+    PreparedStatement statement = current(id);
     if (statement == null) {
       throw new RequestException(
           ErrorCode.UNPREPARED,

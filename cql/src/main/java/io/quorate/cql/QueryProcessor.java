@@ -423,7 +423,7 @@ public final class QueryProcessor {
       }
       String sent = received.keyspaces().get(i);
       String keyspace = sent.isEmpty() ? null : sent;
-      statements.add(prepared.prepare(text.query(), keyspace));
+      statements.add(prepared.forwarded(received.ids().get(i), text.query(), keyspace));
     }
     return statements;
   }

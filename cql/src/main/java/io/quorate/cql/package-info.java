@@ -5,8 +5,9 @@
  * <ul>
  *   <li>{@link io.quorate.cql.QueryProcessor}: the entry point; one per node.
  *   <li>{@code Planner}: checks a statement against the schema and creates a {@code Plan}. {@code
- *       PreparedStatements} caches it in a {@code PreparedStatement}. {@code PlanText} and {@code
- *       BatchText} describe statements for traces and logs.
+ *       PreparedStatements} caches it in a {@code PreparedStatement}, under its {@code
+ *       StatementId}. {@code PlanText} and {@code BatchText} describe statements for traces and
+ *       logs.
  *   <li>{@code Authorization}: the permissions that a plan needs.
  *   <li>{@code ConditionalUpdates}: starts statements with {@code IF}. A {@code
  *       ConditionalStatement} is sent to the proposer, which evaluates it. {@code

@@ -155,6 +155,43 @@ class JavaDriverTest {
     assertThat(homes).allMatch(home -> home.isNull("zip"));
   }
 
+  /** The driver prepares the statement again, and notices that it has another id. */
+  @Test
+  void anOldPreparedStatementStoresNothingInAColumnOfAnotherType() {
+    session.execute("CREATE TABLE app.retyped (k int PRIMARY KEY, v int)");
+    PreparedStatement insert = session.prepare("INSERT INTO app.retyped (k, v) VALUES (?, ?)");
+    session.execute("DROP TABLE app.retyped");
+    session.execute("CREATE TABLE app.retyped (k int PRIMARY KEY, v int)");
+    session.execute(insert.bind(1, 7));
+    session.execute("DROP TABLE app.retyped");
+    session.execute("CREATE TABLE app.retyped (k int PRIMARY KEY, v float)");
+    assertThatThrownBy(() -> session.execute(insert.bind(1, 7)))
+        .hasMessageContaining("ID mismatch");
+    assertThat(session.execute("SELECT v FROM app.retyped").all()).isEmpty();
+  }
+
+  /** Version 4 has no way to ask whether the columns of a result have changed. */
+  @Test
+  void anOldPreparedSelectReturnsTheNewTypesInVersion4() {
+    session.execute("CREATE TABLE app.reread (k int PRIMARY KEY, v int)");
+    try (CqlSession old =
+        CqlSession.builder()
+            .addContactPoint(cluster.contact(1))
+            .withLocalDatacenter("datacenter1")
+            .withConfigLoader(
+                DriverConfigLoader.programmaticBuilder()
+                    .withString(DefaultDriverOption.PROTOCOL_VERSION, "V4")
+                    .withString(DefaultDriverOption.REQUEST_CONSISTENCY, "QUORUM")
+                    .build())
+            .build()) {
+      PreparedStatement select = old.prepare("SELECT v FROM app.reread WHERE k = ?");
+      session.execute("DROP TABLE app.reread");
+      session.execute("CREATE TABLE app.reread (k int PRIMARY KEY, v float)");
+      session.execute("INSERT INTO app.reread (k, v) VALUES (1, 7)");
+      assertThat(old.execute(select.bind(1)).all().getFirst().getObject(0)).isEqualTo(7f);
+    }
+  }
+
   @Test
   void collectionsTuplesAndUserTypes() {
     session.execute("CREATE TYPE app.address (street text, numbers list<int>)");
