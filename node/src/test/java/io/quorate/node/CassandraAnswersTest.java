@@ -93,7 +93,7 @@ class CassandraAnswersTest {
 
   /** Checks that small pages together have the rows of the whole answer. */
   private void checkPages(Step step, List<String> whole) {
-    boolean isPlain = step.values() == null && !step.onlyPrepares();
+    boolean isPlain = step.values() == null && !step.onlyPrepares() && step.pageSize() == 0;
     if (!step.statement().matches("(SELECT|DESCRIBE) .*") || !isPlain || whole.size() < 2) {
       return;
     }

@@ -46,6 +46,9 @@ import org.jspecify.annotations.Nullable;
  * -- prepare                         the statement is prepared only
  * -> markers k int; key 0            its markers, and those of the partition key
  * -> result k int
+ * SELECT * FROM t
+ * -- pages of 2                      the statement is read in pages
+ * -> pages 2, 2, 0                   the number of rows on each page
  * DROP TABLE u
  * -> INVALID table u does not exist  an error
  * DROP TABLE v
@@ -60,6 +63,7 @@ final class Transcript {
   private static final String AT = "-- at ";
   private static final String AS = "-- as ";
   private static final String PREPARE = "-- prepare";
+  private static final String PAGES = "-- pages of ";
   private static final String ANSWER = "-> ";
   private static final String OWN_ANSWER = "=> ";
   static final String WARNING = "WARNING ";
@@ -73,6 +77,7 @@ final class Transcript {
    *
    * @param values the values of its markers as text
    * @param role the role that sends it; null for the usual client, which may do everything
+   * @param pageSize 0 if the statement is not read in pages
    * @param answer the answer of Cassandra
    * @param ownAnswer the answer of Quorate if it differs; otherwise empty
    */
@@ -82,10 +87,11 @@ final class Transcript {
       ConsistencyLevel level,
       @Nullable String role,
       boolean onlyPrepares,
+      int pageSize,
       List<String> answer,
       List<String> ownAnswer) {
     Step answering(List<String> other) {
-      return new Step(statement, values, level, role, onlyPrepares, other, ownAnswer);
+      return new Step(statement, values, level, role, onlyPrepares, pageSize, other, ownAnswer);
     }
 
     boolean isRemark() {
@@ -109,6 +115,7 @@ final class Transcript {
       ConsistencyLevel level = ConsistencyLevel.ONE;
       String role = null;
       boolean onlyPrepares = false;
+      int pageSize = 0;
       List<String> answer = new ArrayList<>();
       List<String> ownAnswer = new ArrayList<>();
       for (; i < lines.size(); i++) {
@@ -121,6 +128,8 @@ final class Transcript {
           role = line.substring(AS.length());
         } else if (line.equals(PREPARE)) {
           onlyPrepares = true;
+        } else if (line.startsWith(PAGES)) {
+          pageSize = Integer.parseInt(line.substring(PAGES.length()));
         } else if (line.startsWith(ANSWER)) {
           answer.add(line.substring(ANSWER.length()));
         } else if (line.startsWith(OWN_ANSWER)) {
@@ -129,7 +138,8 @@ final class Transcript {
           break;
         }
       }
-      steps.add(new Step(statement, values, level, role, onlyPrepares, answer, ownAnswer));
+      steps.add(
+          new Step(statement, values, level, role, onlyPrepares, pageSize, answer, ownAnswer));
     }
     return steps;
   }
@@ -149,6 +159,9 @@ final class Transcript {
       }
       if (step.onlyPrepares()) {
         lines.add(PREPARE);
+      }
+      if (step.pageSize() > 0) {
+        lines.add(PAGES + step.pageSize());
       }
       step.answer().forEach(line -> lines.add(ANSWER + line));
       step.ownAnswer().forEach(line -> lines.add(OWN_ANSWER + line));
@@ -176,6 +189,9 @@ final class Transcript {
   }
 
   private static List<String> send(Step step, Function<Request, Response> client) {
+    if (step.pageSize() > 0) {
+      return pages(step, client);
+    }
     String values = step.values();
     if (values == null && !step.onlyPrepares()) {
       return text(
@@ -190,6 +206,21 @@ final class Transcript {
         client.apply(
             new Request.Execute(
                 prepared.statementId(), null, QueryParameters.of(step.level(), sent))));
+  }
+
+  private static List<String> pages(Step step, Function<Request, Response> client) {
+    List<Integer> counts = new ArrayList<>();
+    byte[] state = null;
+    do {
+      QueryParameters page = QueryParameters.of(step.level()).withPage(step.pageSize(), state);
+      Response response = client.apply(new Request.Query(step.statement(), page));
+      if (!(response instanceof Response.Rows rows)) {
+        return text(response);
+      }
+      counts.add(rows.rowCount());
+      state = rows.pagingState();
+    } while (state != null && counts.size() < 100);
+    return List.of("pages " + join(", ", counts));
   }
 
   /** Formats a response for a transcript. */

@@ -166,11 +166,7 @@ final class KeyCursor extends SelectCursor implements Answer<ReadResult, Request
       boolean isDone = !goesOn && !stoppedInside;
       boolean isPageOver = budget.isPageFull() || (goesOn && endsAfterShortRead());
       if (isPageOver && !budget.isSpent()) {
-        if (isDone && current + 1 == keys.size()) {
-          execution.finish(null);
-        } else {
-          endPage(key.token(), key.key(), isDone ? null : resumeAfter);
-        }
+        endPage(key.token(), key.key(), isDone ? null : resumeAfter);
         return;
       }
       if (isDone || budget.isPartitionFull()) {

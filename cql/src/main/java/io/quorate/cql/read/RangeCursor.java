@@ -163,11 +163,7 @@ final class RangeCursor extends SelectCursor implements Answer<RangeRows, Reques
       if (budget.isPageFull()) {
         boolean goesOn = stoppedInside || reached != null || skipsHiddenRows;
         boolean isInside = goesOn && !budget.isPartitionFull();
-        if (isInside || i + 1 < partitions.size() || result.next() != null) {
-          endPage(partition.token(), partition.key(), isInside ? resumeAfter : null);
-        } else {
-          execution.finish(null);
-        }
+        endPage(partition.token(), partition.key(), isInside ? resumeAfter : null);
         return false;
       }
       if (skipsHiddenRows) {

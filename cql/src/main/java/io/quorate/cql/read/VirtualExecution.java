@@ -51,7 +51,7 @@ final class VirtualExecution {
   /** The end of this page so far. */
   private @Nullable PagingState end;
 
-  /** True if a further row did not fit on this page. */
+  /** True if the page is full, and the LIMIT allows further rows. */
   private boolean hasMore;
 
   /** A row with the keys that it would have in a stored table. */
@@ -199,15 +199,12 @@ final class VirtualExecution {
    * @param source the row of the table, or the first row of the group
    */
   private void add(Keyed source, RowBuffer row) {
-    if (inPartition++ >= perPartition || wasReturned(source) || rows.count() >= limit) {
+    if (hasMore || inPartition++ >= perPartition || wasReturned(source) || rows.count() >= limit) {
       return;
     }
-    int pageSize = context.parameters().pageSize();
-    hasMore = pageSize > 0 && rows.count() == pageSize;
-    if (!hasMore) {
-      rows.add(row, null);
-      end = new PagingState(source.token, source.key, source.rowKey, true, limit - rows.count(), 0);
-    }
+    rows.add(row, null);
+    end = new PagingState(source.token, source.key, source.rowKey, true, limit - rows.count(), 0);
+    hasMore = rows.count() == context.parameters().pageSize() && rows.count() < limit;
   }
 
   /**

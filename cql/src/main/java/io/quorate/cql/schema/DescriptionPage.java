@@ -31,7 +31,7 @@ record DescriptionPage(int start, int end, byte @Nullable [] next) {
     byte[] state = parameters.pagingState();
     int start = state == null ? 0 : start(ByteBuffer.wrap(state), rows, schemaVersion);
     int size = parameters.pageSize();
-    if (size <= 0 || size >= rows - start) {
+    if (size <= 0 || size > rows - start) {
       return new DescriptionPage(start, rows, null);
     }
     ByteBuffer next =
