@@ -27,11 +27,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Parses and plans statements. Stateless. */
 final class Planner {
-  private Planner() {}
+  /** The protocol counts the values of a request in 16 bits. */
+  private static final int MAX_MARKERS = 65_535;
 
-  static PreparedStatement prepare(String query, Schema schema) {
-    return prepare(query, schema, new PlanSize());
-  }
+  private Planner() {}
 
   /**
    * Plans one of the statements of a request.
@@ -40,7 +39,12 @@ final class Planner {
    */
   static PreparedStatement prepare(String query, Schema schema, PlanSize size) {
     int bytesBefore = size.bytes();
-    CqlText.Parsed parsed = CqlText.parse(query);
+    CqlText.Parsed parsed = CqlText.parse(query, size.parser());
+    if (parsed.markerCount() > MAX_MARKERS) {
+      throw RequestException.invalid(
+          "Too many markers(?). %d markers exceed the allowed maximum of %d"
+              .formatted(parsed.markerCount(), MAX_MARKERS));
+    }
     Markers markers = new Markers(parsed.markerCount());
     if (parsed.statement() instanceof Statement.SchemaStatement && parsed.markerCount() > 0) {
       throw RequestException.invalid("A change of the schema cannot have bind markers");

@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.quorate.coordinator.Coordinator;
 import io.quorate.coordinator.metadata.ClusterMetadata;
+import io.quorate.cql.expression.PlanSize;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Schema;
 import io.quorate.cql.system.SystemTables;
@@ -41,8 +42,8 @@ final class PreparedStatements {
    *
    * @param keyspace of names without one
    */
-  PreparedStatement prepare(String text, @Nullable String keyspace) {
-    PreparedStatement statement = Planner.prepare(text, schema(keyspace));
+  PreparedStatement prepare(String text, @Nullable String keyspace, PlanSize size) {
+    PreparedStatement statement = Planner.prepare(text, schema(keyspace), size);
     cache.put(statement.id(), statement);
     return statement;
   }
@@ -52,9 +53,9 @@ final class PreparedStatements {
    *
    * @throws RequestException if its markers have other types on this node
    */
-  PreparedStatement forwarded(Md5 id, String text, @Nullable String keyspace) {
+  PreparedStatement forwarded(Md5 id, String text, @Nullable String keyspace, PlanSize size) {
     PreparedStatement known = current(id);
-    PreparedStatement statement = known != null ? known : prepare(text, keyspace);
+    PreparedStatement statement = known != null ? known : prepare(text, keyspace, size);
     if (!statement.id().equals(id)) {
       throw RequestException.invalid(
           "The types of the columns have changed while the statement was executed. It was not"
@@ -85,7 +86,7 @@ final class PreparedStatements {
         cache.asMap().remove(id, statement);
         return null;
       }
-      renewed = Planner.prepare(statement.query(), schema(statement.keyspace()));
+      renewed = Planner.prepare(statement.query(), schema(statement.keyspace()), new PlanSize());
       if (!renewed.acceptsValuesOf(statement)) {
         cache.asMap().remove(id, statement);
         return null;

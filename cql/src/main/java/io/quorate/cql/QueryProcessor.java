@@ -8,6 +8,7 @@ import io.quorate.coordinator.roles.Access;
 import io.quorate.coordinator.roles.Permission;
 import io.quorate.cql.expression.PlanSize;
 import io.quorate.cql.functions.TimeUuids;
+import io.quorate.cql.parser.ParserMemory;
 import io.quorate.cql.parser.Statement;
 import io.quorate.cql.read.Reads;
 import io.quorate.cql.request.ClientState;
@@ -45,7 +46,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +60,9 @@ import org.jspecify.annotations.Nullable;
 public final class QueryProcessor {
   /** Longer statements are planned on another thread, because they would block a shard too long. */
   static final int SHORT_TEXT_LENGTH = 4 << 10;
+
+  /** The memory of the parser for each character that a request may have. */
+  private static final int PARSER_BYTES = 4;
 
   private static final int MAX_BATCH_STATEMENTS = 65_535;
 
@@ -148,17 +152,17 @@ public final class QueryProcessor {
     plan(
         request.query().length(),
         answer,
-        () -> Planner.prepare(request.query(), schema(keyspace)),
+        size -> Planner.prepare(request.query(), schema(keyspace), size),
         statement -> run(statement, request.parameters(), null, client, answer));
   }
 
   /** Answers a PREPARE request exactly once. */
-  public void prepare(Request.Prepare request, ClientState client, Consumer<Response> answer) {
+  public void prepare(Request.Prepare request, ClientState client, ResponseReceiver answer) {
     String keyspace = keyspace(request.keyspace(), client);
     plan(
         request.query().length(),
         answer,
-        () -> prepared.prepare(request.query(), keyspace),
+        size -> prepared.prepare(request.query(), keyspace, size),
         statement ->
             answer.accept(
                 new Response.Prepared(
@@ -192,14 +196,15 @@ public final class QueryProcessor {
     plan(
         length,
         answer,
-        () -> statements(request, keyspace),
+        size -> statements(request, keyspace, size),
         statements -> batch(request, statements, client, answer));
   }
 
-  private List<PreparedStatement> statements(Request.Batch request, @Nullable String keyspace) {
+  private List<PreparedStatement> statements(
+      Request.Batch request, @Nullable String keyspace, PlanSize size) {
     checkBatchSize(request.statements().size());
     List<PreparedStatement> statements = new ArrayList<>(request.statements().size());
-    PlanSize size = new PlanSize();
+
     for (Request.Batch.Statement part : request.statements()) {
       statements.add(
           switch (part) {
@@ -253,9 +258,9 @@ public final class QueryProcessor {
    * @param length the length of the statements in characters
    */
   private <T> void plan(
-      long length, Consumer<Response> answer, Supplier<T> planning, Consumer<T> then) {
+      long length, ResponseReceiver answer, Function<PlanSize, T> planning, Consumer<T> then) {
     if (length <= SHORT_TEXT_LENGTH) {
-      Errors.guarded(answer, () -> then.accept(planning.get()));
+      Errors.guarded(answer, () -> then.accept(planning.apply(new PlanSize())));
     } else if (length > maxStatementLength) {
       answer.accept(
           new Response.Failure(
@@ -272,8 +277,17 @@ public final class QueryProcessor {
           Errors.answering(
               back,
               () -> {
-                T planned = planning.get();
-                shard.execute(() -> Errors.answering(answer, () -> then.accept(planned)));
+                PlanSize size =
+                    new PlanSize(new ParserMemory((long) PARSER_BYTES * maxStatementLength));
+                T planned = planning.apply(size);
+                Runnable execute =
+                    () -> {
+                      if (!answer.mayHold(length + size.bytes())) {
+                        throw RequestException.noMemory();
+                      }
+                      then.accept(planned);
+                    };
+                shard.execute(() -> Errors.answering(answer, execute));
               }));
     }
   }
@@ -400,7 +414,7 @@ public final class QueryProcessor {
                     refusal instanceof Response.Failure failure
                         ? failure.message()
                         : String.valueOf(refusal))),
-        () -> planned(received),
+        size -> planned(received, size),
         statements -> {
           List<BoundValues> values = new ArrayList<>();
           for (int i = 0; i < statements.size(); i++) {
@@ -415,7 +429,7 @@ public final class QueryProcessor {
   }
 
   /** Returns the plans of forwarded statements, which are kept like prepared ones. */
-  private List<PreparedStatement> planned(ConditionalStatement.Received received) {
+  private List<PreparedStatement> planned(ConditionalStatement.Received received, PlanSize size) {
     List<PreparedStatement> statements = new ArrayList<>();
     for (int i = 0; i < received.keyspaces().size(); i++) {
       if (!(received.batch().statements().get(i) instanceof Request.Batch.Text text)) {
@@ -423,7 +437,7 @@ public final class QueryProcessor {
       }
       String sent = received.keyspaces().get(i);
       String keyspace = sent.isEmpty() ? null : sent;
-      statements.add(prepared.forwarded(received.ids().get(i), text.query(), keyspace));
+      statements.add(prepared.forwarded(received.ids().get(i), text.query(), keyspace, size));
     }
     return statements;
   }

@@ -2,11 +2,16 @@ package io.quorate.cql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.QueryParameters;
+import io.quorate.protocol.Request;
 import io.quorate.protocol.Response;
+import java.lang.management.ManagementFactory;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -56,6 +61,34 @@ class BoundedWorkTest {
     assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(Duration.ofSeconds(5));
     // The stored values can still be read.
     assertThat(cql.query("SELECT d, v, l FROM n")).isInstanceOf(Response.Rows.class);
+  }
+
+  /** A single merge of all statements would look at each of them for each row. */
+  @Test
+  void aBatchWithManyRowsOfOnePartitionIsMergedQuickly() {
+    cql.run("CREATE TABLE n (k int, c int, PRIMARY KEY (k, c))");
+    Response.Prepared insert = cql.prepare("INSERT INTO n (k, c) VALUES (1, ?)");
+    List<Request.Batch.Statement> parts = new ArrayList<>();
+    for (int c = 0; c < 40_000; c++) {
+      parts.add(new Request.Batch.Prepared(insert.statementId(), Cql.bind(insert, c)));
+    }
+    Request.Batch batch =
+        new Request.Batch(
+            Request.Batch.Kind.UNLOGGED, parts, QueryParameters.of(ConsistencyLevel.ONE));
+    long begunNanos = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+    cql.answer(to -> cql.processor.batch(batch, cql.client, to));
+    assertThat(
+            Duration.ofNanos(
+                ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - begunNanos))
+        .isLessThan(Duration.ofSeconds(3));
+    assertThat(cql.rows("SELECT count(*) FROM n WHERE k = 1")).containsExactly("40000");
+  }
+
+  @Test
+  void aStatementHasNoMoreMarkersThanARequestHasValues() {
+    cql.run("CREATE TABLE n (k int PRIMARY KEY)");
+    assertThat(cql.error("SELECT * FROM n WHERE k IN (" + "?, ".repeat(65_535) + "?)"))
+        .isEqualTo("Too many markers(?). 65536 markers exceed the allowed maximum of 65535");
   }
 
   @Test

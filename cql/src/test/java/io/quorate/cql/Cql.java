@@ -98,7 +98,7 @@ public final class Cql {
         new Passwords(shards.shards(), Runnable::run, randomness),
         clock,
         randomness,
-        1 << 20,
+        8 << 20,
         Timeouts.DEFAULT,
         guardrails);
   }

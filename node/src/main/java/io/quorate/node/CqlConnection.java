@@ -512,13 +512,13 @@ final class CqlConnection implements Handler {
   private final class UnderWay implements ResponseReceiver {
     private final ProtocolVersion spoken;
     private final int stream;
-    private final int bytes;
     private final long sinceNanos = receivedNanos;
     private final @Nullable Trace trace;
     private RequestStats kindStats = stats.otherRequests();
     private @Nullable ExecutedStatement statement;
     private @Nullable CausalContext causalContext;
     private List<String> warnings = List.of();
+    private long bytes;
     private int deletedRows;
     private boolean isAnswered;
 
@@ -529,7 +529,7 @@ final class CqlConnection implements Handler {
       this.trace = trace;
       this.spoken = envelope.version();
       this.stream = envelope.stream();
-      this.bytes = envelope.body().length + REQUEST_OVERHEAD_BYTES;
+      this.bytes = (long) envelope.body().length + REQUEST_OVERHEAD_BYTES;
     }
 
     @Override
@@ -543,6 +543,18 @@ final class CqlConnection implements Handler {
       if (trace != null) {
         RequestTracer.planned(trace, planned);
       }
+    }
+
+    /** One plan may exceed the limit. Otherwise the longest statements could never run. */
+    @Override
+    public boolean mayHold(long planBytes) {
+      if (memory.isFull()) {
+        return false;
+      }
+      bytes += planBytes;
+      requestBytes += planBytes;
+      noteMemory();
+      return true;
     }
 
     @Override

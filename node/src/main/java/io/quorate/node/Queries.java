@@ -131,6 +131,11 @@ final class Queries {
       }
 
       @Override
+      public boolean mayHold(long planBytes) {
+        return answer.mayHold(planBytes);
+      }
+
+      @Override
       public long startNanos(Clock clock) {
         return answer.startNanos(clock);
       }

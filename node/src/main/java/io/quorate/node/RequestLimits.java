@@ -18,18 +18,17 @@ public record RequestLimits(
     int maxConnections,
     Guardrails guardrails) {
 
-  /** Upper bound of the parser's memory per character of a statement. */
-  private static final int PARSER_BYTES = 400;
+  /**
+   * The heap divided by this is the longest text. Its copies and values take about six times more.
+   */
+  private static final int TEXT_SHARE = 32;
 
   /** The heap divided by this is the limit for memory of connections that no budget includes. */
   private static final int UNCOUNTED_SHARE = 16;
 
-  /**
-   * Returns the defaults for a heap size. Only one long statement is parsed at a time, and takes at
-   * most an eighth of the heap.
-   */
+  /** Returns the defaults for a heap size. Only one long statement is parsed at a time. */
   public static RequestLimits ofHeap(long heapBytes) {
-    long statementLength = Math.min(1 << 20, heapBytes / 8 / PARSER_BYTES);
+    long statementLength = Math.min(16 << 20, heapBytes / TEXT_SHARE);
     long connections = Math.min(10_000, heapBytes / UNCOUNTED_SHARE / CqlConnection.SMALL_BYTES);
     return new RequestLimits(
         heapBytes / 6, 16 << 20, (int) statementLength, (int) connections, Guardrails.DEFAULT);

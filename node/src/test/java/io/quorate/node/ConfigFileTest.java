@@ -131,7 +131,7 @@ class ConfigFileTest {
             3_600_000,
             512L << 20,
             new CompactionOptions(2, 64L << 20, 0.8, CompactionOptions.DEFAULT.stepEntries()),
-            new RequestLimits((512L << 20) / 6, 16 << 20, 167_772, 4_096, Guardrails.DEFAULT),
+            new RequestLimits((512L << 20) / 6, 16 << 20, 16 << 20, 4_096, Guardrails.DEFAULT),
             5_000,
             10_000,
             2_000,

@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.node.RawClient.Answer;
 import io.quorate.node.ServerProcesses.Server;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -23,6 +27,7 @@ class MemoryLimitsTest {
   private static final String HOST = "127.0.34.1";
   private static final int CQL = 9042;
   private static final int OVERLOADED = 0x1001;
+
   private static final int ROW_BYTES = 1 << 20;
 
   @TempDir static Path directory;
@@ -33,7 +38,10 @@ class MemoryLimitsTest {
 
   @BeforeAll
   static void start() throws Exception {
-    String yaml = "cluster_name: memory\nshards: 2\nlisten_address: " + HOST + "\n";
+    String yaml =
+        "cluster_name: memory\nshards: 2\nwrite_request_timeout_ms: 20000\nlisten_address: "
+            + HOST
+            + "\n";
     server = PROCESSES.start(directory, yaml).awaitReady();
     try (RawClient client = new RawClient(HOST, CQL).startUp()) {
       expectResult(
@@ -142,6 +150,83 @@ class MemoryLimitsTest {
   private static void othersAreServedWhileTheyStay() throws IOException {
     try (RawClient client = new RawClient(HOST, CQL).startUp()) {
       expectResult(client.query(select(4)));
+    }
+  }
+
+  private static String repeated(int count, String separator, IntFunction<String> part) {
+    return IntStream.range(0, count).mapToObj(part).collect(Collectors.joining(separator));
+  }
+
+  private static String batch(int count) {
+    String insert = "INSERT INTO ks.wide (k, c, t) VALUES (1, %d, '" + "x".repeat(250) + "')";
+    return "BEGIN BATCH " + repeated(count, ";", insert::formatted) + " APPLY BATCH";
+  }
+
+  private RawClient clientWithWideTable() throws IOException {
+    RawClient client = greedyClient().startUp();
+    expectResult(
+        client.query(
+            "CREATE TABLE IF NOT EXISTS ks.wide (k int, c int, t text, m map<int, text>,"
+                + " PRIMARY KEY (k, c))"));
+    return client;
+  }
+
+  @Test
+  void statementsOfSeveralMegabytesWork() throws IOException {
+    RawClient client = clientWithWideTable();
+    String update = "UPDATE ks.wide SET %s WHERE k = 2 AND c = 1";
+    expectResult(
+        client.query(
+            "INSERT INTO ks.t (k, v) VALUES (99, 0x%s)".formatted("ab".repeat(4_000_000))));
+    assertThat(client.query("SELECT v FROM ks.t WHERE k = 99").body().length)
+        .isGreaterThan(4_000_000);
+    expectResult(client.query(update.formatted("t = '" + "日本''語".repeat(500_000) + "'")));
+    String entries = repeated(50_000, ", ", i -> i + ": '" + "x".repeat(60) + "'");
+    expectResult(client.query(update.formatted("m = {" + entries + "}")));
+    expectResult(client.query(batch(15_000)));
+  }
+
+  @Test
+  void statementsWithTooManyTokensAreRefused() throws IOException {
+    RawClient client = clientWithWideTable();
+    for (String statement :
+        List.of(
+            "SELECT " + "k,".repeat(4_000_000) + "k FROM ks.t",
+            "SELECT " + "[k],".repeat(2_000_000) + "k FROM ks.t",
+            "SELECT k FROM ks.t WHERE k IN (" + "1,".repeat(4_000_000) + "1)",
+            "SELECT k FROM ks.t WHERE k = {[" + "?,".repeat(4_000_000) + "1]}")) {
+      assertThat(client.query(statement).errorMessage()).contains("max_statement_length");
+    }
+    assertThat(client.query("CREATE TRIGGER " + "/* ".repeat(2_000_000)).errorMessage())
+        .contains("not supported");
+  }
+
+  @Test
+  void aConnectionDoesNotKeepTheMemoryOfALargeWrite() throws IOException {
+    byte[] insert = greedyClient().startUp().prepare("INSERT INTO ks.t (k, v) VALUES (98, ?)");
+    byte[] body = RawClient.executeBody(insert, new byte[3 << 20]);
+    for (int i = 0; i < 90; i++) {
+      Answer answer = greedyClient().startUp().ask(RawClient.EXECUTE, body);
+      if (answer.opcode() != RawClient.RESULT) {
+        assertThat(answer.errorCode()).as(answer::errorMessage).isEqualTo(OVERLOADED);
+      }
+    }
+  }
+
+  /** Each is executed, or refused because the others hold the memory. */
+  @Test
+  void manyLongStatementsAtOnceLeaveMemoryForOthers() throws IOException {
+    clientWithWideTable();
+    byte[] body = RawClient.queryBody(batch(5_000).getBytes(StandardCharsets.UTF_8));
+    for (int i = 0; i < 12; i++) {
+      greedyClient().startUp().send(RawClient.frame(4, 1, RawClient.QUERY, body));
+    }
+    othersAreServedWhileTheyStay();
+    for (RawClient client : greedy.subList(1, greedy.size())) {
+      Answer answer = client.read();
+      if (answer.opcode() != RawClient.RESULT) {
+        assertThat(answer.errorCode()).as(answer::errorMessage).isEqualTo(OVERLOADED);
+      }
     }
   }
 

@@ -577,4 +577,6 @@ fragment UNIT : 'Y' | 'MO' | 'W' | 'D' | 'H' | 'M' | 'S' | 'MS' | 'US' | 'µS' |
 BLANK : [ \t\r\n]+ -> skip ;
 COMMENT : ('--' | '//') ~[\r\n]* -> skip ;
 BLOCK_COMMENT : '/*' .*? '*/' -> skip ;
+// One token for a comment without an end. Otherwise each further /* would be read to the end again.
+OPEN_COMMENT : '/*' (~'*' | '*'+ ~[*/])* '*'* EOF ;
 ANY : . ;

@@ -1,5 +1,6 @@
 package io.quorate.cql.expression;
 
+import io.quorate.cql.parser.ParserMemory;
 import io.quorate.cql.request.RequestException;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.CqlType.UserType;
@@ -15,10 +16,25 @@ public final class PlanSize {
   /** The estimated size of a term with a scalar type, and of each part of another type. */
   private static final int TYPE_BYTES = 32;
 
+  private final ParserMemory parser;
   private int bytes;
 
+  /** Creates the size of the plans of a short request. */
+  public PlanSize() {
+    this(new ParserMemory(0));
+  }
+
+  public PlanSize(ParserMemory parser) {
+    this.parser = parser;
+  }
+
+  /** The part of the size that depends on the number of tokens. */
+  public ParserMemory parser() {
+    return parser;
+  }
+
   public int bytes() {
-    return bytes;
+    return (int) Math.max(bytes, parser.planBytes());
   }
 
   /** Adds one use of a type. */

@@ -6,7 +6,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.antlr.v4.runtime.BaseErrorListener;
-import org.antlr.v4.runtime.CharStreams;
 import org.antlr.v4.runtime.CommonToken;
 import org.antlr.v4.runtime.CommonTokenStream;
 import org.antlr.v4.runtime.ListTokenSource;
@@ -64,9 +63,7 @@ public record ExpectedTokens(
     if (beginning.length() > MAX_LENGTH) {
       return NONE;
     }
-    CqlLexer lexer = new CqlLexer(CharStreams.fromString(beginning));
-    lexer.removeErrorListeners();
-    List<Token> before = new ArrayList<>(lexer.getAllTokens());
+    List<Token> before = new ArrayList<>(Tokens.lexer(beginning).getAllTokens());
     int refused = firstRefused(before);
     if (refused < before.size() || isAccepted(CqlParser.ANY, before)) {
       return NONE;
@@ -102,9 +99,9 @@ public record ExpectedTokens(
     parser.removeErrorListeners();
     FirstError error = new FirstError();
     parser.addErrorListener(error);
-    parser.addParseListener(new CqlText.RuleDepth());
+    parser.addParseListener(new RuleDepth());
     try {
-      CqlText.checkNesting(tokens);
+      tokens.forEach(new Nesting()::add);
       parser.query();
       return tokens.size() + 1;
     } catch (ParseCancellationException e) {

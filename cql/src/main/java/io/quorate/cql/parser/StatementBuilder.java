@@ -271,22 +271,25 @@ final class StatementBuilder {
         conditions(tree.ifClause()));
   }
 
-  private Statement batch(CqlParser.BatchStatementContext tree) {
-    List<Modification> modifications = new ArrayList<>();
-    for (CqlParser.BatchEntryContext entry : tree.batchEntry()) {
-      if (entry.insertStatement() != null) {
-        modifications.add(insert(entry.insertStatement()));
-      } else if (entry.updateStatement() != null) {
-        modifications.add(update(entry.updateStatement()));
-      } else {
-        modifications.add(delete(entry.deleteStatement()));
-      }
+  Modification entry(CqlParser.BatchEntryContext tree) {
+    if (tree instanceof TreePruning.BuiltEntry built) {
+      return built.modification;
     }
+    if (tree.insertStatement() != null) {
+      return insert(tree.insertStatement());
+    }
+    return tree.updateStatement() != null
+        ? update(tree.updateStatement())
+        : delete(tree.deleteStatement());
+  }
+
+  private Statement batch(CqlParser.BatchStatementContext tree) {
+    List<Modification> modifications = tree.batchEntry().stream().map(this::entry).toList();
     Statement.Batch.Kind kind =
         tree.kind == null
             ? Statement.Batch.Kind.LOGGED
             : Statement.Batch.Kind.valueOf(tree.kind.getText().toUpperCase(Locale.ROOT));
-    return new Statement.Batch(kind, attributes(tree.usingClause()), List.copyOf(modifications));
+    return new Statement.Batch(kind, attributes(tree.usingClause()), modifications);
   }
 
   // ---- schema

@@ -4,6 +4,7 @@ import io.quorate.cql.functions.Arithmetic;
 import io.quorate.cql.functions.Functions;
 import io.quorate.protocol.types.CqlType.Scalar;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -11,7 +12,6 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.antlr.v4.runtime.ParserRuleContext;
-import org.antlr.v4.runtime.tree.ParseTree;
 import org.jspecify.annotations.Nullable;
 
 /** Converts parse trees to terms and relations. Used for one statement. */
@@ -27,18 +27,9 @@ final class TermBuilder {
   /** The index of each marker, by the index of its first token. */
   private final Map<Integer, Integer> markerByToken = new TreeMap<>();
 
-  /** Numbers the markers in the order of the text, which differs from the order of the visit. */
-  TermBuilder(ParseTree statement) {
-    number(statement);
-  }
-
-  private void number(ParseTree tree) {
-    if (tree instanceof CqlParser.BindMarkerContext marker) {
-      markerByToken.put(marker.getStart().getTokenIndex(), markerByToken.size());
-    }
-    for (int i = 0; i < tree.getChildCount(); i++) {
-      number(tree.getChild(i));
-    }
+  /** Gives the next number to a marker. The order of the text differs from that of the visit. */
+  void number(CqlParser.BindMarkerContext marker) {
+    markerByToken.put(marker.getStart().getTokenIndex(), markerByToken.size());
   }
 
   int markerCount() {
@@ -130,6 +121,7 @@ final class TermBuilder {
 
   Term term(CqlParser.TermContext tree) {
     return switch (tree) {
+      case TreePruning.BuiltTerm built -> built.term;
       case CqlParser.SimpleTermContext simple -> literal(simple.literalTerm());
       case CqlParser.MarkerTermContext marker -> marker(marker.bindMarker());
       case CqlParser.HintTermContext hint -> new Term.Hint(text(hint.type()), term(hint.term()));
@@ -209,8 +201,9 @@ final class TermBuilder {
       case CqlParser.MapTermContext map -> map(terms(map.term()));
       case CqlParser.UserTypeTermContext user -> {
         List<Term.Field> fields = new ArrayList<>();
-        for (int i = 0; i < user.term().size(); i++) {
-          fields.add(new Term.Field(name(user.identifier(i)), term(user.term(i))));
+        Iterator<CqlParser.IdentifierContext> names = user.identifier().iterator();
+        for (CqlParser.TermContext value : user.term()) {
+          fields.add(new Term.Field(name(names.next()), term(value)));
         }
         yield new Term.Fields(List.copyOf(fields));
       }
@@ -219,7 +212,7 @@ final class TermBuilder {
   }
 
   static Term.Literal literal(CqlParser.LiteralTermContext tree) {
-    String text = tree.getText();
+    String text = tree.getChildCount() == 1 ? tree.getStart().getText() : tree.getText();
     if (tree.STRING() != null) {
       return new Term.Literal(Term.LiteralKind.STRING, unquoted(text));
     }

@@ -5,6 +5,10 @@
  * and all other values share the terms, but not the rules of the grammar. The parser does not know
  * the schema: names and types are text. All values are immutable. {@link
  * io.quorate.cql.parser.ExpectedTokens} lists what can follow an incomplete statement.
+ *
+ * <p>A statement may have several megabytes. {@code Characters} and {@code Tokens} read it without
+ * a copy, and {@code TreePruning} converts its parts as soon as they are parsed. {@link
+ * io.quorate.cql.parser.ParserMemory}, {@code Nesting} and {@code RuleDepth} limit heap and stack.
  */
 @NullMarked
 package io.quorate.cql.parser;

@@ -9,6 +9,11 @@ public final class ChangeSize {
 
   private long finishedBytes;
 
+  /** The size of the complete mutations. */
+  long bytes() {
+    return finishedBytes;
+  }
+
   /** Adds a complete mutation. */
   public void add(int bytes) {
     finishedBytes += bytes;

@@ -30,6 +30,16 @@ public interface ResponseReceiver extends Consumer<Response> {
   default void executes(ExecutedStatement statement) {}
 
   /**
+   * Called when a long statement is planned. Its plan counts as memory of the connection until the
+   * response. Called on the shard that received the request.
+   *
+   * @return false if the connection has too much memory already
+   */
+  default boolean mayHold(long planBytes) {
+    return true;
+  }
+
+  /**
    * Called when a read has met rows that are deleted or expired. They cost as much as others, and
    * are not in the response. Called on the shard that reads, before the response is given.
    */

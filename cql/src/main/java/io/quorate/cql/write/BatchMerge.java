@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * hardly any cost in the usual cases: a single mutation, or different partitions.
  */
 public final class BatchMerge {
+  /** A merge looks at each source for each row, so more mutations are merged in several rounds. */
+  private static final int MAX_SOURCES = 16;
+
   private BatchMerge() {}
 
   @SuppressWarnings("ArrayRecordComponent") // compared by content below
@@ -52,20 +55,21 @@ public final class BatchMerge {
     }
     List<TableMutation> merged = new ArrayList<>(byPartition.size());
     byPartition.forEach((partition, parts) ->
-        merged.add(
-            new TableMutation(
-                partition.table(),
-                parts.size() == 1 ? parts.get(0).bytes() : merge(partition, parts))));
+        merged.add(new TableMutation(partition.table(), merge(partition, parts).bytes())));
     return merged;
   }
 
-  private static byte[] merge(Partition partition, List<Mutation> parts) {
+  private static Mutation merge(Partition partition, List<Mutation> parts) {
+    if (parts.size() == 1) {
+      return parts.getFirst();
+    }
     FragmentMerger merger = new FragmentMerger().begin();
-    for (Mutation part : parts) {
+    int groupSize = Math.ceilDiv(parts.size(), MAX_SOURCES);
+    for (int i = 0; i < parts.size(); i += groupSize) {
+      Mutation part = merge(partition, parts.subList(i, Math.min(i + groupSize, parts.size())));
       merger.add(part.bytes(), part.fragmentOffset(), part.fragmentLength());
     }
     return Mutation.of(
-            partition.table().id(), parts.get(0).token(), partition.key(), merger.merge())
-        .bytes();
+        partition.table().id(), parts.get(0).token(), partition.key(), merger.merge());
   }
 }

@@ -37,7 +37,7 @@ public final class Writes {
           context.receiver(),
           mutations -> send(mutations, false, context));
     } else {
-      send(plan.mutations(context, client.writer()), false, context);
+      send(mutations(plan, context, client), false, context);
     }
   }
 
@@ -56,9 +56,18 @@ public final class Writes {
     }
     List<TableMutation> mutations = new ArrayList<>();
     for (BoundModification part : parts) {
-      mutations.addAll(part.plan().mutations(part.context(), client.writer()));
+      mutations.addAll(mutations(part.plan(), part.context(), client));
     }
     write.accept(mutations);
+  }
+
+  private static List<TableMutation> mutations(
+      ModificationPlan plan, ExecutionContext context, ClientState client) {
+    try {
+      return plan.mutations(context, client.writer());
+    } finally {
+      client.wrote(context.changeSize());
+    }
   }
 
   public void truncate(TableMetadata table, ExecutionContext context) {

@@ -124,6 +124,32 @@ class CqlTextTest {
   }
 
   @Test
+  void comparisonsAreNotBrackets() {
+    CqlText.parse(
+        "BEGIN BATCH " + "DELETE FROM t WHERE k = 1 AND c < 5;".repeat(200) + " APPLY BATCH");
+  }
+
+  /** Parts of the tree are converted while it is parsed. Their depth must still count. */
+  @Test
+  void theDepthsOfNestedTermsAddUp() {
+    String term = "1";
+    for (int i = 0; i < 20; i++) {
+      term = "[" + term + " + 1".repeat(60) + ", 1]";
+    }
+    String text = "SELECT a FROM t WHERE k = " + term;
+    assertThatThrownBy(() -> CqlText.parse(text))
+        .hasMessageContaining("nested deeper than 100 rules");
+  }
+
+  @Test
+  void anErrorAfterManyTermsShowsItsSurroundings() {
+    assertThatThrownBy(
+            () -> CqlText.parse("SELECT a FROM t WHERE k IN (" + "'😀',".repeat(99) + "😀) AND"))
+        .hasMessage(
+            "line 1:424 no viable alternative at input '😀' (...'😀' , '😀' , '😀' , '😀' , [😀]...)");
+  }
+
+  @Test
   void excessiveNestingIsRefused() {
     String text = "SELECT * FROM t WHERE a = " + "[".repeat(100_000);
     assertThatThrownBy(() -> CqlText.parse(text))
@@ -136,8 +162,8 @@ class CqlTextTest {
     for (String text :
         new String[] {
           "SELECT a FROM t WHERE k = " + "(int)".repeat(100_000) + " 1",
-          "SELECT a" + ".b".repeat(100_000) + " FROM t",
-          "SELECT a" + "[1]".repeat(100_000) + " FROM t",
+          "SELECT a" + ".b".repeat(25_000) + " FROM t",
+          "SELECT a" + "[1]".repeat(25_000) + " FROM t",
         }) {
       assertThatThrownBy(() -> CqlText.parse(text))
           .isInstanceOf(SyntaxException.class)

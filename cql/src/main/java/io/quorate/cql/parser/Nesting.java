@@ -1,0 +1,37 @@
+package io.quorate.cql.parser;
+
+import org.antlr.v4.runtime.Token;
+
+/** Limits the depth of the brackets of one statement, before the parser looks ahead into them. */
+final class Nesting {
+  /**
+   * The deepest nesting of brackets. The parser, the planner and the execution process a statement
+   * recursively. A shard has a stack of 1 MiB, and each of them may use a quarter of it, also in
+   * code that the JVM has not compiled yet.
+   */
+  private static final int MAX_DEPTH = 100;
+
+  private int brackets;
+
+  /** The open brackets of types. A comparison looks the same, and counts until the next one. */
+  private int angles;
+
+  void add(Token token) {
+    if (token.getType() == CqlLexer.WHERE || token.getType() == CqlLexer.AND) {
+      angles = 0;
+    }
+    if (token.getStartIndex() != token.getStopIndex()) {
+      return;
+    }
+    switch (token.getText()) {
+      case "(", "[", "{" -> brackets++;
+      case ")", "]", "}" -> brackets--;
+      case "<" -> angles++;
+      case ">" -> angles = Math.max(0, angles - 1);
+      default -> {}
+    }
+    if (brackets + angles > MAX_DEPTH) {
+      throw SyntaxException.at(token, "nested deeper than " + MAX_DEPTH);
+    }
+  }
+}

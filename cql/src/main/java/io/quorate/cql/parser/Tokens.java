@@ -1,0 +1,63 @@
+package io.quorate.cql.parser;
+
+import org.antlr.v4.runtime.CommonTokenStream;
+import org.antlr.v4.runtime.Token;
+
+/**
+ * The tokens of one statement. They are read and checked when the parser needs them, and forgotten
+ * when it has passed them. Not thread-safe.
+ */
+final class Tokens extends CommonTokenStream {
+  /** The number of tokens before an error that the message shows. */
+  private static final int CONTEXT_TOKENS = 8;
+
+  private final Nesting nesting = new Nesting();
+  private final ParserMemory memory;
+  private int forgotten;
+
+  Tokens(String text, ParserMemory memory) {
+    super(lexer(text));
+    this.memory = memory;
+  }
+
+  static CqlLexer lexer(String text) {
+    CqlLexer lexer = new CqlLexer(new Characters(text));
+    lexer.removeErrorListeners();
+    return lexer;
+  }
+
+  @Override
+  protected int fetch(int count) {
+    int fetched = super.fetch(count);
+    for (int i = size() - fetched; i < size(); i++) {
+      nesting.add(get(i));
+      memory.addToken();
+    }
+    return fetched;
+  }
+
+  /** Forgets the tokens that neither the parser nor an error message can need. */
+  void forgetPassed() {
+    while (forgotten < index() - CONTEXT_TOKENS - 1) {
+      tokens.set(forgotten++, null);
+    }
+  }
+
+  /** Returns the text around a token for an error message. */
+  String around(Token wrong) {
+    int at = wrong.getTokenIndex();
+    int from = Math.max(0, at - CONTEXT_TOKENS);
+    StringBuilder text = new StringBuilder(from > 0 ? "..." : "");
+    for (int i = from; i < at; i++) {
+      text.append(shown(get(i))).append(' ');
+    }
+    text.append('[').append(shown(wrong)).append(']');
+    return text.append(sync(at + 2) ? "..." : "").toString();
+  }
+
+  /** Returns the text of a token, or the beginning of a long one. */
+  static String shown(Token token) {
+    String text = token.getText();
+    return text.length() <= 200 ? text : text.substring(0, 200) + "...";
+  }
+}
