@@ -17,6 +17,7 @@ import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
+import io.quorate.protocol.Md5;
 import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.ProtocolVersion;
 import io.quorate.protocol.QueryParameters;
@@ -241,6 +242,11 @@ final class ConditionalRegisters {
       out.write(key());
       out.writeShort(1);
       out.writeShort(0); // the statement was planned without a keyspace
+      ByteSink identified = new ByteSink(); // as in StatementId, without a keyspace or markers
+      identified.writeInt(text.length());
+      identified.writeUtf8(text);
+      identified.writeInt(0);
+      Md5.of(identified.array(), 0, identified.length()).write(out);
       RequestCodec.encode(
           new Request.Batch(
               Request.Batch.Kind.UNLOGGED,
