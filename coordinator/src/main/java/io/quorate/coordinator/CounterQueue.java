@@ -13,6 +13,7 @@ import io.quorate.protocol.WriteType;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -42,7 +43,7 @@ final class CounterQueue {
   private final Shard shard;
   private final UUID tableId;
   private final Runnable whenEmpty;
-  private final List<Increment> waiting = new ArrayList<>();
+  private final ArrayDeque<Increment> waiting = new ArrayDeque<>();
   private boolean isBusy;
 
   /**
@@ -57,6 +58,10 @@ final class CounterQueue {
   }
 
   void add(Increment increment) {
+    // While the disk is slow, the queue holds only the increments for which a client still waits.
+    while (!waiting.isEmpty() && waiting.getFirst().deadlineNanos() - replicas.nowNanos() <= 0) {
+      refuse(waiting.removeFirst(), "the increment has waited too long for the disk");
+    }
     waiting.add(increment);
     if (!isBusy) {
       isBusy = true;

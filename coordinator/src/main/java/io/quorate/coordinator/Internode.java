@@ -427,7 +427,7 @@ public final class Internode {
     long senderEpoch = message.readLong();
     long millisLeft = Math.min(message.readUnsignedInt(), MAX_MILLIS_LEFT);
     long deadlineNanos = clock.nanos() + millisLeft * 1_000_000;
-    Reply reply = new Reply(from, id);
+    Reply reply = new Reply(from, id, message.readableBytes());
     Verb verb = Verb.of(code);
     RequestRoute<?> route = verb == null ? null : requestRoutes.get(verb);
     if (route == null) {
@@ -519,10 +519,17 @@ public final class Internode {
   public final class Reply {
     private final Endpoint to;
     private final long id;
+    private final int requestBytes;
 
-    Reply(Endpoint to, long id) {
+    Reply(Endpoint to, long id, int requestBytes) {
       this.to = to;
       this.id = id;
+      this.requestBytes = requestBytes;
+    }
+
+    /** Returns the size of the request's payload. */
+    int requestBytes() {
+      return requestBytes;
     }
 
     /**

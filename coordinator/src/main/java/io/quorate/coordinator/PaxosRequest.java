@@ -150,6 +150,22 @@ sealed interface PaxosRequest {
     };
   }
 
+  /** Returns the number of slices that a replica reads for this request. */
+  default int slices() {
+    return switch (this) {
+      case Read read -> read.rows().slices().size();
+      case Accept accept -> slices(accept.evidence());
+      case Check check -> slices(check.evidence());
+      case Prepare prepare -> 0;
+      case Commit commit -> 0;
+      case Forget forget -> 0;
+    };
+  }
+
+  private static int slices(@Nullable Evidence evidence) {
+    return evidence == null ? 0 : evidence.rows().slices().size();
+  }
+
   /** Returns the expected size in bytes. */
   default int sizeBytes() {
     return 128

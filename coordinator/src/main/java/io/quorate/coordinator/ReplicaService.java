@@ -23,6 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,8 +32,11 @@ import org.jspecify.annotations.Nullable;
  * node no longer owns the row. Handlers run on the shard that received the message.
  */
 public final class ReplicaService {
-  /** Size that is accounted for a request without rows. */
-  private static final int READ_BYTES = 1 << 10;
+  /** The memory of a decoded request, besides the bytes of its payload and its slices. */
+  private static final int REQUEST_BYTES = 1 << 10;
+
+  /** The memory of a decoded slice, besides the bytes of its bounds. */
+  private static final int SLICE_BYTES = 64;
 
   private static final long MAX_WAITING_BYTES = 32 << 20;
 
@@ -57,12 +61,7 @@ public final class ReplicaService {
         (from, epoch, deadline, mutation, reply) ->
             runWhenOwned(
                 new Asked(
-                    mutation.tableId(),
-                    mutation.token(),
-                    mutation.token(),
-                    epoch,
-                    deadline,
-                    mutation.sizeBytes()),
+                    mutation.tableId(), mutation.token(), mutation.token(), epoch, deadline, 0),
                 reply,
                 () -> local.apply(mutation, epoch, new Written(reply, deadline))));
     internode.onRequest(
@@ -84,11 +83,16 @@ public final class ReplicaService {
                   local.readRange(
                       command, received.updates(), new Encoded<>(reply, ReadCodec::writeRows));
           if (table.equals(RegisterRows.FLOOR_TABLE)) {
-            whenApplied(epoch, deadline, READ_BYTES, reply, read); // each node has its own
+            whenApplied(epoch, deadline, 0, reply, read); // each node has its own
           } else {
             runWhenOwned(
                 new Asked(
-                    table, command.from().token(), command.endToken(), epoch, deadline, READ_BYTES),
+                    table,
+                    command.from().token(),
+                    command.endToken(),
+                    epoch,
+                    deadline,
+                    command.limits().slices().size()),
                 reply,
                 read);
           }
@@ -102,7 +106,7 @@ public final class ReplicaService {
         Verb.ADOPTED,
         payload -> "",
         (from, epoch, deadline, nothing, reply) ->
-            whenApplied(epoch, deadline, READ_BYTES, reply, () -> ring.whenDurable(reply::ok)));
+            whenApplied(epoch, deadline, 0, reply, () -> ring.whenDurable(reply::ok)));
   }
 
   private static Received<RangeCommand> readRange(ByteBuf payload) {
@@ -126,12 +130,14 @@ public final class ReplicaService {
   /**
    * Registers the handler of a request to one partition. To be called before the messaging starts.
    *
+   * @param slices returns the number of slices that a request reads
    * @param isFenced whether a request is refused if the table was truncated since it was planned
    */
   <T> void onPartitionRequest(
       Verb verb,
       Internode.Decoder<T> decoder,
       Function<T, PaxosRequest.Partition> partition,
+      ToIntFunction<T> slices,
       Predicate<T> isFenced,
       PartitionHandler<T> handler) {
     internode.onRequest(
@@ -140,7 +146,13 @@ public final class ReplicaService {
         (from, epoch, deadline, request, reply) -> {
           PaxosRequest.Partition asked = partition.apply(request);
           runWhenOwned(
-              new Asked(asked.table(), asked.token(), asked.token(), epoch, deadline, READ_BYTES),
+              new Asked(
+                  asked.table(),
+                  asked.token(),
+                  asked.token(),
+                  epoch,
+                  deadline,
+                  slices.applyAsInt(request)),
               reply,
               () -> {
                 if (isFenced.test(request) && isTruncatedSince(epoch, asked.table())) {
@@ -173,8 +185,7 @@ public final class ReplicaService {
         (from, epoch, deadline, request, reply) -> {
           TokenRange asked = range.apply(request);
           runWhenOwned(
-              new Asked(
-                  table.apply(request), asked.first(), asked.last(), epoch, deadline, READ_BYTES),
+              new Asked(table.apply(request), asked.first(), asked.last(), epoch, deadline, 0),
               reply,
               () -> handler.handle(request, deadline, reply));
         });
@@ -194,13 +205,7 @@ public final class ReplicaService {
         (from, epoch, deadline, request, reply) -> {
           Mutation mutation = request.update().mutation();
           runWhenOwned(
-              new Asked(
-                  mutation.tableId(),
-                  mutation.token(),
-                  mutation.token(),
-                  epoch,
-                  deadline,
-                  mutation.sizeBytes()),
+              new Asked(mutation.tableId(), mutation.token(), mutation.token(), epoch, deadline, 0),
               reply,
               () ->
                   leader.add(
@@ -219,7 +224,13 @@ public final class ReplicaService {
       long epoch, long deadline, Received<ReadCommand> read, Reply reply, boolean digest) {
     ReadCommand command = read.command();
     runWhenOwned(
-        new Asked(command.tableId(), command.token(), command.token(), epoch, deadline, READ_BYTES),
+        new Asked(
+            command.tableId(),
+            command.token(),
+            command.token(),
+            epoch,
+            deadline,
+            command.limits().slices().size()),
         reply,
         () -> local.read(command, read.updates(), new Rows(reply, digest)));
   }
@@ -230,15 +241,14 @@ public final class ReplicaService {
         () -> {
           boolean isCurrent = epoch == ring.metadata().epoch();
           for (TokenRange range : isCurrent ? List.<TokenRange>of() : request.owned()) {
-            Asked asked =
-                new Asked(table, range.first(), range.last(), epoch, deadline, READ_BYTES);
+            Asked asked = new Asked(table, range.first(), range.last(), epoch, deadline, 0);
             if (!isOwnedElseRefuse(asked, reply)) {
               return;
             }
           }
           local.search(request, new Encoded<>(reply, IndexRequest::writeCandidates));
         };
-    whenApplied(epoch, deadline, READ_BYTES, reply, search);
+    whenApplied(epoch, deadline, request.owned().size(), reply, search);
   }
 
   /**
@@ -246,10 +256,10 @@ public final class ReplicaService {
    *
    * @param first first token
    * @param last last token
-   * @param sizeBytes memory that the request takes while it waits
+   * @param slices the number of slices that the request reads
    */
   private record Asked(
-      UUID table, long first, long last, long epoch, long deadlineNanos, int sizeBytes) {}
+      UUID table, long first, long last, long epoch, long deadlineNanos, int slices) {}
 
   /** Runs a request if this node owns all its tokens. */
   private void runWhenOwned(Asked asked, Reply reply, Runnable request) {
@@ -264,7 +274,7 @@ public final class ReplicaService {
     whenApplied(
         asked.epoch(),
         asked.deadlineNanos(),
-        asked.sizeBytes(),
+        asked.slices(),
         reply,
         () -> {
           if (isOwnedElseRefuse(asked, reply)) {
@@ -304,11 +314,12 @@ public final class ReplicaService {
    * never arrives, so the memory of waiting requests is bounded.
    */
   private void whenApplied(
-      long epoch, long deadlineNanos, int sizeBytes, Reply reply, Runnable request) {
+      long epoch, long deadlineNanos, int slices, Reply reply, Runnable request) {
     if (epoch <= ring.metadata().epoch()) {
       request.run();
       return;
     }
+    int sizeBytes = memoryBytes(reply, slices);
     if (waitingBytes.addAndGet(sizeBytes) > MAX_WAITING_BYTES) {
       waitingBytes.addAndGet(-sizeBytes);
       reply.refused(Status.OVERLOADED, "too many requests are waiting for metadata epoch " + epoch);
@@ -317,6 +328,11 @@ public final class ReplicaService {
     Waiting waiting = new Waiting(sizeBytes, request);
     internode.timeouts().enter(waiting, deadlineNanos);
     ring.whenApplied(epoch, deadlineNanos, waiting);
+  }
+
+  /** Returns the memory that a decoded request takes while it waits. */
+  static int memoryBytes(Reply reply, int slices) {
+    return REQUEST_BYTES + reply.requestBytes() + slices * SLICE_BYTES;
   }
 
   /** A request that waits for metadata. Owned by the shard that received it. */

@@ -58,7 +58,12 @@ final class SerialCodec {
       long token,
       byte[] key,
       @Nullable ReadLimits read,
-      byte[] update) {}
+      byte[] update) {
+
+    int slices() {
+      return read == null ? 0 : read.slices().size();
+    }
+  }
 
   static void writeRequest(
       ByteBuf out,

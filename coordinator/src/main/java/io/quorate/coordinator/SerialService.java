@@ -87,6 +87,7 @@ final class SerialService {
         Verb.PAXOS,
         PaxosRequest::read,
         PaxosRequest::partition,
+        PaxosRequest::slices,
         PaxosRequest::isFenced,
         (from, request, deadlineNanos, reply) ->
             replica.handle(request, new Replied(reply, request.isAwaited())));
@@ -94,6 +95,7 @@ final class SerialService {
         Verb.SERIAL_STATEMENT,
         SerialCodec::readRequest,
         request -> new Partition(request.table(), request.token(), request.key(), ""),
+        SerialCodec.Request::slices,
         request -> true,
         this::decide);
   }
@@ -196,8 +198,9 @@ final class SerialService {
 
   /** Decides a statement that another node has forwarded. */
   private void decide(Endpoint from, SerialCodec.Request request, long deadlineNanos, Reply reply) {
-    int bytes = request.update().length;
-    Answer<Outcome, RequestFailure> answer = new Decided(reply, bytes);
+    int bytes = ReplicaService.memoryBytes(reply, request.slices());
+    Decided answer = new Decided(reply, bytes);
+    replicas.internode().timeouts().enter(answer, deadlineNanos);
     if (forwardedBytes.addAndGet(bytes) > MAX_FORWARDED_BYTES) {
       answer.failed(RequestFailure.overloaded("Too many conditional updates wait at the replicas"));
       return;
@@ -213,7 +216,7 @@ final class SerialService {
       PartitionRead read = new PartitionRead(table, request.token(), request.key(), limits);
       submit(from, request, new SerialRead(read), deadlineNanos, answer);
     } else if (statements == null) {
-      forwardedBytes.addAndGet(-bytes);
+      answer.release();
       reply.failed("this node does not decide conditional updates yet");
     } else {
       statements.decode(
@@ -283,19 +286,34 @@ final class SerialService {
     }
   }
 
-  /** Sends the outcome of a forwarded statement, which waits no longer. */
-  private final class Decided implements Answer<Outcome, RequestFailure> {
+  /**
+   * Sends the outcome of a forwarded statement. The statement counts as waiting until then, or
+   * until its deadline: the second copy of a message gets no outcome.
+   */
+  private final class Decided extends TimeoutWheel.Entry
+      implements Answer<Outcome, RequestFailure> {
     private final Reply reply;
-    private final int bytes;
+    private int bytes;
 
     Decided(Reply reply, int bytes) {
       this.reply = reply;
       this.bytes = bytes;
     }
 
+    void release() {
+      leaveWheel();
+      forwardedBytes.addAndGet(-bytes);
+      bytes = 0;
+    }
+
+    @Override
+    void timedOut() {
+      release();
+    }
+
     @Override
     public void succeeded(Outcome outcome) {
-      forwardedBytes.addAndGet(-bytes);
+      release();
       ByteBuf message = reply.begin(Status.OK, SerialCodec.sizeBytes(outcome));
       SerialCodec.writeOutcome(message, outcome);
       reply.send(message);
@@ -303,7 +321,7 @@ final class SerialService {
 
     @Override
     public void failed(RequestFailure failure) {
-      forwardedBytes.addAndGet(-bytes);
+      release();
       ByteBuf message = reply.begin(Status.OK, 128);
       SerialCodec.writeFailure(message, failure);
       reply.send(message);

@@ -23,7 +23,9 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +51,7 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
   private final Environment environment;
   private final Shard shard;
   private final List<Consumer<ClusterMetadata>> listeners = new CopyOnWriteArrayList<>();
-  private final List<Waiter> waiters = new ArrayList<>();
+  private final Set<Waiter> waiters = new LinkedHashSet<>();
   private final Preparation preparation;
 
   /**
@@ -319,7 +321,7 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
     listeners.forEach(listener -> listener.accept(newer));
     List<Waiter> reached =
         waiters.stream().filter(waiter -> waiter.epoch <= newer.epoch()).toList();
-    waiters.removeAll(reached);
+    reached.forEach(waiters::remove);
     for (Waiter waiter : reached) {
       if (waiter.timeout != null) {
         waiter.timeout.cancel();
