@@ -46,6 +46,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A write in progress can make a part differ, so the checksums are computed again after a
  * second. If a replica is down, the others are compared, and the report names it.
  *
+ * <p>A difference is <em>old</em> if the replicas have the same recent data in that part. Otherwise
+ * a replica may just have been down, and its hints or the next repair round would bring the rows.
+ *
  * <p>Owned by the shard on which it was started.
  */
 public final class TableRepair {
@@ -95,12 +98,17 @@ public final class TableRepair {
    * The result.
    *
    * @param differences number of parts whose rows differed
+   * @param oldDifferences number of these parts whose recent data was the same
    * @param comparedBytes size of the compared rows on one replica
    * @param problems the reasons why rows were not compared or not repaired, one line each
    * @param skipped the tokens that have not been repaired, in order
    */
   public record Report(
-      long differences, long comparedBytes, List<String> problems, List<TokenRange> skipped) {}
+      long differences,
+      long oldDifferences,
+      long comparedBytes,
+      List<String> problems,
+      List<TokenRange> skipped) {}
 
   /**
    * The rows to repair, and the rate limit.
@@ -139,6 +147,7 @@ public final class TableRepair {
   private final List<TokenRange> skipped = new ArrayList<>();
   private double width = FIRST_WIDTH;
   private long differences;
+  private long oldDifferences;
   private long comparedBytes;
   private int attempts;
   private int timesBusy;
@@ -173,7 +182,12 @@ public final class TableRepair {
 
   private void end() {
     listener.ended(
-        new Report(differences, comparedBytes, List.copyOf(problems), List.copyOf(skipped)));
+        new Report(
+            differences,
+            oldDifferences,
+            comparedBytes,
+            List.copyOf(problems),
+            List.copyOf(skipped)));
   }
 
   /** Ends the repair before a token. */
@@ -297,6 +311,9 @@ public final class TableRepair {
     /** The parts that differ; null before the first answers. */
     private @Nullable BitSet differing;
 
+    /** The parts whose recent data differs; null before it was compared. */
+    private @Nullable BitSet recent;
+
     private int open;
 
     /** The worst refusal; null if there is none. */
@@ -317,10 +334,16 @@ public final class TableRepair {
       this.sinceMicros = sinceMicros;
     }
 
+    /** Returns whether the recent data is compared now, between the two complete comparisons. */
+    private boolean comparesRecent() {
+      return differing != null && recent == null;
+    }
+
     void sum() {
       long now = clock.wallSeconds();
+      long since = comparesRecent() ? metadata.repairRounds().recentMicros() : sinceMicros;
       Purge purged = PurgeHorizon.purged(metadata, table, replicas, now);
-      Purge leftOut = new Purge(purged.beforeSeconds(), purged.belowTimestampMicros(), sinceMicros);
+      Purge leftOut = new Purge(purged.beforeSeconds(), purged.belowTimestampMicros(), since);
       Request request = new Request(scope.table, tokens, now, leftOut, scope.bytesPerSecond);
       long deadline = clock.nanos() + TIMEOUT_NANOS;
       open = replicas.size();
@@ -352,7 +375,11 @@ public final class TableRepair {
       if (--open > 0) {
         return;
       }
-      if (refusal == null) {
+      if (refusal == null && comparesRecent()) {
+        recent = differingParts();
+        results.clear();
+        sum();
+      } else if (refusal == null) {
         long bytes = results.stream().mapToLong(Result::bytes).max().orElse(0);
         double wanted = width * pieceBytes() / Math.max(1, bytes);
         width = Math.clamp(wanted, width / GROWTH, width * GROWTH);
@@ -362,7 +389,7 @@ public final class TableRepair {
       }
     }
 
-    private void compare(long bytes) {
+    private BitSet differingParts() {
       BitSet found = new BitSet(RangeSums.PARTS);
       Digest[] first = results.getFirst().parts();
       for (Result other : results) {
@@ -372,8 +399,16 @@ public final class TableRepair {
           }
         }
       }
-      if (differing != null) {
+      return found;
+    }
+
+    private void compare(long bytes) {
+      BitSet found = differingParts();
+      if (differing != null && recent != null) {
         found.and(differing);
+        BitSet old = (BitSet) found.clone();
+        old.andNot(recent);
+        oldDifferences += old.cardinality();
       } else if (!found.isEmpty() && !scope.onlyLacking) {
         differing = found;
         results.clear();

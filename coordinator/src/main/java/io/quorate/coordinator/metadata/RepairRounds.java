@@ -10,6 +10,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The repair rounds of the cluster. A round makes the replicas equal. The rounds also prove which
@@ -155,6 +156,14 @@ public record RepairRounds(
       }
     }
     return since;
+  }
+
+  /**
+   * Returns the least timestamp of the writes that may have been planned since the newest round
+   * began. No node has reported yet which replicas lack them.
+   */
+  public long recentMicros() {
+    return TimeUnit.SECONDS.toMicros(newest.startSeconds() - newest.marginSeconds());
   }
 
   /**

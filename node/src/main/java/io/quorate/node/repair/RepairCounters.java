@@ -9,11 +9,9 @@ public final class RepairCounters {
   private final AtomicLong unexpectedDifferences = new AtomicLong();
   private final AtomicLong comparedBytes = new AtomicLong();
 
-  /**
-   * @param isExpected whether a replica was known to lack data
-   */
-  void compared(boolean isExpected, Report report) {
-    (isExpected ? differences : unexpectedDifferences).addAndGet(report.differences());
+  void compared(Report report) {
+    differences.addAndGet(report.differences() - report.oldDifferences());
+    unexpectedDifferences.addAndGet(report.oldDifferences());
     comparedBytes.addAndGet(report.comparedBytes());
   }
 
@@ -23,8 +21,8 @@ public final class RepairCounters {
   }
 
   /**
-   * Returns the number of token ranges that differed although no replica was known to lack data. It
-   * should be 0.
+   * Returns the number of token ranges that differed in data which a round had found to be equal.
+   * It should be 0.
    */
   public long unexpectedDifferences() {
     return unexpectedDifferences.get();

@@ -22,7 +22,8 @@ import java.util.function.BooleanSupplier;
  *
  * <ul>
  *   <li>The data that a replica may lack. Normally there is none, and nothing is read.
- *   <li>1/512 of all rows, to find unexpected differences. They are read slowly.
+ *   <li>1/512 of all rows, to find unexpected differences. They are read slowly, and only after the
+ *       first part is complete: until then, differences are expected.
  * </ul>
  *
  * <p>Ranges that could not be compared are tried again. If a replica stays down, it is left out of
@@ -43,7 +44,8 @@ final class RoundComparison {
   private final ComparisonLog progress;
   private final BooleanSupplier isObsolete;
   private final Runnable done;
-  private final ArrayDeque<Scope> waiting = new ArrayDeque<>();
+  private final ArrayDeque<Scope> lacking = new ArrayDeque<>();
+  private final ArrayDeque<Scope> checks = new ArrayDeque<>();
 
   /**
    * @param bytesPerSecond rate at which each replica reads the data of the first part; 0 for no
@@ -72,11 +74,11 @@ final class RoundComparison {
       for (TableMetadata table : keyspace.tables().values()) {
         UUID id = table.id();
         if (!rounds.compareSince().isEmpty()) {
-          waiting.addFirst(
+          lacking.addFirst(
               new Scope(id, progress.remaining(id), true, true, absent, bytesPerSecond));
         }
         List<TokenRange> checked = List.of(rounds.completelyCompared());
-        waiting.addLast(new Scope(id, checked, true, false, absent, CHECK_BYTES_PER_SECOND));
+        checks.addLast(new Scope(id, checked, true, false, absent, CHECK_BYTES_PER_SECOND));
       }
     }
   }
@@ -89,7 +91,7 @@ final class RoundComparison {
     if (isObsolete.getAsBoolean()) {
       return;
     }
-    Scope scope = waiting.poll();
+    Scope scope = lacking.isEmpty() ? checks.poll() : lacking.poll();
     if (scope == null) {
       done.run();
     } else {
@@ -109,11 +111,12 @@ final class RoundComparison {
   }
 
   private void ended(Scope scope, Report report) {
-    counters.compared(scope.onlyLacking(), report);
+    counters.compared(report);
     if (report.skipped().isEmpty()) {
       next();
       return;
     }
+    ArrayDeque<Scope> waiting = scope.onlyLacking() ? lacking : checks;
     waiting.addLast(
         new Scope(
             scope.table(),
