@@ -189,6 +189,15 @@ public final class RangeFetch {
     stopped = true;
   }
 
+  private void refused(Status status, ByteBuf payload) {
+    if (status == Status.FAILED && !stopped) {
+      stopped = true;
+      listener.refused(source.internode() + ": " + Internode.text(payload));
+    } else {
+      fail(Internode.text(payload));
+    }
+  }
+
   private void fail(String why) {
     if (!stopped) {
       stopped = true;
@@ -307,7 +316,7 @@ public final class RangeFetch {
     @Override
     void responded(Status status, ByteBuf payload) throws MalformedPayload {
       if (status != Status.OK) {
-        fail(Internode.text(payload));
+        refused(status, payload);
         return;
       }
       List<PartitionRows> found = Internode.decode(payload, ReadCodec::readRows).partitions();
@@ -342,13 +351,8 @@ public final class RangeFetch {
       if (stopped) {
         return;
       }
-      if (status == Status.FAILED) {
-        stopped = true;
-        listener.refused(source.internode() + ": " + Internode.text(payload));
-        return;
-      }
       if (status != Status.OK) {
-        fail(Internode.text(payload));
+        refused(status, payload);
         return;
       }
       long bytes = payload.readableBytes();

@@ -27,6 +27,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** If this breaks, a flipped bit in an internal table costs a node until it is replaced. */
 class DamagedInternalTablesTest {
@@ -52,27 +54,31 @@ class DamagedInternalTablesTest {
     return answer.value().applied();
   }
 
-  /** Damages the first block of each SSTable of a table, and waits until the node has healed. */
-  private void damageAndHeal(UUID table) throws IOException {
-    cluster.node(victim).engine().flushAll(Answer.ended(() -> {}));
+  /** Damages the first block of each SSTable of a table, and waits until the nodes have healed. */
+  private void damageAndHeal(UUID table, List<SimulatedHost> victims) throws IOException {
+    victims.forEach(host -> cluster.node(host).engine().flushAll(Answer.ended(() -> {})));
     world.runFor(TimeUnit.SECONDS.toNanos(2));
-    victim.kill();
-    for (Path file : victim.disk().files()) {
-      if (file.toString().matches(".*/tables/" + table + "/.*[.]sst")) {
-        victim.disk().flipBit(file, 80);
+    for (SimulatedHost host : victims) {
+      host.kill();
+      for (Path file : host.disk().files()) {
+        if (file.toString().matches(".*/tables/" + table + "/.*[.]sst")) {
+          host.disk().flipBit(file, 80);
+        }
       }
+      cluster.start(host);
     }
-    cluster.start(victim);
-    world.runUntil(() -> cluster.serves(victim), TimeUnit.SECONDS.toNanos(20));
-    StorageEngine engine = cluster.node(victim).engine();
-    engine.maintenance().verify(table, Answer.ended(() -> {}));
+    world.runUntil(() -> victims.stream().allMatch(cluster::serves), TimeUnit.SECONDS.toNanos(20));
+    List<StorageEngine> engines =
+        victims.stream().map(host -> cluster.node(host).engine()).toList();
+    engines.forEach(engine -> engine.maintenance().verify(table, Answer.ended(() -> {})));
     assertThat(
             world.runUntil(
-                () -> engine.damagedTokens().containsKey(table), TimeUnit.SECONDS.toNanos(5)))
+                () -> engines.stream().allMatch(each -> each.damagedTokens().containsKey(table)),
+                TimeUnit.SECONDS.toNanos(5)))
         .as("the damage is found")
         .isTrue();
     world.runFor(TimeUnit.SECONDS.toNanos(55));
-    assertThat(engine.damagedTokens()).isEmpty();
+    assertThat(engines).allSatisfy(engine -> assertThat(engine.damagedTokens()).isEmpty());
   }
 
   private Map<RegisterRows.Key, PaxosRegister> stored(int register) {
@@ -95,16 +101,20 @@ class DamagedInternalTablesTest {
         .toList();
   }
 
-  @Test
-  void registersAreRestoredWithinAMinute() throws IOException {
+  /** Nodes with damage in the same tokens must not wait for each other. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void registersAreRestoredWithinAMinute(int damaged) throws IOException {
     for (int register = 0; register < 10; register++) {
       assertThat(swap(register, 0, 1)).isTrue();
     }
     world.runFor(TimeUnit.SECONDS.toNanos(2));
     List<String> before = promisesAndCommits();
 
-    damageAndHeal(RegisterRows.TABLE);
-    assertThat(promisesAndCommits()).hasSize(10).isEqualTo(before);
+    damageAndHeal(RegisterRows.TABLE, cluster.hosts().subList(0, damaged));
+    if (damaged < 3) {
+      assertThat(promisesAndCommits()).hasSize(10).isEqualTo(before);
+    }
 
     cluster.hosts().getLast().kill(); // now each majority needs the healed node
     world.runFor(TimeUnit.SECONDS.toNanos(10));
@@ -116,6 +126,6 @@ class DamagedInternalTablesTest {
 
   @Test
   void canariesAreReadableAgainWithinAMinute() throws IOException {
-    damageAndHeal(CanaryTable.ID);
+    damageAndHeal(CanaryTable.ID, List.of(victim));
   }
 }

@@ -36,7 +36,8 @@ import org.slf4j.LoggerFactory;
  *   <li>Wait until a repair round has been closed. Then replicas refuse all requests that this node
  *       answered before. If such an answer was part of a majority, another replica has given it
  *       too.
- *   <li>Fetch the registers from all other replicas.
+ *   <li>Fetch the registers from all other replicas. If a replica has damaged registers too, fetch
+ *       its readable ones. It needs those of this node, so waiting for it would never end.
  *   <li>Fetch the rows of these registers, so that this node has the updates that they call
  *       applied.
  * </ol>
@@ -123,8 +124,16 @@ public final class DamagedRegisters {
         });
   }
 
+  /** The data that a part fetches. */
+  private enum Content {
+    REGISTERS,
+    /** The registers of a source that has refused, because it has damage too. */
+    READABLE_REGISTERS,
+    ROWS
+  }
+
   /** The fetch of registers, or of rows, from one replica. */
-  private record Part(NodeInfo source, UUID table, TokenRange tokens, boolean ofRegisters) {}
+  private record Part(NodeInfo source, UUID table, TokenRange tokens, Content content) {}
 
   /** The restoration of the registers that are damaged at its start. */
   private final class Refill {
@@ -137,6 +146,9 @@ public final class DamagedRegisters {
 
     /** The keyspaces whose registers no other node has. */
     private final Set<String> withoutSource = new TreeSet<>();
+
+    /** The addresses of the sources that had damaged registers too. */
+    private final Set<String> damagedSources = new TreeSet<>();
 
     void removeRemains() {
       node.engine()
@@ -194,7 +206,8 @@ public final class DamagedRegisters {
             }
             piece
                 .sources()
-                .forEach(source -> parts.add(new Part(source, table.id(), piece.tokens(), true)));
+                .forEach(source ->
+                    parts.add(new Part(source, table.id(), piece.tokens(), Content.REGISTERS)));
           }
         }
       }
@@ -212,7 +225,7 @@ public final class DamagedRegisters {
             @Override
             public void receivedRegisters(long token) {
               parts.addFirst(
-                  new Part(part.source, part.table, new TokenRange(token, token), false));
+                  new Part(part.source, part.table, new TokenRange(token, token), Content.ROWS));
             }
 
             @Override
@@ -220,7 +233,21 @@ public final class DamagedRegisters {
 
             @Override
             public void done() {
+              if (part.content == Content.READABLE_REGISTERS) {
+                damagedSources.add(part.source.internode().host());
+              }
               fetchNext();
+            }
+
+            @Override
+            public void refused(String why) {
+              if (part.content == Content.REGISTERS) {
+                parts.addFirst(
+                    new Part(part.source, part.table, part.tokens, Content.READABLE_REGISTERS));
+                fetchNext();
+              } else {
+                failed(why);
+              }
             }
 
             @Override
@@ -228,18 +255,20 @@ public final class DamagedRegisters {
               retry(why, Refill.this::plan);
             }
           };
-      new RangeFetch(
+      RangeFetch fetch =
+          new RangeFetch(
               node.environment().clock(),
               node.shard(),
               internode,
               local,
               part.source,
               part.table,
-              part.ofRegisters,
+              part.content != Content.ROWS,
               false,
               part.tokens.last(),
               bytesPerSecond,
-              listener)
+              listener);
+      (part.content == Content.READABLE_REGISTERS ? fetch.acceptingDamage() : fetch)
           .start(RangePosition.startOf(part.tokens.first()));
     }
 
@@ -253,6 +282,12 @@ public final class DamagedRegisters {
             "no other node has the damaged registers of {}: conditional updates that were"
                 + " in progress may be lost",
             withoutSource);
+      }
+      if (!damagedSources.isEmpty()) {
+        log.warn(
+            "the registers of {} were damaged too: a conditional update is lost if only nodes with"
+                + " damage had accepted it, and none had applied it yet",
+            damagedSources);
       }
       log.info("the damaged registers of conditional updates have been restored");
       trouble = "";
