@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.Executor;
@@ -92,6 +93,7 @@ final class EngineShard {
     this.memtableMaxAgeNanos = TimeUnit.MILLISECONDS.toNanos(o.memtableMaxAgeMillis());
     this.clock = environment.clock();
     this.sampler = new PartitionSampler(clock);
+    this.log.onRefused(this::refused);
   }
 
   Shard shard() {
@@ -473,11 +475,43 @@ final class EngineShard {
     releaseLog();
   }
 
+  /**
+   * Handles writes that are in a memtable, but not in the commit log. A restart would lose them, so
+   * their rows are not read until they are flushed. In the periodic mode the writes were
+   * acknowledged, and a crash may lose them anyway.
+   */
+  private void refused(UUID tableId, NavigableSet<Long> tokens) {
+    TableShard table = tables.get(tableId);
+    if (table != null && table.table.settings().syncMode().or(syncMode) != SyncMode.PERIODIC) {
+      freeze(table);
+      table.refused(tokens);
+    }
+  }
+
+  /**
+   * Returns the memtables for a read of some tokens. Returns null after it has refused the read.
+   */
+  private @Nullable TableShard readable(
+      UUID tableId, long firstToken, long lastToken, Answer<?, ReadFailure> answer) {
+    TableShard table = table(tableId);
+    if (table == null) {
+      answer.failed(unknown(tableId));
+    } else if (table.hasRefused(firstToken, lastToken)) {
+      answer.failed(
+          new ReadFailure(
+              ReadFailure.Reason.DISK,
+              "the commit log has refused a write of these rows; they can be read again when they"
+                  + " are flushed to "
+                  + table.table.directory()));
+      return null;
+    }
+    return table;
+  }
+
   void read(ReadCommand command, Answer<ReadResult, ReadFailure> answer) {
     Invariant.check(shard.isCurrent(), "a read runs on the shard that owns its token");
-    TableShard table = table(command.tableId());
+    TableShard table = readable(command.tableId(), command.token(), command.token(), answer);
     if (table == null) {
-      answer.failed(unknown(command.tableId()));
       return;
     }
     int weight = sampleWeight(table.counters.reads());
@@ -489,9 +523,9 @@ final class EngineShard {
 
   void readRange(RangeCommand command, Answer<RangePage, ReadFailure> answer) {
     Invariant.check(shard.isCurrent(), "a read runs on the shard that owns its tokens");
-    TableShard table = table(command.tableId());
+    TableShard table =
+        readable(command.tableId(), command.from().token(), command.endToken(), answer);
     if (table == null) {
-      answer.failed(unknown(command.tableId()));
       return;
     }
     new RangeReader(this, table, command, answer).start();
@@ -499,9 +533,9 @@ final class EngineShard {
 
   void search(IndexCommand command, Answer<Candidates, ReadFailure> answer) {
     Invariant.check(shard.isCurrent(), "a search runs on the shard that owns its tokens");
-    TableShard table = table(command.tableId());
+    TableShard table =
+        readable(command.tableId(), command.from().token(), command.lastToken(), answer);
     if (table == null) {
-      answer.failed(unknown(command.tableId()));
       return;
     }
     new IndexReader(this, table, command, answer).start();

@@ -4,6 +4,8 @@ import io.quorate.sstable.commitlog.LogAppender;
 import io.quorate.sstable.memtable.Memtable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 
 /** The memtables of one table on one shard. Owned by the shard's thread. */
 final class TableShard {
@@ -21,6 +23,12 @@ final class TableShard {
    * Flushed memtables whose writes may still be in the commit log. A crash would bring them back.
    */
   private final List<Logged> logged = new ArrayList<>();
+
+  /** The tokens of writes that are in {@link #holders}, and that the commit log has refused. */
+  private final NavigableSet<Long> refusedTokens = new TreeSet<>();
+
+  /** The frozen memtables that may have these writes. */
+  private final List<Memtable> holders = new ArrayList<>();
 
   /** Generation of the table to which the memtables belong; see {@link Table#generation}. */
   int generation;
@@ -65,8 +73,29 @@ final class TableShard {
     return first;
   }
 
+  /** Notes writes that the commit log has refused. They are in frozen or flushed memtables. */
+  void refused(NavigableSet<Long> tokens) {
+    if (!frozen.isEmpty()) {
+      refusedTokens.addAll(tokens);
+      holders.clear();
+      holders.addAll(frozen);
+    }
+  }
+
+  /** Returns whether a range of tokens has refused writes that a restart would lose. */
+  boolean hasRefused(long first, long last) {
+    if (refusedTokens.isEmpty()) {
+      return false;
+    }
+    Long next = refusedTokens.ceiling(first);
+    return next != null && next <= last;
+  }
+
   /** Notes that a memtable was flushed. */
   void flushed(Memtable memtable, LogAppender log) {
+    if (holders.remove(memtable) && holders.isEmpty()) {
+      refusedTokens.clear();
+    }
     if (memtable.firstSegmentId() != Long.MAX_VALUE) {
       Logged flushed = new Logged(memtable.minTimestampMicros());
       logged.add(flushed);
@@ -81,8 +110,10 @@ final class TableShard {
     logged.add(flushed);
   }
 
-  /** Forgets the flushed memtables. After a truncation replay skips their writes. */
+  /** Forgets the flushed memtables and the refused writes, because the table was truncated. */
   void forgetLogged() {
+    holders.clear();
+    refusedTokens.clear();
     logged.clear();
   }
 

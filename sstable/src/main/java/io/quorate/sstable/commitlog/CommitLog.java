@@ -269,7 +269,11 @@ public final class CommitLog {
       }
     }
     if (!round.isEmpty()) {
-      callBack(round, write(round));
+      ApplyOutcome outcome = write(round);
+      if (outcome instanceof ApplyOutcome.Unavailable) {
+        round.forEach(LogBatch::reportRefused);
+      }
+      callBack(round, outcome);
       prepareNext();
     }
     asleep.set(true);

@@ -5,7 +5,11 @@ import io.quorate.environment.Timer;
 import io.quorate.sstable.row.ApplyCallback;
 import io.quorate.sstable.row.ApplyOutcome;
 import io.quorate.sstable.row.Mutation;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +53,8 @@ public final class LogAppender {
   /** Hands over the writes that wait for a shared sync; null if there are none. */
   private @Nullable Timer sharedHandOver;
 
+  private BiConsumer<UUID, NavigableSet<Long>> onRefused = (table, tokens) -> {};
+
   private volatile long neededSegmentId = Long.MAX_VALUE;
 
   LogAppender(CommitLog log, Shard shard, int shardCount, CommitLogOptions options) {
@@ -57,6 +63,19 @@ public final class LogAppender {
     this.shardCount = shardCount;
     this.options = options;
     this.maxWaitingBytes = Math.max(MAX_WAITING_BYTES / shardCount, options.maxMutationBytes());
+  }
+
+  /**
+   * Sets the receiver of the tables and tokens of writes that were appended, but have not reached
+   * the disk. It runs on the shard, before the callers of these writes are answered.
+   */
+  public void onRefused(BiConsumer<UUID, NavigableSet<Long>> receiver) {
+    onRefused = receiver;
+  }
+
+  /** Reports writes that have not reached the disk. Called on the log's thread. */
+  void refused(Map<UUID, NavigableSet<Long>> tokens) {
+    shard.execute(() -> tokens.forEach(onRefused));
   }
 
   /** Writes that are appended from now on go to this segment or a later one. */

@@ -3,9 +3,16 @@ package io.quorate.sstable.commitlog;
 import io.quorate.environment.Shard;
 import io.quorate.sstable.row.ApplyCallback;
 import io.quorate.sstable.row.ApplyOutcome;
+import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.ByteWriter;
+import io.quorate.sstable.row.Mutation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
 
 /**
  * The records of one shard on their way to the commit log, and the callers that wait for them. A
@@ -77,6 +84,22 @@ final class LogBatch {
     for (ApplyCallback callback : waiting.get(shard.index())) {
       callback.applied(outcome);
     }
+  }
+
+  /** Tells the shard that has filled this batch that the log does not have its records. */
+  void reportRefused() {
+    Map<UUID, NavigableSet<Long>> tokens = new TreeMap<>();
+    byte[] records = bytes.bytes();
+    for (int at = 0; at < bytes.length(); at += HEAD_BYTES + ByteReader.intAt(records, at)) {
+      int mutation = at + HEAD_BYTES + CommitLogFormat.GENERATION_BYTES;
+      int table = mutation + Mutation.TABLE_OFFSET;
+      tokens
+          .computeIfAbsent(
+              new UUID(ByteReader.longAt(records, table), ByteReader.longAt(records, table + 8)),
+              id -> new TreeSet<>())
+          .add(ByteReader.longAt(records, mutation + Mutation.TOKEN_OFFSET));
+    }
+    owner.refused(tokens);
   }
 
   /** All callers were called back. */

@@ -18,6 +18,7 @@ import java.util.function.LongBinaryOperator;
  */
 public final class Mutation {
   static final int VERSION = 1;
+  public static final int TABLE_OFFSET = 1;
   public static final int TOKEN_OFFSET = 17;
   private static final int KEY_OFFSET = 27;
 
