@@ -103,6 +103,7 @@ public final class Node {
       environment.files().createDirectories(data);
       directoryLock = environment.files().lock(data.resolve("lock"));
       boolean isNew = !environment.files().exists(data.resolve("storage"));
+      StartReserve.release(environment.files(), data);
       NodeIdentity identity =
           NodeIdentity.begin(
               environment,
@@ -115,6 +116,10 @@ public final class Node {
               config.security().encryptionKeys(),
               data,
               config.commitLogArchiveDirectory());
+      ClosedRound lastRound =
+          isNew ? ClosedRound.OF_NEW_NODE : ClosedRound.load(environment.files(), data);
+      lastRound.clean(false).store(environment.files(), data);
+      StartReserve.keep(environment.files(), data);
       StorageEngine engine =
           StorageEngine.open(
               Encryption.forData(environment, encryption),
@@ -123,9 +128,6 @@ public final class Node {
               Assembly.engineOptions(config),
               watch.reports());
       engine.maintenance().configure(config.compaction());
-      ClosedRound lastRound =
-          isNew ? ClosedRound.OF_NEW_NODE : ClosedRound.load(environment.files(), data);
-      lastRound.clean(false).store(environment.files(), data);
       createInternalTables(
           engine,
           List.of(BatchLog.TABLE, RegisterRows.TABLE, CanaryTable.ID).iterator(),

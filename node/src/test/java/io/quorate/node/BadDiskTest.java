@@ -195,17 +195,34 @@ class BadDiskTest {
   }
 
   @Test
-  void aNodeDoesNotStartOnAFullOrReadOnlyDisk() throws Exception {
-    mount(128);
-    start().awaitReady().killNine();
-    Path ballast = fill();
-    Server full = start();
-    assertThat(full.awaitExit()).isEqualTo(1);
-    assertThat(full.errors())
-        .hasLineCount(1)
-        .startsWith(disk.resolve("data").toString())
-        .contains("No space left on device");
-    Files.delete(ballast);
+  void aNodeStartsOnAFullDiskButNotOnAReadOnlyOne() throws Exception {
+    mount(256);
+    Server server = start().awaitReady();
+    try (CqlSession session = connect()) {
+      session.execute(
+          "CREATE KEYSPACE app WITH replication = {'class': 'SimpleStrategy',"
+              + " 'replication_factor': 1}");
+      session.execute("CREATE TABLE app.t (k int PRIMARY KEY, v blob)");
+      session.execute("INSERT INTO app.t (k, v) VALUES (1, ?)", value(1));
+    }
+    for (int start = 0; start < 2; start++) {
+      server.killNine();
+      fill();
+      server = start().awaitReady();
+      try (CqlSession session = connect()) {
+        assertAllThere(session, List.of(1));
+      }
+    }
+    assertThat(refusedWrite().errorMessage()).contains("the disk is full");
+    Files.delete(fill());
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(60))
+        .until(() -> get("/health/ready").statusCode() == 200);
+    try (CqlSession session = connect()) {
+      session.execute("INSERT INTO app.t (k, v) VALUES (2, ?)", value(2));
+      assertAllThere(session, List.of(1, 2));
+    }
+    server.killNine();
 
     assertThat(run("mount", "-o", "remount,ro", disk.toString())).isZero();
     Server readOnly = start();

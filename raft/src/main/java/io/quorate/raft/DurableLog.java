@@ -78,6 +78,10 @@ final class DurableLog {
   private final List<PeerId> initialVoters;
   private final ArrayDeque<Segment> closed;
 
+  /** Whether only a snapshot was recovered. Then older segments are not continuous with it. */
+  private final boolean hasOnlySnapshot;
+
+  private boolean isBegun;
   private long number;
   private long sequence;
   private HardState hardState;
@@ -102,9 +106,20 @@ final class DurableLog {
     this.snapshotIndex = recovered.snapshot().index();
     this.lastIndex = recovered.lastIndex();
     this.activePath = directory;
-    // Each start begins a new segment and never writes to recovered ones. When only a snapshot was
-    // recovered, the entries in older segments are not continuous with it.
-    startSegment(recovered.entries().isEmpty() && snapshotIndex > 0);
+    this.hasOnlySnapshot = recovered.entries().isEmpty() && snapshotIndex > 0;
+    try {
+      begin();
+    } catch (DiskFullException e) {
+      // The member can apply its log, and the first write tries again.
+    }
+  }
+
+  /** Begins the first segment of this start, unless it exists. Recovered ones are never written. */
+  private void begin() throws IOException {
+    if (!isBegun) {
+      startSegment(hasOnlySnapshot);
+      isBegun = true;
+    }
   }
 
   static Path segmentPath(Path directory, long number) {
@@ -125,6 +140,7 @@ final class DurableLog {
       throws IOException {
     checkSound();
     try {
+      begin();
       ByteBuf payload = Unpooled.buffer(64);
       if (snapshot != null) {
         // The term is written first, because a snapshot may not be later than its member's term.
@@ -169,6 +185,7 @@ final class DurableLog {
   void saveSnapshot(Snapshot snapshot) throws IOException {
     checkSound();
     try {
+      begin();
       if (snapshot.index() > snapshotIndex) {
         writeSnapshot(snapshot);
       }

@@ -3,11 +3,14 @@ package io.quorate.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.FileSystem.Operation;
+import io.quorate.environment.encrypted.KeySource;
 import io.quorate.environment.simulated.SimulatedFileSystem;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.simulation.History.Outcome;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -15,6 +18,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** If this breaks, requests at QUORUM fail because of one bad disk of three. */
 class BadDiskTest {
@@ -69,6 +73,41 @@ class BadDiskTest {
     // No other node has hints for writes that the victim coordinated.
     assertThat(read(victim, 3 * ROWS, ConsistencyLevel.ONE, false)).isEmpty();
     assertThat(read(victim, 3 * ROWS, ConsistencyLevel.QUORUM, true)).isEmpty();
+  }
+
+  /** Otherwise the rows of the node cannot be read, and no snapshot or table can be deleted. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aNodeStartsOnAFullDisk(boolean isEncrypted) throws IOException {
+    if (isEncrypted) {
+      for (SimulatedHost host : cluster.hosts()) {
+        EncryptedClusterTest.store(host, List.of(EncryptedClusterTest.newKey(world)));
+      }
+      cluster.setEncryptionKeys(new KeySource.InFile(EncryptedClusterTest.KEYS));
+    }
+    cluster.startAll();
+    registers.create(3);
+    assertThat(write(0)).containsOnly(Outcome.OK);
+    world.runFor(TimeUnit.SECONDS.toNanos(1));
+    for (int start = 0; start < 3; start++) {
+      victim.kill();
+      fill(victim.disk());
+      cluster.start(victim);
+      assertThat(world.runUntil(() -> cluster.serves(victim), SETTLE_NANOS)).isTrue();
+      assertThat(read(victim, ROWS, ConsistencyLevel.ONE, true)).isEmpty();
+      world.runFor(SETTLE_NANOS);
+    }
+    assertThat(write(ROWS)).containsOnly(Outcome.OK);
+    victim.disk().capacity(Long.MAX_VALUE);
+    world.runFor(SETTLE_NANOS);
+    cluster.hosts().get(1).kill();
+    registers.change(ConditionalRegisters.creation()); // needs the vote of the victim
+    assertThat(read(victim, 2 * ROWS, ConsistencyLevel.QUORUM, true)).isEmpty();
+  }
+
+  private static void fill(SimulatedFileSystem disk) {
+    disk.capacity(Long.MAX_VALUE - 1);
+    disk.capacity(Long.MAX_VALUE - 1 - disk.usableBytes(Path.of("/data")));
   }
 
   /** Otherwise one disk error costs the table a replica until the node is restarted. */

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
  * key is rotated.
  */
 class EncryptedClusterTest {
-  private static final Path KEYS = Path.of("/keys");
+  static final Path KEYS = Path.of("/keys");
 
   @Test
   void noWriteIsLostWhileKeysAreRotatedUnderFaults() throws IOException {
@@ -132,11 +132,11 @@ class EncryptedClusterTest {
     return found;
   }
 
-  private static String newKey(SimulatedWorld world) {
+  static String newKey(SimulatedWorld world) {
     return Base64.getEncoder().encodeToString(world.random().secretBytes(32));
   }
 
-  private static void store(SimulatedHost host, List<String> keys) {
+  static void store(SimulatedHost host, List<String> keys) {
     try {
       host.disk().createDirectories(Path.of("/"));
       host.disk().replace(KEYS, String.join("\n", keys).getBytes(ISO_8859_1));

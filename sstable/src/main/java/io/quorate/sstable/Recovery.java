@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Replayed writes stay in memtables and in the commit log, and are flushed later. So a start
  * does not wait for flushes. If a part of the log was damaged, all writes are flushed at once and
- * the old log is deleted. Otherwise the next start would report the same damage again.
+ * the old log is deleted. Otherwise the next start would report the same damage again. Without
+ * damage, a start needs no space on the disk.
  */
 final class Recovery {
   private final Environment environment;
@@ -178,8 +179,8 @@ final class Recovery {
     try {
       return replay.keep();
     } catch (DiskFullException e) {
-      // Flush instead: that may need less space, and then the whole log can be deleted.
-      return EarlierSegments.NONE;
+      // A flush may need less space, and then the whole log can be deleted.
+      return writes.fitOnDisk() ? EarlierSegments.NONE : replay.keepInPlace();
     }
   }
 
@@ -221,6 +222,7 @@ final class Recovery {
         environment.background(),
         environment.shards().count(),
         options.memtableBytes(),
+        () -> files.usableBytes(tablesDirectory),
         tables,
         choice,
         engine::flushReplayed);

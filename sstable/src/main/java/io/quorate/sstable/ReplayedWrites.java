@@ -41,8 +41,17 @@ final class ReplayedWrites {
     boolean isWanted(long segmentId, Mutation mutation);
   }
 
+  /** Returns the free space for SSTables. */
+  interface Disk {
+    long usableBytes() throws IOException;
+  }
+
+  /** Space for the manifests, indexes and filters of a flush. */
+  private static final long FLUSH_OVERHEAD_BYTES = 1 << 20;
+
   private final Background background;
   private final long memoryBytes;
+  private final Disk disk;
   private final Map<UUID, Table> tables;
   private final Choice choice;
   private final Flush flush;
@@ -50,18 +59,21 @@ final class ReplayedWrites {
 
   /**
    * @param memoryBytes memory for all memtables. When those of a shard take three quarters of its
-   *     share, all are flushed. With more, the shards would begin with delayed answers to writes
+   *     share, all are flushed. With more, the shards would begin with delayed answers to writes.
+   *     On a full disk they may take twice as much as their share
    * @param tables all tables of the engine
    */
   ReplayedWrites(
       Background background,
       int shardCount,
       long memoryBytes,
+      Disk disk,
       Map<UUID, Table> tables,
       Choice choice,
       Flush flush) {
     this.background = background;
     this.memoryBytes = memoryBytes;
+    this.disk = disk;
     this.tables = tables;
     this.choice = choice;
     this.flush = flush;
@@ -96,10 +108,17 @@ final class ReplayedWrites {
       log.settle();
       // All shards flush together, since one that flushes alone keeps the others waiting.
       long most = shards.stream().mapToLong(OfShard::usedBytes).max().orElse(0);
-      if (most * shards.size() > memoryBytes / 4 * 3) {
+      long bytes = most * shards.size();
+      if (bytes > memoryBytes / 4 * 3 && (bytes / 2 > memoryBytes || fitOnDisk())) {
         flush();
       }
     }
+  }
+
+  /** Returns whether the disk has space for a flush of all memtables. */
+  boolean fitOnDisk() throws IOException {
+    return disk.usableBytes()
+        > shards.stream().mapToLong(OfShard::usedBytes).sum() + FLUSH_OVERHEAD_BYTES;
   }
 
   /** Returns whether no replayed write is in memory. */

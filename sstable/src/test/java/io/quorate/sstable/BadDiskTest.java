@@ -17,6 +17,9 @@ import io.quorate.sstable.file.BlockCache;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.row.ApplyOutcome;
 import io.quorate.sstable.row.ByteReader;
+import io.quorate.sstable.row.Purge;
+import io.quorate.sstable.row.RangePosition;
+import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -34,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * If this breaks, a fault of the disk leads to a wrong answer. The cases are the rows of the tables
@@ -485,11 +489,107 @@ class BadDiskTest {
     allIsWell(false);
   }
 
+  /** Writes new keys until one is refused, and returns that key. */
+  private String refusedKey() {
+    for (int i = 0; ; i++) {
+      if (fixture.put(TABLE, "new" + i, "x".repeat(1_000)) instanceof ApplyOutcome.Unavailable) {
+        return "new" + i;
+      }
+    }
+  }
+
+  private boolean refusesRange(String key) {
+    long token = EngineFixture.token(key);
+    RangeCommand range =
+        new RangeCommand(
+            TABLE,
+            RangePosition.startOf(token),
+            Long.MAX_VALUE,
+            ReadLimits.all(0),
+            10,
+            1 << 20,
+            Purge.NONE);
+    RecordedAnswer<RangePage, ReadFailure> page = new RecordedAnswer<>();
+    fixture
+        .environment
+        .shards()
+        .get(fixture.ownerOf(key))
+        .execute(() -> fixture.engine.readRange(range, page));
+    fixture.world.runUntil(() -> !page.isOpen(), SECOND);
+    return page.hasFailed();
+  }
+
+  /**
+   * The memtable has a write that the log has refused. A read must not show it before a restart.
+   */
+  @ParameterizedTest
+  @EnumSource(names = {"WRITE", "SYNC"})
+  void aRefusedWriteIsNotReadWhileARestartWouldLoseIt(Operation operation) {
+    disk.fail(operation, DIRECTORY.toString());
+    String key = refusedKey();
+    assertThat(fixture.read(TABLE, key).failure().message()).contains("commit log has refused");
+    assertThat(refusesRange(key)).isTrue();
+    assertThat(refusedReads(TABLE) + refusedReads(OTHER)).as("other rows").isZero();
+    disk.heal();
+    fixture.world.runFor(2 * SECOND);
+    assertThat(fixture.value(key)).isNotNull();
+    assertThat(refusesRange(key)).isFalse();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"WRITE", "SYNC"})
+  void aRefusedWriteThatWasReadIsThereAfterARestart(Operation operation) throws IOException {
+    disk.fail(operation, "/commitlog");
+    String key = refusedKey();
+    fixture.world.runFor(SECOND);
+    assertThat(fixture.value(key)).isNotNull();
+    fixture.host.crash();
+    disk.heal();
+    fixture.reopen();
+    assertThat(fixture.value(key)).isNotNull();
+  }
+
+  /**
+   * Neither the end of the log can be written again, nor can a memtable be flushed.
+   *
+   * @param rows with many, the replay would normally flush
+   */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 3_000})
+  void anEngineStartsOnAFullDisk(int rows) throws IOException {
+    fixture.host.kill();
+    fixture.reopenWith(withMemtableBytes(16 << 20));
+    for (int i = 0; i < rows; i++) {
+      fixture.put("many" + i, "x".repeat(1_000));
+    }
+    disk.capacity(1);
+    for (int start = 0; start < 2; start++) {
+      fixture.host.kill();
+      fixture.reopenWith(withMemtableBytes(3 << 20));
+      assertThat(refusedReads(TABLE) + refusedReads(OTHER)).isZero();
+    }
+    disk.capacity(Long.MAX_VALUE);
+    fixture.world.runFor(10 * SECOND);
+    putAcknowledged(TABLE, "key1");
+    fixture.host.crash();
+    fixture.reopen();
+    assertThat(fixture.engine.setAsideRecords()).isZero();
+    assertThat(refusedReads(TABLE) + refusedReads(OTHER)).isZero();
+    for (int i = 0; i < rows; i++) {
+      assertThat(fixture.value("many" + i)).isNotNull();
+    }
+  }
+
+  private static EngineOptions withMemtableBytes(long bytes) {
+    return new EngineOptions(
+        SyncMode.GROUP, 1_000, 256 << 10, 64 << 20, bytes, 3_600_000, 0, 0, ReadEffort.DEFAULT);
+  }
+
   @Test
   void aDiskThatBecomesReadOnly() throws IOException {
     disk.readOnly(true);
     doEverything();
-    assertThat(refusedReads(TABLE)).as("what is there is read").isZero();
+    assertThat(refusedReads(TABLE)).as("only the write that the log has refused").isEqualTo(1);
     assertThat(fixture.engine.writeRefusal()).contains("Read-only file system");
     fixture.host.kill();
     assertThatThrownBy(fixture::reopen).hasMessageContaining("/data/lock: Read-only file system");

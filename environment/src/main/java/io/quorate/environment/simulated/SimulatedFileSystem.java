@@ -543,7 +543,7 @@ public final class SimulatedFileSystem implements FileSystem {
 
     @Override
     public void sync() throws IOException {
-      writable();
+      usable();
       if (!inode.unsynced.isEmpty() || !readOnly) {
         try {
           check(Operation.SYNC, name);

@@ -484,4 +484,15 @@ public final class CommitLogReplay {
     }
     return new EarlierSegments(segments, lastRecordsEnd);
   }
+
+  /**
+   * Keeps the replayed segments after {@link #keep} has found no space. The last one is only
+   * synced. The next segment will say where its records end.
+   */
+  public EarlierSegments keepInPlace() throws IOException {
+    try (FileSystem.StoredFile last = files.open(segments.getLast().path(), FileSystem.Mode.READ)) {
+      last.sync();
+    }
+    return new EarlierSegments(segments, lastRecordsEnd);
+  }
 }
