@@ -20,7 +20,8 @@
  * </ul>
  *
  * <p>All modules of the server use {@link io.quorate.environment.Answer} for results that come
- * later, with typed failures.
+ * later, with typed failures. {@link io.quorate.environment.PersistentMap} is for immutable state
+ * that changes in small steps.
  *
  * <p>There are two implementations, and the same node runs on both. {@code environment.real} uses
  * Netty and NIO. {@code environment.simulated} runs any number of hosts in one thread, on virtual

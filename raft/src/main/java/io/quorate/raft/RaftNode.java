@@ -651,7 +651,10 @@ public final class RaftNode {
     List<Entry> committed = running.takeCommitted();
     for (Entry entry : committed) {
       apply(entry);
-      if (entry.index() % config.stateHashEveryEntries() == 0) {
+      // Each hash reads the whole state, so the replay of a long log computes only the last ones.
+      int every = config.stateHashEveryEntries();
+      if (entry.index() % every == 0
+          && (running.commitIndex() - entry.index()) / every < StateAgreement.KEPT_INDEXES) {
         reports.report(running);
       }
     }

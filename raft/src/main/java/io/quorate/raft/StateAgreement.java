@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * its member's shard.
  */
 final class StateAgreement {
-  private static final int KEPT_INDEXES = 8;
+  /** The number of comparisons that are remembered. A report for an earlier one is useless. */
+  static final int KEPT_INDEXES = 8;
 
   /**
    * The result of a comparison.

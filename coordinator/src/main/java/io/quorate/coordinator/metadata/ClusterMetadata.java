@@ -48,7 +48,10 @@ public final class ClusterMetadata {
   private final RepairRounds repairRounds;
   private final Roles roles;
   private final UUID schemaVersion;
-  private final Map<UUID, TableMetadata> tablesById = new HashMap<>();
+
+  /** Computed at the first use, so that a replay of many changes does not compute it for each. */
+  private volatile @Nullable Map<UUID, TableMetadata> tablesById;
+
   private final List<NodeInfo> owners;
 
   /** Replicas for reads at ONE. */
@@ -97,9 +100,6 @@ public final class ClusterMetadata {
     this.owners = topology.nodes().values().stream().filter(node -> !node.isWitness()).toList();
     this.schemaVersion =
         UUID.nameUUIDFromBytes(("schema " + schemaEpoch).getBytes(StandardCharsets.UTF_8));
-    for (KeyspaceMetadata keyspace : keyspaces.values()) {
-      keyspace.tables().values().forEach(table -> tablesById.put(table.id(), table));
-    }
     this.reading = owners(before, Transition.Step.READ_NEW);
     this.other =
         topology.transitions().isEmpty() ? null : owners(before, Transition.Step.WRITE_BOTH);
@@ -159,7 +159,17 @@ public final class ClusterMetadata {
   }
 
   public @Nullable TableMetadata table(UUID id) {
-    return tablesById.get(id);
+    Map<UUID, TableMetadata> byId = tablesById;
+    if (byId == null) {
+      byId = new HashMap<>();
+      for (KeyspaceMetadata keyspace : keyspaces.values()) {
+        for (TableMetadata table : keyspace.tables().values()) {
+          byId.put(table.id(), table);
+        }
+      }
+      tablesById = byId;
+    }
+    return byId.get(id);
   }
 
   /**
@@ -297,7 +307,7 @@ public final class ClusterMetadata {
 
   /** Returns whether there are tables, and therefore maybe rows. */
   public boolean hasTables() {
-    return !tablesById.isEmpty();
+    return keyspaces.values().stream().anyMatch(keyspace -> !keyspace.tables().isEmpty());
   }
 
   /** Returns the ring of the nodes that answer reads. */
@@ -781,7 +791,7 @@ public final class ClusterMetadata {
   }
 
   private ChangeOutcome truncate(UUID id) {
-    TableMetadata table = tablesById.get(id);
+    TableMetadata table = table(id);
     KeyspaceMetadata keyspace = table == null ? null : keyspaces.get(table.keyspace());
     if (keyspace == null || !features.contains(Feature.TRUNCATIONS)) {
       return new ChangeOutcome.Conflict();
@@ -967,10 +977,24 @@ public final class ClusterMetadata {
 
   private ChangeOutcome schema(SortedMap<String, KeyspaceMetadata> changed, Topology owned) {
     Roles kept =
-        roles.withoutPermissionsOn(
-            resource -> contains(keyspaces, resource) && !contains(changed, resource), epoch + 1);
+        dropsSome(changed)
+            ? roles.withoutPermissionsOn(
+                resource -> contains(keyspaces, resource) && !contains(changed, resource),
+                epoch + 1)
+            : roles;
     return new ChangeOutcome.Applied(
         new ClusterMetadata(
             this, epoch + 1, epoch + 1, changed, owned, features, roundsWith(owned), kept));
+  }
+
+  /** Returns whether a change drops a keyspace or a table. No change also creates one. */
+  private boolean dropsSome(SortedMap<String, KeyspaceMetadata> changed) {
+    for (KeyspaceMetadata keyspace : keyspaces.values()) {
+      KeyspaceMetadata next = changed.get(keyspace.name());
+      if (next == null || next.tables().size() < keyspace.tables().size()) {
+        return true;
+      }
+    }
+    return false;
   }
 }

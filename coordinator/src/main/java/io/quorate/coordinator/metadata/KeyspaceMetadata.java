@@ -1,8 +1,8 @@
 package io.quorate.coordinator.metadata;
 
+import io.quorate.environment.PersistentMap;
 import io.quorate.protocol.types.CqlType.UserType;
 import io.quorate.sstable.commitlog.SyncMode;
-import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -26,9 +26,9 @@ public record KeyspaceMetadata(
     SortedMap<UUID, Long> truncations) {
 
   public KeyspaceMetadata {
-    tables = Collections.unmodifiableSortedMap(new TreeMap<>(tables));
-    types = Collections.unmodifiableSortedMap(new TreeMap<>(types));
-    truncations = Collections.unmodifiableSortedMap(new TreeMap<>(truncations));
+    tables = PersistentMap.copyOf(tables);
+    types = PersistentMap.copyOf(types);
+    truncations = PersistentMap.copyOf(truncations);
   }
 
   public KeyspaceMetadata(String name, Replication replication, boolean durableWrites) {
@@ -76,18 +76,14 @@ public record KeyspaceMetadata(
   }
 
   KeyspaceMetadata with(TableMetadata table) {
-    SortedMap<String, TableMetadata> changed = new TreeMap<>(tables);
-    changed.put(table.name(), table);
-    return with(changed, types);
+    return with(PersistentMap.copyOf(tables).with(table.name(), table), types);
   }
 
   KeyspaceMetadata withoutTable(String tableName) {
-    SortedMap<String, TableMetadata> changed = new TreeMap<>(tables);
-    TableMetadata gone = changed.remove(tableName);
-    SortedMap<UUID, Long> truncated = new TreeMap<>(truncations);
-    if (gone != null) {
-      truncated.remove(gone.id());
-    }
+    TableMetadata gone = tables.get(tableName);
+    SortedMap<String, TableMetadata> changed = PersistentMap.copyOf(tables).without(tableName);
+    SortedMap<UUID, Long> truncated =
+        gone == null ? truncations : PersistentMap.copyOf(truncations).without(gone.id());
     return new KeyspaceMetadata(
         name, replication, durableWrites, commitLogSync, changed, types, truncated);
   }
@@ -103,9 +99,7 @@ public record KeyspaceMetadata(
   }
 
   KeyspaceMetadata truncated(UUID table, long epoch) {
-    SortedMap<UUID, Long> truncated = new TreeMap<>(truncations);
-    truncated.put(table, epoch);
-    return withTruncations(truncated);
+    return withTruncations(PersistentMap.copyOf(truncations).with(table, epoch));
   }
 
   KeyspaceMetadata with(

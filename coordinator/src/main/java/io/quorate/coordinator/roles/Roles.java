@@ -1,8 +1,8 @@
 package io.quorate.coordinator.roles;
 
+import io.quorate.environment.PersistentMap;
 import java.util.ArrayDeque;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,30 +10,46 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** All roles of the cluster. Immutable: a change returns a new object. */
 public final class Roles {
   /** The roles of a new cluster. */
-  public static final Roles NONE = new Roles(0, new TreeMap<>());
+  public static final Roles NONE = new Roles(0, PersistentMap.empty());
 
   private final long epoch;
-  private final SortedMap<String, Role> byName;
-  private final Map<String, Role> byIdentity = new HashMap<>();
-  private final Map<String, Role> byTokenHash = new HashMap<>();
+  private final PersistentMap<String, Role> byName;
+
+  /** Computed at the first login, so that a replay of many changes does not compute it for each. */
+  private volatile @Nullable Proofs proofs;
 
   /** Computed at the first request of each role. */
   private final Map<String, Access> accesses = new ConcurrentHashMap<>();
 
+  /** The roles that log in without their name. */
+  private record Proofs(Map<String, Role> byIdentity, Map<String, Role> byTokenHash) {}
+
   Roles(long epoch, SortedMap<String, Role> byName) {
     this.epoch = epoch;
-    this.byName = Collections.unmodifiableSortedMap(byName);
-    for (Role role : byName.values()) {
-      role.credentials().identities().forEach(identity -> byIdentity.put(identity, role));
-      if (!role.credentials().tokenHash().isEmpty()) {
-        byTokenHash.put(role.credentials().tokenHash(), role);
+    this.byName = PersistentMap.copyOf(byName);
+  }
+
+  private Proofs proofs() {
+    Proofs known = proofs;
+    if (known == null) {
+      known = new Proofs(new HashMap<>(), new HashMap<>());
+      for (Role role : byName.values()) {
+        for (String identity : role.credentials().identities()) {
+          known.byIdentity.put(identity, role);
+        }
+        if (!role.credentials().tokenHash().isEmpty()) {
+          known.byTokenHash.put(role.credentials().tokenHash(), role);
+        }
       }
+      proofs = known;
     }
+    return known;
   }
 
   /** Returns the epoch of the last change; 0 if there was none. */
@@ -52,11 +68,11 @@ public final class Roles {
 
   /** Returns the role that a name in a client certificate stands for. */
   public @Nullable Role withIdentity(String identity) {
-    return byIdentity.get(identity);
+    return proofs().byIdentity.get(identity);
   }
 
   public @Nullable Role withTokenHash(String hash) {
-    return byTokenHash.get(hash);
+    return proofs().byTokenHash.get(hash);
   }
 
   /** Returns the permissions of one of these roles, including the inherited ones. */
@@ -89,19 +105,17 @@ public final class Roles {
 
   /** Adds a role, or replaces the role with the same name. */
   public Roles with(Role role, long newEpoch) {
-    SortedMap<String, Role> changed = new TreeMap<>(byName);
-    changed.put(role.name(), role);
-    return new Roles(newEpoch, changed);
+    return new Roles(newEpoch, byName.with(role.name(), role));
   }
 
   /** Removes a role, its members' membership in it, and all permissions on it. */
   public Roles without(String name, long newEpoch) {
-    SortedMap<String, Role> kept = new TreeMap<>(byName);
-    kept.remove(name);
-    kept.replaceAll((key, role) ->
-        (role.memberOf().contains(name) ? role.withMembership(name, false) : role)
-            .without(Resource.role(name)::equals));
-    return new Roles(newEpoch, kept);
+    Predicate<Resource> isDropped = Resource.role(name)::equals;
+    PersistentMap<String, Role> kept =
+        changed(role ->
+            (role.memberOf().contains(name) ? role.withMembership(name, false) : role)
+                .without(isDropped));
+    return new Roles(newEpoch, kept.without(name));
   }
 
   /**
@@ -109,9 +123,19 @@ public final class Roles {
    * table with the same name. Returns this object if there are none.
    */
   public Roles withoutPermissionsOn(Predicate<Resource> isDropped, long newEpoch) {
-    SortedMap<String, Role> kept = new TreeMap<>(byName);
-    kept.replaceAll((name, role) -> role.without(isDropped));
+    PersistentMap<String, Role> kept = changed(role -> role.without(isDropped));
     return kept.equals(byName) ? this : new Roles(newEpoch, kept);
+  }
+
+  /** Applies a change to all roles. The change returns its argument if it has no effect. */
+  @SuppressWarnings("ReferenceEquality")
+  private PersistentMap<String, Role> changed(UnaryOperator<Role> change) {
+    PersistentMap<String, Role> changed = byName;
+    for (Role role : byName.values()) {
+      Role next = change.apply(role);
+      changed = next == role ? changed : changed.with(role.name(), next);
+    }
+    return changed;
   }
 
   /** Gives the creator of a resource all permissions on it. */
