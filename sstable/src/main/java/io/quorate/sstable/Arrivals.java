@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The least timestamp of the data that each table has received since the last repair round, in a
@@ -25,7 +26,8 @@ import java.util.UUID;
  * </pre>
  *
  * <p>The file is written before the data is added to the table, and only if the least timestamp has
- * decreased. Timestamps mostly increase, so this happens about once for each table and report.
+ * decreased. Timestamps mostly increase, so this happens about once for each table and report. One
+ * write also covers the tables whose flushes wait ({@link #expect}).
  *
  * <pre>
  * body := count u32 | (tableId 16 bytes | least timestamp i64 | reported timestamp i64)*
@@ -51,6 +53,9 @@ final class Arrivals {
   private final Path path;
   private final Map<UUID, Since> tables;
 
+  /** The least timestamps of data that is about to be added. */
+  private final Map<UUID, Long> expected = new ConcurrentHashMap<>();
+
   private Arrivals(FileSystem files, Path path, Map<UUID, Since> tables) {
     this.files = files;
     this.path = path;
@@ -70,17 +75,34 @@ final class Arrivals {
   }
 
   /**
+   * Announces a call of {@link #add}, so that an earlier write of the file can include its data.
+   * Otherwise the flushes of 1,000 tables would write the whole file 1,000 times. Does not block.
+   */
+  void expect(UUID table, long leastMicros) {
+    expected.merge(table, leastMicros, Math::min);
+  }
+
+  /**
    * Records that a table receives data. The record is durable when this method returns.
    *
    * @param leastMicros the least timestamp of the data
    */
   synchronized void add(UUID table, long leastMicros) throws IOException {
-    Since known = tables.getOrDefault(table, Since.NOTHING);
-    if (leastMicros < known.leastMicros) {
+    expected.remove(table, leastMicros);
+    if (leastMicros < tables.getOrDefault(table, Since.NOTHING).leastMicros) {
       Map<UUID, Since> next = new TreeMap<>(tables);
-      next.put(table, new Since(leastMicros, known.reportedMicros));
+      lower(next, table, leastMicros);
+      for (Map.Entry<UUID, Long> other : expected.entrySet()) {
+        lower(next, other.getKey(), other.getValue());
+        expected.remove(other.getKey(), other.getValue());
+      }
       store(next);
     }
+  }
+
+  private static void lower(Map<UUID, Since> tables, UUID table, long leastMicros) {
+    Since known = tables.getOrDefault(table, Since.NOTHING);
+    tables.put(table, new Since(Math.min(leastMicros, known.leastMicros), known.reportedMicros));
   }
 
   /** Returns the least timestamp of each table since the last acknowledged report. */

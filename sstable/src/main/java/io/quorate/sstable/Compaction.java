@@ -16,6 +16,7 @@ import io.quorate.sstable.row.Purge;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -315,7 +316,10 @@ final class Compaction {
         considered.add(table);
         StorageTask task = new StorageTask(StorageTask.Kind.COMPACTION, table.id());
         CompactionJob job =
-            engine.maintenance().merge(table, table.version().tables(), due.plan, task);
+            engine
+                .maintenance()
+                .merges(table, table.version().tables(), List.of(due.plan), task)
+                .getFirst();
         task.begin(due.plan.inputBytes());
         events.taskBegan(task);
         return new Running(job, task, due.why, clock.nanos(), null);
@@ -474,7 +478,7 @@ final class Compaction {
         leastTimestampMicros ->
             worker.execute(() -> {
               List<SSTable> retained = job.table.retainAll();
-              if (retained.containsAll(job.inputs)) {
+              if (new HashSet<>(retained).containsAll(job.inputs)) {
                 job.begin(leastTimestampMicros, retained);
                 step(work, worker, retained);
               } else {

@@ -163,17 +163,16 @@ final class CompactionQueue {
       }
     }
     // An SSTable is kept while its tombstones may cover data in an SSTable that is kept.
-    while (expired.removeIf(table -> isKeptByAnother(table, tables, expired))) {}
+    Set<SSTable> candidates = new HashSet<>(expired); // only for lookups
+    ArrayDeque<SSTable> kept = new ArrayDeque<>(tables);
+    kept.removeIf(candidates::contains);
+    while (!kept.isEmpty() && !expired.isEmpty()) {
+      SSTableStatistics older = kept.remove().statistics();
+      expired.removeIf(table -> older.mayBeOlderThan(table.statistics()) && kept.add(table));
+    }
     expired.sort(Comparator.comparingLong(table -> table.statistics().maxTimestampMicros()));
     expiredDue = expired.size() > MOST_EXPIRED;
     return List.copyOf(expired.subList(0, Math.min(expired.size(), MOST_EXPIRED)));
-  }
-
-  private static boolean isKeptByAnother(
-      SSTable table, List<SSTable> tables, List<SSTable> expired) {
-    return tables.stream()
-        .anyMatch(other ->
-            !expired.contains(other) && other.statistics().mayBeOlderThan(table.statistics()));
   }
 
   /**
@@ -183,13 +182,12 @@ final class CompactionQueue {
   List<SSTable> worthAlone(
       List<SSTable> tables, TombstoneRule rule, long purgeableBeforeSeconds, long nowSeconds) {
     TreeMap<Double, SSTable> worth = new TreeMap<>(Comparator.reverseOrder());
+    List<SSTableStatistics> all = tables.stream().map(SSTable::statistics).toList();
     for (SSTable table : tables) {
-      List<SSTableStatistics> others =
-          tables.stream().filter(other -> other != table).map(SSTable::statistics).toList();
       double gain =
           busy.contains(table)
               ? 0
-              : rule.gain(table.statistics(), others, purgeableBeforeSeconds, nowSeconds);
+              : rule.gain(table.statistics(), all, purgeableBeforeSeconds, nowSeconds);
       if (gain > 0) {
         worth.putIfAbsent(gain, table);
       }

@@ -2,7 +2,6 @@ package io.quorate.sstable;
 
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
-import io.quorate.sstable.compaction.CompactionCandidate;
 import io.quorate.sstable.compaction.CompactionPlan;
 import io.quorate.sstable.compaction.CompactionStrategy;
 import io.quorate.sstable.file.SSTable;
@@ -12,8 +11,10 @@ import io.quorate.sstable.row.TokenRange;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -62,24 +63,25 @@ public final class Maintenance {
         (table, task) -> {
           List<SSTable> tables = table.version().tables();
           CompactionStrategy strategy = table.settings().compaction().strategy();
-          List<CompactionJob> jobs = new ArrayList<>();
-          for (CompactionPlan plan : strategy.all(table.compactions.candidates(tables))) {
-            jobs.add(merge(table, tables, plan, task));
-          }
-          return jobs;
+          return merges(table, tables, strategy.all(table.compactions.candidates(tables)), task);
         });
   }
 
-  CompactionJob merge(Table table, List<SSTable> tables, CompactionPlan plan, StorageTask task) {
-    List<SSTable> inputs = new ArrayList<>();
-    for (CompactionCandidate input : plan.inputs()) {
-      for (SSTable sstable : tables) {
-        if (sstable.number() == input.number()) {
-          inputs.add(sstable);
-        }
-      }
+  /** Returns a job for each plan. */
+  List<CompactionJob> merges(
+      Table table, List<SSTable> tables, List<CompactionPlan> plans, StorageTask task) {
+    Map<Long, SSTable> byNumber = new HashMap<>();
+    tables.forEach(sstable -> byNumber.put(sstable.number(), sstable));
+    List<CompactionJob> jobs = new ArrayList<>();
+    for (CompactionPlan plan : plans) {
+      List<SSTable> inputs =
+          plan.inputs().stream()
+              .map(input -> byNumber.get(input.number()))
+              .filter(Objects::nonNull) // it may have been quarantined since the plan was made
+              .toList();
+      jobs.add(RewriteJob.merging(engine, table, inputs, plan, task));
     }
-    return new RewriteJob(engine, table, inputs, plan, true, token -> true, task);
+    return jobs;
   }
 
   /**
@@ -173,21 +175,16 @@ public final class Maintenance {
         StorageTask.Kind.REFILL,
         tableId,
         answer,
-        (table, task) -> {
-          List<CompactionJob> jobs = new ArrayList<>();
-          for (SSTable sstable : table.version().tables()) {
-            if (hasOld(sstable, tokens, beforeMicros)) {
-              jobs.add(
-                  RewriteJob.without(
-                      token -> TokenRange.anyContains(tokens, token) ? old : Purge.NONE,
-                      engine,
-                      table,
-                      sstable,
-                      task));
-            }
-          }
-          return jobs;
-        });
+        (table, task) ->
+            RewriteJob.ofEach(
+                engine,
+                table,
+                table.version().tables().stream()
+                    .filter(sstable -> hasOld(sstable, tokens, beforeMicros))
+                    .toList(),
+                token -> true,
+                token -> TokenRange.anyContains(tokens, token) ? old : Purge.NONE,
+                task));
   }
 
   static boolean hasOld(SSTable sstable, List<TokenRange> tokens, long beforeMicros) {
@@ -210,23 +207,16 @@ public final class Maintenance {
         kind,
         tableId,
         answer,
-        (table, task) -> {
-          List<CompactionJob> jobs = new ArrayList<>();
-          for (SSTable sstable : table.version().tables()) {
-            if (choice.isDue(table, sstable)) {
-              jobs.add(
-                  new RewriteJob(
-                      engine,
-                      table,
-                      List.of(sstable),
-                      RewriteJob.alone(sstable),
-                      false,
-                      token -> TokenRange.anyContains(kept, token),
-                      task));
-            }
-          }
-          return jobs;
-        });
+        (table, task) ->
+            RewriteJob.ofEach(
+                engine,
+                table,
+                table.version().tables().stream()
+                    .filter(sstable -> choice.isDue(table, sstable))
+                    .toList(),
+                token -> TokenRange.anyContains(kept, token),
+                null,
+                task));
   }
 
   /** Reads and verifies every block. Damaged SSTables are quarantined, and the request fails. */

@@ -119,6 +119,7 @@ final class MemtableFlush {
       Memtable frozen,
       int generation,
       Answer<Done, IOException> answer) {
+    engine.arrivals().expect(table.id(), frozen.minTimestampMicros());
     Work work = work(new Flush(table, shard, frozen, generation, answer));
     thread.execute(() -> run(work));
   }

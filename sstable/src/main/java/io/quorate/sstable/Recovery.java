@@ -13,9 +13,11 @@ import io.quorate.sstable.file.SSTable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -103,7 +105,7 @@ final class Recovery {
     TableManifest manifest = TableManifest.load(files, path);
     List<SSTable> open = new ArrayList<>();
     List<TableManifest.Listed> aside = new ArrayList<>();
-    List<String> known = new ArrayList<>();
+    Set<String> known = new HashSet<>();
     known.add(TableManifest.FILE_NAME);
     for (TableManifest.Listed listed : manifest.files()) {
       engine.numbers().exclude(listed.number());
@@ -132,7 +134,7 @@ final class Recovery {
   }
 
   /** Removes files that no manifest lists. An interrupted flush or compaction has left them. */
-  private void removeOrphans(Path path, List<String> known) throws IOException {
+  private void removeOrphans(Path path, Set<String> known) throws IOException {
     for (String name : files.list(path)) {
       try {
         if (!known.contains(name)) {
@@ -225,6 +227,7 @@ final class Recovery {
         () -> files.usableBytes(tablesDirectory),
         tables,
         choice,
-        engine::flushReplayed);
+        engine::flushReplayed,
+        engine.arrivals());
   }
 }

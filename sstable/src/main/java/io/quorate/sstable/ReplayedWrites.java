@@ -55,6 +55,7 @@ final class ReplayedWrites {
   private final Map<UUID, Table> tables;
   private final Choice choice;
   private final Flush flush;
+  private final Arrivals arrivals;
   private final List<OfShard> shards = new ArrayList<>();
 
   /**
@@ -70,13 +71,15 @@ final class ReplayedWrites {
       Disk disk,
       Map<UUID, Table> tables,
       Choice choice,
-      Flush flush) {
+      Flush flush,
+      Arrivals arrivals) {
     this.background = background;
     this.memoryBytes = memoryBytes;
     this.disk = disk;
     this.tables = tables;
     this.choice = choice;
     this.flush = flush;
+    this.arrivals = arrivals;
     for (int i = 0; i < shardCount; i++) {
       shards.add(new OfShard(i));
     }
@@ -144,6 +147,7 @@ final class ReplayedWrites {
   void flush() throws IOException {
     List<Background.Part> parts = new ArrayList<>();
     for (OfShard shard : shards) {
+      shard.memtables.forEach((id, memtable) -> arrivals.expect(id, memtable.minTimestampMicros()));
       parts.add(shard::flush);
     }
     background.inParallel(parts);

@@ -6,7 +6,9 @@ import io.quorate.sstable.row.EntryCursor;
 import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.RowMerger;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
@@ -18,9 +20,21 @@ import org.jspecify.annotations.Nullable;
  * verified when it is read, so that damage is not copied.
  */
 final class RewriteJob extends CompactionJob {
+  /** The most jobs, and thus new manifests, for rewriting the small SSTables of a table. */
+  private static final int MOST_SMALL_JOBS = 16;
+
+  /** Beside so much data, the cost of a new manifest does not matter. */
+  private static final long SMALL_BYTES = 64 << 20;
+
   private final StorageEngine engine;
   private final int generation;
-  private final SSTableSeries out;
+
+  /** The parts that have not been written completely. */
+  private final ArrayDeque<Part> parts;
+
+  /** The new SSTables of the other parts, until the table has them. */
+  private final List<SSTable> written = new ArrayList<>();
+
   private final boolean purging;
   private final LongPredicate keeps;
 
@@ -32,55 +46,69 @@ final class RewriteJob extends CompactionJob {
   private @Nullable PartitionCopy copy;
   private long writtenBytes;
 
-  /**
-   * Leaves out some of the data in an SSTable.
-   *
-   * @param leftOut selects the data, by the token of its partition
-   */
-  static RewriteJob without(
-      LongFunction<Purge> leftOut,
-      StorageEngine engine,
-      Table table,
-      SSTable input,
-      StorageTask task) {
-    return new RewriteJob(
-        engine, table, List.of(input), alone(input), false, token -> true, leftOut, task);
-  }
+  /** SSTables that are merged, and the writer of the result. */
+  private record Part(List<SSTable> inputs, SSTableSeries out) {}
 
-  /** A plan that rewrites an SSTable on its level. */
-  static CompactionPlan alone(SSTable input) {
-    return new CompactionPlan(List.of(), input.level(), List.of(), Long.MAX_VALUE, false);
-  }
-
-  /**
-   * @param plan its candidates stand for {@code inputs}
-   * @param purging whether expired values become tombstones and tombstones are purged
-   * @param keeps selects the tokens whose rows are kept
-   */
-  RewriteJob(
+  /** Merges SSTables, and purges tombstones. The candidates of the plan stand for the inputs. */
+  static RewriteJob merging(
       StorageEngine engine,
       Table table,
       List<SSTable> inputs,
       CompactionPlan plan,
-      boolean purging,
-      LongPredicate keeps,
       StorageTask task) {
-    this(engine, table, inputs, plan, purging, keeps, null, task);
+    SSTableSeries out =
+        engine.newTables(table, plan.level(), plan.boundaries(), plan.outputBytes());
+    return new RewriteJob(
+        engine, table, List.of(new Part(inputs, out)), true, token -> true, null, task);
   }
 
+  /**
+   * Rewrites each SSTable alone, on its level, without purging. Each job ends by writing the list
+   * of all SSTables. So if there are many small ones, a job takes several of them.
+   *
+   * @param keeps selects the tokens whose rows are kept
+   * @param leftOut selects data that is left out, by the token of its partition; null for none
+   */
+  static List<CompactionJob> ofEach(
+      StorageEngine engine,
+      Table table,
+      List<SSTable> inputs,
+      LongPredicate keeps,
+      @Nullable LongFunction<Purge> leftOut,
+      StorageTask task) {
+    List<CompactionJob> jobs = new ArrayList<>();
+    int mostParts = Math.ceilDiv(inputs.size(), MOST_SMALL_JOBS);
+    for (int next = 0; next < inputs.size(); ) {
+      List<Part> parts = new ArrayList<>();
+      long bytes = 0;
+      do {
+        SSTable input = inputs.get(next++);
+        bytes += input.fileBytes();
+        SSTableSeries out = engine.newTables(table, input.level(), List.of(), Long.MAX_VALUE);
+        parts.add(new Part(List.of(input), out));
+      } while (next < inputs.size()
+          && parts.size() < mostParts
+          && bytes + inputs.get(next).fileBytes() <= SMALL_BYTES);
+      jobs.add(new RewriteJob(engine, table, parts, false, keeps, leftOut, task));
+    }
+    return jobs;
+  }
+
+  /**
+   * @param purging whether expired values become tombstones and tombstones are purged
+   */
   private RewriteJob(
       StorageEngine engine,
       Table table,
-      List<SSTable> inputs,
-      CompactionPlan plan,
+      List<Part> parts,
       boolean purging,
       LongPredicate keeps,
       @Nullable LongFunction<Purge> leftOut,
       StorageTask task) {
-    super(table, inputs, task);
+    super(table, parts.stream().flatMap(part -> part.inputs.stream()).toList(), task);
     this.engine = engine;
     this.generation = table.generation();
-    this.out = engine.newTables(table, plan.level(), plan.boundaries(), plan.outputBytes());
+    this.parts = new ArrayDeque<>(parts);
     this.purging = purging;
     this.keeps = keeps;
     this.leftOut = leftOut;
@@ -101,7 +129,7 @@ final class RewriteJob extends CompactionJob {
   void begin(long leastTimestampMicros, List<SSTable> current) {
     if (purging) {
       List<SSTable> others = new ArrayList<>(current);
-      others.removeAll(inputs);
+      others.removeAll(new HashSet<>(inputs));
       Version version = table.version();
       PurgeLimit purgeLimit = engine.purgeLimit();
       long oldestSeconds =
@@ -127,39 +155,49 @@ final class RewriteJob extends CompactionJob {
 
   @Override
   boolean step(BooleanSupplier pause) throws IOException {
+    Part part = parts.element();
     PartitionCopy begun = copy;
     if (begun == null) {
       List<EntryCursor> sources =
-          inputs.stream().map(input -> input.scanCursor(this::read)).toList();
+          part.inputs.stream().map(input -> input.scanCursor(this::read)).toList();
       begun =
           new PartitionCopy(
               sources,
-              out,
+              part.out,
               purging ? engine.nowSeconds() : RowMerger.NEVER_SECONDS,
               leftOut == null ? purge : leftOut,
               keeps,
               leftOut != null);
       copy = begun;
     }
-    return begun.copy(pause);
+    if (begun.copy(pause)) {
+      written.addAll(part.out.finish());
+      parts.remove();
+      copy = null;
+    }
+    return parts.isEmpty();
   }
 
   @Override
   void complete() throws IOException {
-    List<SSTable> added = out.finish();
+    List<SSTable> added = List.copyOf(written);
+    written.clear();
     if (table.replace(generation, inputs, added)) {
       writtenBytes = added.stream().mapToLong(SSTable::fileBytes).sum();
       engine.retire(inputs);
     } else {
       // An input was truncated, dropped or quarantined in the meantime.
-      added.forEach(SSTable::obsolete);
-      engine.release(added);
+      engine.discard(added);
     }
   }
 
   @Override
   void abandon() throws IOException {
-    out.abandon();
+    engine.discard(written);
+    written.clear();
+    if (!parts.isEmpty()) {
+      parts.element().out.abandon();
+    }
   }
 
   @Override

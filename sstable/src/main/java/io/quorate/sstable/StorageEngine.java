@@ -35,12 +35,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -104,11 +107,8 @@ public final class StorageEngine {
   /** Set once, at start. */
   private @Nullable Arrivals arrivals;
 
-  /** Used by the admin thread only, and at start. */
-  private final Map<UUID, Table> tables = new TreeMap<>();
-
-  /** The same tables, for other threads. */
-  private volatile List<Table> currentTables = List.of();
+  /** Changed by the admin thread only, and at start. */
+  private final Map<UUID, Table> tables = new ConcurrentSkipListMap<>();
 
   private Recovery.Replayed replayed = Recovery.Replayed.NOTHING;
 
@@ -175,7 +175,6 @@ public final class StorageEngine {
     arrivals = Arrivals.load(files, directory);
     Recovery recovery = new Recovery(environment, directory, options, events, this);
     tables.putAll(recovery.openTables());
-    currentTables = List.copyOf(tables.values());
     Recovery.Outcome recovered = recovery.replayLog();
     replayed = recovered.replayed();
     CommitLog log =
@@ -391,7 +390,13 @@ public final class StorageEngine {
 
   /** The ids of all tables, sorted. */
   public List<UUID> tableIds() {
-    return currentTables.stream().map(Table::id).toList();
+    return List.copyOf(tables.keySet());
+  }
+
+  /** The SSTables of a table; none if it does not exist. */
+  private Version version(UUID tableId) {
+    Table table = tables.get(tableId);
+    return table == null ? Version.EMPTY : table.version();
   }
 
   /** Creates a table that was never truncated. */
@@ -427,7 +432,6 @@ public final class StorageEngine {
       }
       Table table = new Table(files, path, manifest, Version.EMPTY);
       tables.put(tableId, table);
-      currentTables = List.copyOf(tables.values());
       onEveryShard(shard -> shard.addTable(table), () -> answer.succeeded(Done.DONE));
     });
   }
@@ -470,9 +474,7 @@ public final class StorageEngine {
 
   /** Returns whether all SSTables of a table have a secondary index. Called on any thread. */
   public boolean isIndexBuilt(UUID tableId, String signature) {
-    return currentTables.stream()
-        .filter(table -> table.id().equals(tableId))
-        .flatMap(table -> table.version().tables().stream())
+    return version(tableId).tables().stream()
         .allMatch(sstable -> sstable.indexes().contains(signature));
   }
 
@@ -484,7 +486,6 @@ public final class StorageEngine {
         answer.succeeded(Done.DONE);
         return;
       }
-      currentTables = List.copyOf(tables.values());
       truncations().forget(tableId);
       onEveryShard(
           shard -> shard.removeTable(tableId),
@@ -654,7 +655,7 @@ public final class StorageEngine {
 
   /** Flushes the memtables of a table. */
   public void flush(UUID tableId, Answer<Done, IOException> answer) {
-    flushWhere(tableId::equals, answer);
+    flushChosen(shard -> Stream.ofNullable(shard.table(tableId)).toList(), answer);
   }
 
   /** Flushes the memtables of all tables. */
@@ -667,15 +668,20 @@ public final class StorageEngine {
    * those of a memtable whose flush has failed before and will be repeated.
    */
   void flushWhere(Predicate<UUID> wanted, Answer<Done, IOException> answer) {
+    flushChosen(
+        shard -> shard.tables().stream().filter(table -> wanted.test(table.table.id())).toList(),
+        answer);
+  }
+
+  private void flushChosen(
+      Function<EngineShard, List<TableShard>> chosen, Answer<Done, IOException> answer) {
     Set<Memtable> frozen = ConcurrentHashMap.newKeySet();
     AtomicBoolean isIncomplete = new AtomicBoolean();
     onEveryShard(
         shard -> {
-          for (TableShard table : shard.tables()) {
-            if (wanted.test(table.table.id())) {
-              shard.freeze(table);
-              frozen.addAll(table.frozen);
-            }
+          for (TableShard table : chosen.apply(shard)) {
+            shard.freeze(table);
+            frozen.addAll(table.frozen);
           }
         },
         // After the flushes that have just begun, and after the shards have heard of their end.
@@ -683,7 +689,7 @@ public final class StorageEngine {
             flush.runAfterFlushes(() ->
                 onEveryShard(
                     shard -> {
-                      for (TableShard table : shard.tables()) {
+                      for (TableShard table : chosen.apply(shard)) {
                         if (table.frozen.stream().anyMatch(frozen::contains)) {
                           isIncomplete.set(true);
                         }
@@ -852,20 +858,14 @@ public final class StorageEngine {
   }
 
   boolean hasOld(UUID tableId, List<TokenRange> tokens, long beforeMicros) {
-    return currentTables.stream()
-        .filter(table -> table.id().equals(tableId))
-        .flatMap(table -> table.version().tables().stream())
+    return version(tableId).tables().stream()
         .anyMatch(sstable -> Maintenance.hasOld(sstable, tokens, beforeMicros));
   }
 
   /** Returns the numbers of the quarantined SSTables of a table. */
   public Set<Long> quarantinedFiles(UUID tableId) {
     Set<Long> numbers = new TreeSet<>();
-    for (Table table : currentTables) {
-      if (table.id().equals(tableId)) {
-        table.version().quarantined().forEach(aside -> numbers.add(aside.number()));
-      }
-    }
+    version(tableId).quarantined().forEach(aside -> numbers.add(aside.number()));
     return numbers;
   }
 
@@ -878,7 +878,7 @@ public final class StorageEngine {
   /** Returns the tokens of each table whose reads are refused because of damage. */
   public Map<UUID, List<TokenRange>> damagedTokens() {
     Map<UUID, List<TokenRange>> damaged = new TreeMap<>();
-    for (Table table : currentTables) {
+    for (Table table : tables.values()) {
       List<TokenRange> ranges = table.version().damagedTokens();
       if (!ranges.isEmpty()) {
         damaged.put(table.id(), ranges);
@@ -960,21 +960,17 @@ public final class StorageEngine {
   public SizeEstimate estimateSize(UUID tableId, TokenRange tokens) {
     double partitions = 0;
     double bytes = 0;
-    for (Table table : currentTables) {
-      if (table.id().equals(tableId)) {
-        for (SSTable sstable : table.version().tables()) {
-          double share = sstable.shareOf(tokens);
-          partitions += share * sstable.statistics().partitionCount();
-          bytes += share * sstable.statistics().dataBytes();
-        }
-      }
+    for (SSTable sstable : version(tableId).tables()) {
+      double share = sstable.shareOf(tokens);
+      partitions += share * sstable.statistics().partitionCount();
+      bytes += share * sstable.statistics().dataBytes();
     }
     return new SizeEstimate(Math.round(partitions), Math.round(bytes));
   }
 
   /** Returns the use of each table. May be called from any thread. */
   public List<TableUse> tableUse() {
-    return currentTables.stream().map(Table::use).toList();
+    return tables.values().stream().map(Table::use).toList();
   }
 
   /**
@@ -982,12 +978,8 @@ public final class StorageEngine {
    * is no such table. May be called from any thread.
    */
   public @Nullable TableHistograms tableHistograms(UUID tableId) {
-    for (Table table : currentTables) {
-      if (table.id().equals(tableId)) {
-        return table.histograms();
-      }
-    }
-    return null;
+    Table table = tables.get(tableId);
+    return table == null ? null : table.histograms();
   }
 
   /**

@@ -171,7 +171,9 @@ final class Table {
     editing.lock();
     try {
       Version now = version;
-      if (dropped || generation != expectedGeneration || !now.tables().containsAll(removed)) {
+      if (dropped
+          || generation != expectedGeneration
+          || !(removed.isEmpty() || now.hasAll(removed))) {
         return false;
       }
       publishNew(now.with(removed, added), added);

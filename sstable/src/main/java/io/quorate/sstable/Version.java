@@ -5,6 +5,7 @@ import io.quorate.sstable.file.SSTableStatistics;
 import io.quorate.sstable.row.TokenRange;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -25,9 +26,13 @@ record Version(List<SSTable> tables, List<TableManifest.Listed> quarantined) {
 
   Version with(List<SSTable> removed, List<SSTable> added) {
     List<SSTable> next = new ArrayList<>(tables);
-    next.removeAll(removed);
+    next.removeAll(new HashSet<>(removed));
     next.addAll(added);
     return new Version(next, quarantined);
+  }
+
+  boolean hasAll(List<SSTable> some) {
+    return new HashSet<>(tables).containsAll(some);
   }
 
   Version quarantining(SSTable table) {

@@ -35,7 +35,7 @@ public record TombstoneRule(
   /**
    * The share of an SSTable that rewriting it would probably free; 0 when it is not worth it.
    *
-   * @param others all other SSTables of the table
+   * @param others the SSTables of the table. {@code statistics} is skipped if it is among them
    * @param purgeableBefore see {@code PurgeRule}
    */
   public double gain(
@@ -55,10 +55,11 @@ public record TombstoneRule(
   }
 
   /** The share of an SSTable's tokens for which another SSTable may have older data. */
+  @SuppressWarnings("ReferenceEquality")
   private static double coveredShare(SSTableStatistics of, List<SSTableStatistics> others) {
     List<SSTableStatistics> older =
         others.stream()
-            .filter(other -> other.mayBeOlderThan(of))
+            .filter(other -> other != of && other.mayBeOlderThan(of))
             .sorted(Comparator.comparingLong(SSTableStatistics::minToken))
             .toList();
     double from = (double) of.minToken();
