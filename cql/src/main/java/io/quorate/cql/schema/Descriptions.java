@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -57,8 +58,20 @@ public final class Descriptions {
           "range_ownership",
           new MapType(Scalar.TEXT, new ListType(Scalar.TEXT, true), true));
 
-  /** A described object: a keyspace, table, index or type. */
-  private record Entry(String keyspace, String type, String name, String statement) {}
+  /**
+   * A described object: a keyspace, table, index or type.
+   *
+   * @param text called only for the entries on the requested page
+   */
+  private record Entry(String keyspace, String type, String name, Supplier<String> text) {
+    Entry(String keyspace, String type, String name, String statement) {
+      this(keyspace, type, name, () -> statement);
+    }
+
+    String statement() {
+      return text.get();
+    }
+  }
 
   private static ResultMetadata columns(String... names) {
     return new ResultMetadata(
@@ -343,19 +356,20 @@ public final class Descriptions {
   }
 
   private static Entry entry(TableMetadata table, boolean internals) {
+    return new Entry(table.keyspace(), "table", table.name(), () -> statement(table, internals));
+  }
+
+  private static String statement(TableMetadata table, boolean internals) {
     List<ColumnMetadata> columns = new ArrayList<>(table.columns());
     // Among the static columns, and among the regular ones, those with one cell come first.
     columns.sort(
         Comparator.comparing(ColumnMetadata::kind)
             .thenComparing(each -> each.type().isMultiCell()));
-    String statement;
     if (SystemTables.isVirtual(table.keyspace())) {
       String structure = head(table, columns) + clusteringOrder(table) + "comment = '';";
-      statement = virtual("Table", table.toString(), "VIRTUAL " + structure);
-    } else {
-      statement = internals ? withInternals(table, columns) : createTable(table, columns);
+      return virtual("Table", table.toString(), "VIRTUAL " + structure);
     }
-    return new Entry(table.keyspace(), "table", table.name(), statement);
+    return internals ? withInternals(table, columns) : createTable(table, columns);
   }
 
   /** Returns statements that create a table with its dropped columns, and then drop them. */
@@ -395,7 +409,7 @@ public final class Descriptions {
   }
 
   private static Entry entry(TableMetadata table, IndexMetadata index) {
-    return new Entry(table.keyspace(), "index", index.name(), createIndex(table, index));
+    return new Entry(table.keyspace(), "index", index.name(), () -> createIndex(table, index));
   }
 
   /** Returns the statement that creates an index. */

@@ -39,11 +39,18 @@ final class ComparisonLog {
   private static final CheckedFile FORMAT =
       new CheckedFile("the progress of a comparison", 0x5143_4D50, 1, 1);
 
+  /**
+   * A write has all tables. With many of them, it records several steps: one for each 16 tables.
+   * Otherwise the bytes that are written would grow quadratically.
+   */
+  private static final int TABLES_PER_STEP = 16;
+
   private final FileSystem files;
   private final Executor background;
   private final Path file;
   private final RepairRound round;
   private final SortedMap<UUID, Long> lastTokens = new TreeMap<>();
+  private int unrecordedSteps;
 
   /** The newest content that is not written yet. So at most one write waits for a slow disk. */
   private final AtomicReference<@Nullable ByteBuffer> unwritten = new AtomicReference<>();
@@ -95,6 +102,10 @@ final class ComparisonLog {
   /** Records that the rows of a table have been repaired, up to and including a token. */
   void repairedThrough(UUID table, long token) {
     lastTokens.put(table, token);
+    if (++unrecordedSteps * TABLES_PER_STEP < lastTokens.size()) {
+      return;
+    }
+    unrecordedSteps = 0;
     ByteBuffer out = ByteBuffer.allocate(16 + 24 * lastTokens.size());
     out.putLong(round.stepEpoch()).putLong(round.startSeconds());
     lastTokens.forEach((id, last) ->
