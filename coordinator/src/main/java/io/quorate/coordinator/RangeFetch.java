@@ -16,6 +16,7 @@ import io.quorate.sstable.row.FragmentDiff;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.ReadLimits;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -26,12 +27,14 @@ import org.jspecify.annotations.Nullable;
  * tombstones by range reads and applies them as writes. The next page is requested only when the
  * previous one has been applied, which bounds memory, and within the rate limit. Applying a page
  * twice has no effect, so a fetch can restart at any position that was reported. A node that has
- * most of the rows can write only those that it lacks, which saves disk space.
+ * most of the rows can write only those that it lacks, which saves disk space. Partitions for which
+ * the memtables have no room are applied again after a pause, without the rest of their page.
  *
  * <p>Owned by the shard on which it was started.
  */
 public final class RangeFetch {
   private static final long PAGE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long FULL_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /** The token under which a node stores its promise for all deleted registers. */
   public static final long FLOOR_TOKEN = RegisterFloor.PARTITION.token();
@@ -78,16 +81,12 @@ public final class RangeFetch {
   private final long lastToken;
   private final long bytesPerSecond;
   private final Listener listener;
+  private List<UUID> registerTables;
   private boolean acceptsDamage;
   private boolean stopped;
 
   /** Whether this node has the promise of the source for the registers that were deleted. */
   private boolean hasFloor;
-
-  /** Number of partitions of the current page that have not been applied yet, plus one. */
-  private int open;
-
-  private @Nullable String failure;
 
   /**
    * @param ofRegisters whether the registers of the table's conditional updates are fetched, in
@@ -114,6 +113,7 @@ public final class RangeFetch {
     this.local = local;
     this.source = source;
     this.table = table;
+    this.registerTables = List.of(table);
     this.ofRegisters = ofRegisters;
     this.onlyMissing = onlyMissing;
     this.lastToken = lastToken;
@@ -127,6 +127,12 @@ public final class RangeFetch {
     return this;
   }
 
+  /** Makes a fetch of registers take those of several tables of one keyspace. */
+  public RangeFetch withRegistersOf(List<UUID> tables) {
+    registerTables = tables;
+    return this;
+  }
+
   /** Starts at a position that was reported before, or at the beginning of the range. */
   public void start(RangePosition from) {
     if (stopped) {
@@ -136,25 +142,22 @@ public final class RangeFetch {
     if (!ofRegisters) {
       read(table, from, lastToken, ReadLimits.all(clock.wallSeconds()), epoch, new Page(epoch));
     } else if (hasFloor) {
-      read(RegisterRows.TABLE, from, lastToken, registersOf(table), epoch, new Page(epoch));
+      read(
+          RegisterRows.TABLE, from, lastToken, registersOf(registerTables), epoch, new Page(epoch));
     } else {
       read(
           RegisterRows.TABLE,
           RangePosition.startOf(FLOOR_TOKEN),
           FLOOR_TOKEN,
-          registersOf(RegisterRows.FLOOR_TABLE),
+          registersOf(List.of(RegisterRows.FLOOR_TABLE)),
           epoch,
           new Floor(from));
     }
   }
 
-  private ReadLimits registersOf(UUID ofTable) {
+  private ReadLimits registersOf(List<UUID> tables) {
     return new ReadLimits(
-        List.of(RegisterRows.ofTable(ofTable)),
-        false,
-        false,
-        Integer.MAX_VALUE,
-        clock.wallSeconds());
+        RegisterRows.ofTables(tables), false, false, Integer.MAX_VALUE, clock.wallSeconds());
   }
 
   private void read(
@@ -205,28 +208,81 @@ public final class RangeFetch {
     }
   }
 
-  /**
-   * @param epoch of this node when it requested the page; the source had applied it before it
-   *     answered
-   */
-  private void apply(RangeRows rows, long epoch, long bytes) {
-    long begunNanos = clock.nanos();
-    open = rows.partitions().size() + 1;
-    for (PartitionRows partition : rows.partitions()) {
-      Applied applied = new Applied(rows, bytes, begunNanos);
-      if (ofRegisters) {
-        listener.receivedRegisters(partition.token());
-        local.applyRegisters(partition, applied);
-      } else if (onlyMissing) {
-        applyMissing(partition, epoch, applied);
+  /** Applies the rows of one page. */
+  private final class Application {
+    private final RangeRows rows;
+    private final long epoch;
+    private final long bytes;
+    private final long begunNanos = clock.nanos();
+
+    /** The time at which a partition was applied last. */
+    private long progressNanos = begunNanos;
+
+    /** Number of partitions that are being applied, plus one. */
+    private int open;
+
+    private List<PartitionRows> withoutRoom = new ArrayList<>();
+    private @Nullable String failure;
+
+    /**
+     * @param epoch of this node when it requested the page; the source had applied it before it
+     *     answered
+     */
+    Application(RangeRows rows, long epoch, long bytes) {
+      this.rows = rows;
+      this.epoch = epoch;
+      this.bytes = bytes;
+    }
+
+    void apply(List<PartitionRows> partitions) {
+      if (stopped) {
+        return;
+      }
+      open = partitions.size() + 1;
+      withoutRoom = new ArrayList<>();
+      for (PartitionRows partition : partitions) {
+        Answer<Done, Refusal> answer =
+            Answer.of(done -> applied(), refusal -> refused(partition, refusal));
+        if (ofRegisters) {
+          local.applyRegisters(partition, answer);
+        } else if (onlyMissing) {
+          applyMissing(partition, epoch, answer);
+        } else {
+          local.apply(
+              Mutation.of(table, partition.token(), partition.key(), partition.fragment()),
+              epoch,
+              answer);
+        }
+      }
+      answered();
+    }
+
+    private void applied() {
+      progressNanos = clock.nanos();
+      answered();
+    }
+
+    private void refused(PartitionRows partition, Refusal refusal) {
+      if (refusal.isOverload() && clock.nanos() - progressNanos < PAGE_TIMEOUT_NANOS) {
+        withoutRoom.add(partition);
       } else {
-        local.apply(
-            Mutation.of(table, partition.token(), partition.key(), partition.fragment()),
-            epoch,
-            applied);
+        failure = refusal.why();
+      }
+      answered();
+    }
+
+    private void answered() {
+      if (--open > 0 || stopped) {
+        return;
+      }
+      if (failure != null) {
+        fail("cannot apply a page of rows: " + failure);
+      } else if (withoutRoom.isEmpty()) {
+        pageApplied(rows, bytes, begunNanos);
+      } else {
+        shard.schedule(FULL_PAUSE_NANOS, () -> apply(withoutRoom));
       }
     }
-    applied(rows, bytes, begunNanos);
   }
 
   private void applyMissing(PartitionRows partition, long epoch, Answer<Done, Refusal> applied) {
@@ -255,14 +311,7 @@ public final class RangeFetch {
             applied::failed));
   }
 
-  private void applied(RangeRows rows, long bytes, long begunNanos) {
-    if (--open > 0 || stopped) {
-      return;
-    }
-    if (failure != null) {
-      fail("cannot apply a page of rows: " + failure);
-      return;
-    }
+  private void pageApplied(RangeRows rows, long bytes, long begunNanos) {
     RangePosition next = rows.next();
     if (next == null) {
       stopped = true;
@@ -279,29 +328,6 @@ public final class RangeFetch {
       shard.schedule(pause, () -> start(next));
     } else {
       start(next);
-    }
-  }
-
-  private final class Applied implements Answer<Done, Refusal> {
-    private final RangeRows rows;
-    private final long bytes;
-    private final long begunNanos;
-
-    Applied(RangeRows rows, long bytes, long begunNanos) {
-      this.rows = rows;
-      this.bytes = bytes;
-      this.begunNanos = begunNanos;
-    }
-
-    @Override
-    public void succeeded(Done done) {
-      applied(rows, bytes, begunNanos);
-    }
-
-    @Override
-    public void failed(Refusal refusal) {
-      failure = refusal.why();
-      applied(rows, bytes, begunNanos);
     }
   }
 
@@ -357,7 +383,10 @@ public final class RangeFetch {
       }
       long bytes = payload.readableBytes();
       RangeRows rows = Internode.decode(payload, ReadCodec::readRows);
-      apply(rows, epoch, bytes);
+      if (ofRegisters) {
+        rows.partitions().forEach(partition -> listener.receivedRegisters(partition.token()));
+      }
+      new Application(rows, epoch, bytes).apply(rows.partitions());
     }
 
     @Override

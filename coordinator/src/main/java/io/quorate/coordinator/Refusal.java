@@ -6,8 +6,13 @@ package io.quorate.coordinator;
  * @param why one line, which becomes part of the error message to the client
  * @param neededEpoch if the request was planned with outdated metadata: the epoch from which on it
  *     may succeed; otherwise 0
+ * @param isOverload whether this node's storage has no room for a request at the moment
  */
-record Refusal(String why, long neededEpoch) {
+record Refusal(String why, long neededEpoch, boolean isOverload) {
+  Refusal(String why, long neededEpoch) {
+    this(why, neededEpoch, false);
+  }
+
   Refusal(String why) {
     this(why, 0);
   }

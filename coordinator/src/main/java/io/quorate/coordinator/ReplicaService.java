@@ -111,11 +111,14 @@ public final class ReplicaService {
 
   private static Received<RangeCommand> readRange(ByteBuf payload) {
     Received<RangeCommand> read = ReadCodec.readRange(payload);
-    ownedTable(read.command()); // refuses a message that wants registers of several tables
+    ownedTable(read.command()); // refuses a message that wants other slices of the registers
     return read;
   }
 
-  /** Returns the table whose ownership counts: registers belong to the owners of the rows. */
+  /**
+   * Returns the table whose ownership counts. Registers belong to the owners of the rows, and a
+   * request wants only registers of one keyspace.
+   */
   private static UUID ownedTable(RangeCommand command) {
     return command.tableId().equals(RegisterRows.TABLE)
         ? RegisterRows.tableOf(command.limits().slices())

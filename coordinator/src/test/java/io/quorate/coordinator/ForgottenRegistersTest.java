@@ -143,6 +143,31 @@ class ForgottenRegistersTest {
     assertThat(forgotten.value()).isInstanceOf(PaxosReply.Accepted.class);
 
     Peer next = nodes.peer(2);
+    fetchRegisters(next, old, List.of(new UUID(9, 9)));
+    Partition other =
+        new Partition(PARTITION.table(), SimulatedReplicas.token(2), SimulatedReplicas.key(2), "");
+    RecordedAnswer<PaxosReply, Refusal> reply = new RecordedAnswer<>();
+    next.onShard(() ->
+        next.coordinator.serial().replica().handle(new PaxosRequest.Prepare(other, term), reply));
+    nodes.run(SimulatedReplicas.TIMEOUT_NANOS);
+    assertThat(reply.value()).isInstanceOf(PaxosReply.Higher.class);
+  }
+
+  @Test
+  void oneFetchBringsTheRegistersOfAllWantedTablesAndNoOthers() {
+    Peer next = nodes.peer(3);
+    nodes.dead.add(next.info.hostId());
+    assertThat(swap(nodes.peer(1), 0, 1)).isTrue();
+    UUID least = new UUID(0, 1);
+    UUID greatest = new UUID(-1, -1);
+    fetchRegisters(next, nodes.peer(1), List.of(greatest, least));
+    assertThat(next.registers()).doesNotContainKey(KEY);
+    fetchRegisters(next, nodes.peer(1), List.of(greatest, PARTITION.table(), least));
+    assertThat(register(next).committedBallot())
+        .isEqualTo(register(nodes.peer(1)).committedBallot());
+  }
+
+  private void fetchRegisters(Peer next, Peer old, List<UUID> tables) {
     RecordedAnswer<String, String> fetched = new RecordedAnswer<>();
     next.onShard(() ->
         new RangeFetch(
@@ -151,7 +176,7 @@ class ForgottenRegistersTest {
                 next.internode,
                 next.local,
                 old.info,
-                new UUID(9, 9),
+                tables.getFirst(),
                 true,
                 false,
                 Long.MAX_VALUE,
@@ -170,15 +195,9 @@ class ForgottenRegistersTest {
                     fetched.failed(why);
                   }
                 })
+            .withRegistersOf(tables)
             .start(RangePosition.startOf(Long.MIN_VALUE)));
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS);
     assertThat(fetched.value()).isEqualTo("done");
-    Partition other =
-        new Partition(PARTITION.table(), SimulatedReplicas.token(2), SimulatedReplicas.key(2), "");
-    RecordedAnswer<PaxosReply, Refusal> reply = new RecordedAnswer<>();
-    next.onShard(() ->
-        next.coordinator.serial().replica().handle(new PaxosRequest.Prepare(other, term), reply));
-    nodes.run(SimulatedReplicas.TIMEOUT_NANOS);
-    assertThat(reply.value()).isInstanceOf(PaxosReply.Higher.class);
   }
 }

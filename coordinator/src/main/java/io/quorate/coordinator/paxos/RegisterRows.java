@@ -89,15 +89,25 @@ public final class RegisterRows {
     return new Slice(start, end);
   }
 
-  /** Returns the table whose registers a range read wants, from its first slice. */
+  /** Returns the slices of {@link #ofTable} for several tables, in order. */
+  public static List<Slice> ofTables(List<UUID> tables) {
+    return tables.stream()
+        .map(RegisterRows::ofTable)
+        .sorted(Comparator.comparing(Slice::start, Arrays::compareUnsigned))
+        .toList();
+  }
+
+  /** Returns the first of the tables whose registers a range read wants. */
   public static UUID tableOf(List<Slice> slices) {
-    byte[] start = slices.isEmpty() ? new byte[0] : slices.getFirst().start();
-    if (slices.size() != 1
-        || start.length != TABLE_PREFIX_BYTES
-        || !ofTable(uuidAt(start, 1)).equals(slices.getFirst())) {
-      throw new IllegalArgumentException("not the registers of one table");
+    if (slices.isEmpty() || !slices.stream().allMatch(RegisterRows::isOfOneTable)) {
+      throw new IllegalArgumentException("not the registers of whole tables");
     }
-    return uuidAt(start, 1);
+    return uuidAt(slices.getFirst().start(), 1);
+  }
+
+  private static boolean isOfOneTable(Slice slice) {
+    return slice.start().length == TABLE_PREFIX_BYTES
+        && ofTable(uuidAt(slice.start(), 1)).equals(slice);
   }
 
   private static UUID uuidAt(byte[] bytes, int offset) {

@@ -4,7 +4,6 @@ import io.quorate.coordinator.metadata.ClusterMetadata;
 import io.quorate.coordinator.metadata.KeyspaceMetadata;
 import io.quorate.coordinator.metadata.NodeInfo;
 import io.quorate.coordinator.metadata.Replication;
-import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.coordinator.metadata.TokenRing;
 import io.quorate.environment.Shard;
 import io.quorate.node.metadata.RaftMetadataRing;
@@ -204,9 +203,7 @@ public final class Rebuild {
       List<NodeInfo> replicas = metadata.replicas(keyspace.name(), first);
       if (replicas.stream().anyMatch(replica -> replica.hostId().equals(self))) {
         for (NodeInfo source : sources(replicas, datacenter, self, alive)) {
-          for (TableMetadata table : keyspace.tables().values()) {
-            pieces.addAll(Streaming.pieces(metadata, source, table.id(), first, last, false));
-          }
+          pieces.addAll(Streaming.pieces(metadata, source, keyspace, first, last, false));
         }
       }
       if (last == Long.MAX_VALUE) {

@@ -52,29 +52,32 @@ public final class Streaming {
   static final long FLUSH_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   /**
-   * One range of one table from one source.
+   * One range from one source: the rows of one table, or the registers of conditional updates. The
+   * registers of all tables are stored together, so one piece has those of a whole keyspace.
    *
-   * @param ofRegisters whether the registers of conditional updates are fetched, in place of the
-   *     rows
+   * @param tables one table, unless the piece is of registers
    * @param onlyMissing whether only those rows are written that this node lacks
    */
   record Piece(
       NodeInfo source,
-      UUID table,
+      String keyspace,
+      List<UUID> tables,
       boolean ofRegisters,
       long firstToken,
       long lastToken,
       boolean onlyMissing) {
+    UUID table() {
+      return tables.getFirst();
+    }
+
+    Piece with(List<UUID> others) {
+      return new Piece(source, keyspace, others, ofRegisters, firstToken, lastToken, onlyMissing);
+    }
+
     /** Returns a name that identifies the piece across restarts. */
     String name() {
-      return source.hostId()
-          + " "
-          + table
-          + " "
-          + firstToken
-          + " "
-          + lastToken
-          + (ofRegisters ? " registers" : "");
+      String what = ofRegisters ? "registers of " + keyspace : table().toString();
+      return source.hostId() + " " + firstToken + " " + lastToken + " " + what;
     }
   }
 
@@ -182,34 +185,39 @@ public final class Streaming {
       if (keyspace == null || !fetch.receiver().equals(receiver)) {
         continue;
       }
-      for (TableMetadata table : keyspace.tables().values()) {
-        for (NodeInfo source : fetch.sources()) {
-          pieces.addAll(
-              pieces(
-                  metadata,
-                  source,
-                  table.id(),
-                  fetch.firstToken(),
-                  fetch.lastToken(),
-                  fetch.onlyMissing()));
-        }
+      for (NodeInfo source : fetch.sources()) {
+        pieces.addAll(
+            pieces(
+                metadata,
+                source,
+                keyspace,
+                fetch.firstToken(),
+                fetch.lastToken(),
+                fetch.onlyMissing()));
       }
     }
     return pieces;
   }
 
-  /** Returns the pieces of one range of one table: its rows, and its conditional updates. */
+  /** Returns the pieces of one range of a keyspace: its conditional updates, and its rows. */
   static List<Piece> pieces(
       ClusterMetadata metadata,
       NodeInfo source,
-      UUID table,
+      KeyspaceMetadata keyspace,
       long firstToken,
       long lastToken,
       boolean onlyMissing) {
-    Piece rows = new Piece(source, table, false, firstToken, lastToken, onlyMissing);
-    return metadata.isKnownToAll(Feature.CONDITIONAL_UPDATES)
-        ? List.of(new Piece(source, table, true, firstToken, lastToken, false), rows)
-        : List.of(rows);
+    List<UUID> tables = keyspace.tables().values().stream().map(TableMetadata::id).toList();
+    List<Piece> pieces = new ArrayList<>();
+    String name = keyspace.name();
+    if (!tables.isEmpty() && metadata.isKnownToAll(Feature.CONDITIONAL_UPDATES)) {
+      pieces.add(new Piece(source, name, tables, true, firstToken, lastToken, false));
+    }
+    for (UUID table : tables) {
+      pieces.add(
+          new Piece(source, name, List.of(table), false, firstToken, lastToken, onlyMissing));
+    }
+    return pieces;
   }
 
   void start() {
@@ -256,14 +264,15 @@ public final class Streaming {
   }
 
   private void fetchOrSkip(Piece piece, RangePosition from) {
-    if (tables.exists(piece.table())) {
-      Fetching fetching = new Fetching(piece, from);
-      fetching.fetch = fetches.fetch(piece, fetching);
-      running.add(fetching.fetch);
-      fetching.fetch.start(from);
-    } else {
+    List<UUID> existing = piece.tables().stream().filter(tables::exists).toList();
+    if (existing.isEmpty()) {
       countDone(piece);
+      return;
     }
+    Fetching fetching = new Fetching(piece, from);
+    fetching.fetch = fetches.fetch(piece.with(existing), fetching);
+    running.add(fetching.fetch);
+    fetching.fetch.start(from);
   }
 
   private void countDone(Piece piece) {

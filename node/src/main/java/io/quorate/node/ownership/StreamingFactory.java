@@ -90,9 +90,8 @@ public record StreamingFactory(
       UUID hostId, ClusterMetadata metadata, List<Streaming.Piece> pieces, Runnable then) {
     Map<UUID, SortedSet<TokenRange>> tokens = new TreeMap<>();
     for (Streaming.Piece piece : pieces) {
-      String keyspace = Objects.requireNonNull(metadata.table(piece.table())).keyspace();
       boolean isOwner =
-          metadata.replicas(keyspace, piece.firstToken()).stream()
+          metadata.replicas(piece.keyspace(), piece.firstToken()).stream()
               .anyMatch(replica -> replica.hostId().equals(hostId));
       if (!piece.ofRegisters() && !isOwner) {
         tokens
@@ -142,17 +141,18 @@ public record StreamingFactory(
 
   private RangeFetch fetch(Streaming.Piece piece, int share, RangeFetch.Listener listener) {
     return new RangeFetch(
-        environment.clock(),
-        shard,
-        internode,
-        local,
-        piece.source(),
-        piece.table(),
-        piece.ofRegisters(),
-        piece.onlyMissing(),
-        piece.lastToken(),
-        bytesPerSecond / Streaming.CONCURRENCY / Math.max(1, share),
-        listener);
+            environment.clock(),
+            shard,
+            internode,
+            local,
+            piece.source(),
+            piece.table(),
+            piece.ofRegisters(),
+            piece.onlyMissing(),
+            piece.lastToken(),
+            bytesPerSecond / Streaming.CONCURRENCY / Math.max(1, share),
+            listener)
+        .withRegistersOf(piece.tables());
   }
 
   private record FromNode(RangeFetch fetch) implements Streaming.PieceFetch {

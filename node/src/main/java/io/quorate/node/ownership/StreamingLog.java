@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The pieces that have been fetched for a transition, in {@code data/streaming-NUMBER}. Pieces are
- * appended. Lines that are damaged, or belong to another transition, are ignored, since fetching a
- * piece twice has no effect.
+ * appended. A line that is damaged, or belongs to another transition, is ignored, since fetching a
+ * piece twice has no effect. So are all later lines, because rows must be fetched after registers.
  *
  * <pre>
  * File := Line*
@@ -43,6 +43,9 @@ final class StreamingLog {
 
   /** The pieces that the next write stores. Guarded by this object. */
   private List<String> unwritten = new ArrayList<>();
+
+  /** True after a failed write. Later pieces would follow a gap. Owned by the background thread. */
+  private boolean hasFailed;
 
   /** The size of the file; -1 until this object has written it. Owned by the background thread. */
   private long sizeBytes = -1;
@@ -127,9 +130,10 @@ final class StreamingLog {
   private void read(String text) {
     for (String line : text.split("\n", -1)) {
       String[] fields = line.split(" ", 3);
-      if (fields.length == 3 && line.equals(line(fields[2]))) {
-        done.add(fields[2]);
+      if (fields.length < 3 || !line.equals(line(fields[2]))) {
+        return;
       }
+      done.add(fields[2]);
     }
   }
 
@@ -161,6 +165,9 @@ final class StreamingLog {
 
   private void write() {
     byte[] added = lines(takeUnwritten());
+    if (hasFailed) {
+      return;
+    }
     try {
       if (sizeBytes < 0) { // removes the lines that were ignored, and a torn end
         byte[] earlier = lines(done);
@@ -173,6 +180,7 @@ final class StreamingLog {
       }
       sizeBytes += added.length;
     } catch (IOException e) {
+      hasFailed = true;
       log.warn(
           "cannot record the fetched ranges; they are fetched again after a restart: {}",
           e.getMessage());

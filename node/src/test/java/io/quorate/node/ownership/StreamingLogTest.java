@@ -51,19 +51,22 @@ class StreamingLogTest {
   }
 
   @Test
-  void damagedLinesAndThoseOfAnotherTransitionAreIgnored() throws IOException {
+  void onlyTheLinesBeforeDamageOrAFailedWriteCount() throws IOException {
     SimulatedFileSystem files = new SimulatedWorld(1).addHost("10.0.0.1", 1).disk();
     files.createDirectories(DATA);
     open(files, 5).add(List.of("piece a", "piece b", "piece c"));
-    files.flipBit(FILE, 8 * 12);
-    files.cutOff(FILE, files.size(FILE) - 3);
-    assertThat(open(files, 5).done()).containsExactly("piece b");
+    files.flipBit(FILE, 8 * (files.size(FILE) / 2));
+    assertThat(open(files, 5).done()).containsExactly("piece a");
 
     StreamingLog continued = open(files, 5);
     continued.add(List.of("piece d"));
     continued.add(List.of("piece e"));
+    files.readOnly(true);
+    continued.add(List.of("piece f"));
+    files.readOnly(false);
+    continued.add(List.of("piece g"));
     files.losePower();
-    assertThat(open(files, 5).done()).containsExactly("piece b", "piece d", "piece e");
+    assertThat(open(files, 5).done()).containsExactly("piece a", "piece d", "piece e");
     assertThat(open(files, 6).done()).isEmpty();
   }
 

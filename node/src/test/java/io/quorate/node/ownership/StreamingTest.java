@@ -70,7 +70,7 @@ class StreamingTest {
   private static Piece piece(int table, boolean ofRegisters) {
     NodeInfo source =
         new NodeInfo(new UUID(0, 9), SOURCE, SOURCE, "dc", "rack", "version", List.of(9L));
-    return new Piece(source, new UUID(0, table), ofRegisters, 0, 100, false);
+    return new Piece(source, "ks" + table, List.of(new UUID(0, table)), ofRegisters, 0, 100, false);
   }
 
   private Streaming.PieceFetch fetch(Piece piece, RangeFetch.Listener listener) {
