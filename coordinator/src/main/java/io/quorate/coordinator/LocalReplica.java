@@ -173,7 +173,8 @@ public final class LocalReplica {
                       + large.sizeBytes()
                       + " bytes is larger than "
                       + large.limitBytes()));
-      case ApplyOutcome.Overloaded overloaded -> answer.failed(new Refusal(overloaded.reason()));
+      case ApplyOutcome.Overloaded overloaded ->
+          answer.failed(new Refusal(overloaded.reason(), 0, true));
       case ApplyOutcome.Unavailable unavailable -> answer.failed(new Refusal(unavailable.reason()));
     }
   }
@@ -216,7 +217,8 @@ public final class LocalReplica {
 
     @Override
     public void failed(ReadFailure failure) {
-      answer.failed(new Refusal(failure.message()));
+      boolean isOverload = failure.reason() == ReadFailure.Reason.OVERLOADED;
+      answer.failed(new Refusal(failure.message(), 0, isOverload));
     }
   }
 

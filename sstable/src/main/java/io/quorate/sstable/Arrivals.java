@@ -6,6 +6,7 @@ import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.ByteWriter;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -92,7 +93,7 @@ final class Arrivals {
     if (leastMicros < tables.getOrDefault(table, Since.NOTHING).leastMicros) {
       Map<UUID, Since> next = new TreeMap<>(tables);
       lower(next, table, leastMicros);
-      for (Map.Entry<UUID, Long> other : expected.entrySet()) {
+      for (Map.Entry<UUID, Long> other : List.copyOf(expected.entrySet())) {
         lower(next, other.getKey(), other.getValue());
         expected.remove(other.getKey(), other.getValue());
       }

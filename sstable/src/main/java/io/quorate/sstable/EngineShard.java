@@ -30,6 +30,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +54,14 @@ final class EngineShard {
 
   /** Memory of an empty memtable, which a flush does not free. */
   static final long FLOOR_BYTES = new Memtable().memoryBytes();
+
+  /** The memory of a read that waits for the disk, without the rows that it has copied. */
+  private static final int WAITING_READ_BYTES = 1 << 10;
+
+  private static final long LEAST_WAITING_BYTES = 4 << 20;
+
+  private static final ReadFailure TOO_MANY_READS =
+      new ReadFailure(ReadFailure.Reason.OVERLOADED, "too many reads wait for the disk");
 
   private final Shard shard;
   private final StorageEngine engine;
@@ -79,6 +88,9 @@ final class EngineShard {
   private long activeBytes;
   private long frozenBytes;
 
+  /** The memory of the reads that the pool has not completed. Also changed by the pool. */
+  private final AtomicLong waitingReadBytes = new AtomicLong();
+
   EngineShard(
       Environment environment, Shard shard, StorageEngine engine, CommitLog log, EngineOptions o) {
     int shards = environment.shards().count();
@@ -100,8 +112,30 @@ final class EngineShard {
     return shard;
   }
 
-  Executor pool() {
-    return pool;
+  /**
+   * Continues a read on a thread that may wait for the disk. Refuses it if the waiting reads take a
+   * quarter of the memory for memtables: coordinators give up, and send new reads without limit.
+   *
+   * @param tables stay open until {@code read} has run
+   * @param copiedBytes size of the rows that the read has copied from memtables
+   */
+  void readOnPool(
+      List<SSTable> tables, long copiedBytes, Answer<?, ReadFailure> answer, Runnable read) {
+    if (waitingReadBytes.get() >= Math.max(LEAST_WAITING_BYTES, memoryLimitBytes / 4)) {
+      answer.failed(TOO_MANY_READS);
+      return;
+    }
+    long bytes = WAITING_READ_BYTES + copiedBytes;
+    waitingReadBytes.addAndGet(bytes);
+    tables.forEach(SSTable::retain);
+    pool.execute(() -> {
+      try {
+        read.run();
+      } finally {
+        waitingReadBytes.addAndGet(-bytes);
+        engine.release(tables);
+      }
+    });
   }
 
   LogAppender log() {
@@ -564,10 +598,5 @@ final class EngineShard {
     } else {
       answer.failed(new ReadFailure(ReadFailure.Reason.DISK, String.valueOf(failure.getMessage())));
     }
-  }
-
-  /** Releases references to SSTables. May be called on any background thread. */
-  void release(List<SSTable> retained) {
-    engine.release(retained);
   }
 }

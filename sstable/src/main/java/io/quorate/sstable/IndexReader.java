@@ -106,11 +106,12 @@ final class IndexReader {
   }
 
   private void searchOnPool(CandidateSearch search, List<SSTable> tables) {
-    tables.forEach(SSTable::retain);
     Shard shard = owner.shard();
-    owner
-        .pool()
-        .execute(() -> {
+    owner.readOnPool(
+        tables,
+        0,
+        answer,
+        () -> {
           try {
             BlockBuffers buffers = new BlockBuffers();
             for (SSTable table : tables) {
@@ -120,8 +121,6 @@ final class IndexReader {
             shard.execute(() -> answer.succeeded(found));
           } catch (IOException e) {
             shard.execute(() -> owner.readFailed(memtables.table, e, answer));
-          } finally {
-            owner.release(tables);
           }
         });
   }

@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -141,28 +140,29 @@ final class PartitionReader {
       owner.readFailed(memtables.table, e, answer);
       return;
     }
-    candidates.forEach(SSTable::retain);
     ReadLimits wanted = limits;
     Shard shard = owner.shard();
-    Executor pool = owner.pool();
-    pool.execute(() -> {
-      try {
-        byte[] reached = collected.reached();
-        ReadLimits covered = reached == null ? wanted : within(wanted, reached, true);
-        ReadResult result = merge(candidates, collected, covered);
-        shard.execute(() -> continueOnShard(collected, result));
-      } catch (IOException e) {
-        shard.execute(() -> owner.readFailed(memtables.table, e, answer));
-      } catch (RuntimeException bug) {
-        // Conditional updates of the partition wait for the answer without a time limit.
-        shard.execute(() ->
-            answer.failed(
-                new ReadFailure(ReadFailure.Reason.DISK, "the read has met a bug; see the log")));
-        throw bug;
-      } finally {
-        owner.release(candidates);
-      }
-    });
+    owner.readOnPool(
+        candidates,
+        collected.fragment().length,
+        answer,
+        () -> {
+          try {
+            byte[] reached = collected.reached();
+            ReadLimits covered = reached == null ? wanted : within(wanted, reached, true);
+            ReadResult result = merge(candidates, collected, covered);
+            shard.execute(() -> continueOnShard(collected, result));
+          } catch (IOException e) {
+            shard.execute(() -> owner.readFailed(memtables.table, e, answer));
+          } catch (RuntimeException bug) {
+            // Conditional updates of the partition wait for the answer without a time limit.
+            shard.execute(() ->
+                answer.failed(
+                    new ReadFailure(
+                        ReadFailure.Reason.DISK, "the read has met a bug; see the log")));
+            throw bug;
+          }
+        });
   }
 
   /**

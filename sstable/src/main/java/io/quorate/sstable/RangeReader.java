@@ -39,6 +39,7 @@ final class RangeReader {
   private final RangeCommand command;
   private final Answer<RangePage, ReadFailure> answer;
   private int deletedRows;
+  private long copiedBytes;
 
   /**
    * The end of the copied part of the active memtable.
@@ -97,11 +98,12 @@ final class RangeReader {
     MemtableCopy copy = new MemtableCopy();
     Bound bound = copyActive(copy);
     sources.add(copy.cursor());
-    tables.forEach(SSTable::retain);
     Shard shard = owner.shard();
-    owner
-        .pool()
-        .execute(() -> {
+    owner.readOnPool(
+        tables,
+        copiedBytes,
+        answer,
+        () -> {
           try {
             BlockBuffers buffers = new BlockBuffers();
             tables.forEach(table -> sources.add(table.cursor(buffers)));
@@ -109,8 +111,6 @@ final class RangeReader {
             shard.execute(() -> complete(page));
           } catch (IOException e) {
             shard.execute(() -> owner.readFailed(memtables.table, e, answer));
-          } finally {
-            owner.release(tables);
           }
         });
   }
@@ -146,7 +146,6 @@ final class RangeReader {
     }
     long mostBytes = 2L * command.pageBytes();
     long mostEntries = Math.max(LEAST_COPIED_ENTRIES, 2L * command.limits().liveRows());
-    long copiedBytes = 0;
     long copiedEntries = 0;
     byte[] last = RowKeys.LOWEST;
     for (boolean found = cursor.seekAtOrAfter(start, start.length);

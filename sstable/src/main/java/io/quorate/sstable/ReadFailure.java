@@ -10,6 +10,8 @@ public record ReadFailure(Reason reason, String message) {
     UNKNOWN_INDEX,
     /** Data that the answer needs is damaged and quarantined. Other replicas have it. */
     DAMAGED,
+    /** Too many reads wait for the disk. */
+    OVERLOADED,
     /** The disk has failed. */
     DISK
   }

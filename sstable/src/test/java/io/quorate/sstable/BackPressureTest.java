@@ -4,10 +4,13 @@ import static io.quorate.sstable.EngineFixture.TABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.quorate.environment.Answer;
 import io.quorate.environment.Shard;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.row.ApplyOutcome;
 import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.row.RangePosition;
+import io.quorate.sstable.row.ReadLimits;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -224,5 +227,40 @@ class BackPressureTest {
     fixture.reopen();
     assertThat(fixture.value("key")).isEqualTo(value);
     assertThat(fixture.value("later")).isEqualTo(value);
+  }
+
+  /** Coordinators give up after their timeout and send new reads, which would all queue up. */
+  @Test
+  void readsThatTheDiskCannotKeepUpWithAreRefused() throws IOException {
+    EngineFixture fixture = new EngineFixture(OPTIONS, 1);
+    fixture.createTable(TABLE, TableSettings.DEFAULT);
+    fixture.put("key", value);
+    fixture.succeed(fixture.engine::flushAll);
+    fixture.host.slowDisk(100_000);
+    RangeCommand all =
+        new RangeCommand(
+            TABLE,
+            RangePosition.startOf(Long.MIN_VALUE),
+            Long.MAX_VALUE,
+            ReadLimits.all(0),
+            Integer.MAX_VALUE,
+            1 << 20);
+    List<ReadFailure> failures = new ArrayList<>();
+    Shard shard = fixture.environment.shards().get(0);
+    Runnable read =
+        () -> fixture.engine.readRange(all, Answer.of(page -> applied++, failures::add));
+    for (int i = 0; i < 10_000; i++) {
+      shard.execute(read);
+    }
+    fixture.world.runFor(60_000_000_000L);
+    assertThat(applied).isBetween(1_000, 5_000);
+    assertThat(failures)
+        .hasSize(10_000 - applied)
+        .allMatch(failure -> failure.message().contains("too many reads wait for the disk"));
+
+    int before = applied;
+    shard.execute(read);
+    fixture.world.runFor(60_000_000_000L);
+    assertThat(applied).isEqualTo(before + 1);
   }
 }
