@@ -2,9 +2,13 @@ package io.quorate.node.admin;
 
 import io.quorate.environment.Clock;
 import io.quorate.sstable.StorageTask;
-import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,11 +16,20 @@ import org.jspecify.annotations.Nullable;
  * running, and the last ones that have ended. Safe for concurrent use.
  */
 public final class Tasks {
-  private static final int MAX_ENDED = 100;
+  private static final int KEPT_ENDED = 100;
+
+  /** Further ended tasks are kept for so long, since a client may have started one per table. */
+  private static final long KEPT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final Clock clock;
   private final ReentrantLock lock = new ReentrantLock();
-  private final List<Task> tasks = new ArrayList<>();
+  private final Map<Long, Task> tasks = new TreeMap<>();
+  private final IdentityHashMap<StorageTask, Task> byWork = new IdentityHashMap<>();
+
+  /** The tasks that the next sweep removes. */
+  private List<Task> surplus = List.of();
+
+  private long sweptNanos;
   private long lastId;
 
   /**
@@ -36,19 +49,32 @@ public final class Tasks {
 
   public Tasks(Clock clock) {
     this.clock = clock;
+    this.sweptNanos = clock.nanos();
   }
 
   /** Adds a task. */
   public void add(StorageTask work) {
     lock.lock();
     try {
-      tasks.add(new Task(++lastId, clock.wallMicros(), work));
-      if (tasks.stream().filter(Task::isOver).count() > MAX_ENDED) {
-        tasks.remove(tasks.stream().filter(Task::isOver).findFirst().orElseThrow());
+      Task task = new Task(++lastId, clock.wallMicros(), work);
+      tasks.put(task.id(), task);
+      byWork.put(work, task);
+      if (clock.nanos() - sweptNanos >= KEPT_NANOS) {
+        sweep();
       }
     } finally {
       lock.unlock();
     }
+  }
+
+  private void sweep() {
+    for (Task task : surplus) {
+      tasks.remove(task.id());
+      byWork.remove(task.work());
+    }
+    List<Task> ended = tasks.values().stream().filter(Task::isOver).toList();
+    surplus = ended.subList(0, Math.max(0, ended.size() - KEPT_ENDED));
+    sweptNanos = clock.nanos();
   }
 
   /** Cancels the running tasks of a kind. */
@@ -62,21 +88,25 @@ public final class Tasks {
 
   /** Returns all known tasks, oldest first. */
   public List<Task> all() {
-    lock.lock();
-    try {
-      return List.copyOf(tasks);
-    } finally {
-      lock.unlock();
-    }
+    return locked(() -> List.copyOf(tasks.values()));
   }
 
   @Nullable Task find(long id) {
-    return all().stream().filter(task -> task.id() == id).findFirst().orElse(null);
+    return this.<@Nullable Task>locked(() -> tasks.get(id));
   }
 
   /** Returns the entry of a task; null if it is unknown. */
   @Nullable Task of(StorageTask work) {
-    return all().stream().filter(task -> task.work() == work).findFirst().orElse(null);
+    return this.<@Nullable Task>locked(() -> byWork.get(work));
+  }
+
+  private <T extends @Nullable Object> T locked(Supplier<T> read) {
+    lock.lock();
+    try {
+      return read.get();
+    } finally {
+      lock.unlock();
+    }
   }
 
   long runningCount() {

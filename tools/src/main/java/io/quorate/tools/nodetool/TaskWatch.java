@@ -6,6 +6,7 @@ import io.quorate.tools.CommandFailed;
 import io.quorate.tools.Json;
 import java.io.Console;
 import java.io.PrintWriter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -41,8 +42,8 @@ final class TaskWatch {
   /** Waits until all tasks are over, and returns them. */
   List<Json> awaitAll(List<Supplier<Json>> requests) {
     long pauseMillis = FIRST_PAUSE_MILLIS;
+    List<Json> tasks = new ArrayList<>(requests.stream().map(Supplier::get).toList());
     while (true) {
-      List<Json> tasks = requests.stream().map(Supplier::get).toList();
       boolean over = tasks.stream().allMatch(TaskWatch::isOver);
       if (isTerminal) {
         progress.print("\r" + line(tasks) + (over ? "\n" : ""));
@@ -53,6 +54,11 @@ final class TaskWatch {
       }
       pause(pauseMillis);
       pauseMillis = Math.min(2 * pauseMillis, MAX_PAUSE_MILLIS);
+      for (int i = 0; i < tasks.size(); i++) {
+        if (!isOver(tasks.get(i))) { // a node forgets ended tasks after a while
+          tasks.set(i, requests.get(i).get());
+        }
+      }
     }
   }
 
