@@ -2,6 +2,7 @@ package io.quorate.cql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import io.quorate.coordinator.RequestFailure;
 import io.quorate.coordinator.metadata.ChangeOutcome;
 import io.quorate.coordinator.metadata.Feature;
@@ -10,6 +11,7 @@ import io.quorate.coordinator.metadata.NodeInfo;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Endpoint;
 import io.quorate.protocol.Response;
+import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -301,5 +303,27 @@ class SystemTablesTest {
     cql.run("DROP TABLE t");
     cql.run(statement);
     assertThat(cql.rows("DESCRIBE TABLE t").get(0)).isEqualTo(row);
+  }
+
+  /** A driver sends this query for each table that is created, so a schema cost quadratic time. */
+  @Test
+  void aQueryForOneTableDoesNotComputeTheRowsOfAll() {
+    for (int table = 0; table < 200; table++) {
+      cql.run("CREATE TABLE u" + table + " (k int PRIMARY KEY, a int, b int, c int, d int, e int)");
+    }
+    String all = "SELECT column_name FROM system_schema.columns WHERE keyspace_name = 'ks'";
+    assertThat(cql.rows(all + " AND table_name = 'u1'")).hasSize(6);
+    assertThat(cql.rows(all + " AND table_name = 'u1' AND column_name > 'c'")).hasSize(3);
+    assertThat(cql.rows(all + " AND table_name > 'u97'")).hasSize(12);
+    assertThat(cql.rows(all + " AND table_name <= 'u1'")).hasSize(15);
+    assertThat(cql.rows(all + " AND table_name IN ('u1', 'u2')")).hasSize(12);
+    assertThat(allocatedBy(all + " AND table_name = 'u1'")).isLessThan(allocatedBy(all) / 10);
+  }
+
+  private long allocatedBy(String query) {
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long before = threads.getCurrentThreadAllocatedBytes();
+    cql.run(query);
+    return threads.getCurrentThreadAllocatedBytes() - before;
   }
 }

@@ -15,9 +15,11 @@ import io.quorate.cql.where.RowFilter;
 import io.quorate.environment.Answer;
 import io.quorate.protocol.Response;
 import io.quorate.protocol.types.ByteSink;
+import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.RowKey;
 import io.quorate.sstable.row.Slice;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -25,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -84,9 +87,9 @@ final class VirtualExecution {
     if (plan.orderedColumns() > 0 && plan.restrictions().hasPartitionKeyIn()) {
       throw RequestException.notYet("ORDER BY over several partitions of a system table");
     }
-    byte[] key = table.isSpread() ? key(plan, context) : null;
-    if (key == null) {
-      answer.accept(run(plan, table.rows(), context));
+    byte[] key = key(plan, context);
+    if (key == null || !table.isSpread()) {
+      answer.accept(run(plan, table.rows(wanted(key, plan, context)), context));
       return;
     }
     table.find(
@@ -101,6 +104,29 @@ final class VirtualExecution {
   private static byte @Nullable [] key(SelectPlan plan, ExecutionContext context) {
     List<PartitionKey> keys = plan.isByKey() ? PartitionKey.all(plan, context) : List.of();
     return keys.size() == 1 ? keys.getFirst().key() : null;
+  }
+
+  /** Returns a test for the values of a row's partition key and first clustering column. */
+  private static BiPredicate<String, String> wanted(
+      byte @Nullable [] key, SelectPlan plan, ExecutionContext context) {
+    if (key == null) {
+      return (first, second) -> true;
+    }
+    String partition = new String(key, StandardCharsets.UTF_8);
+    List<Slice> slices = ClusteringSlices.of(plan.restrictions().clustering(), context);
+    RowKey.Column text = new RowKey.Column(CqlType.Scalar.TEXT, false);
+    return (first, second) -> {
+      if (!first.equals(partition) || slices.size() != 1) {
+        return first.equals(partition);
+      }
+      byte[] value = second.getBytes(StandardCharsets.UTF_8);
+      ByteSink prefix = new ByteSink();
+      RowKey.append(text, value, 0, value.length, prefix);
+      byte[] start = prefix.toByteArray();
+      prefix.writeByte(RowKey.AFTER_PREFIX);
+      return Arrays.compareUnsigned(slices.getFirst().start(), prefix.toByteArray()) < 0
+          && Arrays.compareUnsigned(start, slices.getFirst().end()) < 0;
+    };
   }
 
   private static Response.Rows run(

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The tables with information about the schema: system_schema and system_virtual_schema. */
 final class SchemaTables {
@@ -71,15 +72,18 @@ final class SchemaTables {
             SCHEMA,
             "tables",
             "keyspace_name text PK, table_name text CK, flags frozen<set<text>>, " + OPTIONS,
-            rows -> tables().forEach(table -> table(table, rows.begin()))),
+            rows -> wanted(rows).forEach(table -> table(table, rows.begin()))),
         VirtualTable.of(
-            SCHEMA, "columns", COLUMNS, rows -> tables().forEach(table -> columns(table, rows))),
+            SCHEMA,
+            "columns",
+            COLUMNS,
+            rows -> wanted(rows).forEach(table -> columns(table, rows))),
         VirtualTable.of(
             SCHEMA,
             "dropped_columns",
             "keyspace_name text PK, table_name text CK, column_name text CK, dropped_time"
                 + " timestamp, kind text, type text",
-            rows -> tables().forEach(table -> droppedColumns(table, rows))),
+            rows -> wanted(rows).forEach(table -> droppedColumns(table, rows))),
         VirtualTable.of(
             SCHEMA,
             "types",
@@ -98,13 +102,13 @@ final class SchemaTables {
                 + " frozen<list<boolean>>, function_argument_types frozen<list<text>>,"
                 + " function_argument_values frozen<list<text>>, function_keyspace text,"
                 + " function_name text",
-            rows -> tables().forEach(table -> masks(table, rows))),
+            rows -> wanted(rows).forEach(table -> masks(table, rows))),
         VirtualTable.of(
             SCHEMA,
             "indexes",
             "keyspace_name text PK, table_name text CK, index_name text CK, kind text, options"
                 + " frozen<map<text, text>>",
-            rows -> tables().forEach(table -> indexes(table, rows))),
+            rows -> wanted(rows).forEach(table -> indexes(table, rows))),
         empty(
             "triggers",
             "table_name text CK, trigger_name text CK, options frozen<map<text, text>>"),
@@ -146,6 +150,11 @@ final class SchemaTables {
 
   private static VirtualTable empty(String name, String columns) {
     return VirtualTable.of(SCHEMA, name, "keyspace_name text PK, " + columns, rows -> {});
+  }
+
+  /** Drivers ask for each table that has changed, so the rows of the others are not computed. */
+  private Stream<TableMetadata> wanted(VirtualTable.Rows rows) {
+    return tables().stream().filter(rows::wants);
   }
 
   /** The tables of users, and the system tables that clients expect to be stored. */

@@ -15,14 +15,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A table whose rows are computed for each query. Immutable, safe for concurrent use. */
 public final class VirtualTable {
   private final TableMetadata metadata;
-  private final Supplier<List<Row>> rows;
+  private final Consumer<Rows> fill;
 
   /** Null if every node can compute all rows. */
   private final @Nullable Finder finder;
@@ -86,8 +86,19 @@ public final class VirtualTable {
     private final TableMetadata table;
     private final List<Row> rows = new ArrayList<>();
 
-    private Rows(TableMetadata table) {
+    private final BiPredicate<String, String> isWanted;
+
+    private Rows(TableMetadata table, BiPredicate<String, String> isWanted) {
       this.table = table;
+      this.isWanted = isWanted;
+    }
+
+    /**
+     * Returns whether the query may want rows of a table, so that others need not be computed. Only
+     * for rows whose first two columns are the names of a keyspace and a table.
+     */
+    boolean wants(TableMetadata described) {
+      return isWanted.test(described.keyspace(), described.name());
     }
 
     Row begin() {
@@ -97,9 +108,9 @@ public final class VirtualTable {
     }
   }
 
-  private VirtualTable(TableMetadata metadata, Supplier<List<Row>> rows, @Nullable Finder finder) {
+  private VirtualTable(TableMetadata metadata, Consumer<Rows> fill, @Nullable Finder finder) {
     this.metadata = metadata;
-    this.rows = rows;
+    this.fill = fill;
     this.finder = finder;
   }
 
@@ -122,15 +133,7 @@ public final class VirtualTable {
 
   private static VirtualTable of(
       String keyspace, String name, String columns, Consumer<Rows> fill, @Nullable Finder finder) {
-    TableMetadata metadata = metadata(keyspace, name, columns);
-    return new VirtualTable(
-        metadata,
-        () -> {
-          Rows rows = new Rows(metadata);
-          fill.accept(rows);
-          return rows.rows;
-        },
-        finder);
+    return new VirtualTable(metadata(keyspace, name, columns), fill, finder);
   }
 
   private static TableMetadata metadata(String keyspace, String name, String columns) {
@@ -179,9 +182,16 @@ public final class VirtualTable {
     return metadata;
   }
 
-  /** The current rows, as far as this node has them. */
-  public List<Row> rows() {
-    return rows.get();
+  /**
+   * The current rows, as far as this node has them.
+   *
+   * @param isWanted tests the values of the first two columns, if they are texts. Rows that fail
+   *     this test may be left out
+   */
+  public List<Row> rows(BiPredicate<String, String> isWanted) {
+    Rows rows = new Rows(metadata, isWanted);
+    fill.accept(rows);
+    return rows.rows;
   }
 
   /** Returns whether each node has other rows, so that {@link #find} can find more than these. */
@@ -197,7 +207,7 @@ public final class VirtualTable {
    */
   public void find(byte[] key, long deadlineNanos, Answer<List<Row>, RequestFailure> answer) {
     Finder nodes = Objects.requireNonNull(finder, "every node has the same rows");
-    Rows found = new Rows(metadata);
+    Rows found = new Rows(metadata, (first, second) -> true);
     nodes.find(
         key, deadlineNanos, found, Answer.of(done -> answer.succeeded(found.rows), answer::failed));
   }
