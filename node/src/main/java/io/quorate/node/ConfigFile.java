@@ -63,6 +63,7 @@ public final class ConfigFile {
                   "request_memory_bytes",
                   "native_transport_max_frame_bytes",
                   "native_transport_max_concurrent_connections",
+                  "native_transport_startup_timeout_ms",
                   "max_statement_length",
                   "read_request_timeout_ms",
                   "range_request_timeout_ms",
@@ -269,6 +270,7 @@ public final class ConfigFile {
                 usual.maxConnections(),
                 1,
                 1_000_000),
+        values.number("native_transport_startup_timeout_ms", usual.startupMillis(), 10, 3_600_000),
         guardrails(usual.guardrails()));
   }
 

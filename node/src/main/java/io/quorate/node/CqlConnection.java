@@ -38,7 +38,6 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -67,6 +66,8 @@ final class CqlConnection implements Handler {
   /** Limit of unread response bytes, from which no further request is started. */
   private static final int MAX_UNSENT_BYTES = 4 << 20;
 
+  private static final int MAX_UNSENT_EVENTS = 20_000;
+
   /** Estimated size of a response before there was any. */
   private static final int FIRST_ANSWER_BYTES = 64 << 10;
 
@@ -83,9 +84,6 @@ final class CqlConnection implements Handler {
    * every connection while the node's budget is overdrawn.
    */
   private static final int HARMLESS_BYTES = 2 * SMALL_BYTES;
-
-  /** The time in which a client must send STARTUP and log in. */
-  private static final long STARTUP_SECONDS = 10;
 
   /** Greatest length of the name of a driver. The rest of it is dropped. */
   private static final int MAX_LABEL = 64;
@@ -127,7 +125,7 @@ final class CqlConnection implements Handler {
   private final Admission admission;
   private final MemoryBudget.Account memory;
   private final Response.Supported supported;
-  private final Consumer<CqlConnection> onClosed;
+  private final Listener listener;
   private final FrameDecoder decoder;
   private final FrameDecoder.Handler messages = new Messages();
   private final FrameEncoder encoder = new FrameEncoder();
@@ -174,6 +172,9 @@ final class CqlConnection implements Handler {
 
   private long unsentBytes;
 
+  /** Number of events since the client has last read all that was sent to it. */
+  private int unsentEvents;
+
   /**
    * Estimated size of the responses to requests in progress. Follows larger responses at once, and
    * smaller ones slowly.
@@ -198,8 +199,15 @@ final class CqlConnection implements Handler {
   /** True from the end of a turn until {@link #goOn}, which is scheduled then, begins the next. */
   private boolean isTurnOver;
 
+  /** Follows the state of connections. Called on their shard. */
+  interface Listener {
+    /** The client has sent STARTUP, and has logged in if it must. */
+    default void admitted(CqlConnection connection) {}
+
+    void closed(CqlConnection connection);
+  }
+
   /**
-   * @param maxFrameBytes maximum size of a request body
    * @param supported the answer to a request for the options of this node
    */
   CqlConnection(
@@ -211,9 +219,9 @@ final class CqlConnection implements Handler {
       SlowQueryLog slowQueries,
       Admission admission,
       MemoryBudget.Account memory,
-      int maxFrameBytes,
+      RequestLimits limits,
       Response.Supported supported,
-      Consumer<CqlConnection> onClosed) {
+      Listener listener) {
     this.connection = connection;
     this.clock = clock;
     this.gate = gate;
@@ -222,17 +230,17 @@ final class CqlConnection implements Handler {
     this.slowQueries = slowQueries;
     this.admission = admission;
     this.memory = memory;
-    this.decoder = new FrameDecoder(FrameDecoder.Receives.REQUESTS, maxFrameBytes);
+    this.decoder = new FrameDecoder(FrameDecoder.Receives.REQUESTS, limits.maxFrameBytes());
     this.supported = supported;
-    this.onClosed = onClosed;
+    this.listener = listener;
     this.startupTimer =
         connection
             .shard()
-            .schedule(TimeUnit.SECONDS.toNanos(STARTUP_SECONDS), this::startupTimedOut);
+            .schedule(TimeUnit.MILLISECONDS.toNanos(limits.startupMillis()), this::startupTimedOut);
   }
 
   /** Returns whether the client has sent STARTUP, and has logged in if it must. */
-  boolean isAdmitted() {
+  private boolean isAdmitted() {
     return session != null;
   }
 
@@ -241,7 +249,7 @@ final class CqlConnection implements Handler {
   }
 
   private void startupTimedOut() {
-    log.debug("closing {}: no STARTUP and login within {} s", connection.remote(), STARTUP_SECONDS);
+    log.debug("closing {}: no STARTUP and login in time", connection.remote());
     end();
   }
 
@@ -445,6 +453,7 @@ final class CqlConnection implements Handler {
     session = admission.session();
     if (session != null) {
       startupTimer.cancel();
+      listener.admitted(this);
     }
   }
 
@@ -751,6 +760,7 @@ final class CqlConnection implements Handler {
   public void unsent(long bytes) {
     if (bytes != unsentBytes) {
       unsentBytes = bytes;
+      unsentEvents = bytes == 0 ? 0 : unsentEvents;
       noteMemory();
       if (!isTurnOver) {
         goOn();
@@ -761,7 +771,12 @@ final class CqlConnection implements Handler {
   /** Sends an event if the client has registered for its type. */
   void tell(Response.Event event) {
     if (started && version != null && registered.contains(event.type())) {
-      respond(version, -1, event);
+      if (unsentBytes > 0 && ++unsentEvents > MAX_UNSENT_EVENTS) {
+        log.debug("closing {}: it does not read its events", connection.remote());
+        close();
+      } else {
+        respond(version, -1, event);
+      }
     }
   }
 
@@ -814,7 +829,7 @@ final class CqlConnection implements Handler {
       waiting.forEach(envelope -> requestBytes -= heldBytes(envelope));
       waiting.clear();
       admission.closed();
-      onClosed.accept(this);
+      listener.closed(this);
     }
   }
 

@@ -24,7 +24,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -49,6 +48,9 @@ final class CqlServer {
   private static final long DRAIN_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
   private static final long DRAIN_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+  /** So many connections of a shard may wait for their STARTUP, however low the limit is. */
+  private static final int LEAST_WAITING = 16;
+
   private final Environment environment;
   private final Processor processor;
   private final MemoryBudget memory;
@@ -59,6 +61,13 @@ final class CqlServer {
   private final SlowQueryLog slowQueries;
   private final LogLimit refusalLog;
   private final List<Set<CqlConnection>> connectionsByShard = new ArrayList<>();
+
+  /** The connections that are not admitted yet, oldest first. */
+  private final List<Set<CqlConnection>> waitingByShard = new ArrayList<>();
+
+  /** Half of the permitted connections may wait for their STARTUP. */
+  private final int maxWaitingOfShard;
+
   private final AtomicInteger connectionCount = new AtomicInteger();
 
   /** Null while the port is closed. Written on the first shard. */
@@ -104,9 +113,11 @@ final class CqlServer {
     this.slowQueries = slowQueries;
     this.refusalLog = new LogLimit(environment.clock());
     this.stats = environment.shards().all().stream().map(shard -> new ShardStats()).toList();
+    this.maxWaitingOfShard = Math.max(LEAST_WAITING, limits.maxConnections() / 2 / stats.size());
     this.gate = new LoadGate(environment.clock(), environment.shards().all(), stats);
     for (int i = 0; i < environment.shards().count(); i++) {
       connectionsByShard.add(new LinkedHashSet<>());
+      waitingByShard.add(new LinkedHashSet<>());
     }
   }
 
@@ -133,7 +144,12 @@ final class CqlServer {
 
   private Handler accept(Connection connection) {
     Set<CqlConnection> siblings = connectionsByShard.get(connection.shard().index());
-    if (connectionCount.incrementAndGet() > limits.maxConnections() && !endUnused(siblings)) {
+    Set<CqlConnection> waiting = waitingByShard.get(connection.shard().index());
+    boolean isFull = connectionCount.incrementAndGet() > limits.maxConnections();
+    if (isFull || waiting.size() >= maxWaitingOfShard) {
+      isFull &= !endOldest(waiting);
+    }
+    if (isFull) {
       connectionCount.decrementAndGet();
       return refuse(connection);
     }
@@ -148,24 +164,35 @@ final class CqlServer {
             slowQueries,
             processor.newAdmission(connection, account),
             account,
-            limits.maxFrameBytes(),
+            limits,
             supported(connection.shard()),
-            ended -> {
-              siblings.remove(ended);
-              connectionCount.decrementAndGet();
+            new CqlConnection.Listener() {
+              @Override
+              public void admitted(CqlConnection admitted) {
+                waiting.remove(admitted);
+              }
+
+              @Override
+              public void closed(CqlConnection ended) {
+                waiting.remove(ended);
+                siblings.remove(ended);
+                connectionCount.decrementAndGet();
+              }
             });
     siblings.add(opened);
+    waiting.add(opened);
     return opened;
   }
 
-  /**
-   * Ends the oldest connection that is not admitted yet, if there is one, to make room for another.
-   */
-  private static boolean endUnused(Set<CqlConnection> connections) {
-    Optional<CqlConnection> unused =
-        connections.stream().filter(each -> !each.isAdmitted()).findFirst();
-    unused.ifPresent(CqlConnection::end);
-    return unused.isPresent();
+  /** Ends the oldest of some connections. Returns false if there is none. */
+  private static boolean endOldest(Set<CqlConnection> connections) {
+    if (connections.isEmpty()) {
+      return false;
+    }
+    CqlConnection oldest = connections.iterator().next();
+    connections.remove(oldest);
+    oldest.end();
+    return true;
   }
 
   private Handler refuse(Connection connection) {

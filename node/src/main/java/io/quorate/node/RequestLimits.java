@@ -9,6 +9,7 @@ import io.quorate.cql.request.Guardrails;
  * @param maxFrameBytes maximum size of a request body
  * @param maxStatementLength maximum length in characters of all statements of a request
  * @param maxConnections maximum number of client connections
+ * @param startupMillis time in which a client must send STARTUP and log in
  * @param guardrails limits for expensive statements
  */
 public record RequestLimits(
@@ -16,6 +17,7 @@ public record RequestLimits(
     int maxFrameBytes,
     int maxStatementLength,
     int maxConnections,
+    long startupMillis,
     Guardrails guardrails) {
 
   /**
@@ -31,6 +33,11 @@ public record RequestLimits(
     long statementLength = Math.min(16 << 20, heapBytes / TEXT_SHARE);
     long connections = Math.min(10_000, heapBytes / UNCOUNTED_SHARE / CqlConnection.SMALL_BYTES);
     return new RequestLimits(
-        heapBytes / 6, 16 << 20, (int) statementLength, (int) connections, Guardrails.DEFAULT);
+        heapBytes / 6,
+        16 << 20,
+        (int) statementLength,
+        (int) connections,
+        60_000,
+        Guardrails.DEFAULT);
   }
 }

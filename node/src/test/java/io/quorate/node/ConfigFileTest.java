@@ -52,6 +52,7 @@ class ConfigFileTest {
       native_transport_max_frame_bytes: 65536
       max_statement_length: 2000
       native_transport_max_concurrent_connections: 300
+      native_transport_startup_timeout_ms: 400
       read_request_timeout_ms: 11
       range_request_timeout_ms: 12
       write_request_timeout_ms: 13
@@ -131,7 +132,8 @@ class ConfigFileTest {
             3_600_000,
             512L << 20,
             new CompactionOptions(2, 64L << 20, 0.8, CompactionOptions.DEFAULT.stepEntries()),
-            new RequestLimits((512L << 20) / 6, 16 << 20, 16 << 20, 4_096, Guardrails.DEFAULT),
+            new RequestLimits(
+                (512L << 20) / 6, 16 << 20, 16 << 20, 4_096, 60_000, Guardrails.DEFAULT),
             5_000,
             10_000,
             2_000,
@@ -188,6 +190,7 @@ class ConfigFileTest {
                     65_536,
                     2_000,
                     300,
+                    400,
                     new Guardrails(
                         new Guardrails.Threshold(21, 22),
                         new Guardrails.Threshold(23, 24),

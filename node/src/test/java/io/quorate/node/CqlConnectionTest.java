@@ -27,6 +27,7 @@ import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Request;
 import io.quorate.protocol.Response;
 import io.quorate.protocol.ResultMetadata;
+import io.quorate.protocol.SchemaChange;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -44,6 +45,7 @@ import org.junit.jupiter.api.Test;
 /** If this breaks, a client with many requests delays the other clients of its shard. */
 class CqlConnectionTest {
   private static final int TURN_MESSAGES = 256;
+  private static final Endpoint ENDPOINT = new Endpoint("10.0.0.1", 9042);
 
   private final ByteBuf written = Unpooled.buffer();
   private boolean isClosed;
@@ -85,7 +87,7 @@ class CqlConnectionTest {
         new SlowQueryLog(new Shards(List.of(shard)), 0),
         admission,
         budget.open(),
-        1 << 20,
+        new RequestLimits(1 << 30, 1 << 20, 1_000, 2, 60_000, Guardrails.DEFAULT),
         new Response.Supported(Map.of()),
         closed -> {});
   }
@@ -177,24 +179,13 @@ class CqlConnectionTest {
   @Test
   void connectionsBeyondTheLimitAreClosed() throws IOException {
     SimulatedWorld world = new SimulatedWorld(1);
-    Endpoint endpoint = new Endpoint("10.0.0.1", 9042);
-    RequestLimits limits = new RequestLimits(1 << 20, 1 << 20, 1_000, 2, Guardrails.DEFAULT);
-    CqlServer server =
-        new CqlServer(
-            world.addHost("10.0.0.1", 1).boot(),
-            (connection, memory) ->
-                new Admission.Anonymous((request, answer) -> unanswered.add(answer)),
-            budget,
-            limits,
-            tracer,
-            new SlowQueryLog(new Shards(List.of(new OnlyShard())), 0));
-    server.listen(endpoint, TlsMode.OFF);
+    CqlServer server = listen(world, 2);
     List<Integer> closed = new ArrayList<>();
     List<SimulatedNetwork.Stream> clients = new ArrayList<>();
     for (int i = 0; i < 5; i++) {
       int client = i;
       clients.add(
-          SimulatedNetwork.connect(world, endpoint, ByteBuf::release, () -> closed.add(client)));
+          SimulatedNetwork.connect(world, ENDPOINT, ByteBuf::release, () -> closed.add(client)));
       if (client < 2) {
         byte[] startup = RawClient.frame(4, 0, RawClient.STARTUP, RawClient.startupBody());
         clients.getLast().write(Unpooled.wrappedBuffer(startup));
@@ -209,6 +200,39 @@ class CqlConnectionTest {
         .as("the last one took the place of the one without STARTUP")
         .containsExactly(2, 3);
     assertThat(server.connectionCount()).isEqualTo(2);
+  }
+
+  /** A client that has just started on a busy machine needs much more than ten seconds. */
+  @Test
+  void halfOfTheConnectionsMayWaitAMinuteForTheirStartup() throws IOException {
+    SimulatedWorld world = new SimulatedWorld(1);
+    listen(world, 40);
+    List<Integer> closed = new ArrayList<>();
+    for (int i = 0; i < 21; i++) {
+      int client = i;
+      SimulatedNetwork.connect(world, ENDPOINT, ByteBuf::release, () -> closed.add(client));
+      world.runFor(TimeUnit.MILLISECONDS.toNanos(100));
+    }
+    world.runFor(TimeUnit.SECONDS.toNanos(57));
+    assertThat(closed).containsExactly(0);
+    world.runFor(TimeUnit.SECONDS.toNanos(5));
+    assertThat(closed).hasSize(21);
+  }
+
+  private CqlServer listen(SimulatedWorld world, int maxConnections) throws IOException {
+    long startupMillis = RequestLimits.ofHeap(1 << 30).startupMillis();
+    CqlServer server =
+        new CqlServer(
+            world.addHost(ENDPOINT.host(), 1).boot(),
+            (connection, memory) ->
+                new Admission.Anonymous((request, answer) -> unanswered.add(answer)),
+            budget,
+            new RequestLimits(
+                1 << 20, 1 << 20, 1_000, maxConnections, startupMillis, Guardrails.DEFAULT),
+            tracer,
+            new SlowQueryLog(new Shards(List.of(new OnlyShard())), 0));
+    server.listen(ENDPOINT, TlsMode.OFF);
+    return server;
   }
 
   /** Otherwise the request would keep its memory, and its client would wait forever. */
@@ -410,6 +434,24 @@ class CqlConnectionTest {
     @Override
     public void afterCurrentBatch(Runnable task) {
       afterBatch.add(task);
+    }
+  }
+
+  @Test
+  void aClientThatReadsNoEventsIsDisconnected() throws IOException {
+    CqlConnection connection = open((request, answer) -> unanswered.add(answer));
+    connection.received(queries(0, ""));
+    byte[] types = "\0\1\0\rSCHEMA_CHANGE".getBytes(StandardCharsets.UTF_8);
+    connection.received(Unpooled.wrappedBuffer(RawClient.frame(4, 1, 0x0B, types)));
+    Response.Event event =
+        new Response.SchemaEvent(
+            new SchemaChange(SchemaChange.Change.CREATED, SchemaChange.Target.KEYSPACE, "k", ""));
+    for (boolean reads : List.of(true, false)) {
+      for (int i = 0; i < 30_000; i++) {
+        connection.unsent(reads ? 0 : i + 1);
+        connection.tell(event);
+      }
+      assertThat(isClosed).isEqualTo(!reads);
     }
   }
 }

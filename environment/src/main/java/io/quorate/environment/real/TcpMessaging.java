@@ -636,7 +636,7 @@ final class TcpMessaging implements Messaging {
     private void shakeHands(Channel open, Identity identity) {
       channels.add(open);
       SslHandler encryption = tls.toNodes().newHandler(open.alloc());
-      encryption.setHandshakeTimeoutMillis(TlsHandshake.TIMEOUT_MILLIS);
+      encryption.setHandshakeTimeoutMillis(TimeUnit.SECONDS.toMillis(HELLO_TIMEOUT_SECONDS));
       open.pipeline().addFirst(encryption);
       encryption
           .handshakeFuture()

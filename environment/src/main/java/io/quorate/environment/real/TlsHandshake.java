@@ -31,8 +31,6 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
   /** The type of a TLS record with handshake messages (RFC 8446, section 5.1). */
   static final byte FIRST_BYTE = 22;
 
-  static final long TIMEOUT_MILLIS = 10_000;
-
   /** The type of a URI among the alternative names of a certificate (RFC 5280, 4.2.1.6). */
   private static final Integer URI_NAME = 6;
 
@@ -70,7 +68,8 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
       }
     } else if (bytes.getByte(bytes.readerIndex()) == FIRST_BYTE) {
       encryption = settings.get().newHandler(context.alloc());
-      encryption.setHandshakeTimeoutMillis(TIMEOUT_MILLIS);
+      // Each port limits the time until its first message, which includes the handshake.
+      encryption.setHandshakeTimeoutMillis(0);
       context.pipeline().addFirst(encryption).fireChannelRead(bytes);
     } else {
       context.fireChannelRead(bytes);
