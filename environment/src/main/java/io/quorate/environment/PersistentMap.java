@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It is a weight-balanced tree (Hirai and Yamamoto: Balancing weight-balanced trees, 2011).
  */
+@SuppressWarnings("JdkObsolete") // nobody needs the further methods of a NavigableMap
 public final class PersistentMap<K extends Comparable<K>, V> extends AbstractMap<K, V>
     implements SortedMap<K, V> {
   private final @Nullable Node<K, V> root;

@@ -163,12 +163,12 @@ public final class SimulatedCluster {
   }
 
   /** Sets the downtime for which nodes keep hints. Call this before a node starts. */
-  void setHintWindow(long millis) {
+  public void setHintWindow(long millis) {
     hintWindowMillis = millis;
   }
 
   /** Sets the age at which memtables are flushed. Call this before a node starts. */
-  void setMemtableMaxAge(long millis) {
+  public void setMemtableMaxAge(long millis) {
     memtableMaxAgeMillis = millis;
   }
 
@@ -178,7 +178,7 @@ public final class SimulatedCluster {
   }
 
   /** Sets the keys of nodes that are started from now on; null for no encryption. */
-  void setEncryptionKeys(@Nullable KeySource keys) {
+  public void setEncryptionKeys(@Nullable KeySource keys) {
     encryptionKeys = keys;
   }
 
@@ -346,7 +346,7 @@ public final class SimulatedCluster {
   }
 
   /** Returns a shard of a host's process, to run the operations of clients on. */
-  Shard shard(SimulatedHost host, int index) {
+  public Shard shard(SimulatedHost host, int index) {
     Environment environment = environments.get(host.name());
     if (environment == null) {
       throw new IllegalStateException(host.name() + " was never started");

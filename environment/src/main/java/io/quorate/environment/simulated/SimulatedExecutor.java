@@ -31,6 +31,9 @@ class SimulatedExecutor implements Executor {
       return;
     }
     tasks.add(task);
+    if (touchesDisk) {
+      host.noteQueue(tasks.size());
+    }
     if (!scheduled) {
       schedule();
     }

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -44,7 +45,7 @@ public final class SimulatedFileSystem implements FileSystem {
   private final TreeMap<Path, Inode> names = new TreeMap<>();
   private final TreeMap<Path, Inode> durableNames = new TreeMap<>();
   private final TreeMap<Path, List<NameChange>> unsyncedNames = new TreeMap<>();
-  private final Set<Path> directories = new TreeSet<>();
+  private final NavigableSet<Path> directories = new TreeSet<>();
   private final Set<Path> locks = new HashSet<>();
   private final List<Fault> faults = new ArrayList<>();
   private boolean readOnly;
@@ -54,6 +55,7 @@ public final class SimulatedFileSystem implements FileSystem {
   private @Nullable String lyingAbout;
   private int generation;
   private long syncCount;
+  private long writtenBytes;
   private Runnable powerLost = () -> {};
 
   public SimulatedFileSystem(Randomness random, String host) {
@@ -120,6 +122,11 @@ public final class SimulatedFileSystem implements FileSystem {
   /** The number of file syncs since the start. */
   public long syncCount() {
     return syncCount;
+  }
+
+  /** The number of bytes that were written to files since the start. */
+  public long writtenBytes() {
+    return writtenBytes;
   }
 
   /** Flips a random bit of a file at rest. */
@@ -285,14 +292,14 @@ public final class SimulatedFileSystem implements FileSystem {
     Path parent = normal(directory);
     check(Operation.OPEN, parent);
     TreeSet<String> found = new TreeSet<>();
-    for (Path name : names.keySet()) {
-      if (parent.equals(name.getParent())) {
-        found.add(String.valueOf(name.getFileName()));
-      }
-    }
-    for (Path name : directories) {
-      if (parent.equals(name.getParent())) {
-        found.add(String.valueOf(name.getFileName()));
+    for (NavigableSet<Path> paths : List.of(names.navigableKeySet(), directories)) {
+      for (Path name : paths.tailSet(parent, false)) {
+        if (!name.toString().startsWith(parent.toString())) {
+          break; // paths are sorted as texts
+        }
+        if (parent.equals(name.getParent())) {
+          found.add(String.valueOf(name.getFileName()));
+        }
       }
     }
     return List.copyOf(found);
@@ -528,6 +535,7 @@ public final class SimulatedFileSystem implements FileSystem {
         throw new DiskFullException(name + ": No space left on device", null);
       }
       source.get(bytes);
+      writtenBytes += bytes.length;
       Write write = new Write(position, bytes);
       if (operationsUntilPowerLoss == 1) {
         // The power loss happens in the middle of this write, so a part may have reached the disk.

@@ -30,6 +30,7 @@ public final class SimulatedHost {
   private long clockOffsetMicros;
   private int diskSlowdown = 1;
   private int labels;
+  private int longestQueue;
   private @Nullable SimulatedMessaging messaging;
   private @Nullable Consumer<Throwable> onTaskFailure;
 
@@ -126,6 +127,15 @@ public final class SimulatedHost {
   /** Multiplies the duration of each disk task by {@code factor}. */
   public void slowDisk(int factor) {
     diskSlowdown = factor;
+  }
+
+  /** The largest number of tasks that have waited for one background thread. */
+  public int longestQueue() {
+    return longestQueue;
+  }
+
+  void noteQueue(int tasks) {
+    longestQueue = Math.max(longestQueue, tasks);
   }
 
   /** Handles exceptions of tasks. Without a handler, an exception fails the simulation. */

@@ -21,9 +21,19 @@ public final class SimulatedLinks {
   private double lossProbability;
   private double duplicateProbability;
   private double tailProbability;
+  private long sentBytes;
 
   SimulatedLinks(SimulatedWorld world) {
     this.world = world;
+  }
+
+  /** The size of all messages that hosts have sent to each other. */
+  public long sentBytes() {
+    return sentBytes;
+  }
+
+  void countSent(int bytes) {
+    sentBytes += bytes;
   }
 
   /** Sets the one-way delay of a message, which is uniform between the two values. */

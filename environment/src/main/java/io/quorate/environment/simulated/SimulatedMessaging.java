@@ -37,6 +37,7 @@ final class SimulatedMessaging implements Messaging {
     }
     int lane = shards.currentOrFirst().index();
     SimulatedLinks links = host.world().links();
+    links.countSent(bytes.length);
     if (links.loses(host.name(), to.host())) {
       return;
     }
