@@ -199,7 +199,8 @@ public final class PurgeHorizon implements PurgeRule {
     };
   }
 
-  private static boolean isInternal(UUID tableId) {
+  /** Returns whether a table belongs to the nodes themselves, and is not in the schema. */
+  public static boolean isInternal(UUID tableId) {
     return tableId.getMostSignificantBits() == BatchLog.TABLE.getMostSignificantBits();
   }
 

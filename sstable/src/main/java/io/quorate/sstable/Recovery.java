@@ -202,12 +202,21 @@ final class Recovery {
     writes.flush();
     timelines.store(files, archive.directory());
     newest.delete(archive);
-    tables.values().forEach(table -> engine.release(table.version().tables()));
+    List<UUID> withNewerRows = new ArrayList<>();
+    for (Table table : tables.values()) {
+      List<SSTable> sstables = table.version().tables();
+      if (sstables.stream().anyMatch(one -> one.statistics().maxTimestampMicros() > toMicros)) {
+        withNewerRows.add(table.id());
+      }
+      engine.release(sstables);
+    }
     return new Restore(
         writes.appliedRecords(),
         writes.unwantedRecords(),
         writes.skippedRecords(),
-        old.setAsideCount() + newest.setAsideCount());
+        old.setAsideCount() + newest.setAsideCount(),
+        withNewerRows,
+        List.copyOf(writes.truncatedTables()));
   }
 
   private @Nullable CommitLogArchive archive() throws IOException {

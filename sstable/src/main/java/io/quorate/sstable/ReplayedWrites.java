@@ -11,6 +11,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.UUID;
 
 /**
@@ -135,7 +138,14 @@ final class ReplayedWrites {
    * tell whether they came before or after it.
    */
   boolean hasInterruptedTruncation() {
-    return shards.stream().anyMatch(shard -> shard.truncationInterrupted);
+    return !truncatedTables().isEmpty();
+  }
+
+  /** Returns the tables with writes of a generation that they have not reached. */
+  SortedSet<UUID> truncatedTables() {
+    SortedSet<UUID> truncated = new TreeSet<>();
+    shards.forEach(shard -> truncated.addAll(shard.truncated));
+    return truncated;
   }
 
   /** Hands the memtables of a shard over to it. */
@@ -163,7 +173,7 @@ final class ReplayedWrites {
 
     private long lastFlushedSegmentId;
     private long segmentId;
-    private boolean truncationInterrupted;
+    private final Set<UUID> truncated = new TreeSet<>();
     private long applied;
     private long skipped;
     private long unwanted;
@@ -191,7 +201,9 @@ final class ReplayedWrites {
         return;
       }
       applied++;
-      truncationInterrupted |= generation > table.generation();
+      if (generation > table.generation()) {
+        truncated.add(tableId);
+      }
       Memtable memtable = memtables.computeIfAbsent(tableId, id -> new Memtable());
       memtable.noteSegment(segmentId);
       memtable.put(mutation);

@@ -5,6 +5,8 @@ import io.quorate.sstable.commitlog.Timelines;
 import io.quorate.sstable.row.Partitioner;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
 
 /**
  * Restores the writes of an archived commit log up to a point in time. The node must be stopped,
@@ -20,8 +22,17 @@ import java.nio.file.Path;
  * @param tooNew number of mutations that are newer than the given time or were given up earlier
  * @param withoutTable number of mutations whose tables do not exist or were truncated
  * @param setAside number of damaged parts and unreadable records in the quarantine
+ * @param withNewerRows tables whose SSTables have later writes, which the restore cannot remove
+ * @param truncated tables that were truncated before the given time, and have their older rows
+ *     again
  */
-public record Restore(long applied, long tooNew, long withoutTable, long setAside) {
+public record Restore(
+    long applied,
+    long tooNew,
+    long withoutTable,
+    long setAside,
+    List<UUID> withNewerRows,
+    List<UUID> truncated) {
 
   /**
    * Restores, and returns when all writes are in SSTables.

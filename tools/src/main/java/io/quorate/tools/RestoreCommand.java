@@ -1,5 +1,6 @@
 package io.quorate.tools;
 
+import io.quorate.coordinator.PurgeHorizon;
 import io.quorate.environment.Environment;
 import io.quorate.environment.encrypted.KeySource;
 import io.quorate.environment.real.RealEnvironment;
@@ -16,8 +17,10 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -92,11 +95,26 @@ public final class RestoreCommand implements Callable<Integer> {
               Murmur3::token,
               EngineOptions.DEFAULT,
               new Progress(out));
+      deleteHints();
     }
     out.printf(
         "restored %,d writes up to %s; skipped %,d newer ones and %,d of tables that do not"
             + " exist%n",
         restored.applied(), to, restored.tooNew(), restored.withoutTable());
+    for (UUID table : restored.withNewerRows()) {
+      if (!PurgeHorizon.isInternal(table)) {
+        out.printf(
+            "table %s still has later writes, because its files are not those of an earlier"
+                + " snapshot: replace them, and run the command again%n",
+            table);
+      }
+    }
+    for (UUID table : restored.truncated()) {
+      out.printf(
+          "table %s was truncated after its snapshot, and has its older rows again: use a snapshot"
+              + " from after the truncation, or delete these rows%n",
+          table);
+    }
     if (restored.setAside() > 0) {
       out.printf(
           "moved %,d damaged parts of the log to %s%n",
@@ -104,6 +122,21 @@ public final class RestoreCommand implements Callable<Integer> {
     }
     out.flush();
     return restored.setAside() > 0 ? 1 : 0;
+  }
+
+  /**
+   * Hints would bring later writes back. Their earlier writes are not lost, since the replicas
+   * compare all rows after a restore.
+   */
+  private void deleteHints() throws IOException {
+    Path hints = data.resolve("hints");
+    if (Files.isDirectory(hints)) {
+      try (Stream<Path> files = Files.walk(hints)) {
+        for (Path file : files.filter(Files::isRegularFile).toList()) {
+          Files.delete(file);
+        }
+      }
+    }
   }
 
   /** Returns an environment that can read the data and the archive. */
