@@ -8,7 +8,7 @@ import io.quorate.coordinator.metadata.Feature;
 import io.quorate.coordinator.metadata.MetadataChange;
 import io.quorate.coordinator.metadata.MetadataCodec;
 import io.quorate.coordinator.metadata.TableMetadata;
-import io.quorate.cql.schema.SchemaScript;
+import io.quorate.cql.schema.Descriptions;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -50,7 +50,7 @@ class IndexStatementsTest {
 
     Cql other = new Cql();
     other.run("DROP KEYSPACE ks");
-    for (String statement : SchemaScript.of(metadata.keyspaces()).split("\n\n", -1)) {
+    for (String statement : Descriptions.script(metadata.keyspaces()).split("\n\n", -1)) {
       other.run(statement);
     }
     assertThat(table(other.coordinator.metadata, "t").indexes())

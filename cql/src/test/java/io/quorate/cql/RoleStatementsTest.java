@@ -9,7 +9,7 @@ import io.quorate.coordinator.roles.Login;
 import io.quorate.coordinator.roles.Role;
 import io.quorate.coordinator.roles.RoleUsage;
 import io.quorate.cql.request.ClientState;
-import io.quorate.cql.schema.SchemaScript;
+import io.quorate.cql.schema.Descriptions;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
@@ -164,7 +164,7 @@ class RoleStatementsTest {
             + " s set<int> MASKED WITH mask_replace({1, 2}))");
     cql.run("ALTER TABLE m DROP again");
     cql.run("ALTER TABLE m ADD again int MASKED WITH DEFAULT");
-    String script = SchemaScript.of(cql.coordinator.metadata.keyspaces());
+    String script = Descriptions.script(cql.coordinator.metadata.keyspaces());
 
     Cql restored = new Cql();
     restored.run("DROP KEYSPACE ks");

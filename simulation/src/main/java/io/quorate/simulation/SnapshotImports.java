@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Imports snapshots into the table of {@link DeletedRows}, each at a single node. */
 final class SnapshotImports {
-  private static final String LAYOUT = "k int, v bigint";
+
   private static final Path DIRECTORY = Path.of("/backups");
   private static final UUID OTHER_TABLE = new UUID(0x64656C65746564L, 2);
 
@@ -102,11 +102,10 @@ final class SnapshotImports {
                 metadata.epoch(),
                 List.of(),
                 metadata.nodes().stream().map(NodeInfo::hostId).toList(),
-                ""),
+                SnapshotManifest.Schema.NONE),
             Map.of(
                 table,
-                new Snapshots.Named(
-                    "rows", LAYOUT, metadata.readTokens(hostId, DeletedRows.KEYSPACE))));
+                new Snapshots.Named("rows", metadata.readTokens(hostId, DeletedRows.KEYSPACE))));
     Runnable exported =
         () ->
             world.after(
@@ -130,8 +129,6 @@ final class SnapshotImports {
     SnapshotImport.Target target =
         new SnapshotImport.Target(
             table.id(),
-            LAYOUT,
-            LAYOUT::equals,
             coordinator.metadata().ownedTokens(coordinator.localHostId(), table.keyspace()),
             merges
                 ? SnapshotImport.PurgedTombstones.IGNORED
@@ -152,7 +149,7 @@ final class SnapshotImports {
     node.engine()
         .snapshots()
         .importFrom(
-            new SnapshotImport.Request(DIRECTORY, name, any -> true, any -> target),
+            new SnapshotImport.Request(DIRECTORY, name, any -> true, (origin, any) -> target),
             then(host, imported));
   }
 

@@ -5,7 +5,10 @@ import io.quorate.sstable.file.BlockCache;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableWriter;
 import io.quorate.sstable.index.SecondaryIndex;
+import io.quorate.sstable.row.ByteWriter;
+import io.quorate.sstable.row.ColumnMapping;
 import io.quorate.sstable.row.Partitioner;
+import io.quorate.sstable.row.StoreKey;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,6 +38,7 @@ final class SSTableSeries {
   private int nextBoundary;
   private long number;
   private @Nullable SSTableWriter writer;
+  private @Nullable ColumnMapping columns;
 
   SSTableSeries(
       FileSystem files,
@@ -59,6 +63,11 @@ final class SSTableSeries {
     this.sortBytes = sortBytes;
   }
 
+  /** Converts the rows that are added from now on; null for no conversion. */
+  void convertRows(@Nullable ColumnMapping mapping) {
+    columns = mapping;
+  }
+
   /** Begins a partition. Called before its first entry is added. */
   void beginPartition(long token) throws IOException {
     boolean crossed = false;
@@ -81,6 +90,19 @@ final class SSTableSeries {
       int valueOffset,
       int valueLength)
       throws IOException {
+    if (columns == null || StoreKey.isHead(key, keyOffset, keyLength)) {
+      openWriter()
+          .add(key, keyOffset, keyLength, hasPartitionersToken, value, valueOffset, valueLength);
+      return;
+    }
+    ByteWriter row = columns.convert(value, valueOffset, valueLength);
+    if (row.length() > 0) {
+      openWriter()
+          .add(key, keyOffset, keyLength, hasPartitionersToken, row.bytes(), 0, row.length());
+    }
+  }
+
+  private SSTableWriter openWriter() throws IOException {
     SSTableWriter open = writer;
     if (open == null) {
       number = numbers.getAsLong();
@@ -97,7 +119,7 @@ final class SSTableSeries {
         open.addIndex(index, sortBytes / indexes.size());
       }
     }
-    open.add(key, keyOffset, keyLength, hasPartitionersToken, value, valueOffset, valueLength);
+    return open;
   }
 
   /** Returns the size of the SSTable that is being written. */

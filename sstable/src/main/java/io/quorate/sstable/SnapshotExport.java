@@ -6,6 +6,7 @@ import io.quorate.sstable.SnapshotManifest.TableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,7 +54,7 @@ public final class SnapshotExport {
       throw new IOException(
           "another snapshot " + manifest.name() + " of this node is in " + target + " already");
     }
-    SnapshotManifest known = since == null ? null : earlier(since);
+    Set<DataFile> known = since == null ? Set.of() : earlier(since).files();
     task.begin(manifest.bytes());
     CheckedCopy copy = new CheckedCopy(files, task);
     int copiedFiles = 0;
@@ -78,7 +79,7 @@ public final class SnapshotExport {
         .unencrypted()
         .replace(
             exported.resolve("schema.cql"),
-            manifest.origin().schema().getBytes(StandardCharsets.UTF_8));
+            manifest.origin().schema().script().getBytes(StandardCharsets.UTF_8));
     files.replace(exported.resolve(SnapshotManifest.FILE_NAME), manifest.encode());
     return new Exported(
         manifest.name(), manifest.fileCount(), manifest.bytes(), copiedFiles, copiedBytes);
@@ -92,14 +93,13 @@ public final class SnapshotExport {
     return SnapshotManifest.load(files, exported);
   }
 
-  private boolean isThere(
-      TableFiles table, DataFile file, @Nullable SnapshotManifest known, CheckedCopy copy)
+  private boolean isThere(TableFiles table, DataFile file, Set<DataFile> known, CheckedCopy copy)
       throws IOException {
     Path there = file(target, table, file);
     if (!files.exists(there) || files.lacksEncryption(there)) {
       return false;
     }
-    if (known != null && known.has(table.id(), file)) {
+    if (known.contains(file)) {
       copy.advance(file.bytes());
       return true;
     }

@@ -6,6 +6,7 @@ import io.quorate.environment.MissingKeyException;
 import io.quorate.sstable.SnapshotManifest.DataFile;
 import io.quorate.sstable.SnapshotManifest.TableFiles;
 import io.quorate.sstable.file.SSTable;
+import io.quorate.sstable.row.ColumnMapping;
 import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.RowMerger;
 import io.quorate.sstable.row.TokenRange;
@@ -16,11 +17,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Imports the rows of an exported snapshot that this node owns. It uses the snapshots of all nodes
  * in the directory that have the given name. An SSTable is copied when the node owns all of its
- * tokens; otherwise the owned rows are written to a new SSTable.
+ * tokens, and its columns have the same ids. Otherwise the owned rows are written to a new SSTable.
  *
  * <p>First every checksum is verified, then all new SSTables are written. Only then are they added
  * to the tables, one table at a time. A failure before that changes nothing. The rows merge with
@@ -44,6 +45,7 @@ public final class SnapshotImport {
   private final Map<UUID, Table> tables;
   private final Request request;
   private final Map<UUID, Staged> staged = new TreeMap<>();
+  private final Set<String> omissions = new TreeSet<>();
   private int copiedFiles;
   private int rewrittenFiles;
   private int missingFiles;
@@ -53,7 +55,7 @@ public final class SnapshotImport {
    *
    * @param directory directory of exports
    * @param wanted selects tables by their names in the snapshot
-   * @param target gives the table that receives the rows; null when this node does not have it
+   * @param targets gives the tables that receive the rows
    * @param onlyVerify whether to end after the checksums were verified, without importing anything
    * @param skipDamaged whether to continue without damaged files. Exports of other replicas may
    *     have their rows
@@ -62,38 +64,44 @@ public final class SnapshotImport {
       Path directory,
       String name,
       Predicate<String> wanted,
-      Function<String, @Nullable Target> target,
+      Targets targets,
       boolean onlyVerify,
       boolean skipDamaged) {
 
     /** Imports everything, or nothing when a file is damaged. */
-    public Request(
-        Path directory,
-        String name,
-        Predicate<String> wanted,
-        Function<String, @Nullable Target> target) {
-      this(directory, name, wanted, target, false, false);
+    public Request(Path directory, String name, Predicate<String> wanted, Targets targets) {
+      this(directory, name, wanted, targets, false, false);
     }
+  }
+
+  /** Finds the tables that receive rows. Called on a background thread. */
+  @FunctionalInterface
+  public interface Targets {
+    /**
+     * @param table its name in the snapshot
+     * @throws IOException when there is no table that can take the rows, with the reason
+     */
+    Target of(SnapshotManifest.Origin origin, String table) throws IOException;
   }
 
   /**
    * A table of this node.
    *
-   * @param layout layout of its rows, for messages
-   * @param reads whether the table can read rows of a given layout
+   * @param columns converts the rows of the snapshot; null if they need no conversion
+   * @param omissions sentences about values of the snapshot that the table will not show
    * @param owned the tokens that this node owns
    * @param purged tells which tombstones cannot delete imported rows any more
    */
   public record Target(
       UUID id,
-      String layout,
-      Predicate<String> reads,
+      @Nullable ColumnMapping columns,
+      List<String> omissions,
       List<TokenRange> owned,
       PurgedTombstones purged) {
 
-    /** A table that reads rows of its own layout only. */
-    public Target(UUID id, String layout, List<TokenRange> owned) {
-      this(id, layout, layout::equals, owned, PurgedTombstones.IGNORED);
+    /** A table with the same columns as in the snapshot. */
+    public Target(UUID id, List<TokenRange> owned, PurgedTombstones purged) {
+      this(id, null, List.of(), owned, purged);
     }
   }
 
@@ -121,6 +129,7 @@ public final class SnapshotImport {
    * @param rewrittenFiles number of SSTables of which some rows were imported
    * @param missingFiles number of SSTables that were damaged already when the snapshot was made
    * @param damagedFiles number of damaged copies that were skipped
+   * @param omissions see {@link Target}
    */
   public record Imported(
       List<UUID> hosts,
@@ -130,7 +139,8 @@ public final class SnapshotImport {
       int rewrittenFiles,
       int missingFiles,
       int damagedFiles,
-      long bytes) {}
+      long bytes,
+      List<String> omissions) {}
 
   /** New SSTables that were not yet added to their table. */
   private record Staged(Table table, int generation, List<SSTable> sstables) {}
@@ -141,9 +151,14 @@ public final class SnapshotImport {
    * @param purgedMicros gives the result of {@link PurgedTombstones} for the file
    */
   private record Piece(
-      Path path, DataFile file, Table table, List<TokenRange> owned, LongSupplier purgedMicros) {
+      Path path,
+      DataFile file,
+      Table table,
+      @Nullable ColumnMapping columns,
+      List<TokenRange> owned,
+      LongSupplier purgedMicros) {
     boolean isWhole() {
-      return TokenRange.allContain(owned, file.minToken(), file.maxToken());
+      return columns == null && TokenRange.allContain(owned, file.minToken(), file.maxToken());
     }
   }
 
@@ -162,16 +177,14 @@ public final class SnapshotImport {
     }
     TreeSet<String> names = new TreeSet<>();
     List<Piece> pieces = new ArrayList<>();
+    Map<UUID, List<TokenRange>> unowned = unownedTokens(sources);
     for (var source : sources.entrySet()) {
       for (TableFiles table : source.getValue().tables()) {
         if (request.wanted().test(table.name())) {
           names.add(table.name());
-          addPieces(
-              source.getKey(),
-              source.getValue().origin(),
-              table,
-              currentTokens(table, sources),
-              pieces);
+          List<TokenRange> current = new ArrayList<>(table.owned());
+          current.addAll(unowned.getOrDefault(table.id(), List.of()));
+          addPieces(source.getKey(), source.getValue().origin(), table, current, pieces);
         }
       }
     }
@@ -206,7 +219,8 @@ public final class SnapshotImport {
         rewrittenFiles,
         missingFiles,
         damagedFiles,
-        bytes);
+        bytes,
+        List.copyOf(omissions));
   }
 
   /**
@@ -295,21 +309,18 @@ public final class SnapshotImport {
   }
 
   /**
-   * Returns the tokens whose rows are taken from the snapshot of one node: the tokens that it
-   * owned, and those that no node owned. The second kind exists if rows moved between two
-   * snapshots.
+   * Returns the tokens that no node owned, by table. They exist if rows moved between two
+   * snapshots, and their rows are taken from all nodes.
    */
-  private static List<TokenRange> currentTokens(
-      TableFiles table, Map<Path, SnapshotManifest> sources) {
-    List<TokenRange> tokens = new ArrayList<>(table.owned());
+  private static Map<UUID, List<TokenRange>> unownedTokens(Map<Path, SnapshotManifest> sources) {
+    Map<UUID, List<TokenRange>> tokens = new TreeMap<>();
     if (absent(sources).isEmpty()) {
-      tokens.addAll(
-          TokenRange.complement(
-              sources.values().stream()
-                  .flatMap(manifest -> manifest.tables().stream())
-                  .filter(other -> other.id().equals(table.id()))
-                  .flatMap(other -> other.owned().stream())
-                  .toList()));
+      for (SnapshotManifest manifest : sources.values()) {
+        for (TableFiles table : manifest.tables()) {
+          tokens.computeIfAbsent(table.id(), id -> new ArrayList<>()).addAll(table.owned());
+        }
+      }
+      tokens.replaceAll((id, owned) -> TokenRange.complement(owned));
     }
     return tokens;
   }
@@ -321,21 +332,12 @@ public final class SnapshotImport {
       List<TokenRange> current,
       List<Piece> pieces)
       throws IOException {
-    Target target = request.target().apply(table.name());
-    Table own = target == null ? null : tables.get(target.id());
-    if (target == null || own == null) {
-      throw new IOException("table " + table.name() + " is not here; create it first");
+    Target target = request.targets().of(origin, table.name());
+    Table own = tables.get(target.id());
+    if (own == null) {
+      throw new IOException("table " + table.name() + " was dropped, or could not be created");
     }
-    if (!target.reads().test(table.layout())) {
-      throw new IOException(
-          "table "
-              + table.name()
-              + " has other columns here: in the snapshot ["
-              + table.layout()
-              + "], here ["
-              + target.layout()
-              + "]");
-    }
+    omissions.addAll(target.omissions());
     staged.computeIfAbsent(own.id(), id -> new Staged(own, own.generation(), new ArrayList<>()));
     List<TokenRange> owned = TokenRange.intersection(target.owned(), current);
     Version present = own.version();
@@ -351,7 +353,12 @@ public final class SnapshotImport {
         Path path = SnapshotExport.file(host, table, file);
         pieces.add(
             new Piece(
-                path, file, own, owned, () -> target.purged().belowMicros(origin, table, isEmpty)));
+                path,
+                file,
+                own,
+                target.columns(),
+                owned,
+                () -> target.purged().belowMicros(origin, table, isEmpty)));
       }
     }
   }
@@ -383,6 +390,7 @@ public final class SnapshotImport {
   private List<SSTable> rewrite(Piece piece, StorageTask task) throws IOException {
     SSTable source = engine.openElsewhere(piece.path(), piece.file().number());
     SSTableSeries out = engine.newTables(piece.table(), 0, List.of(), Long.MAX_VALUE);
+    out.convertRows(piece.columns());
     try {
       PartitionCopy copy =
           new PartitionCopy(

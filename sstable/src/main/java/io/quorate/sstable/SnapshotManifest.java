@@ -10,8 +10,12 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The tables and files of a snapshot, in a {@link CheckedFile} that is written last: a snapshot
@@ -21,13 +25,13 @@ import java.util.UUID;
  * body     := name text | series text | createdMillis i64 | expiresMillis i64 (0: never)
  *           | hostId 16 bytes | cluster text | epoch i64
  *           | tokenCount u32 | token i64 * | hostCount u32 | hostId 16 bytes *
- *           | schema text
+ *           | schema bytes | script text
  *           | tableCount u32 | table *
- *           | owned *, one for each table; early builds neither write nor read them
- * owned    := rangeCount u32 | (firstToken i64 | lastToken i64) *
- * table    := id 16 bytes | name text | layout text | fileCount u32 | file *
+ * table    := id 16 bytes | name text | fileCount u32 | file *
+ *           | rangeCount u32 | (firstToken i64 | lastToken i64) *
  * file     := number i64 | bytes i64 | crc32c u32 over the whole file
  *           | minToken i64 | maxToken i64 | missing u8
+ * bytes    := length uvarint | the bytes
  * text     := length uvarint | UTF-8
  * </pre>
  *
@@ -44,7 +48,7 @@ public record SnapshotManifest(
     List<TableFiles> tables) {
   static final String FILE_NAME = "MANIFEST";
   private static final CheckedFile FORMAT =
-      new CheckedFile("the manifest of a snapshot", 0x5153_4E50, 1, 1);
+      new CheckedFile("the manifest of a snapshot", 0x5153_4E50, 2, 2);
 
   public SnapshotManifest {
     tables = List.copyOf(tables);
@@ -56,10 +60,9 @@ public record SnapshotManifest(
    * @param epoch epoch of the metadata
    * @param tokens tokens of the node
    * @param hosts all nodes of the cluster
-   * @param schema CQL statements that create the tables
    */
   public record Origin(
-      UUID hostId, String cluster, long epoch, List<Long> tokens, List<UUID> hosts, String schema) {
+      UUID hostId, String cluster, long epoch, List<Long> tokens, List<UUID> hosts, Schema schema) {
     public Origin {
       tokens = List.copyOf(tokens);
       hosts = List.copyOf(hosts);
@@ -67,15 +70,36 @@ public record SnapshotManifest(
   }
 
   /**
+   * The definitions of the tables.
+   *
+   * @param data for a restore, in the encoding of the metadata
+   * @param script the same as CQL statements, for people
+   */
+  public record Schema(byte[] data, String script) {
+    /** For snapshots whose tables are described elsewhere. */
+    public static final Schema NONE = new Schema(new byte[0], "");
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Schema that
+          && Arrays.equals(data, that.data)
+          && script.equals(that.script);
+    }
+
+    @Override
+    public int hashCode() {
+      return Arrays.hashCode(data);
+    }
+  }
+
+  /**
    * The files of one table.
    *
    * @param name keyspace and table, separated by a dot
-   * @param layout description of the rows' encoding; an import compares it
    * @param owned the tokens that the node owned. The files may also have outdated rows of other
    *     tokens, which an import leaves out
    */
-  public record TableFiles(
-      UUID id, String name, String layout, List<DataFile> files, List<TokenRange> owned) {
+  public record TableFiles(UUID id, String name, List<DataFile> files, List<TokenRange> owned) {
     public TableFiles {
       owned = List.copyOf(owned);
       files = List.copyOf(files);
@@ -115,8 +139,7 @@ public record SnapshotManifest(
 
   /** Size of the files that {@code earlier} does not have. */
   public long bytesNotIn(SnapshotManifest earlier) {
-    List<DataFile> known =
-        earlier.tables.stream().flatMap(table -> table.files().stream()).toList();
+    Set<DataFile> known = earlier.files();
     return tables.stream()
         .flatMap(table -> table.files().stream())
         .filter(file -> !known.contains(file))
@@ -124,8 +147,9 @@ public record SnapshotManifest(
         .sum();
   }
 
-  boolean has(UUID table, DataFile file) {
-    return tables.stream().anyMatch(t -> t.id().equals(table) && t.files().contains(file));
+  /** Returns the files of all tables. Their numbers are unique in a node. */
+  Set<DataFile> files() {
+    return tables.stream().flatMap(table -> table.files().stream()).collect(Collectors.toSet());
   }
 
   byte[] encode() {
@@ -141,12 +165,13 @@ public record SnapshotManifest(
     origin.tokens().forEach(out::putLong);
     out.putInt(origin.hosts().size());
     origin.hosts().forEach(host -> putUuid(out, host));
-    putText(out, origin.schema());
+    out.putLengthPrefixed(origin.schema().data(), 0, origin.schema().data().length);
+    putText(out, origin.schema().script());
     out.putInt(tables.size());
     for (TableFiles table : tables) {
       putUuid(out, table.id());
       putText(out, table.name());
-      putText(out, table.layout());
+
       out.putInt(table.files().size());
       for (DataFile file : table.files()) {
         out.putLong(file.number());
@@ -156,8 +181,6 @@ public record SnapshotManifest(
         out.putLong(file.maxToken());
         out.putByte(file.missing() ? 1 : 0);
       }
-    }
-    for (TableFiles table : tables) {
       out.putInt(table.owned().size());
       for (TokenRange range : table.owned()) {
         out.putLong(range.first());
@@ -192,16 +215,11 @@ public record SnapshotManifest(
     for (int i = in.readInt(); i > 0; i--) {
       hosts.add(readUuid(in));
     }
-    Origin origin = new Origin(hostId, cluster, epoch, tokens, hosts, readText(in));
+    Schema schema = new Schema(in.readBytes(in.readLength()), readText(in));
+    Origin origin = new Origin(hostId, cluster, epoch, tokens, hosts, schema);
     List<TableFiles> tables = new ArrayList<>();
     for (int i = in.readInt(); i > 0; i--) {
-      tables.add(
-          new TableFiles(
-              readUuid(in), readText(in), readText(in), readFiles(in), List.of(TokenRange.ALL)));
-    }
-    if (in.hasRemaining()) {
-      tables.replaceAll(
-          table -> new TableFiles(table.id, table.name, table.layout, table.files, readRanges(in)));
+      tables.add(new TableFiles(readUuid(in), readText(in), readFiles(in), readRanges(in)));
     }
     return new SnapshotManifest(name, series, createdMillis, expiresMillis, origin, tables);
   }

@@ -105,13 +105,8 @@ public final class Snapshots {
     }
   }
 
-  /** The name, the layout and the owned tokens of a table; see {@link TableFiles}. */
-  public record Named(String name, String layout, List<TokenRange> owned) {
-    /** A table of which this node owns all tokens. */
-    public Named(String name, String layout) {
-      this(name, layout, List.of(TokenRange.ALL));
-    }
-  }
+  /** The name and the owned tokens of a table; see {@link TableFiles}. */
+  public record Named(String name, List<TokenRange> owned) {}
 
   /**
    * An existing snapshot.
@@ -344,8 +339,7 @@ public final class Snapshots {
       described.add(new DataFile(aside.number(), 0, 0, aside.minToken(), aside.maxToken(), true));
     }
     Named named = kept.named();
-    return new TableFiles(
-        kept.table().id(), named.name(), named.layout(), described, named.owned());
+    return new TableFiles(kept.table().id(), named.name(), described, named.owned());
   }
 
   /** Verifies every block of an SSTable. */

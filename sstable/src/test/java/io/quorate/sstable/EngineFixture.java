@@ -20,6 +20,7 @@ import io.quorate.sstable.row.RandomFragments;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.row.RowReader;
+import io.quorate.sstable.row.TokenRange;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -112,10 +113,16 @@ public final class EngineFixture {
 
   public RecordedAnswer<SnapshotManifest, IOException> trySnapshot(String name) {
     SnapshotManifest.Origin origin =
-        new SnapshotManifest.Origin(new UUID(5, 5), "test", 1, List.of(), List.of(), "");
+        new SnapshotManifest.Origin(
+            new UUID(5, 5), "test", 1, List.of(), List.of(), SnapshotManifest.Schema.NONE);
     Snapshots.Request request =
         new Snapshots.Request(
-            name, "", 0, 0, origin, Map.of(TABLE, new Snapshots.Named("ks.t", "")));
+            name,
+            "",
+            0,
+            0,
+            origin,
+            Map.of(TABLE, new Snapshots.Named("ks.t", List.of(TokenRange.ALL))));
     return run(answer -> engine.snapshots().create(request, answer));
   }
 

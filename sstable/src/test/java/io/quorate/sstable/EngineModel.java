@@ -294,10 +294,16 @@ final class EngineModel {
     String next = "s" + ++snapshots;
     Map<RangePosition, List<byte[]>> now = model.kept();
     SnapshotManifest.Origin origin =
-        new SnapshotManifest.Origin(HOST, "test", 1, List.of(), List.of(), "");
+        new SnapshotManifest.Origin(
+            HOST, "test", 1, List.of(), List.of(), SnapshotManifest.Schema.NONE);
     Snapshots.Request request =
         new Snapshots.Request(
-            next, "", 0, 0, origin, Map.of(tableId, new Snapshots.Named("ks.t", "")));
+            next,
+            "",
+            0,
+            0,
+            origin,
+            Map.of(tableId, new Snapshots.Named("ks.t", List.of(TokenRange.ALL))));
     keptIsWhole =
         tested.<SnapshotManifest>succeeds(
             answer -> tested.engine.snapshots().create(request, answer));
@@ -321,9 +327,11 @@ final class EngineModel {
     if (!exact || random.nextBoolean()) {
       truncate();
     }
-    SnapshotImport.Target target = new SnapshotImport.Target(tableId, "", List.of(TokenRange.ALL));
+    SnapshotImport.Target target =
+        new SnapshotImport.Target(
+            tableId, List.of(TokenRange.ALL), SnapshotImport.PurgedTombstones.IGNORED);
     SnapshotImport.Request request =
-        new SnapshotImport.Request(directory, snapshot, any -> true, any -> target);
+        new SnapshotImport.Request(directory, snapshot, any -> true, (from, any) -> target);
     boolean imported =
         tested.<SnapshotImport.Imported>succeeds(
             answer -> tested.engine.snapshots().importFrom(request, answer));

@@ -127,7 +127,9 @@ class SnapshotTasksTest {
                 EXPORTS,
                 "s",
                 table -> true,
-                table -> new SnapshotImport.Target(RESTORED, "", owned)),
+                (origin, table) ->
+                    new SnapshotImport.Target(
+                        RESTORED, owned, SnapshotImport.PurgedTombstones.IGNORED)),
             answer);
   }
 

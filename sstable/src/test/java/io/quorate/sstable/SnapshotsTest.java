@@ -33,7 +33,7 @@ class SnapshotsTest {
   private static final UUID OTHER_HOST = new UUID(6, 6);
   private static final UUID RESTORED = new UUID(8, 8);
   private static final Path EXPORTS = Path.of("/backup");
-  private static final String LAYOUT = "k text, v text";
+
   private static final String NAME = "ks.t";
   private static final List<TokenRange> ALL = List.of(TokenRange.ALL);
 
@@ -63,7 +63,13 @@ class SnapshotsTest {
   }
 
   private static Origin origin(UUID host) {
-    return new Origin(host, "test", 7, List.of(1L, -5L), List.of(HOST, OTHER_HOST), "CREATE …;");
+    return new Origin(
+        host,
+        "test",
+        7,
+        List.of(1L, -5L),
+        List.of(HOST, OTHER_HOST),
+        new SnapshotManifest.Schema(new byte[] {1, 2}, "CREATE …;"));
   }
 
   private static Request request(String name, String series, int keep, long lifetimeMillis) {
@@ -73,7 +79,7 @@ class SnapshotsTest {
   private static Request request(
       UUID host, String name, String series, int keep, long lifetimeMillis) {
     Map<UUID, Named> tables = new LinkedHashMap<>();
-    tables.put(EngineFixture.TABLE, new Named(NAME, LAYOUT));
+    tables.put(EngineFixture.TABLE, new Named(NAME, ALL));
     return new Request(name, series, keep, lifetimeMillis, origin(host), tables);
   }
 
@@ -104,12 +110,12 @@ class SnapshotsTest {
 
   private RecordedAnswer<Imported, IOException> bringIn(
       String name, UUID table, List<TokenRange> owned) {
-    return bringIn(name, new Target(table, LAYOUT, owned));
+    return bringIn(name, new Target(table, owned, SnapshotImport.PurgedTombstones.IGNORED));
   }
 
-  private RecordedAnswer<Imported, IOException> bringIn(String name, @Nullable Target target) {
+  private RecordedAnswer<Imported, IOException> bringIn(String name, Target target) {
     SnapshotImport.Request request =
-        new SnapshotImport.Request(EXPORTS, name, NAME::equals, table -> target);
+        new SnapshotImport.Request(EXPORTS, name, NAME::equals, (origin, table) -> target);
     return ask(to -> snapshots().importFrom(request, to));
   }
 
@@ -398,13 +404,11 @@ class SnapshotsTest {
   }
 
   @Test
-  void anImportThatDoesNotFitTheTableIsRefused() {
+  void anImportNeedsItsTableAndItsExport() {
     fill(0, 30);
     create("s");
     export("s", null).value();
-    assertThat(bringIn("s", new Target(EngineFixture.TABLE, "k int", ALL)).failure())
-        .hasMessageContaining("other columns");
-    assertThat(bringIn("s", (Target) null).failure()).hasMessageContaining("create it first");
+    assertThat(bringIn("s", RESTORED, ALL).failure()).hasMessageContaining("was dropped");
     assertThat(bringIn("none", EngineFixture.TABLE, ALL).failure())
         .hasMessageContaining("no whole export");
   }
@@ -544,7 +548,11 @@ class SnapshotsTest {
     for (int operations = 1; more; operations++) {
       SnapshotImport.Request request =
           new SnapshotImport.Request(
-              EXPORTS, "s", NAME::equals, table -> new Target(RESTORED, LAYOUT, half));
+              EXPORTS,
+              "s",
+              NAME::equals,
+              (origin, table) ->
+                  new Target(RESTORED, half, SnapshotImport.PurgedTombstones.IGNORED));
       more =
           interrupted(
               operations,
@@ -569,8 +577,6 @@ class SnapshotsTest {
     Target guarded =
         new Target(
             EngineFixture.TABLE,
-            LAYOUT,
-            LAYOUT::equals,
             ALL,
             (origin, table, isEmpty) -> isEmpty ? Long.MIN_VALUE : Long.MAX_VALUE);
     List<Path> before = fixture.files("/tables/");
@@ -590,7 +596,7 @@ class SnapshotsTest {
             0,
             0,
             origin(host),
-            Map.of(EngineFixture.TABLE, new Named(NAME, LAYOUT, List.of(owned))));
+            Map.of(EngineFixture.TABLE, new Named(NAME, List.of(owned))));
     this.<SnapshotManifest>ask(to -> snapshots().create(request, to)).value();
     export("s", null).value();
     this.<String>ask(to -> snapshots().clear("s", to)).value();

@@ -146,7 +146,39 @@ class ClusterBackupTest {
 
     session.execute("DROP TABLE app.t");
     session.execute("CREATE TABLE app.t (k int, c int, v text, PRIMARY KEY (k, c))");
-    assertThat(node(1).tool(1, "restore", "monday")).contains("app.t has other columns here");
+    assertThat(node(1).tool(1, "restore", "monday"))
+        .contains(
+            "app.t has the primary key ((k int), c int) here, and ((k int)) in the backup: drop the table");
+  }
+
+  @Test
+  void theValuesOfADroppedColumnComeBack() {
+    node(1).tool(0, "backup", "one", "safe");
+    session.execute("ALTER TABLE safe.t DROP v");
+    assertThat(node(1).tool(0, "import", ".", "one"))
+        .contains("column v of safe.t was dropped, so its values are missing");
+
+    session.execute("ALTER TABLE safe.t ADD v text");
+    session.execute("TRUNCATE safe.t");
+    assertThat(node(1).tool(0, "restore", "one"))
+        .contains("brought back the dropped column v of safe.t");
+    assertThat(rows("safe.t")).isEqualTo(ROWS);
+  }
+
+  /** Without a shared directory, the node would import only a part of its rows. */
+  @Test
+  void aNodeThatOwnsMoreRowsNeedsTheExportsOfTheOthers() {
+    node(1).tool(0, "backup", "one", "app");
+    AdminClient first = new AdminClient(SUBNET + 1, 7080, 60_000);
+    assertThat(first.json("/v1/backup", Map.of("name", "one")).bool("own_export_suffices"))
+        .isTrue();
+
+    session.execute("DROP TABLE app.t");
+    session.execute(
+        "ALTER KEYSPACE app WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 2}");
+    first.json("/v1/epoch");
+    assertThat(first.json("/v1/backup", Map.of("name", "one")).bool("own_export_suffices"))
+        .isFalse();
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import io.netty.buffer.ByteBuf;
+import io.quorate.coordinator.metadata.ClusterMetadata;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Messaging;
 import io.quorate.environment.real.RealEnvironment;
@@ -15,9 +16,11 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 
 /** A node in the process of the test, with its own loopback address. */
@@ -109,18 +112,27 @@ public final class TestServer implements AutoCloseable {
 
   /** Runs nodetool, which must exit with the given code, and returns its output. */
   String tool(int code, String... words) {
+    return run(
+        code,
+        Stream.concat(Stream.of("nodetool", "-h", address), Stream.of(words))
+            .toArray(String[]::new));
+  }
+
+  /**
+   * Runs a command of {@code quorate}, which must exit with the given code, and returns its output.
+   */
+  static String run(int code, String... words) {
     StringWriter printed = new StringWriter();
     CommandLine line = Quorate.commandLine();
     line.setOut(new PrintWriter(printed));
     line.setErr(new PrintWriter(printed));
-    String[] all = new String[words.length + 3];
-    all[0] = "nodetool";
-    all[1] = "-h";
-    all[2] = address;
-    System.arraycopy(words, 0, all, 3, words.length);
-    int ended = line.execute(all);
-    assertThat(ended).as(() -> String.join(" ", all) + ": " + printed).isEqualTo(code);
+    int ended = line.execute(words);
+    assertThat(ended).as(() -> String.join(" ", words) + ": " + printed).isEqualTo(code);
     return printed.toString();
+  }
+
+  ClusterMetadata metadata() {
+    return Objects.requireNonNull(node.running()).coordinator().metadata();
   }
 
   @Override

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 public record IndexMetadata(
     String name, int columnId, Target target, String className, Map<String, String> options) {
 
+  /** The greatest number of indexes on one table. */
+  public static final int MAX_PER_TABLE = 100;
+
   public IndexMetadata {
     options = Collections.unmodifiableSortedMap(new TreeMap<>(options));
     if (Kind.of(className) == null) {

@@ -93,7 +93,7 @@ public record KeyspaceMetadata(
         name, replication, durableWrites, commitLogSync, tables, types, others);
   }
 
-  KeyspaceMetadata withReplication(Replication other) {
+  public KeyspaceMetadata withReplication(Replication other) {
     return new KeyspaceMetadata(
         name, other, durableWrites, commitLogSync, tables, types, truncations);
   }
@@ -102,7 +102,8 @@ public record KeyspaceMetadata(
     return withTruncations(PersistentMap.copyOf(truncations).with(table, epoch));
   }
 
-  KeyspaceMetadata with(
+  /** Returns this keyspace with other tables and types. */
+  public KeyspaceMetadata with(
       SortedMap<String, TableMetadata> newTables, SortedMap<String, UserType> newTypes) {
     return new KeyspaceMetadata(
         name, replication, durableWrites, commitLogSync, newTables, newTypes, truncations);

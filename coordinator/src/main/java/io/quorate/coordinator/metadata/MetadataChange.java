@@ -23,6 +23,17 @@ public sealed interface MetadataChange {
     return "";
   }
 
+  /**
+   * Returns a change that a role makes. It gets all permissions on a keyspace or table that it
+   * creates.
+   *
+   * @param role empty if the node needs no login
+   */
+  static MetadataChange by(String role, MetadataChange change) {
+    boolean creates = change instanceof CreateKeyspace || change instanceof CreateTable;
+    return creates && !role.isEmpty() ? new CreateAs(role, change) : change;
+  }
+
   /** Creates a keyspace without tables. */
   record CreateKeyspace(KeyspaceMetadata keyspace, boolean ifNotExists) implements MetadataChange {
     @Override

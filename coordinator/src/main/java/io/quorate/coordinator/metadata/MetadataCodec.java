@@ -16,6 +16,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -27,8 +28,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Binary encoding of metadata: changes for the log of the metadata ring, and complete metadata for
- * its snapshots.
+ * Binary encoding of metadata: changes for the log of the metadata ring, complete metadata for its
+ * snapshots, and the schema for backups.
  *
  * <pre>
  *   change   := version u8 (2 or 3) | kind u8 | fields of the record, in order
@@ -48,6 +49,7 @@ import org.jspecify.annotations.Nullable;
  *               (only from version 8 on, which is otherwise the same as 7; used after the first round)
  *             | roles, as in {@link RolesCodec}
  *               (only from version 9 on, which is otherwise the same as 8; used after the first role)
+ *   schema   := version u8 (1) | keyspaces
  *   column   := name | type | kind | position i32 | flags u8 (1: descending, 2: masked) | id i32
  *             | if it is masked: function | list of: is not null u8 | hexadecimal text
  *   node     := fields of the record, in order; a node's features are missing in changes of version 1
@@ -69,6 +71,7 @@ public final class MetadataCodec {
   private static final int SNAPSHOTS_WITH_ALTERATIONS = 7;
   private static final int SNAPSHOTS_WITH_ROUNDS = 8;
   private static final int SNAPSHOTS_WITH_ROLES = 9;
+  private static final int SCHEMA_VERSION = 1;
 
   /** A bit in a table's next column ID: its secondary indexes follow its options. */
   private static final int HAS_INDEXES = 1 << 31;
@@ -307,10 +310,7 @@ public final class MetadataCodec {
       out.writeByte(version);
       out.writeLong(metadata.epoch());
       out.writeLong(metadata.schemaEpoch());
-      out.writeInt(metadata.keyspaces().size());
-      for (KeyspaceMetadata keyspace : metadata.keyspaces()) {
-        writeKeyspace(out, keyspace);
-      }
+      writeKeyspaces(out, metadata.keyspaces());
       out.writeInt(metadata.topology().nodes().size());
       for (NodeInfo node : metadata.topology().nodes().values()) {
         writeNode(out, node);
@@ -479,11 +479,7 @@ public final class MetadataCodec {
           boolean hasFeatures = version >= SNAPSHOTS_WITH_FEATURES;
           long epoch = in.readLong();
           long schemaEpoch = in.readLong();
-          SortedMap<String, KeyspaceMetadata> keyspaces = new TreeMap<>();
-          for (int left = in.readInt(); left > 0; left--) {
-            KeyspaceMetadata keyspace = readKeyspace(in);
-            keyspaces.put(keyspace.name(), keyspace);
-          }
+          SortedMap<String, KeyspaceMetadata> keyspaces = readKeyspaces(in);
           SortedMap<UUID, NodeInfo> nodes = new TreeMap<>();
           for (int left = in.readInt(); left > 0; left--) {
             NodeInfo node = readNode(in, hasFeatures);
@@ -520,6 +516,39 @@ public final class MetadataCodec {
               version >= SNAPSHOTS_WITH_ROUNDS ? RoundsCodec.read(in) : RepairRounds.NONE,
               version >= SNAPSHOTS_WITH_ROLES ? RolesCodec.readRoles(in) : Roles.NONE);
         });
+  }
+
+  /** Encodes keyspaces with their types and tables, for a backup. */
+  public static byte[] encodeSchema(Collection<KeyspaceMetadata> keyspaces) {
+    return write(out -> {
+      out.writeByte(SCHEMA_VERSION);
+      writeKeyspaces(out, keyspaces);
+    });
+  }
+
+  /**
+   * @throws IllegalArgumentException when the bytes are not a schema of a known version
+   */
+  public static Collection<KeyspaceMetadata> decodeSchema(byte[] bytes) {
+    return read(bytes, SCHEMA_VERSION, (version, in) -> readKeyspaces(in).values());
+  }
+
+  private static void writeKeyspaces(DataOutputStream out, Collection<KeyspaceMetadata> keyspaces)
+      throws IOException {
+    out.writeInt(keyspaces.size());
+    for (KeyspaceMetadata keyspace : keyspaces) {
+      writeKeyspace(out, keyspace);
+    }
+  }
+
+  private static SortedMap<String, KeyspaceMetadata> readKeyspaces(DataInputStream in)
+      throws IOException {
+    SortedMap<String, KeyspaceMetadata> keyspaces = new TreeMap<>();
+    for (int left = in.readInt(); left > 0; left--) {
+      KeyspaceMetadata keyspace = readKeyspace(in);
+      keyspaces.put(keyspace.name(), keyspace);
+    }
+    return keyspaces;
   }
 
   private interface Writer {

@@ -10,6 +10,7 @@ import io.quorate.protocol.types.CqlType.UserType;
 import io.quorate.protocol.types.CqlType.VectorType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -44,27 +45,33 @@ final class UserTypes {
 
   /** Returns {@code type} with each occurrence of a user type replaced by its new definition. */
   static CqlType replace(CqlType type, UserType replacement) {
+    return replace(
+        type,
+        user ->
+            user.keyspace().equals(replacement.keyspace()) && user.name().equals(replacement.name())
+                ? replacement
+                : null);
+  }
+
+  /**
+   * Returns {@code type} with other definitions of its user types.
+   *
+   * @param definitions gives null for a user type whose own definition stays
+   */
+  static CqlType replace(CqlType type, Function<UserType, @Nullable UserType> definitions) {
+    UserType replacement = type instanceof UserType user ? definitions.apply(user) : null;
+    if (replacement != null) {
+      return type.isFrozen() ? replacement.freeze() : replacement;
+    }
+    List<CqlType> parts = type.parts().stream().map(part -> replace(part, definitions)).toList();
     return switch (type) {
       case Scalar scalar -> scalar;
-      case VectorType vector ->
-          new VectorType(replace(vector.element(), replacement), vector.dimension());
-      case ListType list -> new ListType(replace(list.element(), replacement), list.isFrozen());
-      case SetType set -> new SetType(replace(set.element(), replacement), set.isFrozen());
-      case MapType map ->
-          new MapType(
-              replace(map.key(), replacement), replace(map.value(), replacement), map.isFrozen());
-      case TupleType tuple ->
-          new TupleType(
-              tuple.fieldTypes().stream().map(field -> replace(field, replacement)).toList());
-      case UserType user -> {
-        if (user.keyspace().equals(replacement.keyspace())
-            && user.name().equals(replacement.name())) {
-          yield user.isFrozen() ? replacement.freeze() : replacement;
-        }
-        yield user.withFields(
-            user.fieldNames(),
-            user.fieldTypes().stream().map(field -> replace(field, replacement)).toList());
-      }
+      case VectorType vector -> new VectorType(parts.get(0), vector.dimension());
+      case ListType list -> new ListType(parts.get(0), list.isFrozen());
+      case SetType set -> new SetType(parts.get(0), set.isFrozen());
+      case MapType map -> new MapType(parts.get(0), parts.get(1), map.isFrozen());
+      case TupleType tuple -> new TupleType(parts);
+      case UserType user -> user.withFields(user.fieldNames(), parts);
     };
   }
 

@@ -20,6 +20,9 @@
  *       io.quorate.coordinator.metadata.TableOptions}: keyspaces, tables, columns and options. A
  *       column may have a {@link io.quorate.coordinator.metadata.ColumnMask}.
  *   <li>{@code UserTypes}: finds and replaces user types inside other types.
+ *   <li>{@link io.quorate.coordinator.metadata.SchemaRestore}: plans the changes that bring back
+ *       the schema of a backup. {@link io.quorate.coordinator.metadata.RestoredTable} matches the
+ *       columns of one table.
  * </ul>
  *
  * <p>Ownership:

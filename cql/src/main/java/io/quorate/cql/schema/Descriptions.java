@@ -28,6 +28,7 @@ import io.quorate.protocol.types.Identifiers;
 import io.quorate.protocol.types.JavaValues;
 import io.quorate.sstable.commitlog.SyncMode;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -282,12 +283,12 @@ public final class Descriptions {
         .flatMap(entries -> entries);
   }
 
-  /** The statements that create a keyspace and its types. */
-  static Stream<String> createKeyspace(KeyspaceMetadata keyspace) {
-    return Stream.concat(
-            Stream.of(entry(keyspace)),
-            sortedByDependency(keyspace).stream().map(Descriptions::entry))
-        .map(Entry::statement);
+  /** Returns the statements that create some keyspaces, separated by empty lines. */
+  public static String script(Collection<KeyspaceMetadata> keyspaces) {
+    return keyspaces.stream()
+        .flatMap(keyspace -> all(keyspace, false))
+        .map(Entry::statement)
+        .collect(Collectors.joining("\n\n", "", "\n"));
   }
 
   /** Sorts types so that each one comes after the types that it uses. */
@@ -385,11 +386,38 @@ public final class Descriptions {
         first.add(
             new ColumnMetadata(
                 old.name(), dropped.typeWithoutUserTypes(), old.kind(), -1, false, old.id()));
-        changes.append('\n').append(SchemaScript.drop(table, dropped));
-        changes.append(now == null ? "" : "\n" + SchemaScript.add(table, now));
+        changes.append('\n').append(drop(table, dropped));
+        changes.append(now == null ? "" : "\n" + add(table, now));
       }
     }
     return "CREATE " + head(table, first) + "ID = " + table.id() + AND + tail(table) + changes;
+  }
+
+  private static String drop(TableMetadata table, TableMetadata.DroppedColumn dropped) {
+    return alter(table)
+        + " DROP "
+        + Identifiers.quoteIfNeeded(dropped.column().name())
+        + " USING TIMESTAMP "
+        + dropped.droppedAtMicros()
+        + ";";
+  }
+
+  private static String add(TableMetadata table, ColumnMetadata column) {
+    return alter(table)
+        + " ADD "
+        + Identifiers.quoteIfNeeded(column.name())
+        + " "
+        + column.type()
+        + (column.kind() == ColumnMetadata.Kind.STATIC ? " static" : "")
+        + (column.mask() == null ? "" : " " + Masks.clause(column.mask(), column.type()))
+        + ";";
+  }
+
+  private static String alter(TableMetadata table) {
+    return "ALTER TABLE "
+        + Identifiers.quoteIfNeeded(table.keyspace())
+        + "."
+        + Identifiers.quoteIfNeeded(table.name());
   }
 
   private static Stream<Entry> withIndexes(TableMetadata table, boolean internals) {
@@ -413,7 +441,7 @@ public final class Descriptions {
   }
 
   /** Returns the statement that creates an index. */
-  static String createIndex(TableMetadata table, IndexMetadata index) {
+  private static String createIndex(TableMetadata table, IndexMetadata index) {
     boolean isCustom = !index.className().isEmpty();
     return "CREATE %sINDEX %s ON %s.%s (%s)%s%s;"
         .formatted(
@@ -427,7 +455,7 @@ public final class Descriptions {
   }
 
   /** Returns the statement that creates a table, with its columns in a given order. */
-  static String createTable(TableMetadata table, List<ColumnMetadata> columns) {
+  private static String createTable(TableMetadata table, List<ColumnMetadata> columns) {
     return "CREATE " + head(table, columns) + tail(table);
   }
 

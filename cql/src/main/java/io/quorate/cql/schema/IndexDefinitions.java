@@ -25,9 +25,6 @@ import java.util.stream.Collectors;
 final class IndexDefinitions {
   private static final int MAX_NAME_LENGTH = 222;
 
-  /** Each index makes writes slower, and gets a share of the memory for sorting. */
-  private static final int MAX_PER_TABLE = 100;
-
   /** Cassandra's name for an index without a class. */
   private static final String PLAIN_CLASS = "legacy_local_table";
 
@@ -55,9 +52,13 @@ final class IndexDefinitions {
       }
     }
     IndexOptions.check(table, index);
-    if (table.indexes().size() == MAX_PER_TABLE) {
+    if (table.indexes().size() == IndexMetadata.MAX_PER_TABLE) {
       throw RequestException.invalid(
-          "Table " + table + " has " + MAX_PER_TABLE + " indexes, and cannot have more");
+          "Table "
+              + table
+              + " has "
+              + IndexMetadata.MAX_PER_TABLE
+              + " indexes, and cannot have more");
     }
     List<IndexMetadata> indexes = new ArrayList<>(table.indexes());
     indexes.add(index);

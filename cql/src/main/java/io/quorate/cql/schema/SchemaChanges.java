@@ -61,7 +61,7 @@ public final class SchemaChanges {
       return;
     }
     coordinator.change(
-        withCreator(planned.change(), access),
+        MetadataChange.by(access.name(), planned.change()),
         deadlineNanos,
         new Answer<ChangeOutcome, RequestFailure>() {
           @Override
@@ -107,16 +107,6 @@ public final class SchemaChanges {
             answer.accept(failure.response());
           }
         });
-  }
-
-  /** The role that creates a keyspace or a table gets all permissions on it. */
-  private static MetadataChange withCreator(MetadataChange change, Access access) {
-    boolean creates =
-        change instanceof MetadataChange.CreateKeyspace
-            || change instanceof MetadataChange.CreateTable;
-    return creates && !access.name().isEmpty()
-        ? new MetadataChange.CreateAs(access.name(), change)
-        : change;
   }
 
   private static List<String> warnings(PlannedChange planned, ClusterMetadata now) {

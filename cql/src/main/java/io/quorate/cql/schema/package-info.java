@@ -11,8 +11,7 @@
  *   <li>{@code TableColumns}: the columns and the primary key of a table. {@code TableProperties}:
  *       its options, with {@code StorageOptions} and {@code RetryPolicies}.
  *   <li>{@code IndexDefinitions}, {@code IndexOptions}: check CREATE INDEX.
- *   <li>{@code Descriptions}: DESCRIBE, one {@code DescriptionPage} at a time. {@code
- *       SchemaScript}: the statements that create the schema of a backup.
+ *   <li>{@code Descriptions}: DESCRIBE, one {@code DescriptionPage} at a time.
  * </ul>
  *
  * <p>Invariant: a statement is checked against one version of the schema. If a conflicting change

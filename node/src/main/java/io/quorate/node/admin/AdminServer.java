@@ -92,8 +92,12 @@ final class AdminServer {
     void handle(Request request, Consumer<Reply> reply);
   }
 
-  /** The parameters of a request. */
-  record Request(Map<String, List<String>> parameters) {
+  /**
+   * The parameters of a request.
+   *
+   * @param role the role that has sent it; empty if the node needs no login
+   */
+  record Request(Map<String, List<String>> parameters, String role) {
     /** Returns the first value of a parameter; null if it is missing. */
     @Nullable String parameter(String name) {
       List<String> values = parameters.get(name);
@@ -203,7 +207,7 @@ final class AdminServer {
     boolean reads = method.equals(HttpMethod.GET);
     if (reads && HEALTH.matcher(uri).matches()) {
       permitted.run();
-      route(method, uri, reply);
+      route(method, uri, "", reply);
       return;
     }
     InetSocketAddress remote = connection.remote();
@@ -219,27 +223,28 @@ final class AdminServer {
             log.info("{} asks for {}", remote, action);
             access.recordCommand(role, remote, action);
           }
-          route(method, uri, reply);
+          route(method, uri, role, reply);
         },
         reply);
   }
 
-  private void route(HttpMethod method, String uri, Consumer<Reply> reply) {
+  private void route(HttpMethod method, String uri, String role, Consumer<Reply> reply) {
     try {
-      route(method, new QueryStringDecoder(uri), reply);
+      route(method, new QueryStringDecoder(uri), role, reply);
     } catch (IllegalArgumentException e) {
       // Includes URLs with an invalid %-escape, which are decoded only when a parameter is read.
       reply.accept(Reply.error(400, String.valueOf(e.getMessage())));
     }
   }
 
-  private void route(HttpMethod method, QueryStringDecoder query, Consumer<Reply> reply) {
+  private void route(
+      HttpMethod method, QueryStringDecoder query, String role, Consumer<Reply> reply) {
     Route route = routes.get(method + " " + query.path());
     if (route == null) {
       int parent = query.path().lastIndexOf('/') + 1;
       Route one = routes.get(method + " " + query.path().substring(0, parent) + "*");
       if (one != null) {
-        one.handle(new Request(Map.of("id", List.of(query.path().substring(parent)))), reply);
+        one.handle(new Request(Map.of("id", List.of(query.path().substring(parent))), role), reply);
         return;
       }
       HttpMethod other = method.equals(HttpMethod.GET) ? HttpMethod.POST : HttpMethod.GET;
@@ -250,7 +255,7 @@ final class AdminServer {
               : Reply.error(404, "unknown path " + query.path()));
       return;
     }
-    route.handle(new Request(query.parameters()), reply);
+    route.handle(new Request(query.parameters(), role), reply);
   }
 
   /** One connection, owned by its shard. Requests are answered in order. */

@@ -1,22 +1,30 @@
 package io.quorate.node.admin;
 
 import com.fasterxml.jackson.jr.ob.JSON;
+import io.quorate.coordinator.metadata.ClusterMetadata;
+import io.quorate.coordinator.metadata.KeyspaceMetadata;
 import io.quorate.coordinator.metadata.NodeInfo;
+import io.quorate.coordinator.metadata.Replication;
+import io.quorate.coordinator.metadata.SchemaRestore;
+import io.quorate.environment.Answer;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.FileSystem;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
 import io.quorate.sstable.SnapshotManifest;
+import io.quorate.sstable.row.TokenRange;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +39,8 @@ import org.jspecify.annotations.Nullable;
  *   GET  /v1/backups?directory=                    all backups that this node finds
  *   GET  /v1/backup?name=&amp;directory=               the exports that this node finds
  *   POST /v1/backup?name=&amp;directory=&amp;absent=       writes the manifest, DIRECTORY/NAME.json
+ *   POST /v1/backup/schema?name=&amp;directory=        creates the missing parts of its schema;
+ *        &amp;keyspace=&amp;table=&amp;alter=                  with alter=true also columns and indexes
  *   POST /v1/backup/drilled?name=                  records that the backup could be restored
  * </pre>
  */
@@ -49,15 +59,69 @@ final class BackupApi {
   }
 
   void addTo(AdminServer server) {
-    server.get(
-        "/v1/epoch",
-        (request, reply) ->
-            snapshots.caughtUp(
-                reply, () -> reply.accept(Reply.json(Map.of("epoch", node.metadata().epoch())))));
+    server.get("/v1/epoch", (request, reply) -> snapshots.caughtUp(reply, () -> epoch(reply)));
     server.get("/v1/backups", this::list);
     server.get("/v1/backup", this::describe);
     server.post("/v1/backup", this::complete);
+    server.post("/v1/backup/schema", this::restoreSchema);
     server.post("/v1/backup/drilled", this::drilled);
+  }
+
+  private void epoch(Consumer<Reply> reply) {
+    ClusterMetadata metadata = node.metadata();
+    Map<String, Object> answer = new LinkedHashMap<>();
+    answer.put("epoch", metadata.epoch());
+    answer.put("ownership_epoch", metadata.ownershipEpoch());
+    answer.put("ownership_is_changing", metadata.isChanging());
+    reply.accept(Reply.json(answer));
+  }
+
+  /** Works on the exports of a backup, on a background thread. */
+  private interface ExportsWork {
+    void run(Path directory, List<SnapshotManifest> exports) throws IOException;
+  }
+
+  private void withExports(Request request, Consumer<Reply> reply, ExportsWork work) {
+    String name = SnapshotApi.name(request);
+    Consumer<IOException> failed = why -> reply.accept(Reply.error(500, FileFailure.describe(why)));
+    snapshots.inDirectory(
+        request,
+        reply,
+        directory -> {
+          Consumer<List<SnapshotManifest>> found =
+              exports -> {
+                try {
+                  work.run(directory, exports);
+                } catch (IOException e) {
+                  failed.accept(e);
+                }
+              };
+          node.engine().snapshots().exported(directory, name, Answer.of(found, failed));
+        });
+  }
+
+  private void restoreSchema(Request request, Consumer<Reply> reply) {
+    snapshots.caughtUp(
+        reply,
+        () ->
+            withExports(
+                request, reply, (directory, exports) -> restoreSchema(request, exports, reply)));
+  }
+
+  private void restoreSchema(Request request, List<SnapshotManifest> exports, Consumer<Reply> reply)
+      throws IOException {
+    if (exports.isEmpty()) {
+      throw new IOException("there is no backup " + SnapshotApi.name(request));
+    }
+    SchemaRestore plan =
+        new SchemaRestore(
+            SavedSchema.read(exports.getFirst().origin(), request).keyspaces().values(),
+            node.metadata(),
+            environment.random()::nextUuid);
+    boolean alters = "true".equals(request.parameter("alter"));
+    SchemaRestoration restoration =
+        new SchemaRestoration(environment.clock(), node, request.role(), plan, alters, reply);
+    environment.shards().currentOrFirst().execute(restoration::start);
   }
 
   private void drilled(Request request, Consumer<Reply> reply) {
@@ -117,66 +181,65 @@ final class BackupApi {
 
   /** Returns the exports with a name, and the manifest if there is one. */
   private void describe(Request request, Consumer<Reply> reply) {
-    String name = SnapshotApi.name(request);
-    snapshots.inDirectory(
+    withExports(
         request,
         reply,
-        directory ->
-            node.engine()
-                .snapshots()
-                .exported(
-                    directory,
-                    name,
-                    snapshots.answering(reply, exports -> describe(directory, name, exports))));
+        (directory, exports) -> reply.accept(Reply.json(describe(request, directory, exports))));
   }
 
-  private Object describe(Path directory, String name, List<SnapshotManifest> exports)
+  private Object describe(Request request, Path directory, List<SnapshotManifest> exports)
       throws IOException {
     FileSystem files = environment.files();
-    Path manifest = manifest(directory, name);
+    Path manifest = manifest(directory, SnapshotApi.name(request));
     Map<String, @Nullable Object> answer = new LinkedHashMap<>();
     answer.put("directory", directory.toString());
     answer.put(
         "manifest", files.exists(manifest) ? JSON.std.anyFrom(files.readAll(manifest)) : null);
-    UUID self = node.hostId();
-    NodeInfo own = node.metadata().node(self);
+
     answer.put(
         "exports", exports.stream().map(export -> export.origin().hostId().toString()).toList());
-    // If so, this node's own export has all rows that it owned then and owns now.
-    answer.put(
-        "owns_the_same",
-        own != null
-            && exports.stream()
-                .map(SnapshotManifest::origin)
-                .anyMatch(origin ->
-                    origin.hostId().equals(self) && origin.tokens().equals(own.tokens())));
-    answer.put("schema", exports.isEmpty() ? "" : exports.getFirst().origin().schema());
+    Collection<KeyspaceMetadata> keyspaces =
+        exports.isEmpty()
+            ? List.of()
+            : SavedSchema.read(exports.getFirst().origin(), request).keyspaces().values();
+    answer.put("keyspaces", keyspaces.stream().map(KeyspaceMetadata::name).toList());
+    answer.put("tables", keyspaces.stream().mapToInt(keyspace -> keyspace.tables().size()).sum());
+    answer.put("own_export_suffices", exports.stream().anyMatch(this::hasOwnedTokens));
     return answer;
+  }
+
+  /** Returns whether an export is that of this node, and has all tokens that it owns now. */
+  private boolean hasOwnedTokens(SnapshotManifest export) {
+    if (!export.origin().hostId().equals(node.hostId())) {
+      return false;
+    }
+    ClusterMetadata metadata = node.metadata();
+    Map<String, List<TokenRange>> saved = new TreeMap<>();
+    export.tables().forEach(table -> saved.put(table.name().split("\\.")[0], table.owned()));
+    return saved.entrySet().stream()
+        .allMatch(keyspace ->
+            metadata.ownedTokens(node.hostId(), keyspace.getKey()).stream()
+                .allMatch(
+                    now -> TokenRange.allContain(keyspace.getValue(), now.first(), now.last())));
   }
 
   /** Writes the manifest, which marks the backup as complete. */
   private void complete(Request request, Consumer<Reply> reply) {
-    String name = SnapshotApi.name(request);
     List<String> absent =
         Arrays.stream(Objects.requireNonNullElse(request.parameter("absent"), "").split(","))
             .filter(id -> !id.isEmpty())
             .toList();
-    snapshots.inDirectory(
+    withExports(
         request,
         reply,
-        directory ->
-            node.engine()
-                .snapshots()
-                .exported(
-                    directory,
-                    name,
-                    snapshots.answering(
-                        reply, exports -> complete(directory, name, exports, absent))));
+        (directory, exports) ->
+            reply.accept(Reply.json(complete(request, directory, exports, absent))));
   }
 
   private Object complete(
-      Path directory, String name, List<SnapshotManifest> exports, List<String> absent)
+      Request request, Path directory, List<SnapshotManifest> exports, List<String> absent)
       throws IOException {
+    String name = SnapshotApi.name(request);
     UUID self = node.hostId();
     SnapshotManifest own =
         exports.stream()
@@ -195,6 +258,7 @@ final class BackupApi {
                 + other.origin().epoch());
       }
     }
+    checkRestorable(own, SavedSchema.read(own.origin(), request));
     Map<String, @Nullable Object> manifest = new LinkedHashMap<>();
     manifest.put("backup", name);
     manifest.put("cluster", own.origin().cluster());
@@ -218,5 +282,29 @@ final class BackupApi {
             JSON.std.with(JSON.Feature.PRETTY_PRINT_OUTPUT).asBytes(manifest));
     times.record(BackupTimes.Event.BACKUP);
     return manifest;
+  }
+
+  /**
+   * Plans the restore of an export into an empty cluster, from the bytes that were written. The
+   * checksums of its SSTables were verified when they were copied.
+   */
+  private void checkRestorable(SnapshotManifest export, SavedSchema schema) throws IOException {
+    List<KeyspaceMetadata> keyspaces = new ArrayList<>();
+    for (KeyspaceMetadata keyspace : schema.keyspaces().values()) {
+      // A keyspace can name a data centre that is gone. The operator then chooses its replication.
+      keyspaces.add(keyspace.withReplication(new Replication.Simple(1)));
+    }
+    List<String> problems =
+        new ArrayList<>(
+            new SchemaRestore(keyspaces, ClusterMetadata.EMPTY, environment.random()::nextUuid)
+                .conflicts());
+    for (SnapshotManifest.TableFiles table : export.tables()) {
+      if (schema.table(table.name()) == null) {
+        problems.add("it lacks the schema of " + table.name());
+      }
+    }
+    if (!problems.isEmpty()) {
+      throw new IOException("the backup could not be restored: " + String.join("; ", problems));
+    }
   }
 }

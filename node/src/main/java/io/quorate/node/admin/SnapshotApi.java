@@ -1,12 +1,8 @@
 package io.quorate.node.admin;
 
-import io.quorate.coordinator.PurgeHorizon;
 import io.quorate.coordinator.metadata.ClusterMetadata;
-import io.quorate.coordinator.metadata.ColumnMetadata;
-import io.quorate.coordinator.metadata.KeyspaceMetadata;
 import io.quorate.coordinator.metadata.NodeInfo;
 import io.quorate.coordinator.metadata.TableMetadata;
-import io.quorate.cql.schema.SchemaScript;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileFailure;
@@ -22,23 +18,21 @@ import io.quorate.sstable.SnapshotManifest.TableFiles;
 import io.quorate.sstable.Snapshots;
 import io.quorate.sstable.Snapshots.Named;
 import io.quorate.sstable.StorageTask;
+import io.quorate.sstable.row.TokenRange;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Snapshots of this node. A request is answered when it is complete; with {@code wait=false}
@@ -198,13 +192,11 @@ final class SnapshotApi {
   private void create(
       Request request, ClusterMetadata metadata, BooleanSupplier isCurrent, Consumer<Reply> reply) {
     Map<UUID, Named> tables = new LinkedHashMap<>();
+    Map<String, List<TokenRange>> owned = new HashMap<>();
     for (TableMetadata table : TablesApi.wanted(metadata, request)) {
-      tables.put(
-          table.id(),
-          new Named(
-              qualified(table),
-              layout(table),
-              metadata.readTokens(node.hostId(), table.keyspace())));
+      List<TokenRange> tokens =
+          owned.computeIfAbsent(table.keyspace(), name -> metadata.readTokens(node.hostId(), name));
+      tables.put(table.id(), new Named(table.toString(), tokens));
     }
     String series = Objects.requireNonNullElse(request.parameter("series"), "");
     long keep = number(request, "keep");
@@ -247,7 +239,6 @@ final class SnapshotApi {
   }
 
   private Origin origin(ClusterMetadata metadata, Request request) {
-    Predicate<String> wanted = wanted(request);
     UUID hostId = node.hostId();
     NodeInfo own = metadata.node(hostId);
     return new Origin(
@@ -256,56 +247,7 @@ final class SnapshotApi {
         metadata.epoch(),
         own == null ? List.of() : own.tokens(),
         metadata.nodes().stream().map(NodeInfo::hostId).toList(),
-        SchemaScript.of(
-            metadata.keyspaces().stream()
-                .filter(keyspace -> isWanted(request, keyspace.name()))
-                .toList(),
-            table -> wanted.test(qualified(table))));
-  }
-
-  private static String qualified(TableMetadata table) {
-    return table.keyspace() + "." + table.name();
-  }
-
-  /**
-   * Describes how to decode a table's rows: the column of each ID, and the types and order of keys.
-   */
-  private static String layout(TableMetadata table) {
-    return table.columns().stream().map(SnapshotApi::layout).collect(Collectors.joining(", "));
-  }
-
-  private static String layout(ColumnMetadata column) {
-    String place =
-        column.isPrimaryKey()
-            ? " " + column.position() + (column.descending() ? " desc" : "")
-            : " #" + column.id();
-    String form = column.hasGrowableKeys() ? " growable" : "";
-    return column.name() + " " + column.type() + form + " " + column.kind().text() + place;
-  }
-
-  /**
-   * Returns whether a table can read rows of a layout. It must have, or have had, each column of
-   * the layout, and the same primary key; it may have additional columns.
-   */
-  static boolean reads(TableMetadata table, String layout) {
-    List<String> known = new ArrayList<>();
-    table.columns().forEach(column -> known.add(layout(column)));
-    table.dropped().forEach(dropped -> known.add(layout(dropped.column())));
-    Set<String> found = new HashSet<>();
-    String rest = layout + ", ";
-    while (!rest.isEmpty()) {
-      String now = rest;
-      String next =
-          known.stream().filter(column -> now.startsWith(column + ", ")).findFirst().orElse(null);
-      if (next == null) {
-        return false;
-      }
-      found.add(next);
-      rest = rest.substring(next.length() + 2);
-    }
-    return table.columns().stream()
-        .filter(ColumnMetadata::isPrimaryKey)
-        .allMatch(column -> found.contains(layout(column)));
+        SavedSchema.of(metadata.keyspaces(), request).encode());
   }
 
   static Map<String, Object> describe(SnapshotManifest manifest) {
@@ -380,13 +322,12 @@ final class SnapshotApi {
     String name = name(request);
     Consumer<Path> begin =
         directory -> {
-          ClusterMetadata metadata = node.metadata();
           SnapshotImport.Request wanted =
               new SnapshotImport.Request(
                   directory,
                   name,
                   wanted(request),
-                  table -> target(metadata, table, "true".equals(request.parameter("merge"))),
+                  new ImportTargets(environment.clock(), node, request),
                   "true".equals(request.parameter("only_verify")),
                   "true".equals(request.parameter("skip_damaged")));
           this.<SnapshotImport.Imported>begin(
@@ -438,15 +379,11 @@ final class SnapshotApi {
         described.put("missing_files", imported.missingFiles());
         described.put("damaged_files", imported.damagedFiles());
         described.put("bytes", imported.bytes());
+        described.put("omissions", imported.omissions());
       }
       default -> throw new IllegalArgumentException("not a result of work on snapshots: " + result);
     }
     return described;
-  }
-
-  private static boolean isWanted(Request request, String keyspace) {
-    String only = request.parameter("keyspace");
-    return only == null || only.equals(keyspace);
   }
 
   private static Predicate<String> wanted(Request request) {
@@ -458,31 +395,5 @@ final class SnapshotApi {
     return table == null
         ? name -> name.startsWith(keyspace + ".")
         : name -> name.equals(keyspace + "." + table);
-  }
-
-  private SnapshotImport.@Nullable Target target(
-      ClusterMetadata metadata, String name, boolean merges) {
-    for (KeyspaceMetadata keyspace : metadata.keyspaces()) {
-      for (TableMetadata table : keyspace.tables().values()) {
-        if (qualified(table).equals(name)) {
-          return new SnapshotImport.Target(
-              table.id(),
-              layout(table),
-              layout -> reads(table, layout),
-              metadata.ownedTokens(node.hostId(), keyspace.name()),
-              merges
-                  ? SnapshotImport.PurgedTombstones.IGNORED
-                  : (origin, files, isEmpty) ->
-                      PurgeHorizon.purgedSinceSnapshot(
-                          node.metadata(),
-                          table,
-                          origin,
-                          files,
-                          isEmpty,
-                          environment.clock().wallSeconds()));
-        }
-      }
-    }
-    return null;
   }
 }

@@ -37,6 +37,8 @@
  *   <li>{@code MetadataRingApi}: the metadata ring and its recovery.
  *   <li>{@code SnapshotApi}, {@code BackupApi}: snapshots of this node, and its part in backups of
  *       the cluster. {@code BackupTimes} remembers the last backup and the last restore drill.
+ *       {@code SavedSchema} is the schema in a snapshot, {@code SchemaRestoration} brings it back,
+ *       and {@code ImportTargets} finds the tables for its rows.
  * </ul>
  *
  * <p>Observation, which begins before there is a port:

@@ -61,7 +61,7 @@ class ConsolePageTest {
 
   private static Reply page() {
     AtomicReference<Reply> page = new AtomicReference<>();
-    new ConsolePage().handle(new Request(Map.of()), page::set);
+    new ConsolePage().handle(new Request(Map.of(), ""), page::set);
     return Objects.requireNonNull(page.get());
   }
 

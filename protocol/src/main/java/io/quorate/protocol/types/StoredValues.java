@@ -24,10 +24,10 @@ public final class StoredValues {
   /**
    * Compares two types.
    *
-   * @param inKey whether the values are used in keys, as elements of sets or keys of maps. Their
-   *     {@linkplain ByteComparable byte-comparable encoding} must then be the same, too
+   * @param inKey whether the values are used in keys: of rows, sets or maps. Their {@linkplain
+   *     ByteComparable byte-comparable encoding} must then be the same, too
    */
-  private static boolean canBeRead(CqlType stored, CqlType as, boolean inKey) {
+  public static boolean canBeRead(CqlType stored, CqlType as, boolean inKey) {
     if (stored.kind() != as.kind() || stored.isFrozen() != as.isFrozen()) {
       return false;
     }

@@ -135,8 +135,13 @@ final class RowWriter {
 
   /** Writes the current cell of a reader. */
   void copy(RowReader cell) {
+    copy(cell, cell.columnId());
+  }
+
+  /** Writes the current cell of a reader into a given column. */
+  void copy(RowReader cell, int columnId) {
     put(
-        cell.columnId(),
+        columnId,
         cell.cellFlags() & ~RowReader.ROW_TIMESTAMP,
         cell.timestampMicros(),
         cell.ttlSeconds(),

@@ -25,6 +25,8 @@
  * <ul>
  *   <li>{@link io.quorate.sstable.row.RowMerger}: merges the versions of one row. It alone decides
  *       which value wins; the rules stand in its class comment.
+ *   <li>{@link io.quorate.sstable.row.ColumnMapping}: converts rows to other column ids, for
+ *       imports.
  *   <li>{@link io.quorate.sstable.row.PartitionMerger}: merges one partition, row by row, from
  *       several {@link io.quorate.sstable.row.RowCursor}s. Flushes and compaction write its rows to
  *       SSTables; {@link io.quorate.sstable.row.FragmentAssembler} writes them as the answer to a

@@ -1,24 +1,19 @@
 package io.quorate.tools.nodetool;
 
-import io.quorate.client.Row;
-import io.quorate.client.Session;
 import io.quorate.tools.AdminClient;
 import io.quorate.tools.CommandFailed;
-import io.quorate.tools.HostPort;
 import io.quorate.tools.Json;
-import io.quorate.tools.shell.StatementSplitter;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  *       have the same schema and the same owners of each row. If the epoch changes meanwhile, all
  *       nodes take their snapshot again.
  *   <li>All nodes export their snapshot to the backup directory.
- *   <li>Each node writes the manifest, which lists the nodes of the backup. A backup without a
- *       manifest is not complete.
+ *   <li>Each node checks that a restore can read its export, and writes the manifest, which lists
+ *       the nodes of the backup. A backup without a manifest is not complete.
  * </ol>
  *
  * <p>To resume an interrupted backup, run it again with the same name.
@@ -46,14 +41,11 @@ public final class ClusterBackup {
   private static final long SNAPSHOT_SECONDS = Duration.ofDays(7).toSeconds();
 
   private static final int ATTEMPTS = 10;
-  private static final String NAME = "(\"(?:[^\"]|\"\")+\"|\\w+)";
-  private static final Pattern SUBJECT =
-      Pattern.compile("(CREATE|ALTER) (KEYSPACE|TYPE|TABLE) " + NAME + "(?:\\." + NAME + ")?\\s");
 
   private final AdminClient asked;
   private final boolean partial;
   private final PrintWriter progress;
-  private final String nativeAddress;
+
   private final List<Member> members = new ArrayList<>();
 
   /** Descriptions of the nodes that are left out, by host ID. */
@@ -77,14 +69,12 @@ public final class ClusterBackup {
     this.progress = progress;
     Json status = asked.json("/v1/status");
     String own = status.text("host_id");
-    String nativeTransport = "";
+
     for (Json node : status.at("nodes").elements()) {
       String hostId = node.text("host_id");
       String address = node.text("address");
       boolean isAsked = hostId.equals(own);
-      if (isAsked) {
-        nativeTransport = node.text("native_address");
-      }
+
       if (node.text("role").equals("witness") || (onlyAsked && !isAsked)) {
         continue;
       }
@@ -96,7 +86,7 @@ public final class ClusterBackup {
         down.put(hostId, address + " (" + problem + ")");
       }
     }
-    this.nativeAddress = nativeTransport;
+
     if (!down.isEmpty() && !partial) {
       throw new CommandFailed(
           "nothing was done: these nodes are down: "
@@ -312,81 +302,128 @@ public final class ClusterBackup {
     Map<String, String> parameters = new LinkedHashMap<>(tables);
     parameters.put("name", name);
     parameters.put("directory", directory);
-    Exports exports = findExports(name, Map.of("name", name, "directory", directory));
-    List<String> selected = missing(exports.schema(), tables, Set.of());
-    if (selected.isEmpty() && !tables.isEmpty()) {
+    Found backup = find(name, parameters);
+    if (backup.answer().at("keyspaces").elements().isEmpty() && !tables.isEmpty()) {
       throw new CommandFailed(
           "backup " + name + " does not contain " + String.join(".", tables.values()));
     }
-    createMissing(exports.schema(), tables);
+    Json before = asked.json("/v1/epoch");
+    if (before.bool("ownership_is_changing")) {
+      throw new CommandFailed(
+          "nothing was restored: the owners of rows are changing; wait until 'nodetool cluster"
+              + " status' shows no change");
+    }
+
+    Set<String> notes = new LinkedHashSet<>();
+    boolean hasTables = backup.answer().number("tables") > 0;
+    restoreSchema(backup.member(), parameters, false, notes);
+    List<Outcome> imported = List.of();
+    if (hasTables) {
+      parameters.put("epoch", Long.toString(epoch()));
+      parameters.put("skip_damaged", Boolean.toString(partial));
+      parameters.put("merge", Boolean.toString(merges));
+      checkExports(backup.manifest(), parameters);
+      verify(parameters);
+      restoreSchema(backup.member(), parameters, true, notes);
+      imported = importRows(parameters, before.number("ownership_epoch"));
+    }
+    for (Outcome outcome : imported) {
+      outcome.result().at("omissions").elements().forEach(omission -> notes.add(omission.text()));
+    }
+
     Map<String, @Nullable Object> answer = new LinkedHashMap<>();
     answer.put("backup", name);
-    answer.put("created", exports.manifest().text("created"));
+    answer.put("created", backup.manifest().text("created"));
     answer.put("nodes", members.size());
-    answer.put("tables", List.of());
-    answer.put("damaged_files", 0);
-    answer.put("down", List.copyOf(down.values()));
-    if (selected.stream().noneMatch(statement -> statement.startsWith("CREATE TABLE"))) {
-      return new Json(answer); // keyspaces without tables
-    }
-    parameters.put("epoch", Long.toString(epoch()));
-    parameters.put("skip_damaged", Boolean.toString(partial));
-    parameters.put("merge", Boolean.toString(merges));
-    report("verifying the files at " + count());
-    Map<String, String> onlyVerify = new LinkedHashMap<>(parameters);
-    onlyVerify.put("only_verify", "true");
-    List<Outcome> verified = everywhere("/v1/snapshots/import", onlyVerify);
-    if (!failures(verified).isEmpty()) {
-      String why = String.join("; ", failures(verified));
-      String advice =
-          why.contains("--merge") ? "" : "; use --partial to go on without damaged files";
-      throw new CommandFailed("no rows were restored: " + why + advice);
-    }
-    report("importing the rows at " + count());
-    List<Outcome> imported = everywhere("/v1/snapshots/import", parameters);
-    if (!failures(imported).isEmpty()) {
-      throw new CommandFailed(
-          "the restore is not complete: "
-              + String.join("; ", failures(imported))
-              + "; run the command again to resume it, with --merge if it asks for that");
-    }
-    answer.put("tables", imported.getFirst().result().at("tables").value());
+    answer.put("tables", hasTables ? imported.getFirst().result().at("tables").value() : List.of());
     answer.put("damaged_files", sum(imported, "damaged_files"));
+    answer.put("missing_files", sum(imported, "missing_files"));
+    answer.put("notes", List.copyOf(notes));
+    answer.put("down", List.copyOf(down.values()));
     return new Json(answer);
   }
 
   /**
-   * A backup that was found in the nodes' backup directories.
+   * A backup in the nodes' backup directories.
    *
-   * @param schema CQL statements that create its keyspaces, types and tables
+   * @param member a node that finds an export, and so can read the schema
+   * @param answer its description of the backup
    */
-  private record Exports(Json manifest, String schema) {}
+  private record Found(Json manifest, Member member, Json answer) {}
 
-  /**
-   * Checks that each node can read the exports that it needs. A node that has the same tokens as at
-   * the time of the backup needs only its own export. Any other node needs all of them.
-   */
-  private Exports findExports(String name, Map<String, String> place) {
+  private Found find(String name, Map<String, String> parameters) {
     Json manifest = new Json(null);
-    String schema = "";
-    Map<Member, Set<String>> exports = new LinkedHashMap<>();
-    Set<Member> owningTheSame = new HashSet<>();
+    Member reader = null;
+    Json description = new Json(null);
     for (Member member : members) {
-      Json found = member.admin().json("/v1/backup", place);
-      Set<String> hosts = new TreeSet<>();
-      found.at("exports").elements().forEach(host -> hosts.add(host.text()));
-      exports.put(member, hosts);
-      if (found.bool("owns_the_same")) {
-        owningTheSame.add(member);
+      Json answer = member.admin().json("/v1/backup", parameters);
+      manifest = manifest.isNull() ? answer.at("manifest") : manifest;
+      if (reader == null && !answer.at("exports").elements().isEmpty()) {
+        reader = member;
+        description = answer;
       }
-      manifest = manifest.isNull() ? found.at("manifest") : manifest;
-      schema = schema.isEmpty() ? found.text("schema") : schema;
+    }
+    if (reader == null) {
+      throw new CommandFailed(
+          manifest.isNull()
+              ? "there is no backup " + name
+              : "nothing was restored: no node finds an export of backup " + name);
     }
     if (manifest.isNull() && !partial) {
       throw new CommandFailed(
-          schema.isEmpty()
-              ? "there is no backup " + name
-              : "backup " + name + " was not completed: run 'nodetool backup " + name + "' again");
+          "backup " + name + " was not completed: run 'nodetool backup " + name + "' again");
+    }
+    return new Found(manifest, reader, description);
+  }
+
+  /**
+   * Brings back the missing parts of the schema.
+   *
+   * @param altersTables false to leave existing tables as they are, until the files are verified
+   * @param notes receives sentences about changed tables, and about the differences that remain
+   */
+  private void restoreSchema(
+      Member member, Map<String, String> backup, boolean altersTables, Set<String> notes) {
+    Map<String, String> parameters = new LinkedHashMap<>(backup);
+    parameters.put("alter", Boolean.toString(altersTables));
+    long fewest = Long.MAX_VALUE;
+    for (int stalls = 0; stalls < ATTEMPTS; ) {
+      Json answer;
+      try {
+        answer = member.admin().parsed(member.admin().post("/v1/backup/schema", parameters));
+      } catch (CommandFailed refused) {
+        throw new CommandFailed("no rows were restored: " + refused.getMessage(), refused);
+      }
+      answer.at("notes").elements().forEach(note -> notes.add(note.text()));
+      long left = answer.number("left");
+      if (left == 0) {
+        answer.at("differences").elements().forEach(note -> notes.add(note.text()));
+        return;
+      }
+      report("restoring the schema: " + SnapshotReports.count(left, "change") + " left");
+      stalls += left < fewest ? 0 : 1;
+      fewest = Math.min(fewest, left);
+    }
+    throw new CommandFailed(
+        "no rows were restored: other statements keep changing the schema; run the command again"
+            + " later");
+  }
+
+  /**
+   * Checks that each node can read the exports that it needs. A node that owns no more rows than at
+   * the time of the backup needs only its own export. Any other node needs all of them.
+   */
+  private void checkExports(Json manifest, Map<String, String> parameters) {
+    Map<Member, Set<String>> exports = new LinkedHashMap<>();
+    Set<Member> needingOwnExport = new HashSet<>();
+    for (Member member : members) {
+      Json found = member.admin().json("/v1/backup", parameters);
+      Set<String> hosts = new TreeSet<>();
+      found.at("exports").elements().forEach(host -> hosts.add(host.text()));
+      exports.put(member, hosts);
+      if (found.bool("own_export_suffices")) {
+        needingOwnExport.add(member);
+      }
     }
     List<String> lacking = new ArrayList<>();
     for (Json node : manifest.at("nodes").elements()) {
@@ -397,7 +434,7 @@ public final class ClusterBackup {
       }
       boolean isNowhere = exports.values().stream().noneMatch(hosts -> hosts.contains(host));
       for (Member member : members) {
-        boolean needsIt = isNowhere || !owningTheSame.contains(member);
+        boolean needsIt = isNowhere || !needingOwnExport.contains(member);
         if (needsIt && !exports.getOrDefault(member, Set.of()).contains(host)) {
           lacking.add(member.address() + " cannot find the export of " + node.text("address"));
         }
@@ -405,69 +442,40 @@ public final class ClusterBackup {
     }
     if (!lacking.isEmpty() && !partial) {
       throw new CommandFailed(
-          "nothing was restored: "
+          "no rows were restored: "
               + String.join("; ", lacking)
               + "; copy it there, or use --partial to go on without it");
     }
-    return new Exports(manifest, schema);
+    lacking.forEach(this::report);
   }
 
-  /**
-   * Creates missing keyspaces, types and tables. Leaves existing tables as they are, even if their
-   * columns differ.
-   */
-  private void createMissing(String schema, Map<String, String> wanted) {
-    try (Session session =
-        asked
-            .credentials()
-            .session()
-            .contactPoint(HostPort.parse(nativeAddress, 9042))
-            .onlyContactPoints()
-            .requestTimeout(Duration.ofSeconds(30))
-            .build()) {
-      Set<String> tables = new TreeSet<>();
-      for (Row row :
-          session.execute("SELECT keyspace_name, table_name FROM system_schema.tables")) {
-        tables.add(row.getString("keyspace_name") + "." + row.getString("table_name"));
-      }
-      for (String statement : missing(schema, wanted, tables)) {
-        session.execute(statement);
-      }
+  private void verify(Map<String, String> parameters) {
+    report("verifying the files at " + count());
+    Map<String, String> onlyVerify = new LinkedHashMap<>(parameters);
+    onlyVerify.put("only_verify", "true");
+    List<String> failures = failures(everywhere("/v1/snapshots/import", onlyVerify));
+    if (!failures.isEmpty()) {
+      String why = String.join("; ", failures);
+      String advice =
+          why.contains("--merge") ? "" : "; use --partial to go on without damaged files";
+      throw new CommandFailed("no rows were restored: " + why + advice);
     }
   }
 
-  /** Returns the CREATE statements of a schema for the selected objects that do not exist. */
-  static List<String> missing(String schema, Map<String, String> wanted, Set<String> tables) {
-    List<String> missing = new ArrayList<>();
-    for (String statement : StatementSplitter.split(schema).statements()) {
-      Matcher subject = SUBJECT.matcher(statement.strip());
-      if (!subject.lookingAt()) {
-        throw new CommandFailed("the schema of the backup has an unknown statement: " + statement);
-      }
-      String keyspace = unquoted(subject.group(3));
-      if (!wanted.getOrDefault("keyspace", keyspace).equals(keyspace)) {
-        continue;
-      }
-      if (!subject.group(2).equals("TABLE")) {
-        String what = "CREATE " + subject.group(2);
-        missing.add(what + " IF NOT EXISTS" + statement.strip().substring(what.length()));
-        continue;
-      }
-      String table = unquoted(subject.group(4));
-      if (wanted.getOrDefault("table", table).equals(table)
-          && !tables.contains(keyspace + "." + table)) {
-        missing.add(statement.strip());
-      }
+  private List<Outcome> importRows(Map<String, String> parameters, long ownershipEpoch) {
+    report("importing the rows at " + count());
+    List<Outcome> imported = everywhere("/v1/snapshots/import", parameters);
+    List<String> failures = failures(imported);
+    // A new owner may have fetched its rows from the old ones before these had imported theirs.
+    if (asked.json("/v1/epoch").number("ownership_epoch") != ownershipEpoch) {
+      failures.add("the owners of rows have changed meanwhile");
     }
-    return missing;
-  }
-
-  private static String unquoted(@Nullable String name) {
-    if (name == null) {
-      return "";
+    if (!failures.isEmpty()) {
+      throw new CommandFailed(
+          "the restore is not complete: "
+              + String.join("; ", failures)
+              + "; run the command again to resume it, with --merge if it asks for that");
     }
-    return name.startsWith("\"")
-        ? name.substring(1, name.length() - 1).replace("\"\"", "\"")
-        : name;
+    return imported;
   }
 }

@@ -15,8 +15,8 @@ import picocli.CommandLine.ParentCommand;
     sortOptions = false,
     description = {
       "Restores a backup on all nodes of the cluster.",
-      "Creates missing keyspaces, types and tables. Merges restored rows with existing ones by"
-          + " timestamp: TRUNCATE a table first to get exactly the state of the backup."
+      "Creates missing keyspaces, types, tables, columns and indexes. Merges restored rows with"
+          + " existing ones by timestamp: TRUNCATE a table first to get exactly the state of the backup."
     })
 final class RestoreCommand implements Callable<Integer> {
   static final String MERGE = "go on although rows that were deleted since can come back";

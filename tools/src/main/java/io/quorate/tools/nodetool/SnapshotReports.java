@@ -99,7 +99,7 @@ final class SnapshotReports {
     if (missing > 0) {
       out.append(count(missing, "file")).append(" had been damaged before the snapshot\n");
     }
-    return out.toString();
+    return out + lines(answer.at("omissions"), "");
   }
 
   static String backedUp(Json backup) {
@@ -114,7 +114,7 @@ final class SnapshotReports {
         + ", in "
         + backup.text("directory")
         + "\n"
-        + without(backup, "not in the backup: ");
+        + lines(backup.at("down"), "not in the backup: ");
   }
 
   static String backups(Json answer) {
@@ -152,12 +152,17 @@ final class SnapshotReports {
     if (damaged > 0) {
       out.append("skipped: ").append(count(damaged, "damaged file")).append('\n');
     }
-    return out.append(without(restore, "down; repeat the restore when it is up: ")).toString();
+    if (restore.number("missing_files") > 0) {
+      out.append("some files were damaged before the backup: only other replicas had their rows\n");
+    }
+    return out
+        + lines(restore.at("notes"), "")
+        + lines(restore.at("down"), "down; repeat the restore when it is up: ");
   }
 
-  private static String without(Json answer, String what) {
+  private static String lines(Json texts, String prefix) {
     StringBuilder out = new StringBuilder();
-    answer.at("down").elements().forEach(node -> out.append(what).append(node.text()).append('\n'));
+    texts.elements().forEach(text -> out.append(prefix).append(text.text()).append('\n'));
     return out.toString();
   }
 

@@ -1,0 +1,150 @@
+package io.quorate.cql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.coordinator.metadata.ChangeOutcome;
+import io.quorate.coordinator.metadata.ClusterMetadata;
+import io.quorate.coordinator.metadata.Feature;
+import io.quorate.coordinator.metadata.KeyspaceMetadata;
+import io.quorate.coordinator.metadata.MetadataChange;
+import io.quorate.coordinator.metadata.MetadataCodec;
+import io.quorate.coordinator.metadata.NodeInfo;
+import io.quorate.coordinator.metadata.Replication;
+import io.quorate.coordinator.metadata.RestoredTable;
+import io.quorate.coordinator.metadata.SchemaRestore;
+import io.quorate.coordinator.metadata.TableMetadata;
+import io.quorate.environment.Endpoint;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.UUID;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** If this breaks, a restore shows values in the wrong columns, or hides them without a word. */
+class SchemaRestoreTest {
+  private final Cql cql = new Cql();
+  private Collection<KeyspaceMetadata> backup = List.of();
+
+  @BeforeEach
+  void backUp() {
+    Endpoint address = new Endpoint("127.0.0.1", 7000);
+    apply(
+        new MetadataChange.RegisterNode(
+            new NodeInfo(
+                new UUID(1, 1),
+                address,
+                address,
+                "here",
+                "rack1",
+                "5.0",
+                List.of(0L),
+                Feature.KNOWN)));
+    run(
+        "CREATE TYPE u (a text, b text); CREATE TABLE t (k int, c int, v text, f frozen<u>,"
+            + " again int, PRIMARY KEY (k, c)); CREATE INDEX i ON t (v);"
+            + " ALTER TABLE t DROP again USING TIMESTAMP 10; ALTER TABLE t ADD again int");
+    backup = MetadataCodec.decodeSchema(MetadataCodec.encodeSchema(metadata().keyspaces()));
+  }
+
+  private void run(String statements) {
+    List.of(statements.split(";")).forEach(cql::run);
+  }
+
+  private ClusterMetadata metadata() {
+    return cql.coordinator.metadata;
+  }
+
+  private void apply(MetadataChange change) {
+    cql.coordinator.metadata = ((ChangeOutcome.Applied) metadata().apply(change)).metadata();
+  }
+
+  private SchemaRestore plan() {
+    return new SchemaRestore(backup, metadata(), UUID::randomUUID);
+  }
+
+  /** Applies a plan, and returns the table. */
+  private RestoredTable restore() {
+    assertThat(plan().conflicts()).isEmpty();
+    plan().steps().forEach(step -> apply(step.change()));
+    assertThat(plan().steps()).as("a second plan").isEmpty();
+    return new RestoredTable(
+        Objects.requireNonNull(backup.iterator().next().table("t")),
+        Objects.requireNonNull(metadata().table("ks", "t")));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "CREATE TABLE t (k int, c text, PRIMARY KEY (k, c)) | the primary key ((k int), c text) here",
+        "CREATE TABLE t (k int, c int, PRIMARY KEY (c, k)) | the primary key ((c int), k int) here",
+        "CREATE TABLE t (k int, c int, PRIMARY KEY (k, c)) WITH CLUSTERING ORDER BY (c DESC) | c int DESC",
+        "CREATE TABLE t (k int, c int, v int, PRIMARY KEY (k, c))"
+            + " | column v of ks.t is int here, and text in the backup: drop the column",
+        "CREATE TABLE t (k int, c int, v text static, PRIMARY KEY (k, c)) | is text static here",
+        "CREATE TABLE t (k int, v int, PRIMARY KEY (k, v)) | rename the column",
+        "CREATE TABLE t (k int, c int, n counter, PRIMARY KEY (k, c)) | has counters only here",
+        "DROP TYPE u; CREATE TYPE u (b text, a text) | would be frozen<u> with u = {b text, a text}",
+        "DROP TYPE u; CREATE TYPE u (a text) | alter or drop the user type"
+      })
+  void aConflictIsExplained(String statements, String explanation) {
+    run("DROP TABLE t;" + statements);
+    assertThat(plan().conflicts()).singleElement().asString().contains(explanation);
+  }
+
+  @Test
+  void aDropIsUndoneUpToTheDropInTheBackup() {
+    run("ALTER TABLE t DROP again USING TIMESTAMP 20; ALTER TABLE t DROP f");
+    RestoredTable restored = restore();
+
+    assertThat(restored.present()).isEqualTo(restored.saved());
+    assertThat(restored.omissions()).isEmpty();
+    assertThat(restored.mapping()).as("the files can be copied").isNull();
+  }
+
+  @Test
+  void aDroppedColumnOfAnotherTypeKeepsItsCellsHidden() {
+    run(
+        "DROP TABLE t; CREATE TABLE t (k int, c int, v int, PRIMARY KEY (k, c)); ALTER TABLE t DROP v");
+    TableMetadata table = restore().present();
+
+    assertThat(table.column(2)).as("the old column v").isNull();
+    assertThat(table.column(table.indexes().getFirst()).name()).isEqualTo("v");
+  }
+
+  @Test
+  void anIndexWhoseNameIsTakenIsReported() {
+    run("DROP INDEX i; CREATE TABLE other (k int PRIMARY KEY, v int); CREATE INDEX i ON other (v)");
+    restore();
+    assertThat(plan().differences())
+        .singleElement()
+        .asString()
+        .contains("index i of ks.t is not restored");
+  }
+
+  @Test
+  void dataCentresWithoutNodesAreLeftOut() {
+
+    backup =
+        List.of(keyspace("both", Map.of("here", 1, "far", 3)), keyspace("away", Map.of("far", 3)));
+
+    assertThat(plan().steps().getFirst().notes())
+        .singleElement()
+        .asString()
+        .contains("both had replicas in far");
+    assertThat(plan().conflicts())
+        .singleElement()
+        .asString()
+        .contains("away had replicas in far", "create the keyspace");
+  }
+
+  private static KeyspaceMetadata keyspace(String name, Map<String, Integer> factors) {
+    return new KeyspaceMetadata(
+        name, new Replication.NetworkTopology(new TreeMap<>(factors)), true);
+  }
+}

@@ -1,0 +1,129 @@
+package io.quorate.node.admin;
+
+import io.quorate.coordinator.RequestFailure;
+import io.quorate.coordinator.metadata.ChangeOutcome;
+import io.quorate.coordinator.metadata.ClusterMetadata;
+import io.quorate.coordinator.metadata.MetadataChange;
+import io.quorate.coordinator.metadata.SchemaRestore;
+import io.quorate.coordinator.metadata.SchemaRestore.Step;
+import io.quorate.coordinator.roles.Access;
+import io.quorate.coordinator.roles.Permission;
+import io.quorate.coordinator.roles.Resource;
+import io.quorate.coordinator.roles.Role;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Clock;
+import io.quorate.node.admin.AdminServer.Reply;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes the changes of a {@link SchemaRestore}, one after the other, for one request. It replies
+ * after some seconds with the number of changes that are left, so that the command can show its
+ * progress and ask again. The role needs the same permissions as for the statements.
+ *
+ * <p>Owned by one shard.
+ */
+final class SchemaRestoration implements Answer<ChangeOutcome, RequestFailure> {
+  private static final long WORK_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+  private final Clock clock;
+  private final AdministeredNode node;
+  private final String role;
+  private final SchemaRestore plan;
+  private final Consumer<Reply> reply;
+  private final long endNanos;
+  private final Deque<Step> left;
+  private final List<String> notes = new ArrayList<>();
+
+  /**
+   * @param role empty if the node needs no login
+   * @param altersTables false to leave the tables that exist as they are
+   */
+  SchemaRestoration(
+      Clock clock,
+      AdministeredNode node,
+      String role,
+      SchemaRestore plan,
+      boolean altersTables,
+      Consumer<Reply> reply) {
+    this.clock = clock;
+    this.node = node;
+    this.role = role;
+    this.plan = plan;
+    this.reply = reply;
+    this.endNanos = clock.nanos() + WORK_NANOS;
+    this.left = new ArrayDeque<>(plan.steps());
+    left.removeIf(step -> !altersTables && step.change() instanceof MetadataChange.AlterTable);
+  }
+
+  void start() {
+    if (plan.conflicts().isEmpty()) {
+      next();
+    } else {
+      reply.accept(Reply.error(409, String.join("; ", plan.conflicts())));
+    }
+  }
+
+  private void next() {
+    if (left.isEmpty() || clock.nanos() - endNanos > 0) {
+      answer();
+      return;
+    }
+    MetadataChange change = left.getFirst().change();
+    String lack = role.isEmpty() ? null : lackingPermission(change, node.metadata());
+    if (lack != null) {
+      reply.accept(Reply.error(403, lack));
+      return;
+    }
+    long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(node.settings().metadataTimeoutMillis());
+    node.ring().change(MetadataChange.by(role, change), clock.nanos() + timeoutNanos, this);
+  }
+
+  private @Nullable String lackingPermission(MetadataChange change, ClusterMetadata metadata) {
+    Role known = metadata.roles().named(role);
+    if (known == null) {
+      return "role " + role + " was dropped";
+    }
+    Access access = metadata.roles().access(known);
+    Permission permission =
+        change instanceof MetadataChange.AlterTable ? Permission.ALTER : Permission.CREATE;
+    Resource resource =
+        switch (change) {
+          case MetadataChange.CreateKeyspace _ -> Resource.ALL_KEYSPACES;
+          case MetadataChange.AlterTable alter ->
+              Resource.table(change.keyspaceName(), alter.after().name());
+          default -> Resource.allTables(change.keyspaceName());
+        };
+    return access.has(permission, resource) ? null : access.lacks(permission, resource);
+  }
+
+  @Override
+  public void succeeded(ChangeOutcome outcome) {
+    switch (outcome) {
+      case ChangeOutcome.Applied _ -> {
+        notes.addAll(left.removeFirst().notes());
+        next();
+      }
+      case ChangeOutcome.Invalid invalid -> reply.accept(Reply.error(409, invalid.message()));
+      // Somebody else has changed the schema. The next request makes a new plan.
+      case ChangeOutcome.Conflict _, ChangeOutcome.Unchanged _, ChangeOutcome.AlreadyExists _ ->
+          answer();
+    }
+  }
+
+  @Override
+  public void failed(RequestFailure failure) {
+    reply.accept(Reply.error(503, failure.response().message()));
+  }
+
+  private void answer() {
+    reply.accept(
+        Reply.json(Map.of("left", left.size(), "notes", notes, "differences", plan.differences())));
+  }
+}

@@ -1,0 +1,68 @@
+package io.quorate.sstable.row;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Converts the rows of one table to those of a table whose columns have other ids. Reused, not
+ * thread-safe.
+ */
+public final class ColumnMapping {
+  /**
+   * The column that receives the cells of another one.
+   *
+   * @param afterMicros cells up to this timestamp are left out
+   */
+  public record Target(int columnId, long afterMicros) {}
+
+  /** The start of a cell in the body that is converted. */
+  private record Cell(int columnId, int position) {}
+
+  private final Map<Integer, Target> targets;
+  private final RowReader reader = new RowReader();
+  private final List<Cell> cells = new ArrayList<>();
+  private final ByteWriter out = new ByteWriter(512);
+  private final RowWriter writer = new RowWriter(out);
+
+  /**
+   * @param targets by the id of a column in the source. The cells of other columns are left out
+   */
+  public ColumnMapping(Map<Integer, Target> targets) {
+    this.targets = Map.copyOf(targets);
+  }
+
+  /**
+   * Returns the converted body of a row, valid until the next call. It is empty if nothing is left.
+   */
+  public ByteWriter convert(byte[] body, int offset, int length) {
+    reader.reset(body, offset, length);
+    cells.clear();
+    for (int start = reader.position; reader.nextCell(); start = reader.position) {
+      Target target = targets.get(reader.columnId());
+      if (target != null && reader.timestampMicros() > target.afterMicros()) {
+        cells.add(new Cell(target.columnId(), start));
+      }
+    }
+    cells.sort(Comparator.comparingInt(Cell::columnId)); // the cells of a column keep their order
+    out.clear();
+    writer.begin();
+    if (reader.hasLiveness()) {
+      writer.liveness(
+          reader.livenessTimestampMicros(),
+          reader.livenessTtlSeconds(),
+          reader.livenessExpiresAtSeconds());
+    }
+    if (reader.hasDeletion()) {
+      writer.deletion(reader.deletionTimestampMicros(), reader.deletionLocalSeconds());
+    }
+    for (Cell cell : cells) {
+      reader.position = cell.position();
+      reader.nextCell();
+      writer.copy(reader, cell.columnId());
+    }
+    writer.end();
+    return out;
+  }
+}

@@ -1,0 +1,48 @@
+package io.quorate.tools;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.client.Session;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** If this breaks, an operator can change the schema by a restore, without the permissions. */
+class RestorePermissionsTest {
+  private static final String ADDRESS = "127.0.229.1";
+
+  @Test
+  void aRestoreNeedsThePermissionsOfItsSchemaChanges(@TempDir Path directory) throws Exception {
+    Path password = Files.writeString(directory.resolve("password"), "the secret of admin");
+    String settings = "allow_anonymous: false\nsuperuser_password_file: " + password + "\n";
+    try (TestServer node = new TestServer(directory, ADDRESS, settings).awaitReady();
+        Session admin =
+            Session.builder()
+                .contactPoint(ADDRESS)
+                .credentials("admin", "the secret of admin")
+                .requestTimeout(Duration.ofSeconds(60))
+                .build()) {
+      admin.execute("CREATE KEYSPACE ks WITH replication = {'class': 'NetworkTopologyStrategy'}");
+      admin.execute("CREATE TABLE ks.t (k int PRIMARY KEY, v text)");
+      admin.execute("CREATE TABLE ks.u (k int PRIMARY KEY)");
+      admin.execute("CREATE ROLE olga WITH LOGIN = true AND PASSWORD = 'the secret of olga'");
+      admin.execute("GRANT ALL PERMISSIONS ON ALL NODES TO olga");
+      String[] restore = {"-u", "olga", "-pw", "the secret of olga", "restore", "one"};
+      node.tool(0, "-u", "olga", "-pw", "the secret of olga", "backup", "one");
+      admin.execute("ALTER TABLE ks.t DROP v");
+      admin.execute("DROP TABLE ks.u");
+
+      assertThat(node.tool(1, restore)).contains("no rows were restored", "no CREATE permission");
+      admin.execute("GRANT CREATE ON KEYSPACE ks TO olga");
+      assertThat(node.tool(1, restore)).contains("no rows were restored", "no ALTER permission");
+      admin.execute("GRANT ALTER ON ks.t TO olga");
+      node.tool(0, restore);
+
+      assertThat(admin.execute("LIST SELECT ON ks.u OF olga").rows())
+          .as("as its creator")
+          .hasSize(1);
+    }
+  }
+}
