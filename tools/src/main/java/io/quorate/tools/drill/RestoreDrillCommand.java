@@ -2,6 +2,7 @@ package io.quorate.tools.drill;
 
 import io.quorate.client.Session;
 import io.quorate.node.NodeConfig;
+import io.quorate.protocol.types.Identifiers;
 import io.quorate.tools.AdminClient;
 import io.quorate.tools.Amounts;
 import io.quorate.tools.CommandFailed;
@@ -86,6 +87,12 @@ final class RestoreDrillCommand implements Callable<Integer> {
       description = "largest heap of the new node (default: ${DEFAULT-VALUE})")
   private String heap = "1g";
 
+  @Option(names = "--key-file", paramLabel = "FILE", description = "keys of an encrypted backup")
+  private @Nullable Path keyFile;
+
+  @Option(names = "--key-command", paramLabel = "COMMAND", description = "prints these keys")
+  private @Nullable String keyCommand;
+
   @Option(names = "--address", description = "address of the new node (default: a free one)")
   private @Nullable String address;
 
@@ -113,6 +120,9 @@ final class RestoreDrillCommand implements Callable<Integer> {
     AdminClient live =
         new AdminClient(contact.host(), contact.adminPort(), ANSWER_MILLIS, credentials);
     Backup backup = choose(live);
+    if (keyFile == null && keyCommand == null && live.json("/v1/encryption").bool("enabled")) {
+      throw new CommandFailed("the backups are encrypted: give --key-file or --key-command");
+    }
     PrintWriter progress = spec.commandLine().getErr();
     progress.printf(
         "restoring %s of %s into a new node%n",
@@ -124,14 +134,9 @@ final class RestoreDrillCommand implements Callable<Integer> {
     Runtime.getRuntime().addShutdownHook(atExit);
     try {
       long begun = System.nanoTime();
-      cluster.startNew(
-          1,
-          address,
-          Map.of(
-              "backup_directory", yaml(backup.directory().toString()),
-              "datacenter", yaml(datacenter(live))),
-          START_LIMIT);
+      cluster.startNew(1, address, settings(backup), START_LIMIT);
       NodeDirectory node = cluster.nodes().getFirst();
+      createKeyspaces(live, backup, node.config());
       new ClusterBackup(node.admin(), false, false, progress)
           .restore(backup.name(), Map.of(), "", false);
       double seconds = (System.nanoTime() - begun) / 1e9;
@@ -150,6 +155,38 @@ final class RestoreDrillCommand implements Callable<Integer> {
       Runtime.getRuntime().removeShutdownHook(atExit);
       cluster.delete();
     }
+  }
+
+  private Map<String, String> settings(Backup backup) {
+    Map<String, String> settings = new LinkedHashMap<>();
+    settings.put("backup_directory", yaml(backup.directory().toString()));
+    if (keyFile != null) {
+      settings.put("encryption_key_file", yaml(keyFile.toAbsolutePath().toString()));
+    }
+    if (keyCommand != null) {
+      settings.put("encryption_key_command", yaml(keyCommand));
+    }
+    return settings;
+  }
+
+  /** The new node gets all rows, whichever data centres the keyspaces name. */
+  private static void createKeyspaces(AdminClient live, Backup backup, NodeConfig node) {
+    Json found = live.json("/v1/backup", Map.of("name", backup.name()));
+    try (Session session = connect(node)) {
+      for (Json keyspace : found.at("keyspaces").elements()) {
+        session.execute(
+            "CREATE KEYSPACE "
+                + Identifiers.quoteIfNeeded(keyspace.text())
+                + " WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}");
+      }
+    }
+  }
+
+  private static Session connect(NodeConfig node) {
+    return Session.builder()
+        .contactPoint(node.listenAddress(), node.nativeTransportPort())
+        .requestTimeout(START_LIMIT)
+        .build();
   }
 
   /** Returns a text as a value in YAML, where the strings of JSON are valid. */
@@ -188,11 +225,6 @@ final class RestoreDrillCommand implements Callable<Integer> {
         chosen.at("tables").elements().stream().map(Json::text).toList());
   }
 
-  /** Keyspaces name the data centres that have their rows. */
-  private static String datacenter(AdminClient live) {
-    return live.json("/v1/info").text("datacenter");
-  }
-
   private Map<String, RowComparison.Counts> compare(
       AdminClient live, NodeConfig restored, Backup backup, PrintWriter progress) {
     String nativeAddress = "";
@@ -209,10 +241,7 @@ final class RestoreDrillCommand implements Callable<Integer> {
                 .session()
                 .contactPoint(HostPort.parse(nativeAddress, CQL_PORT))
                 .build();
-        Session there =
-            Session.builder()
-                .contactPoint(restored.listenAddress(), restored.nativeTransportPort())
-                .build()) {
+        Session there = connect(restored)) {
       RowComparison comparison = new RowComparison(here, there, backupMicros);
       for (String table : backup.tables()) {
         progress.println("comparing " + table);
@@ -221,7 +250,7 @@ final class RestoreDrillCommand implements Callable<Integer> {
         RowComparison.Counts compared =
             comparison.compare(table.substring(0, dot), table.substring(dot + 1));
         if (compared == null) {
-          progress.println(table + " was dropped since");
+          progress.println(table + " is not compared: it was dropped since, or has another key");
         } else {
           counts.put(table, compared);
         }

@@ -4,50 +4,33 @@ import io.quorate.client.Row;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
 import io.quorate.protocol.ConsistencyLevel;
-import java.nio.ByteBuffer;
+import io.quorate.protocol.types.ByteComparable;
+import io.quorate.protocol.types.CqlType;
+import io.quorate.protocol.types.CqlType.ListType;
+import io.quorate.protocol.types.CqlType.Scalar;
+import io.quorate.protocol.types.Parts;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the rows of a table in the running cluster with those that a backup has restored. Reads
- * both in the order of their tokens, and keeps the rows of one token in memory.
+ * both in the order of their keys, and keeps a page of each in memory.
  *
- * <p>A value that differs may have been written after the backup: its timestamp tells. Values
- * without a single timestamp, such as sets and counters, count as new when they differ.
+ * <p>A value that differs may have been written after the backup: its timestamp tells. Counters
+ * count as new when they differ, and so do collections that the backup has with other elements.
  */
 final class RowComparison {
   private static final int PAGE_ROWS = 1_000;
 
-  /** Types of a single value, which has one timestamp. */
-  private static final Set<String> SIMPLE_TYPES =
-      Set.of(
-          "ascii",
-          "bigint",
-          "blob",
-          "boolean",
-          "date",
-          "decimal",
-          "double",
-          "duration",
-          "float",
-          "inet",
-          "int",
-          "smallint",
-          "text",
-          "time",
-          "timestamp",
-          "timeuuid",
-          "tinyint",
-          "uuid",
-          "varint");
+  /** A value that expires so soon may have expired between the two reads. */
+  private static final int EXPIRING_SECONDS = 60;
 
   private final Session live;
   private final Session restored;
@@ -83,188 +66,187 @@ final class RowComparison {
   private static final Counts LOST = new Counts(0, 0, 0, 1);
 
   /**
-   * A column in the rows that are compared.
+   * A column as the schema describes it.
    *
-   * @param value its position in a row
-   * @param writeTime the position of its timestamp; -1 if it has none
+   * @param kind partition_key, clustering, regular or static
    */
-  private record Column(int value, int writeTime) {}
+  private record Column(String name, String kind, int position, String type, boolean descending) {
+    boolean isKey() {
+      return position >= 0;
+    }
 
-  /** A query for all rows of a table. The first value of each row is the token. */
-  private record Scan(String cql, int keyColumns, List<Column> others) {}
+    /** Returns the same for a key column that was renamed. */
+    Column withoutName() {
+      return new Column("", kind, position, type, descending);
+    }
+  }
 
-  /** Returns the numbers of rows of a table; null if it was dropped since the backup. */
+  /** Returns the numbers of rows of a table; null if it was dropped, or has another key now. */
   @Nullable Counts compare(String keyspace, String table) {
-    Scan scan = scan(keyspace, table);
-    if (scan == null) {
+    List<Column> present = columns(live, keyspace, table);
+    List<Column> saved = columns(restored, keyspace, table);
+    List<Column> keys = keys(present);
+    if (!withoutNames(keys).equals(withoutNames(keys(saved)))) {
       return null;
     }
-    Partitions here = new Partitions(live, scan, ConsistencyLevel.QUORUM);
-    Partitions there = new Partitions(restored, scan, ConsistencyLevel.ONE);
+    List<Column> others = new ArrayList<>(present);
+    others.retainAll(Set.copyOf(saved));
+    others.removeIf(Column::isKey);
+    String from = quoted(keyspace) + "." + quoted(table);
+    Iterator<Row> rows = scan(live, from, keys, others, ConsistencyLevel.QUORUM);
+    Iterator<Row> copies = scan(restored, from, keys(saved), others, ConsistencyLevel.ONE);
     Counts counts = new Counts(0, 0, 0, 0);
-    while (here.hasNext() || there.hasNext()) {
-      boolean hasLive = here.hasNext() && (!there.hasNext() || here.token() <= there.token());
-      boolean hasRestored = there.hasNext() && (!here.hasNext() || there.token() <= here.token());
-      Map<ByteBuffer, Row> rows = hasLive ? here.next() : Map.of();
-      Map<ByteBuffer, Row> copies = hasRestored ? there.next() : Map.of();
-      for (Map.Entry<ByteBuffer, Row> row : rows.entrySet()) {
-        counts = counts.plus(compare(scan, row.getValue(), copies.get(row.getKey())));
-      }
-      for (ByteBuffer key : copies.keySet()) {
-        counts = rows.containsKey(key) ? counts : counts.plus(DELETED);
-      }
+    Row row = next(rows);
+    Row copy = next(copies);
+    while (row != null || copy != null) {
+      int order = row == null ? 1 : copy == null ? -1 : compareKeys(keys, row, copy);
+      counts =
+          counts.plus(
+              row == null || order > 0
+                  ? DELETED
+                  : compareValues(keys.size(), row, order == 0 ? copy : null));
+      row = order <= 0 ? next(rows) : row;
+      copy = order >= 0 ? next(copies) : copy;
     }
     return counts;
   }
 
-  private Counts compare(Scan scan, Row row, @Nullable Row copy) {
+  private static @Nullable Row next(Iterator<Row> rows) {
+    return rows.hasNext() ? rows.next() : null;
+  }
+
+  /** Reads the token, the key columns, and each other column with its timestamp and its TTL. */
+  private static Iterator<Row> scan(
+      Session session,
+      String table,
+      List<Column> keys,
+      List<Column> others,
+      ConsistencyLevel level) {
+    List<String> selected = new ArrayList<>();
+    selected.add(
+        keys.stream()
+            .filter(key -> key.kind().equals("partition_key"))
+            .map(Column::name)
+            .collect(Collectors.joining(", ", "token(", ")")));
+    keys.forEach(key -> selected.add(key.name()));
+    others.forEach(
+        other -> selected.add("%1$s, maxwritetime(%1$s), ttl(%1$s)".formatted(other.name())));
+    Statement query = Statement.of("SELECT " + String.join(", ", selected) + " FROM " + table);
+    return session.execute(query.withConsistency(level).withPageSize(PAGE_ROWS)).iterator();
+  }
+
+  /** Compares two rows by the order of a scan. A partition without rows has no clustering key. */
+  private static int compareKeys(List<Column> keys, Row row, Row copy) {
+    int order = Long.compare(number(row.value(0)), number(copy.value(0)));
+    for (int i = 1; order == 0 && i <= keys.size(); i++) {
+      byte[] left = row.bytes(i);
+      byte[] right = copy.bytes(i);
+      if (left == null || right == null) {
+        return Boolean.compare(left != null, right != null);
+      }
+      order = Arrays.compareUnsigned(sortKey(row, i, left), sortKey(copy, i, right));
+      order = keys.get(i - 1).descending() ? -order : order;
+    }
+    return order;
+  }
+
+  /** Returns bytes that stay the same when a user type gets a field. */
+  private static byte[] sortKey(Row row, int column, byte[] value) {
+    return ByteComparable.sortKey(row.columns().get(column).type(), value);
+  }
+
+  private static long number(@Nullable Object value) {
+    return ((Number) Objects.requireNonNull(value)).longValue();
+  }
+
+  private Counts compareValues(int keyColumns, Row row, @Nullable Row copy) {
     boolean differs = copy == null;
-    for (Column column : scan.others()) {
-      byte[] value = row.bytes(column.value());
-      if (copy != null && Arrays.equals(value, copy.bytes(column.value()))) {
+    for (int i = 1 + keyColumns; i < row.columns().size(); i += 3) {
+      CqlType type = row.columns().get(i).type();
+      byte[] value = row.bytes(i);
+      byte[] saved = copy == null ? null : copy.bytes(i);
+      if (isSame(type, value, saved)) {
         continue;
       }
       differs = true;
-      // A value that is null now was deleted since, or it was never there.
-      if (value != null && column.writeTime() >= 0) {
-        Long written = row.get(column.writeTime(), Long.class);
-        if (written != null && written < backupMicros) {
-          return LOST;
-        }
+      // A value that is null now was deleted since. So may be elements, which have a list of TTLs.
+      Object ttl = row.value(i + 2);
+      boolean hasOneTime = saved == null || !(row.columns().get(i + 2).type() instanceof ListType);
+      if (value != null
+          && type != Scalar.COUNTER
+          && hasOneTime
+          && number(row.value(i + 1)) < backupMicros
+          && !isExpiring(ttl)) {
+        return LOST;
       }
     }
     return differs ? NEWER : EQUAL;
   }
 
-  /**
-   * A column as the schema describes it.
-   *
-   * @param kind partition_key, clustering, regular or static
-   */
-  private record SchemaColumn(String name, String kind, int position, String type) {
-    boolean hasWriteTime() {
-      return SIMPLE_TYPES.contains(type) || type.startsWith("frozen<");
-    }
+  private static boolean isExpiring(@Nullable Object ttl) {
+    return ttl instanceof List<?> ofElements
+        ? ofElements.stream().allMatch(RowComparison::isExpiring)
+        : ttl != null && number(ttl) <= EXPIRING_SECONDS;
   }
 
-  /** Returns the columns of a table, those of the primary key in their order. */
-  private static List<SchemaColumn> columns(Session session, String keyspace, String table) {
-    List<SchemaColumn> columns = new ArrayList<>();
+  /** Compares two values. The saved one lacks the fields that its user types have got since. */
+  private static boolean isSame(CqlType type, byte @Nullable [] value, byte @Nullable [] saved) {
+    if (Arrays.equals(value, saved)) {
+      return true;
+    }
+    if (value == null || saved == null || type instanceof Scalar) {
+      return false;
+    }
+    List<byte @Nullable []> parts = Parts.split(type, value);
+    List<byte @Nullable []> savedParts = Parts.split(type, saved);
+    for (int i = 0; i < Math.max(parts.size(), savedParts.size()); i++) {
+      if (!isSame(
+          type.parts().get(i % type.parts().size()),
+          i < parts.size() ? parts.get(i) : null,
+          i < savedParts.size() ? savedParts.get(i) : null)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static List<Column> columns(Session session, String keyspace, String table) {
+    List<Column> columns = new ArrayList<>();
     for (Row column :
         session.execute(
-            "SELECT column_name, kind, position, type FROM system_schema.columns"
-                + " WHERE keyspace_name = ? AND table_name = ?",
+            "SELECT * FROM system_schema.columns WHERE keyspace_name = ? AND table_name = ?",
             keyspace,
             table)) {
       columns.add(
-          new SchemaColumn(
+          new Column(
               quoted(text(column, "column_name")),
               text(column, "kind"),
               column.getInt("position"),
-              text(column, "type")));
+              text(column, "type"),
+              text(column, "clustering_order").equals("desc")));
     }
-    columns.sort(Comparator.comparingInt(SchemaColumn::position));
     return columns;
+  }
+
+  /** Returns the columns of the primary key, in their order. */
+  private static List<Column> keys(List<Column> columns) {
+    return columns.stream()
+        .filter(Column::isKey)
+        .sorted(
+            Comparator.<Column, Boolean>comparing(key -> key.kind().equals("clustering"))
+                .thenComparingInt(Column::position))
+        .toList();
+  }
+
+  private static List<Column> withoutNames(List<Column> keys) {
+    return keys.stream().map(Column::withoutName).toList();
   }
 
   private static String text(Row row, String column) {
     return Objects.requireNonNull(row.getString(column));
   }
 
-  /** Returns a query for the columns that the table had and has; null if it was dropped since. */
-  private @Nullable Scan scan(String keyspace, String table) {
-    List<SchemaColumn> columns = columns(live, keyspace, table);
-    if (columns.isEmpty()) {
-      return null;
-    }
-    columns.retainAll(columns(restored, keyspace, table));
-    List<String> partitionKey = names(columns, "partition_key");
-    List<String> selected = new ArrayList<>();
-    selected.add("token(" + String.join(", ", partitionKey) + ")");
-    selected.addAll(partitionKey);
-    selected.addAll(names(columns, "clustering"));
-    int keyColumns = selected.size() - 1;
-    List<Column> others = new ArrayList<>();
-    for (SchemaColumn column : columns) {
-      if (column.kind().equals("regular") || column.kind().equals("static")) {
-        int value = selected.size();
-        selected.add(column.name());
-        if (column.hasWriteTime()) {
-          selected.add("WRITETIME(" + column.name() + ")");
-        }
-        others.add(new Column(value, column.hasWriteTime() ? value + 1 : -1));
-      }
-    }
-    String from = quoted(keyspace) + "." + quoted(table);
-    return new Scan("SELECT " + String.join(", ", selected) + " FROM " + from, keyColumns, others);
-  }
-
-  private static List<String> names(List<SchemaColumn> columns, String kind) {
-    return columns.stream()
-        .filter(column -> column.kind().equals(kind))
-        .map(SchemaColumn::name)
-        .toList();
-  }
-
   private static String quoted(String name) {
     return '"' + name.replace("\"", "\"\"") + '"';
-  }
-
-  /** The rows of a table, in groups with the same token. */
-  private static final class Partitions {
-    private final Iterator<Row> rows;
-    private final int keyColumns;
-    private @Nullable Row ahead;
-
-    Partitions(Session session, Scan scan, ConsistencyLevel level) {
-      this.rows =
-          session
-              .execute(Statement.of(scan.cql()).withConsistency(level).withPageSize(PAGE_ROWS))
-              .iterator();
-      this.keyColumns = scan.keyColumns();
-      read();
-    }
-
-    private void read() {
-      ahead = rows.hasNext() ? rows.next() : null;
-    }
-
-    boolean hasNext() {
-      return ahead != null;
-    }
-
-    long token() {
-      return token(Objects.requireNonNull(ahead));
-    }
-
-    private static long token(Row row) {
-      return Objects.requireNonNull(row.get(0, Long.class));
-    }
-
-    /** Returns the rows with the next token, by their primary keys. */
-    Map<ByteBuffer, Row> next() {
-      long token = token();
-      Map<ByteBuffer, Row> group = new LinkedHashMap<>();
-      for (Row row = ahead; row != null && token(row) == token; row = ahead) {
-        group.put(key(row), row);
-        read();
-      }
-      return group;
-    }
-
-    /** Returns the key columns as length and bytes each; a length of -1 stands for null. */
-    private ByteBuffer key(Row row) {
-      int size = 0;
-      for (int i = 1; i <= keyColumns; i++) {
-        byte[] value = row.bytes(i);
-        size += Integer.BYTES + (value == null ? 0 : value.length);
-      }
-      ByteBuffer key = ByteBuffer.allocate(size);
-      for (int i = 1; i <= keyColumns; i++) {
-        byte[] value = row.bytes(i);
-        key.putInt(value == null ? -1 : value.length).put(value == null ? new byte[0] : value);
-      }
-      return key.flip();
-    }
   }
 }

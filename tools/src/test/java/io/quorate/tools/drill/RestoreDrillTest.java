@@ -23,7 +23,10 @@ import picocli.CommandLine;
 class RestoreDrillTest {
   private static final String ADDRESS = "127.0.92.1";
 
-  /** The new node gets these names, too. They have characters with a meaning in YAML. */
+  /**
+   * The new node gets the directory, but is in another data centre. The names have characters with
+   * a meaning in YAML.
+   */
   private static final String SETTINGS =
       """
       datacenter: 'north "1" \\ west: #2'
@@ -75,7 +78,7 @@ class RestoreDrillTest {
     try (TestServer _ = new TestServer(directory, ADDRESS, SETTINGS).awaitReady();
         Session session = Session.builder().contactPoint(ADDRESS).build()) {
       session.execute(
-          "CREATE KEYSPACE app WITH replication = {'class': 'SimpleStrategy',"
+          "CREATE KEYSPACE app WITH replication = {'class': 'NetworkTopologyStrategy',"
               + " 'replication_factor': 1}");
       session.execute(
           "CREATE TABLE app.t (k int, c int, v text, \"Tags\" set<text>, PRIMARY KEY (k, c))");
@@ -106,10 +109,14 @@ class RestoreDrillTest {
       double good = lastDrill();
       assertThat(good).isCloseTo(System.currentTimeMillis() / 1e3, Offset.offset(60.0));
 
-      // By its timestamp, the backup should have this row.
+      // By their timestamps, the backup should have these rows. The last one is about to expire.
+      session.execute(
+          "UPDATE app.t USING TIMESTAMP 1000 SET \"Tags\" = {'y'} WHERE k = 1 AND c = 102");
+      session.execute(
+          "INSERT INTO app.t (k, c, v) VALUES (1, 103, 'x') USING TIMESTAMP 1000 AND TTL 50");
       session.execute("INSERT INTO app.t (k, c, v) VALUES (1, 101, 'old') USING TIMESTAMP 1000");
       assertThat(drill()).isEqualTo(1);
-      assertThat(err.toString()).contains("backup monday lacks 1 row");
+      assertThat(err.toString()).contains("backup monday lacks 2 rows");
       assertThat(lastDrill()).as("a drill that fails does not count").isEqualTo(good);
     }
   }
