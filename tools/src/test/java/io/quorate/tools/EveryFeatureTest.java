@@ -1,0 +1,317 @@
+package io.quorate.tools;
+
+import static io.quorate.protocol.ConsistencyLevel.ALL;
+import static io.quorate.protocol.ConsistencyLevel.ONE;
+import static io.quorate.protocol.ConsistencyLevel.QUORUM;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.client.Session;
+import io.quorate.tools.drill.TestLauncher;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * If this breaks, a feature that works alone loses or changes data in an operation of the cluster.
+ * Each test takes the schema and the rows of {@link EveryFeature} through some operations.
+ */
+class EveryFeatureTest {
+  /** The number of partitions in each table. Each node owns some of them. */
+  private static final int KEYS = 12;
+
+  @TempDir Path directory;
+
+  private TestCluster cluster(int subnet, int nodes, String settings) throws Exception {
+    return new TestCluster(directory, "127.0." + subnet + ".", nodes, settings);
+  }
+
+  private String encryption() throws IOException {
+    Files.writeString(keys(), Base64.getEncoder().encodeToString(new byte[32]) + "\n");
+    return "encryption_key_file: " + keys() + "\n";
+  }
+
+  private Path keys() {
+    return directory.resolve("keys");
+  }
+
+  /** Creates the schema and the rows. Some rows are in SSTables, and some in memtables. */
+  private static Contents fill(TestCluster cluster) {
+    EveryFeature.run(cluster.session(), EveryFeature.SCHEMA, ALL);
+    EveryFeature.write(cluster.session(), 0, KEYS / 2, ALL);
+    cluster.atEachNode("flush");
+    EveryFeature.write(cluster.session(), KEYS / 2, KEYS, ALL);
+    return Contents.of(cluster.session(), ALL);
+  }
+
+  /** Reads through each node at ONE. A node answers from its own rows, if it is a replica. */
+  private static void assertEachReplicaHas(Contents expected, TestCluster cluster) {
+    for (int node : cluster.running()) {
+      try (Session session = cluster.connect(node)) {
+        Contents.of(session, ONE).assertSameRowsAs(expected);
+      }
+    }
+  }
+
+  @Test
+  void backupAndRestoreAfterEveryKindOfSchemaChange() throws Exception {
+    TestLauncher.install(directory);
+    try (TestCluster cluster = cluster(231, 3, encryption())) {
+      Contents expected = fill(cluster);
+      cluster.tool(0, "backup", "monday");
+      try (TestCluster smaller = cluster(232, 2, encryption())) {
+        smaller.tool(0, "restore", "monday");
+        assertEachReplicaHas(expected, smaller);
+        assertThat(Contents.of(smaller.session(), ONE).schema()).isEqualTo(expected.schema());
+      }
+
+      EveryFeature.run(cluster.session(), EveryFeature.CHANGES, ALL);
+      String[] drill = {
+        "drill", "restore", cluster.address(1), "--address=127.0.233.1", "--key-file=" + keys()
+      };
+      assertThat(TestServer.run(0, drill))
+          .containsPattern("shop.scalars +48 +0 +0 +0")
+          .containsPattern("shop.keys +36 +0 +0 +0");
+
+      for (String table : Contents.withoutSearches(cluster.session(), ONE).tables()) {
+        cluster.session().execute("TRUNCATE " + table);
+      }
+      assertThat(cluster.tool(0, "restore", "monday"))
+          .contains("shop.people", "phone", "by_size", "mask of column card");
+      assertEachReplicaHas(expected, cluster);
+
+      // The restored tables take new rows, and can be backed up and restored again.
+      cluster.session().execute("UPDATE shop.locks SET version = 3 WHERE k = 1 IF version = 2");
+      cluster.session().execute("UPDATE shop.visits SET n = n + 1 WHERE k = 1 AND c = 1");
+      Contents changed = Contents.of(cluster.session(), ALL);
+      assertThat(changed.values())
+          .containsEntry("shop.locks 0x00000001 version", "0x00000003")
+          .containsEntry("shop.visits 0x00000001 0x00000001 n", "0xfffffffffffffffa");
+      cluster.tool(0, "backup", "tuesday");
+      cluster.session().execute("DROP KEYSPACE shop");
+      cluster.tool(0, "restore", "tuesday", "shop");
+      assertEachReplicaHas(changed, cluster);
+    } finally {
+      TestLauncher.uninstall();
+    }
+  }
+
+  @Test
+  void describeAndCopyIntoAnotherCluster() throws Exception {
+    try (TestCluster from = cluster(234, 1, "");
+        TestCluster to = cluster(235, 1, "")) {
+      EveryFeature.run(from.session(), EveryFeature.SCHEMA, ONE);
+      EveryFeature.run(
+          from.session(), List.of(replication("shop", 1), replication("\"Other\"", 1)), ONE);
+      EveryFeature.write(from.session(), 0, 3, ONE);
+      from.session().execute("UPDATE shop.indexed SET size = 3 WHERE k = 0 AND c = 1");
+      Contents expected = Contents.of(from.session(), ONE);
+
+      for (String describe : List.of("DESCRIBE SCHEMA WITH INTERNALS", "DESCRIBE SCHEMA")) {
+        Path script = Files.writeString(directory.resolve("schema.cql"), from.shell(describe));
+        for (String keyspace : List.of("shop", "\"Other\"", "spare", "simple")) {
+          to.session().execute("DROP KEYSPACE IF EXISTS " + keyspace);
+        }
+        to.shell("SOURCE '" + script + "'");
+        assertThat(Contents.withoutSearches(to.session(), ONE).schema())
+            .isEqualTo(expected.schema());
+      }
+    }
+  }
+
+  private static String replication(String keyspace, int factor) {
+    return "ALTER KEYSPACE %s WITH replication = {'class': 'NetworkTopologyStrategy', 'datacenter1': %d}"
+        .formatted(keyspace, factor);
+  }
+
+  @Test
+  void changesOfOwnership() throws Exception {
+    try (TestCluster cluster = cluster(236, 3, "")) {
+      Contents expected = fill(cluster);
+
+      cluster.start(4, "");
+      cluster.atEachNode("cleanup");
+      assertEachReplicaHas(expected, cluster);
+
+      cluster.session().execute(replication("shop", 3));
+      cluster.awaitSettled();
+      assertEachReplicaHas(expected, cluster);
+
+      cluster.stop(3);
+      cluster.start(5, "replace_node: " + cluster.address(3) + "\n");
+      assertEachReplicaHas(expected, cluster);
+
+      cluster.session().execute(replication("shop", 1));
+      cluster.awaitSettled();
+      cluster.node(2).tool(0, "decommission");
+      cluster.stop(2);
+      assertEachReplicaHas(expected, cluster);
+
+      // Conditions and counters continue from the rows that have moved.
+      for (int k = 0; k < KEYS; k++) {
+        String update = "UPDATE shop.locks SET version = 3 WHERE k = " + k + " IF version = 2";
+        assertThat(cluster.shell(update)).contains("true");
+      }
+    }
+  }
+
+  @Test
+  void aLongAbsenceAndEncryptionOfExistingFiles() throws Exception {
+    try (TestCluster cluster = cluster(237, 3, "")) {
+      fill(cluster);
+      cluster.session().execute(replication("shop", 3));
+      cluster.awaitSettled();
+
+      cluster.stop(3);
+      EveryFeature.write(cluster.session(), KEYS / 2, KEYS + 3, QUORUM);
+      EveryFeature.run(
+          cluster.session(),
+          List.of(
+              "DELETE FROM shop.nested WHERE k = 1",
+              "ALTER TYPE shop.phone ADD extension int",
+              "ALTER TABLE shop.people DROP phone",
+              "CREATE TABLE shop.later (k int PRIMARY KEY)",
+              "INSERT INTO shop.later (k) VALUES (1)"),
+          QUORUM);
+      Contents expected = Contents.of(cluster.session(), QUORUM);
+      cluster.atEachNode("truncatehints");
+      cluster.start(3, "");
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(3))
+          .pollInterval(Duration.ofSeconds(1))
+          .untilAsserted(() -> assertEachReplicaHas(expected, cluster));
+
+      for (int node : cluster.running()) {
+        cluster.stop(node);
+        cluster.start(node, encryption());
+        cluster.node(node).tool(0, "encryption", "rewrite");
+      }
+      assertEachReplicaHas(expected, cluster);
+    }
+  }
+
+  @Test
+  void aRestoreToAPointInTime() throws Exception {
+    String settings = "commitlog_archive_directory: archive\n" + encryption();
+    try (TestCluster cluster = cluster(238, 3, settings)) {
+      fill(cluster);
+      cluster.atEachNode("snapshot", "--tag", "nightly");
+      EveryFeature.write(cluster.session(), KEYS / 2, KEYS + 3, ALL);
+      Contents expected = Contents.of(cluster.session(), ALL);
+      // This table has no snapshot, and the next one loses its rows before the time.
+      cluster.session().execute("CREATE TABLE shop.later (k int PRIMARY KEY)");
+      EveryFeature.run(
+          cluster.session(),
+          List.of("TRUNCATE \"Other\".windows", "INSERT INTO \"Other\".windows (k) VALUES (-1)"),
+          ALL);
+      Instant time = Instant.now();
+      Thread.sleep(100);
+
+      List<String> later = new ArrayList<>(EveryFeature.rows(1));
+      later.removeIf(row -> row.contains("TIMESTAMP")); // a restore goes by the timestamps
+      later.addAll(
+          List.of(
+              "INSERT INTO shop.locks (k) VALUES (100) IF NOT EXISTS",
+              "UPDATE shop.locks SET version = 3 WHERE k = 2 IF version = 2",
+              "DELETE FROM shop.nested WHERE k = 2",
+              "TRUNCATE shop.only_keys",
+              "ALTER TYPE shop.phone ADD extension int",
+              "ALTER TABLE shop.people ADD later int",
+              "CREATE INDEX ON shop.people (phone)",
+              "INSERT INTO shop.later (k) VALUES (1)"));
+      EveryFeature.run(cluster.session(), later, ALL);
+      cluster.stop(3); // so the others keep a hint
+      EveryFeature.run(
+          cluster.session(), List.of("DELETE FROM \"Other\".tiers WHERE k = 3"), QUORUM);
+
+      StringBuilder printed = new StringBuilder();
+      cluster.restart(
+          List.of(1, 2, 3),
+          node -> {
+            Path data = node.resolve("data");
+            useSnapshot(data.resolve("storage"));
+            printed.append(
+                TestServer.run(
+                    0,
+                    "restore",
+                    "--data=" + data,
+                    "--archive=" + node.resolve("archive"),
+                    "--to=" + time,
+                    "--key-file=" + keys()));
+          });
+
+      assertThat(printed.toString().lines().filter(line -> line.startsWith("table ")).distinct())
+          .satisfiesExactlyInAnyOrder(
+              line -> assertThat(line).contains("still has later writes"),
+              line -> assertThat(line).contains("was truncated after its snapshot"));
+      EveryFeature.run(
+          cluster.session(),
+          List.of("DROP TABLE shop.later", "DELETE FROM \"Other\".windows WHERE k = -1"),
+          ALL);
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .until(
+              () -> cluster.running().stream().allMatch(node -> cluster.pendingHints(node) == 0));
+      assertThat(cluster.shell("UPDATE shop.locks SET version = 9 WHERE k = 2 IF version = 3"))
+          .contains("false");
+      assertEachReplicaHas(expected, cluster);
+    }
+  }
+
+  /** Does what the script in the guide does. */
+  private static void useSnapshot(Path storage) throws IOException {
+    for (Path table : list(storage.resolve("snapshots/nightly"))) {
+      if (Files.isDirectory(table)) {
+        Path present = storage.resolve("tables").resolve(table.getFileName());
+        for (Path file : list(present)) {
+          Files.delete(file);
+        }
+        for (Path file : list(table)) {
+          Files.copy(file, present.resolve(file.getFileName()));
+        }
+      }
+    }
+  }
+
+  private static List<Path> list(Path directory) throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.toList();
+    }
+  }
+
+  /** The negative control of all tests here. */
+  @Test
+  void anotherValueWriteTimeOrTtlIsNoticed() throws Exception {
+    try (TestCluster cluster = cluster(239, 1, "")) {
+      Session session = cluster.session();
+      session.execute("CREATE KEYSPACE ks WITH replication = {'class': 'NetworkTopologyStrategy'}");
+      session.execute("CREATE TABLE ks.t (k int PRIMARY KEY, s set<int>)");
+      List<Contents> versions = new ArrayList<>();
+      for (String rest :
+          List.of(
+              "{1}) USING TIMESTAMP 5 AND TTL 100000",
+              "{2}) USING TIMESTAMP 5 AND TTL 100000",
+              "{1}) USING TIMESTAMP 6 AND TTL 100000",
+              "{1}) USING TIMESTAMP 5 AND TTL 200000",
+              "{1}) USING TIMESTAMP 5")) {
+        session.execute("TRUNCATE ks.t");
+        session.execute("INSERT INTO ks.t (k, s) VALUES (1, " + rest);
+        versions.add(Contents.withoutSearches(session, ONE));
+      }
+      Contents first = versions.removeFirst();
+      first.assertSameRowsAs(first);
+      for (Contents other : versions) {
+        assertThatThrownBy(() -> other.assertSameRowsAs(first)).isInstanceOf(AssertionError.class);
+      }
+    }
+  }
+}

@@ -1,0 +1,157 @@
+package io.quorate.tools;
+
+import io.quorate.client.Session;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Nodes in the process of the test, numbered from 1. All clusters in a directory share their
+ * backups.
+ */
+final class TestCluster implements AutoCloseable {
+  /** The test may be slow beside other work. */
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+  private final Path directory;
+  private final String subnet;
+  private final String settings;
+  private final SortedMap<Integer, TestServer> nodes = new TreeMap<>();
+  private @Nullable Session session;
+
+  /** Work on the directory of a stopped node. */
+  interface OfflineWork {
+    void on(Path node) throws IOException;
+  }
+
+  /**
+   * Starts the nodes, and waits until they see each other.
+   *
+   * @param subnet the addresses without the number of the node, such as {@code 127.0.62.}
+   * @param settings lines for the configuration of all nodes
+   */
+  TestCluster(Path directory, String subnet, int count, String settings) throws Exception {
+    this.directory = directory;
+    this.subnet = subnet;
+    List<Integer> numbers = IntStream.rangeClosed(1, count).boxed().toList();
+    this.settings =
+        "seeds: %s\nbackup_directory: ../backups\n%s"
+            .formatted(numbers.stream().map(this::address).toList(), settings);
+    start(numbers, "");
+  }
+
+  String address(int node) {
+    return subnet + node;
+  }
+
+  List<Integer> running() {
+    return List.copyOf(nodes.keySet());
+  }
+
+  TestServer node(int number) {
+    return Objects.requireNonNull(nodes.get(number));
+  }
+
+  /** Starts a new or stopped node with further settings. */
+  void start(int number, String more) throws Exception {
+    start(List.of(number), more);
+  }
+
+  private void start(List<Integer> numbers, String more) throws Exception {
+    for (int number : numbers) {
+      nodes.put(number, new TestServer(directory, address(number), settings + more));
+    }
+    for (int number : numbers) {
+      node(number).awaitReady();
+    }
+    awaitSettled();
+  }
+
+  /** Stops a node, and waits until the others know that it is down. */
+  void stop(int number) {
+    closeSession();
+    Objects.requireNonNull(nodes.remove(number)).close();
+    awaitSettled();
+  }
+
+  /** Stops all nodes. Then works on the directories of the given nodes, and starts them. */
+  void restart(List<Integer> numbers, OfflineWork work) throws Exception {
+    close();
+    for (int number : numbers) {
+      work.on(directory.resolve(address(number)));
+    }
+    start(numbers, "");
+  }
+
+  /** Waits until ownership does not change, and each node knows which nodes are running. */
+  void awaitSettled() {
+    Awaitility.await().atMost(PATIENCE).until(() -> running().stream().allMatch(this::isSettled));
+  }
+
+  private boolean isSettled(int number) {
+    return admin(number).ask("GET", "/v1/epoch", Map.of()).isOk() // the metadata ring has a leader
+        && !node(number).metadata().isChanging()
+        && node(number).tool(0, "status").contains("\n" + nodes.size() + " of ");
+  }
+
+  private AdminClient admin(int number) {
+    return new AdminClient(address(number), 7080, (int) PATIENCE.toMillis());
+  }
+
+  long pendingHints(int number) {
+    return admin(number).json("/v1/info").at("hints").number("pending");
+  }
+
+  /** Returns a session with the first running node. */
+  Session session() {
+    if (session == null) {
+      session = connect(nodes.firstKey());
+    }
+    return session;
+  }
+
+  /** Opens a session with one node only. */
+  Session connect(int number) {
+    return Session.builder()
+        .contactPoint(address(number))
+        .onlyContactPoints()
+        .requestTimeout(PATIENCE)
+        .build();
+  }
+
+  /** Runs nodetool at the first running node. */
+  String tool(int code, String... words) {
+    return node(nodes.firstKey()).tool(code, words);
+  }
+
+  void atEachNode(String... words) {
+    nodes.values().forEach(node -> node.tool(0, words));
+  }
+
+  /** Runs statements in the shell, which must succeed, and returns its output. */
+  String shell(String statements) {
+    return TestServer.run(0, "shell", address(nodes.firstKey()), "-e", statements);
+  }
+
+  private void closeSession() {
+    if (session != null) {
+      session.close();
+      session = null;
+    }
+  }
+
+  @Override
+  public void close() {
+    closeSession();
+    nodes.values().parallelStream().forEach(TestServer::close);
+    nodes.clear();
+  }
+}
