@@ -249,7 +249,11 @@ final class PaxosReplica implements LocalReplica.Registers {
           answer,
           register -> {
             open.note(next, register);
-            look(partitions.subList(1, partitions.size()), answer);
+            if (partitions.size() == 1) {
+              answer.succeeded(Done.DONE);
+            } else { // in a new task, because a key may have registers in thousands of tables
+              shard.execute(() -> look(partitions.subList(1, partitions.size()), answer));
+            }
           });
     }
 

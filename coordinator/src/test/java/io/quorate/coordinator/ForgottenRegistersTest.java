@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** A partition that was updated once must not take space for ever at each of its replicas. */
@@ -165,6 +166,23 @@ class ForgottenRegistersTest {
     fetchRegisters(next, nodes.peer(1), List.of(greatest, PARTITION.table(), least));
     assertThat(register(next).committedBallot())
         .isEqualTo(register(nodes.peer(1)).committedBallot());
+  }
+
+  /** Each register of a partition key once took a dozen frames of the stack. */
+  @Test
+  void aKeyMayHaveRegistersInThousandsOfTables() {
+    Term term = Term.NONE.next(1, new UUID(1, 1));
+    List<UUID> tables = IntStream.range(1, 3_000).mapToObj(id -> new UUID(7, id)).toList();
+    Peer old = nodes.peer(1);
+    for (UUID table : tables) {
+      PaxosRequest prepare =
+          new PaxosRequest.Prepare(
+              new Partition(table, PARTITION.token(), PARTITION.key(), ""), term);
+      old.onShard(() -> old.coordinator.serial().replica().handle(prepare, new RecordedAnswer<>()));
+    }
+    nodes.run(SimulatedReplicas.TIMEOUT_NANOS / 2);
+    fetchRegisters(nodes.peer(2), old, tables);
+    assertThat(nodes.peer(2).registers()).as("the first page of them").hasSize(1_000);
   }
 
   private void fetchRegisters(Peer next, Peer old, List<UUID> tables) {
