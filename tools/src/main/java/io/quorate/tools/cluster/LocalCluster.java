@@ -245,7 +245,8 @@ public final class LocalCluster {
     }
     // After the others have been started.
     requireInService(wanted.stream().filter(node -> !logStarts.containsKey(node)).toList());
-    long deadline = System.nanoTime() + limit.toNanos();
+    long begin = System.nanoTime();
+    long deadline = begin + limit.toNanos();
     String waitingFor = "";
     long nextProgress = System.nanoTime();
     while (true) {
@@ -294,7 +295,8 @@ public final class LocalCluster {
                 + relative(directory)
                 + "/node*/logs)");
       }
-      pause(POLL_MILLIS);
+      // Frequent questions would take a third of a core from the nodes during a long start.
+      pause(Math.clamp((System.nanoTime() - begin) / 20_000_000, POLL_MILLIS, 1_000));
     }
   }
 
