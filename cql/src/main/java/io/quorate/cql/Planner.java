@@ -50,6 +50,7 @@ final class Planner {
       throw RequestException.invalid("A change of the schema cannot have bind markers");
     }
     Plan plan = plan(parsed.statement(), query, schema, markers, size);
+    TimeoutClauses timeouts = new TimeoutClauses(parsed.statement(), schema, markers, size);
     String keyspace = isQualified(parsed.statement()) ? null : schema.currentKeyspace();
     List<ColumnSpec> specs = markers.specs();
     return new PreparedStatement(
@@ -58,6 +59,7 @@ final class Planner {
         query,
         keyspace,
         plan,
+        timeouts,
         PreparedStatement.userTypesOf(plan, schema.metadata()),
         specs.isEmpty() ? ResultMetadata.EMPTY : new ResultMetadata(specs),
         partitionKeyIndexes(plan, markers),

@@ -235,18 +235,23 @@ public final class QueryProcessor {
         modifications,
         request.kind() == Request.Batch.Kind.COUNTER,
         request.kind() == Request.Batch.Kind.LOGGED);
-    if (modifications.stream().anyMatch(ModificationPlan::isConditional)) {
-      List<BoundValues> values = new ArrayList<>();
-      for (int i = 0; i < statements.size(); i++) {
-        values.add(checked(statements.get(i), request.statements().get(i).values()));
+    List<BoundValues> values = new ArrayList<>(statements.size());
+    long timeoutNanos = TimeoutClauses.NONE;
+    for (int i = 0; i < statements.size(); i++) {
+      values.add(checked(statements.get(i), request.statements().get(i).values()));
+      TimeoutClauses clauses = statements.get(i).timeouts();
+      if (!clauses.isEmpty()) {
+        timeoutNanos = Math.min(timeoutNanos, clauses.nanos(context.withValues(values.get(i))));
       }
+    }
+    TimeoutClauses.apply(timeoutNanos, true, context);
+    if (modifications.stream().anyMatch(ModificationPlan::isConditional)) {
       decide(statements, values, true, context, answer);
       return;
     }
     List<BoundModification> parts = new ArrayList<>(statements.size());
     for (int i = 0; i < statements.size(); i++) {
-      BoundValues values = checked(statements.get(i), request.statements().get(i).values());
-      parts.add(new BoundModification(modifications.get(i), context.withValues(values)));
+      parts.add(new BoundModification(modifications.get(i), context.withValues(values.get(i))));
     }
     writes.writeBatch(parts, request.kind() == Request.Batch.Kind.LOGGED, context, client);
   }
@@ -341,6 +346,11 @@ public final class QueryProcessor {
     QueryParameters parameters = values == given.values() ? given : given.withValues(values);
     ExecutionContext context = context(parameters, client, answer);
     Authorization.check(statement.plan(), context.access());
+    if (!statement.timeouts().isEmpty()) {
+      boolean isWrite =
+          statement.plan() instanceof Plan.Write || statement.plan() instanceof Plan.WriteBatch;
+      TimeoutClauses.apply(statement.timeouts().nanos(context), isWrite, context);
+    }
     if (isConditional(statement)) {
       boolean isBatch = statement.plan() instanceof Plan.WriteBatch;
       decide(List.of(statement), List.of(values), isBatch, context, answer);

@@ -8,6 +8,7 @@
  *       PreparedStatements} caches it in a {@code PreparedStatement}, under its {@code
  *       StatementId}. {@code PlanText} and {@code BatchText} describe statements for traces and
  *       logs.
+ *   <li>{@code TimeoutClauses}: {@code USING TIMEOUT}.
  *   <li>{@code Authorization}: the permissions that a plan needs.
  *   <li>{@code ConditionalUpdates}: starts statements with {@code IF}. A {@code
  *       ConditionalStatement} is sent to the proposer, which evaluates it. {@code

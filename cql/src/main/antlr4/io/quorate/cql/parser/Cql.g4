@@ -43,7 +43,12 @@ selectStatement
       (PER PARTITION LIMIT perPartitionLimit=limitValue)?
       (LIMIT limit=limitValue)?
       (ALLOW FILTERING)?
+      (BYPASS CACHE)?
+      usingTimeout?
     ;
+
+// This clause and BYPASS CACHE are those of ScyllaDB, whose drivers send them to a node with shards.
+usingTimeout : USING TIMEOUT term ;
 
 selection : '*' | aliasedSelector (',' aliasedSelector)* ;
 
@@ -151,7 +156,7 @@ batchStatement
 
 batchEntry : insertStatement | updateStatement | deleteStatement ;
 
-truncateStatement : TRUNCATE (TABLE | COLUMNFAMILY)? tableName ;
+truncateStatement : TRUNCATE (TABLE | COLUMNFAMILY)? tableName usingTimeout? ;
 
 useStatement : USE identifier ;
 
@@ -399,8 +404,9 @@ typeArgument : type | INTEGER ;
 identifier : IDENTIFIER | QUOTED | unreserved ;
 
 unreserved
-    : ACCESS | AGGREGATE | AGGREGATES | ALL | ANN | AS | BETWEEN | CAST | CIDRS | CLUSTER
-    | CLUSTERING | COLUMNFAMILIES | COMPACT | CONTAINS | COUNT | COUNTER | CUSTOM | DATACENTERS | DEFAULT
+    : ACCESS | AGGREGATE | AGGREGATES | ALL | ANN | AS | BETWEEN | BYPASS | CACHE | CAST | CIDRS
+    | CLUSTER | CLUSTERING | COLUMNFAMILIES | COMPACT | CONTAINS | COUNT | COUNTER | CUSTOM
+    | DATACENTERS | DEFAULT
     | DISTINCT | EXISTS | FILTERING | FROZEN | FUNCTION | FUNCTIONS | GENERATED
     | GROUP | HASHED | IDENTITY | INDEXES | INTERNALS | JSON | KEY | KEYS | KEYSPACES | LIKE | LIST | LOGIN
     | MASKED | MBEAN | MBEANS | NODES | NOSUPERUSER | ONLY | OPTIONS
@@ -428,6 +434,8 @@ BATCH : 'BATCH' ;
 BEGIN : 'BEGIN' ;
 BETWEEN : 'BETWEEN' ;
 BY : 'BY' ;
+BYPASS : 'BYPASS' ;
+CACHE : 'CACHE' ;
 CAST : 'CAST' ;
 CIDRS : 'CIDRS' ;
 CLUSTER : 'CLUSTER' ;

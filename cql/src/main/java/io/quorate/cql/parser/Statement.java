@@ -21,7 +21,8 @@ public sealed interface Statement {
       List<Ordering> orderBy,
       @Nullable Term perPartitionLimit,
       @Nullable Term limit,
-      boolean allowFiltering)
+      boolean allowFiltering,
+      @Nullable Term timeout)
       implements Statement {}
 
   record Ordering(String column, boolean descending) {}
@@ -36,9 +37,7 @@ public sealed interface Statement {
   }
 
   /** The attributes in a {@code USING} clause. */
-  record Attributes(@Nullable Term timestamp, @Nullable Term timeToLive) {
-    public static final Attributes NONE = new Attributes(null, null);
-  }
+  record Attributes(@Nullable Term timestamp, @Nullable Term timeToLive, @Nullable Term timeout) {}
 
   /** An IF clause. {@code columns} is empty unless the kind is {@link Kind#COLUMNS}. */
   record Conditions(Conditions.Kind kind, List<Condition> columns) {
@@ -138,7 +137,7 @@ public sealed interface Statement {
     }
   }
 
-  record Truncate(QualifiedName table) implements Statement {}
+  record Truncate(QualifiedName table, @Nullable Term timeout) implements Statement {}
 
   record Use(String keyspace) implements Statement {}
 

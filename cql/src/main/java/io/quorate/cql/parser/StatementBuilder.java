@@ -36,7 +36,9 @@ final class StatementBuilder {
       case CqlParser.RULE_useStatement ->
           new Statement.Use(TermBuilder.name(tree.useStatement().identifier()));
       case CqlParser.RULE_truncateStatement ->
-          new Statement.Truncate(table(tree.truncateStatement().tableName()));
+          new Statement.Truncate(
+              table(tree.truncateStatement().tableName()),
+              timeout(tree.truncateStatement().usingTimeout()));
       case CqlParser.RULE_createKeyspaceStatement -> createKeyspace(tree.createKeyspaceStatement());
       case CqlParser.RULE_alterKeyspaceStatement -> alterKeyspace(tree.alterKeyspaceStatement());
       case CqlParser.RULE_dropKeyspaceStatement ->
@@ -106,7 +108,12 @@ final class StatementBuilder {
         tree.ordering().stream().map(StatementBuilder::ordering).toList(),
         tree.perPartitionLimit == null ? null : terms.limit(tree.perPartitionLimit),
         tree.limit == null ? null : terms.limit(tree.limit),
-        tree.FILTERING() != null);
+        tree.FILTERING() != null,
+        timeout(tree.usingTimeout()));
+  }
+
+  private @Nullable Term timeout(CqlParser.@Nullable UsingTimeoutContext tree) {
+    return tree == null ? null : terms.term(tree.term());
   }
 
   private static Ordering ordering(CqlParser.OrderingContext tree) {
@@ -146,18 +153,29 @@ final class StatementBuilder {
   private Attributes attributes(CqlParser.@Nullable UsingClauseContext tree) {
     Term timestamp = null;
     Term timeToLive = null;
+    Term timeout = null;
     if (tree != null) {
       for (CqlParser.UsingAttributeContext attribute : tree.usingAttribute()) {
         if (attribute.TIMESTAMP() != null) {
-          timestamp = terms.attribute(attribute.attributeValue());
+          timestamp = replacing(timestamp, terms.attribute(attribute.attributeValue()));
         } else if (attribute.TTL() != null) {
-          timeToLive = terms.attribute(attribute.attributeValue());
+          timeToLive = replacing(timeToLive, terms.attribute(attribute.attributeValue()));
         } else {
-          throw new SyntaxException("USING TIMEOUT is not supported");
+          timeout = replacing(timeout, terms.term(attribute.term()));
         }
       }
     }
-    return new Attributes(timestamp, timeToLive);
+    return new Attributes(timestamp, timeToLive, timeout);
+  }
+
+  /**
+   * As in Cassandra, the last of two attributes counts. A marker in the first would have no type.
+   */
+  private static Term replacing(@Nullable Term earlier, Term later) {
+    if (earlier != null && !(earlier instanceof Term.Literal)) {
+      throw new SyntaxException("An attribute of USING is given twice");
+    }
+    return later;
   }
 
   private Statement.Update update(CqlParser.UpdateStatementContext tree) {

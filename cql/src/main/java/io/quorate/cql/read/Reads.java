@@ -41,8 +41,9 @@ public final class Reads {
   public Reads(Shards shards, Timeouts timeouts) {
     this.shards = shards;
     this.timeouts = timeouts;
-    this.scans = shards.all().stream().map(shard -> new ScanQueue(SCANS_PER_SHARD)).toList();
-    this.searches = shards.all().stream().map(shard -> new ScanQueue(SEARCHES_PER_SHARD)).toList();
+    this.scans = shards.all().stream().map(shard -> new ScanQueue(shard, SCANS_PER_SHARD)).toList();
+    this.searches =
+        shards.all().stream().map(shard -> new ScanQueue(shard, SEARCHES_PER_SHARD)).toList();
   }
 
   /**
@@ -119,6 +120,8 @@ public final class Reads {
               SelectExecution.start(
                   here, plan, List.of(), context, deadlineNanos, knownMetadata, last);
             },
+            context.parameters().consistency(),
+            deadlineNanos - context.clock().nanos(),
             client.admitScan(answer));
   }
 

@@ -1,8 +1,13 @@
 package io.quorate.cql.read;
 
+import io.quorate.coordinator.RequestFailure;
+import io.quorate.environment.Shard;
+import io.quorate.environment.Timer;
+import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Response;
-import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the number of scans that run at the same time. A scan is a read without a partition key.
@@ -12,7 +17,8 @@ import java.util.function.Consumer;
 final class ScanQueue {
   private final int maxRunning;
 
-  private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+  private final Shard shard;
+  private final LinkedHashSet<Waiting> waiting = new LinkedHashSet<>();
   private int running;
   private boolean starting;
 
@@ -28,15 +34,40 @@ final class ScanQueue {
     void start(Consumer<Response> answer);
   }
 
-  private record Waiting(Scan scan, Consumer<Response> answer) {}
+  private static final class Waiting {
+    final Scan scan;
+    final Consumer<Response> answer;
+    @Nullable Timer timeout;
 
-  ScanQueue(int maxRunning) {
+    Waiting(Scan scan, Consumer<Response> answer) {
+      this.scan = scan;
+      this.answer = answer;
+    }
+  }
+
+  ScanQueue(Shard shard, int maxRunning) {
+    this.shard = shard;
     this.maxRunning = maxRunning;
   }
 
-  /** Starts a scan now, or when others have ended. */
-  void add(Scan scan, Consumer<Response> answer) {
-    waiting.add(new Waiting(scan, answer));
+  /**
+   * Starts a scan now, or when others have ended. These may have a much longer time limit.
+   *
+   * @param level the level of the scan, for the error if it cannot start in time
+   */
+  void add(Scan scan, ConsistencyLevel level, long leftNanos, Consumer<Response> answer) {
+    Waiting added = new Waiting(scan, answer);
+    waiting.add(added);
+    if (running == maxRunning) {
+      added.timeout =
+          shard.schedule(
+              Math.max(0, leftNanos),
+              () -> {
+                if (waiting.remove(added)) {
+                  answer.accept(RequestFailure.readTimeout(level, 0, 1, false).response());
+                }
+              });
+    }
     startWaiting();
   }
 
@@ -47,7 +78,10 @@ final class ScanQueue {
     starting = true;
     RuntimeException bug = null;
     while (running < maxRunning && !waiting.isEmpty()) {
-      Waiting next = waiting.remove();
+      Waiting next = waiting.removeFirst();
+      if (next.timeout != null) {
+        next.timeout.cancel();
+      }
       running++;
       try {
         next.scan.start(response -> {

@@ -34,6 +34,9 @@ public final class ExecutionContext implements ScalarFunction.Context {
   private final ResponseReceiver receiver;
   private long timestampMicros;
 
+  /** The time limit that the statement has asked for; negative if there is none. */
+  private long timeoutNanos = -1;
+
   /** The row of an {@code INSERT JSON} that was decoded last, and its values. */
   private @Nullable EncodedRow jsonRow;
 
@@ -220,9 +223,19 @@ public final class ExecutionContext implements ScalarFunction.Context {
     return receiver;
   }
 
-  /** Returns the monotonic time at which the request times out. Seldom reads the clock. */
-  public long deadlineNanos(long timeoutMillis) {
-    return receiver.startNanos(node.clock()) + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+  /** Replaces the time limit of the node. Contexts of the statements of a batch are not changed. */
+  public void setTimeout(long nanos) {
+    timeoutNanos = nanos;
+  }
+
+  /**
+   * Returns the monotonic time at which the request times out. Seldom reads the clock.
+   *
+   * @param usualMillis the time limit if the statement has none of its own
+   */
+  public long deadlineNanos(long usualMillis) {
+    return receiver.startNanos(node.clock())
+        + (timeoutNanos < 0 ? TimeUnit.MILLISECONDS.toNanos(usualMillis) : timeoutNanos);
   }
 
   /**

@@ -58,7 +58,8 @@ class CompletionsTest {
   @Test
   void keywordsFollowTheGrammar() {
     assertThat(complete("SELECT * FROM shop.orders |"))
-        .containsExactlyInAnyOrder("ALLOW", "GROUP", "LIMIT", "ORDER", "PER", "WHERE");
+        .containsExactlyInAnyOrder(
+            "ALLOW", "BYPASS", "GROUP", "LIMIT", "ORDER", "PER", "USING", "WHERE");
     assertThat(complete("select * fr|")).containsExactly("from");
     assertThat(complete("|")).contains("SELECT", "CONSISTENCY", "SOURCE").doesNotContain("FROM");
     assertThat(complete("SELECT 1; expand |")).containsExactly("on", "off", "auto");
