@@ -64,8 +64,6 @@ public final class QueryProcessor {
   /** The memory of the parser for each character that a request may have. */
   private static final int PARSER_BYTES = 4;
 
-  private static final int MAX_BATCH_STATEMENTS = 65_535;
-
   private final Coordinator coordinator;
   private final SystemTables system;
   private final Shards shards;
@@ -202,7 +200,7 @@ public final class QueryProcessor {
 
   private List<PreparedStatement> statements(
       Request.Batch request, @Nullable String keyspace, PlanSize size) {
-    checkBatchSize(request.statements().size());
+
     List<PreparedStatement> statements = new ArrayList<>(request.statements().size());
 
     for (Request.Batch.Statement part : request.statements()) {
@@ -297,13 +295,6 @@ public final class QueryProcessor {
     }
   }
 
-  private static void checkBatchSize(int statements) {
-    if (statements > MAX_BATCH_STATEMENTS) {
-      throw RequestException.invalid(
-          "Batch statement cannot contain more than " + MAX_BATCH_STATEMENTS + " statements.");
-    }
-  }
-
   private static @Nullable String keyspace(@Nullable String ofRequest, ClientState client) {
     return ofRequest != null ? ofRequest : client.keyspace();
   }
@@ -361,7 +352,6 @@ public final class QueryProcessor {
       case Plan.ReadVirtual virtual -> reads.read(virtual.select(), virtual.table(), context);
       case Plan.Write write -> writes.write(write.modification(), context, client);
       case Plan.WriteBatch batch -> {
-        checkBatchSize(batch.modifications().size());
         List<BoundModification> parts =
             batch.modifications().stream()
                 .map(modification -> new BoundModification(modification, context))

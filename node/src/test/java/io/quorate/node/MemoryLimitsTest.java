@@ -184,6 +184,11 @@ class MemoryLimitsTest {
     String entries = repeated(50_000, ", ", i -> i + ": '" + "x".repeat(60) + "'");
     expectResult(client.query(update.formatted("m = {" + entries + "}")));
     expectResult(client.query(batch(15_000)));
+    String rows =
+        repeated(
+            2_500, " ", "INSERT INTO ks.wide (k, c, t) VALUES (%d, 1, 'foobarfoobar')"::formatted);
+    assertThat(client.query("BEGIN BATCH " + rows + " APPLY BATCH").errorMessage())
+        .isEqualTo("Batch too large");
   }
 
   @Test

@@ -241,11 +241,13 @@ properties : property (AND property)* ;
 
 property : identifier '=' (propertyValue | mapLiteral) ;
 
-propertyValue : STRING | INTEGER | FLOAT | BOOLEAN | UUID | HEX | identifier ;
+propertyValue : constant | cassandraKeyword ;
+
+constant : STRING | INTEGER | FLOAT | BOOLEAN | DURATION | UUID | HEX | NAN | INFINITY ;
 
 mapLiteral : '{' (mapEntry (',' mapEntry)*)? '}' ;
 
-mapEntry : key=propertyValue ':' value=propertyValue ;
+mapEntry : key=constant ':' value=constant ;
 
 ifNotExists : IF NOT EXISTS ;
 
@@ -288,7 +290,7 @@ roleStatement
     | REVOKE permissions ON resource FROM roleName                               # grantPermissions
     | GRANT role=roleName TO grantee=roleName                                    # grantRole
     | REVOKE role=roleName FROM grantee=roleName                                 # grantRole
-    | ADD IDENTITY ifNotExists? STRING TO ROLE roleName                          # addIdentity
+    | ADD IDENTITY ifNotExists? STRING TO ROLE userName                          # addIdentity
     | DROP IDENTITY ifExists? STRING                                             # dropIdentity
     | LIST ROLES (OF roleName)? NORECURSIVE?                                     # listRoles
     | LIST USERS                                                                 # listUsers
@@ -297,7 +299,7 @@ roleStatement
 
 roleName : identifier | STRING ;
 
-userName : identifier | STRING ;
+userName : IDENTIFIER | ownKeyword | STRING ;
 
 roleOption
     : HASHED? PASSWORD '=' STRING
@@ -395,25 +397,29 @@ tableName : (keyspace=identifier '.')? name=identifier ;
 
 type
     : FROZEN '<' type '>'
-    | (identifier | SET) ('.' identifier)? ('<' typeArgument (',' typeArgument)* '>')?
+    | (identifier | SET) '<' typeArgument (',' typeArgument)* '>'
+    | identifier ('.' identifier)?
     | STRING
     ;
 
 typeArgument : type | INTEGER ;
 
-identifier : IDENTIFIER | QUOTED | unreserved ;
+identifier : IDENTIFIER | QUOTED | cassandraKeyword | ownKeyword ;
 
-unreserved
-    : ACCESS | AGGREGATE | AGGREGATES | ALL | ANN | AS | BETWEEN | BYPASS | CACHE | CAST | CIDRS
-    | CLUSTER | CLUSTERING | COLUMNFAMILIES | COMPACT | CONTAINS | COUNT | COUNTER | CUSTOM
-    | DATACENTERS | DEFAULT
-    | DISTINCT | EXISTS | FILTERING | FROZEN | FUNCTION | FUNCTIONS | GENERATED
-    | GROUP | HASHED | IDENTITY | INDEXES | INTERNALS | JSON | KEY | KEYS | KEYSPACES | LIKE | LIST | LOGIN
-    | MASKED | MBEAN | MBEANS | NODES | NOSUPERUSER | ONLY | OPTIONS
-    | PARTITION | PASSWORD | PER | PERMISSION | PERMISSIONS | REPLACE | ROLE | ROLES
-    | SELECT_MASKED | STATIC | STORAGE | SUPERUSER | TABLES | TIMEOUT | TIMESTAMP | TRIGGER
-    | TTL | TYPE | TYPES | UNMASK | UNSET | USER | USERS | VALUES
+// The keywords of Cassandra that are not reserved.
+cassandraKeyword
+    : ACCESS | AGGREGATE | AGGREGATES | ALL | ANN | AS | CAST | CIDRS | CLUSTER | CLUSTERING
+    | COMPACT | CONTAINS | COUNT | COUNTER | CUSTOM | DATACENTERS | DEFAULT | DISTINCT | EXISTS
+    | FILTERING | FROZEN | FUNCTION | FUNCTIONS | GROUP | HASHED | IDENTITY | INTERNALS | JSON | KEY
+    | KEYS | KEYSPACES | LIKE | LIST | LOGIN | MASKED | MBEAN | MBEANS | NOSUPERUSER | ONLY
+    | OPTIONS | PARTITION | PASSWORD | PER | PERMISSION | PERMISSIONS | REPLACE | ROLE | ROLES
+    | SELECT_MASKED | STATIC | STORAGE | SUPERUSER | TABLES | TIMESTAMP | TRIGGER | TTL | TYPE
+    | TYPES | UNMASK | UNSET | USER | USERS | VALUES
+    | COLUMNFAMILIES // another spelling of TABLES
     ;
+
+// Keywords that are plain names in Cassandra 5.0.
+ownKeyword : BETWEEN | BYPASS | CACHE | GENERATED | INDEXES | NODES | TIMEOUT ;
 
 // ---- identifiers and keywords
 

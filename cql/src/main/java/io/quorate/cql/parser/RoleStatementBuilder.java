@@ -41,7 +41,7 @@ final class RoleStatementBuilder {
       case CqlParser.GrantPermissionsContext grant -> grant(grant);
       case CqlParser.AddIdentityContext add ->
           new Statement.AddIdentity(
-              text(add.STRING()), name(add.roleName()), add.ifNotExists() != null);
+              text(add.STRING()), name(add.userName()), add.ifNotExists() != null);
       case CqlParser.DropIdentityContext drop ->
           new Statement.DropIdentity(text(drop.STRING()), drop.ifExists() != null);
       case CqlParser.ListRolesContext list ->
@@ -68,12 +68,7 @@ final class RoleStatementBuilder {
 
   /** As in Cassandra, the name of a user keeps its upper-case letters, also without quotes. */
   private static String name(CqlParser.UserNameContext tree) {
-    if (tree.STRING() != null) {
-      return text(tree.STRING());
-    }
-    return tree.identifier().QUOTED() != null
-        ? TermBuilder.name(tree.identifier())
-        : tree.getText();
+    return tree.STRING() != null ? text(tree.STRING()) : tree.getText();
   }
 
   private static RoleOptions options(CqlParser.UserOptionsContext tree, @Nullable Boolean login) {

@@ -266,6 +266,13 @@ final class StatementBuilder {
     if (attributes.timeToLive() != null) {
       throw new SyntaxException("TTL cannot be used with DELETE");
     }
+    if (tree.usingClause() != null
+        && tree.usingClause().usingAttribute().stream()
+                .filter(each -> each.TIMESTAMP() != null)
+                .count()
+            > 1) {
+      throw new SyntaxException("A DELETE has only one TIMESTAMP");
+    }
     List<Statement.Deletion> deletions = new ArrayList<>();
     for (CqlParser.DeletionContext deletion : tree.deletion()) {
       deletions.add(
@@ -485,6 +492,9 @@ final class StatementBuilder {
       change = new Statement.AddColumns(tree.ifNotExists() != null, List.copyOf(columns));
     } else if (tree.altered != null) {
       String column = TermBuilder.name(tree.altered);
+      if (tree.TYPE() != null) {
+        type(tree.type());
+      }
       change =
           tree.TYPE() != null
               ? new Statement.AlterColumnType(column)
@@ -544,6 +554,7 @@ final class StatementBuilder {
           new Statement.RenameFields(
               tree.ifExists().size() > (ifExists ? 1 : 0), renamings(tree.renaming()));
     } else {
+      type(tree.type());
       change = new Statement.AlterFieldType(TermBuilder.name(tree.identifier()));
     }
     return new Statement.AlterType(table(tree.tableName()), ifExists, change);

@@ -80,11 +80,8 @@ final class TermBuilder {
   }
 
   /** The value of a property without quotes. */
-  static String plain(CqlParser.PropertyValueContext tree) {
-    if (tree.STRING() != null) {
-      return unquoted(tree.STRING().getText());
-    }
-    return tree.identifier() != null ? name(tree.identifier()) : tree.getText();
+  static String plain(ParserRuleContext tree) {
+    return tree.getStart().getType() == CqlLexer.STRING ? unquoted(tree.getText()) : tree.getText();
   }
 
   static String unquoted(String string) {
@@ -124,18 +121,27 @@ final class TermBuilder {
       case TreePruning.BuiltTerm built -> built.term;
       case CqlParser.SimpleTermContext simple -> literal(simple.literalTerm());
       case CqlParser.MarkerTermContext marker -> marker(marker.bindMarker());
-      case CqlParser.HintTermContext hint -> new Term.Hint(text(hint.type()), term(hint.term()));
+      case CqlParser.HintTermContext hint -> new Term.Hint(text(hint.type()), operand(hint.term()));
       case CqlParser.CallTermContext call ->
           call(function(call.functionName()), terms(call.term()));
       case CqlParser.CastTermContext cast ->
-          call("system." + Functions.CAST + scalarName(cast.type()), List.of(term(cast.term())));
-      case CqlParser.NegatedTermContext negated -> negation(term(negated.term()));
+          call("system." + Functions.CAST + scalarName(cast.type()), List.of(operand(cast.term())));
+      case CqlParser.NegatedTermContext negated -> negation(operand(negated.term()));
       case CqlParser.OperationTermContext operation ->
           operation(operation.op.getText(), terms(operation.term()));
       case CqlParser.CollectionContext collection -> collection(collection.collectionTerm());
       case CqlParser.TupleTermContext tuple -> new Term.TupleOf(terms(tuple.term()));
       default -> throw new IllegalStateException("unknown form of term");
     };
+  }
+
+  /** Converts the term after a sign, or in a cast. As in Cassandra, it has no operator. */
+  private Term operand(CqlParser.TermContext tree) {
+    if (tree instanceof CqlParser.NegatedTermContext
+        || tree instanceof CqlParser.OperationTermContext) {
+      throw SyntaxException.at(tree.getStart(), "a term with an operator needs parentheses here");
+    }
+    return term(tree);
   }
 
   /** Returns the call after MASKED WITH; null for no clause. */

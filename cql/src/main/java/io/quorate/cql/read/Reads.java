@@ -61,6 +61,7 @@ public final class Reads {
     if (level == ConsistencyLevel.ANY) {
       throw RequestException.invalid("ANY ConsistencyLevel is only supported for writes");
     }
+    plan.checkLimits(context);
     plan.checkGuardrails(context);
     List<PartitionKey> keys = plan.isByKey() ? PartitionKey.all(plan, context) : List.of();
     if (level.isSerial()) {
@@ -89,6 +90,7 @@ public final class Reads {
 
   /** Executes a SELECT on a system table. */
   public void read(SelectPlan plan, VirtualTable table, ExecutionContext context) {
+    plan.checkLimits(context);
     VirtualExecution.start(
         plan, table, context, context.deadlineNanos(timeouts.readMillis()), context.receiver());
   }

@@ -79,16 +79,16 @@ final class SelectExecution {
     this.knownMetadata = knownMetadata;
     this.answer = answer;
     boolean isSorted = plan.orderedColumns() > 0 && keys.size() > 1;
+    this.rows = new SelectedRows(plan, context, isSorted);
+    byte[] state = context.parameters().pagingState();
+    PagingState last = state == null ? null : PagingState.decode(state);
+    this.cursor = plan.isByKey() ? new KeyCursor(this, keys, last) : new RangeCursor(this, last);
     if (isSorted && context.parameters().pageSize() > 0) {
       throw RequestException.invalid(
           "Cannot page queries with both ORDER BY and a IN restriction on the partition key; you"
               + " must either remove the ORDER BY or the IN and sort client side, or disable paging"
               + " for this query");
     }
-    this.rows = new SelectedRows(plan, context, isSorted);
-    byte[] state = context.parameters().pagingState();
-    PagingState last = state == null ? null : PagingState.decode(state);
-    this.cursor = plan.isByKey() ? new KeyCursor(this, keys, last) : new RangeCursor(this, last);
     // The keys, slices and filters stay in memory while the execution waits for replicas.
     rows.hold(context.work().computedBytes());
   }

@@ -66,6 +66,12 @@ public record SelectPlan(
     return !restrictions.clustering().isEmpty();
   }
 
+  /** Refuses an invalid LIMIT. Cassandra names it before other faults of the values. */
+  void checkLimits(ExecutionContext context) {
+    limit(limit, context);
+    limit(perPartitionLimit, context);
+  }
+
   /** Warns of an expensive statement, or refuses it. */
   void checkGuardrails(ExecutionContext context) {
     Guardrails guardrails = context.guardrails();

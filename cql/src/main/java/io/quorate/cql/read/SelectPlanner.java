@@ -28,13 +28,21 @@ public final class SelectPlanner {
       Statement.Select select,
       ExpressionBuilder expressions,
       boolean isVirtual) {
-    RowBuffer.Layout layout = new RowBuffer.Layout();
-    Selection selection = Selection.of(table, select, layout, expressions);
+    // The order of the checks decides which of two faults is named. It is that of Cassandra.
+    select.orderBy().forEach(ordering -> Schema.column(table, ordering.column()));
     // All rows of a virtual table are computed anyway, so a filter costs nothing more.
     RestrictionAnalyzer.Purpose purpose =
         select.allowFiltering() || isVirtual
             ? RestrictionAnalyzer.Purpose.SELECT_FILTERING
             : RestrictionAnalyzer.Purpose.SELECT;
+    RowBuffer.Layout layout = new RowBuffer.Layout();
+    Selection selection;
+    try {
+      selection = Selection.of(table, select, layout, expressions);
+    } catch (RequestException inSelection) {
+      RestrictionAnalyzer.analyze(table, select.where(), expressions, purpose, false);
+      throw inSelection;
+    }
     Restrictions restrictions =
         RestrictionAnalyzer.analyze(
             table, select.where(), expressions, purpose, selectsOnlyStatic(selection));

@@ -102,16 +102,13 @@ public record Conditions(
 
   // ---- planning
 
-  static Conditions of(
-      TableMetadata table,
-      Statement.Conditions parsed,
-      boolean isOfStaticRow,
-      ExpressionBuilder expressions) {
+  static List<Condition> onColumns(
+      TableMetadata table, Statement.Conditions parsed, ExpressionBuilder expressions) {
     List<Condition> columns = new ArrayList<>();
     for (Statement.Condition condition : parsed.columns()) {
       columns.add(condition(table, condition, expressions));
     }
-    return new Conditions(table, parsed.kind(), isOfStaticRow, List.copyOf(columns));
+    return List.copyOf(columns);
   }
 
   private static Condition condition(

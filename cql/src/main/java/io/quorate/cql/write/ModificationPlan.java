@@ -173,9 +173,9 @@ public record ModificationPlan(
   /** Returns one mutation per partition, or none if there is nothing to write. */
   List<TableMutation> mutations(ExecutionContext context, FragmentWriter writer) {
     long timestampMicros = timestampMicros(context);
+    List<byte[]> keys = restrictions.keys(table.partitionKey().size(), context);
     int ttlSeconds = ttlSeconds(context);
     long nowSeconds = context.nowSeconds();
-    List<byte[]> keys = restrictions.keys(table.partitionKey().size(), context);
     CellChanges changes = new CellChanges(writer, timestampMicros, ttlSeconds, nowSeconds);
     if (keys.size() == 1) {
       TableMutation one = mutation(keys.get(0), context, writer, changes, timestampMicros);

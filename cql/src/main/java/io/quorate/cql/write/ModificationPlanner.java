@@ -38,6 +38,9 @@ public final class ModificationPlanner {
   private final OperationBuilder operations;
   private final List<ColumnOperation> staticOperations = new ArrayList<>();
   private final List<ColumnOperation> rowOperations = new ArrayList<>();
+  private @Nullable Expression timestamp;
+  private @Nullable Expression timeToLive;
+  private List<Conditions.Condition> columnConditions = List.of();
 
   public ModificationPlanner(TableMetadata table, ExpressionBuilder expressions) {
     this.table = table;
@@ -45,7 +48,15 @@ public final class ModificationPlanner {
     this.operations = new OperationBuilder(table, expressions);
   }
 
+  /** Plans the parts in the order of Cassandra, which decides which of two faults is named. */
   public ModificationPlan plan(Statement.Modification statement) {
+    Statement.Attributes attributes = statement.attributes();
+    timestamp = attribute(attributes.timestamp(), "[timestamp]", Scalar.BIGINT);
+    timeToLive = attribute(attributes.timeToLive(), "[ttl]", Scalar.INT);
+    if (statement.conditions().kind() != Statement.Conditions.Kind.NONE && timestamp != null) {
+      throw RequestException.invalid("Cannot provide custom timestamp for conditional updates");
+    }
+    columnConditions = Conditions.onColumns(table, statement.conditions(), expressions);
     return switch (statement) {
       case Statement.Insert insert -> insert(insert);
       case Statement.InsertJson insert -> insertJson(insert);
@@ -94,7 +105,8 @@ public final class ModificationPlanner {
       throw RequestException.invalid("Cannot provide custom TTL for counter updates");
     }
     Conditions conditions =
-        Conditions.of(table, statement.conditions(), target == Target.STATIC_ROW, expressions);
+        new Conditions(
+            table, statement.conditions().kind(), target == Target.STATIC_ROW, columnConditions);
     if (!conditions.isEmpty()) {
       if (table.isCounter()) {
         throw RequestException.invalid("Conditional updates are not supported on counter tables");
@@ -108,16 +120,14 @@ public final class ModificationPlanner {
         byColumn(rowOperations),
         marksRow,
         target,
-        attribute(attributes.timestamp(), "[timestamp]", Scalar.BIGINT),
-        attribute(attributes.timeToLive(), "[ttl]", Scalar.INT),
+        timestamp,
+        timeToLive,
         conditions);
   }
 
   private static void checkConditional(
       Restrictions restrictions, Statement.Modification statement) {
-    if (statement.attributes().timestamp() != null) {
-      throw RequestException.invalid("Cannot provide custom timestamp for conditional updates");
-    }
+
     String what = statement instanceof Statement.Delete ? "deletions" : "updates";
     if (restrictions.partitionKey().values().stream().anyMatch(values -> !values.isOne())) {
       throw RequestException.invalid(

@@ -16,6 +16,7 @@ import io.quorate.protocol.Response;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Executes the INSERT, UPDATE, DELETE and BATCH statements that have no conditions, and TRUNCATE.
@@ -37,6 +38,7 @@ public final class Writes {
           context.receiver(),
           mutations -> send(mutations, false, context));
     } else {
+      checkLevel(plan.table(), context);
       send(mutations(plan, context, client), false, context);
     }
   }
@@ -47,6 +49,7 @@ public final class Writes {
     Consumer<List<TableMutation>> write =
         mutations -> {
           context.guardrails().checkBatch(mutations, logged, context);
+          checkLevel(parts.isEmpty() ? null : parts.getFirst().plan().table(), context);
           send(mutations, logged, context);
         };
     if (parts.stream().anyMatch(part -> part.plan().readsLists())) {
@@ -59,6 +62,20 @@ public final class Writes {
       mutations.addAll(mutations(part.plan(), part.context(), client));
     }
     write.accept(mutations);
+  }
+
+  private static void checkLevel(@Nullable TableMetadata table, ExecutionContext context) {
+    ConsistencyLevel level = context.parameters().consistency();
+    if (level.isSerial()) {
+      throw RequestException.invalid(
+          table != null && table.isCounter()
+              ? "Counter operations are inherently non-serializable"
+              : "You must use conditional updates for serializable writes");
+    }
+    if (level == ConsistencyLevel.ANY && table != null && table.isCounter()) {
+      throw RequestException.invalid(
+          "Consistency level ANY is not yet supported for counter table " + table.name());
+    }
   }
 
   private static List<TableMutation> mutations(
@@ -82,9 +99,7 @@ public final class Writes {
       sendCounters(mutations, context);
       return;
     }
-    if (level.isSerial()) {
-      throw RequestException.invalid("You must use conditional updates for serializable writes");
-    }
+
     if (level == ConsistencyLevel.ANY) {
       context.refuseCausality("A write at ANY");
     }
@@ -110,14 +125,6 @@ public final class Writes {
     ConsistencyLevel level = context.parameters().consistency();
     answer.begins(RequestKind.COUNTER, level);
     context.refuseCausality("An update of counters");
-    if (level == ConsistencyLevel.ANY) {
-      throw RequestException.invalid(
-          "Consistency level ANY is not yet supported for counter table "
-              + mutations.get(0).table().name());
-    }
-    if (level.isSerial()) {
-      throw RequestException.invalid("Counter operations are inherently non-serializable");
-    }
     context
         .coordinator()
         .writeCounters(

@@ -57,8 +57,11 @@ public final class ElementCursor {
 
   private static ElementCursor ofCollection(
       String what, byte[] bytes, int offset, int length, int perEntry) {
-    int count = length < 4 ? -1 : BigEndian.readInt(bytes, offset);
-    if (count < 0 || (long) count * perEntry * 4 > length - 4) {
+    int count = length < 4 ? 0 : BigEndian.readInt(bytes, offset);
+    if (count < 0) {
+      throw new InvalidValueException("The data cannot be deserialized as a " + what);
+    }
+    if ((long) count * perEntry * 4 > length - 4) {
       throw new InvalidValueException("Not enough bytes to read a " + what);
     }
     return new ElementCursor(what, bytes, offset + 4, offset + length, count * perEntry);
