@@ -125,12 +125,18 @@ ALTER TABLE o WITH compression = {'class': 'LZ4Compressor', 'chunk_length_in_kb'
 -> CONFIG_ERROR min_compress_ratio can either be 0 or greater than or equal to 1
 ALTER TABLE o WITH compression = {'class': 'LZ4Compressor', 'chunk_length_in_kb': 16, 'min_compress_ratio': -1}
 -> CONFIG_ERROR Invalid negative min_compress_ratio
+// Quorate accepts the old spelling.
 ALTER TABLE o WITH compression = {'sstable_compression': 'LZ4Compressor'}
 -> CONFIG_ERROR Missing sub-option 'class' for the 'compression' option.
+=> done
+// Quorate accepts the old spelling.
 ALTER TABLE o WITH compression = {'class': 'LZ4Compressor', 'chunk_length_kb': 4}
 -> CONFIG_ERROR Unknown compression options chunk_length_kb
+=> done
+// Quorate accepts the old spelling.
 ALTER TABLE o WITH compression = {'class': 'LZ4Compressor', 'chunk_length_in_kb': 16, 'crc_check_chance': 0.5}
 -> CONFIG_ERROR Unknown compression options crc_check_chance
+=> done
 
 // Caching.
 ALTER TABLE o WITH caching = {'keys': 'none', 'rows_per_partition': 10}
@@ -151,8 +157,10 @@ ALTER TABLE o WITH caching = {'rows_per_partition': -1}
 -> CONFIG_ERROR Invalid value '-1' for caching sub-option 'rows_per_partition': only 'ALL', 'NONE', and integer values are allowed
 ALTER TABLE o WITH caching = {'rows': 1}
 -> CONFIG_ERROR Invalid caching sub-options [rows]: only 'keys' and 'rows_per_partition' are allowed
+// Quorate accepts the old spelling.
 ALTER TABLE o WITH caching = 'ALL'
 -> SYNTAX_ERROR
+=> done
 
 // Speculative retries.
 ALTER TABLE o WITH speculative_retry = 'NONE'
@@ -318,8 +326,10 @@ ALTER TABLE o WITH id = 5a1c395e-b41f-11e5-9f22-ba0be0483c18
 -> CONFIG_ERROR Cannot alter table id.
 ALTER TABLE o WITH x = 1
 -> SYNTAX_ERROR
+// Quorate accepts the old spelling.
 ALTER TABLE o WITH read_repair_chance = 0.1
 -> SYNTAX_ERROR
+=> done
 ALTER TABLE o WITH comment = 'a' AND comment = 'b'
 -> SYNTAX_ERROR
 ALTER TABLE o WITH CLUSTERING ORDER BY (k ASC)

@@ -55,6 +55,9 @@ final class RangeCoordination extends TimeoutWheel.Entry {
   /** Replicas that a repair leaves out. */
   private final Set<UUID> without;
 
+  /** True if replicas get the rows that they lack. */
+  private final boolean sendsRepairs;
+
   private final long deadlineNanos;
   private final Answer<RangeRows, RequestFailure> answer;
   private final List<PartitionRows> rows = new ArrayList<>();
@@ -71,9 +74,11 @@ final class RangeCoordination extends TimeoutWheel.Entry {
       RangeRead read,
       ConsistencyLevel level,
       Set<UUID> without,
+      boolean sendsRepairs,
       long deadlineNanos,
       Answer<RangeRows, RequestFailure> answer) {
     this.without = without;
+    this.sendsRepairs = sendsRepairs;
     this.replicas = replicas;
     this.metadata = metadata;
     this.read = read;
@@ -90,7 +95,10 @@ final class RangeCoordination extends TimeoutWheel.Entry {
       ConsistencyLevel level,
       long deadlineNanos,
       Answer<RangeRows, RequestFailure> answer) {
-    new RangeCoordination(replicas, metadata, read, level, Set.of(), deadlineNanos, answer).start();
+    boolean sendsRepairs = read.table().options().repairsOnRead();
+    new RangeCoordination(
+            replicas, metadata, read, level, Set.of(), sendsRepairs, deadlineNanos, answer)
+        .start();
   }
 
   /**
@@ -106,7 +114,7 @@ final class RangeCoordination extends TimeoutWheel.Entry {
       long deadlineNanos,
       Answer<RangeRows, RequestFailure> answer) {
     new RangeCoordination(
-            replicas, metadata, read, ConsistencyLevel.ALL, without, deadlineNanos, answer)
+            replicas, metadata, read, ConsistencyLevel.ALL, without, true, deadlineNanos, answer)
         .start();
   }
 
@@ -401,7 +409,7 @@ final class RangeCoordination extends TimeoutWheel.Entry {
       byte[] everything =
           Reconciliation.mergeUpTo(fragments, read.limits(), cut == null ? boundary : cut);
       ReadResult wanted = Reconciliation.limited(everything, read.limits());
-      for (int i = 0; answers.size() > 1 && i < versions.size(); i++) {
+      for (int i = 0; sendsRepairs && answers.size() > 1 && i < versions.size(); i++) {
         byte[] missing = FragmentDiff.missing(everything, fragments.get(i));
         if (missing != null) {
           PartitionRead repaired =

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Replicas that lack some of the merged rows get them before the client gets its answer.
  * Otherwise a later read could ask only such replicas, and return an older value. For the same
  * reason, a read needs enough old owners and enough new ones while ownership changes ({@link
- * RequestQuorum}).
+ * RequestQuorum}). A table with {@code read_repair = 'NONE'} gives up this promise.
  *
  * <p>If a replica refuses, another one is asked at once. If a replica is late, another one is asked
  * too, and the first answers count. The new replica may be late in its turn, and is then replaced
@@ -356,6 +356,10 @@ final class ReadCoordination extends TimeoutWheel.Entry {
       }
     }
     Reconciliation merged = Reconciliation.of(results, read.limits());
+    if (!read.table().options().repairsOnRead() && !quorum.isCausal()) {
+      succeed(merged.result());
+      return;
+    }
     repairing = true;
     replicas.internode().timeouts().enter(this, deadlineNanos);
     Repairs<Contact> repairs =

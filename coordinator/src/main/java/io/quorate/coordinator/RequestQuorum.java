@@ -429,6 +429,11 @@ final class RequestQuorum {
     }
   }
 
+  /** Returns whether the client has a causal context, which will name the replicas that answer. */
+  boolean isCausal() {
+    return seen != null;
+  }
+
   /** Returns the replicas that have the result. Only for a client with a causal context. */
   List<UUID> holders() {
     return seen == null ? List.of() : seen.holders();

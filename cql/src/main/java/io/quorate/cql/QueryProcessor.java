@@ -447,7 +447,7 @@ public final class QueryProcessor {
       Schema schema,
       ExecutionContext context,
       ClientState client,
-      Consumer<Response> answer) {
+      ResponseReceiver answer) {
     switch (statement) {
       case Statement.Use use -> {
         if (!schema.hasKeyspace(use.keyspace())) {

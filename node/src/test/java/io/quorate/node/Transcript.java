@@ -182,6 +182,8 @@ final class Transcript {
     warnings.removeIf(warning -> warning.startsWith("`USE <keyspace>` with prepared statements"));
     // Quorate stores all indexes alike, so this warning does not apply.
     warnings.removeIf(warning -> warning.startsWith("SASI indexes are experimental"));
+    // OptionsTest checks these warnings, which only Quorate gives.
+    warnings.removeIf(warning -> warning.startsWith("The option "));
     for (String warning : warnings) {
       lines.add(WARNING + warning.replaceAll("(of size|by) \\d+", "$1 N"));
     }

@@ -22,14 +22,12 @@ public record CompressionSettings(Compression compression, int blockBytes) {
   public static CompressionSettings of(Map<String, String> options) {
     OptionReader in = new OptionReader("compression", options);
     boolean enabled = in.flag("enabled", !options.isEmpty());
-    String compressor = in.text("sstable_compression", "");
-    compressor = in.text("class", compressor);
+    String compressor = in.text("class", "");
     if (enabled && compressor.isEmpty()) {
       throw new IllegalArgumentException(
           "Missing sub-option 'class' for the 'compression' option.");
     }
-    int kib = in.whole("chunk_length_kb", DEFAULT_BLOCK_KIB, 1, MAX_BLOCK_KIB);
-    kib = in.whole("chunk_length_in_kb", kib, 1, MAX_BLOCK_KIB);
+    int kib = in.whole("chunk_length_in_kb", DEFAULT_BLOCK_KIB, 1, MAX_BLOCK_KIB);
     if (Integer.bitCount(kib) != 1) {
       throw new IllegalArgumentException("chunk_length_in_kb must be a power of 2");
     }
@@ -38,7 +36,7 @@ public record CompressionSettings(Compression compression, int blockBytes) {
     in.whole("lz4_high_compressor_level", 9, 1, 17);
     in.choice("lz4_compressor_type", "fast", "fast", "high");
     in.real("min_compress_ratio", 0, 0, Double.MAX_VALUE);
-    in.real("crc_check_chance", 1, 0, 1);
+
     in.end();
     return new CompressionSettings(
         enabled ? compressionOf(compressor) : Compression.NONE, kib << 10);

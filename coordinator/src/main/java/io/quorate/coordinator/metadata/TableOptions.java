@@ -80,20 +80,14 @@ public record TableOptions(
     }
     Map<String, String> full = new TreeMap<>(compression);
     full.remove("enabled");
-    // Tables of early builds can have these options of Cassandra 2.
-    rename(full, "sstable_compression", "class");
-    rename(full, "chunk_length_kb", "chunk_length_in_kb");
-    full.remove("crc_check_chance");
     full.put("class", className(COMPRESSORS, full));
     DEFAULT.compression.forEach(full::putIfAbsent);
     return full;
   }
 
-  private static void rename(Map<String, String> options, String from, String to) {
-    String value = options.remove(from);
-    if (value != null) {
-      options.putIfAbsent(to, value);
-    }
+  /** Returns whether a read sends the rows that it has merged to the replicas that lack them. */
+  public boolean repairsOnRead() {
+    return !readRepair.equals("NONE");
   }
 
   /** Returns the option {@code class}. A name without a package gets the usual one. */

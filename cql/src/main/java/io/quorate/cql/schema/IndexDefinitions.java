@@ -31,7 +31,8 @@ final class IndexDefinitions {
   private IndexDefinitions() {}
 
   /** Returns the table with a new index; the same table if {@code IF NOT EXISTS} finds one. */
-  static TableMetadata added(KeyspaceMetadata keyspace, TableMetadata table, CreateIndex create) {
+  static TableMetadata added(
+      KeyspaceMetadata keyspace, TableMetadata table, CreateIndex create, OptionWarnings warnings) {
     if (create.name() != null && keyspace.tableOfIndex(create.name()) != null) {
       if (create.ifNotExists()) {
         return table;
@@ -51,7 +52,7 @@ final class IndexDefinitions {
             "Index " + index.name() + " is a duplicate of existing index " + other.name());
       }
     }
-    IndexOptions.check(table, index);
+    IndexOptions.check(table, index, warnings);
     if (table.indexes().size() == IndexMetadata.MAX_PER_TABLE) {
       throw RequestException.invalid(
           "Table "

@@ -27,9 +27,24 @@ final class IndexOptions {
           "construction_beam_width",
           "optimize_for");
 
+  private static final Set<String> OF_SASI = Set.of("mode", "analyzer_class", "analyzed");
+
+  /** The options of SASI that {@link TextAnalyzer} reads, or that are refused if they are on. */
+  private static final Map<String, Set<String>> OF_ANALYZER =
+      Map.of(
+          "NonTokenizingAnalyzer",
+              Set.of("case_sensitive", "normalize_lowercase", "normalize_uppercase"),
+          "DelimiterAnalyzer", Set.of("delimiter"),
+          "StandardAnalyzer",
+              Set.of(
+                  "tokenization_normalize_lowercase",
+                  "tokenization_normalize_uppercase",
+                  "tokenization_enable_stemming",
+                  "tokenization_skip_stop_words"));
+
   private IndexOptions() {}
 
-  static void check(TableMetadata table, IndexMetadata index) {
+  static void check(TableMetadata table, IndexMetadata index, OptionWarnings warnings) {
     Map<String, String> options = index.options();
     for (String reserved : List.of("target", "class_name")) {
       if (options.containsKey(reserved)) {
@@ -44,7 +59,10 @@ final class IndexOptions {
     switch (index.kind()) {
       case PLAIN -> {}
       case SAI -> checkSai(table, column, index);
-      case SASI -> checkSasi(column, options);
+      case SASI -> {
+        checkSasi(column, options);
+        warnOfSasi(options, warnings);
+      }
     }
   }
 
@@ -121,6 +139,25 @@ final class IndexOptions {
     }
     if (mode.equalsIgnoreCase("SPARSE") && ColumnIndex.isText(column.type())) {
       throw RequestException.config("SPARSE mode is only supported on non-literal columns.");
+    }
+  }
+
+  private static void warnOfSasi(Map<String, String> options, OptionWarnings warnings) {
+    String analyzer =
+        options.getOrDefault("analyzer_class", "").replace(TextAnalyzer.SASI_PACKAGE, "");
+    Set<String> ofAnalyzer = OF_ANALYZER.getOrDefault(analyzer, Set.of());
+    for (String name : options.keySet()) {
+      if (!OF_SASI.contains(name) && !ofAnalyzer.contains(name)) {
+        warnings.noEffect(name, "neither the index nor its analyzer uses it");
+      }
+    }
+    warnings.unless(
+        options,
+        "analyzed",
+        String.valueOf(!analyzer.isEmpty()),
+        "an index is analyzed if it has an analyzer_class");
+    if ("SPARSE".equalsIgnoreCase(options.get("mode"))) {
+      warnings.noEffect("mode", "SPARSE is the same as PREFIX");
     }
   }
 

@@ -28,7 +28,8 @@ final class KeyspaceChanges {
     this.coordinator = coordinator;
   }
 
-  PlannedChange createKeyspace(Statement.CreateKeyspace create, Schema schema) {
+  PlannedChange createKeyspace(
+      Statement.CreateKeyspace create, Schema schema, OptionWarnings warnings) {
     if (schema.system().isSystem(create.name())) {
       throw RequestException.invalid(
           "System keyspace '" + create.name() + "' is not user-modifiable");
@@ -39,20 +40,26 @@ final class KeyspaceChanges {
     if (options.replication() == null) {
       throw RequestException.invalid("Missing mandatory option 'replication'");
     }
+    boolean isDurable = options.durableWrites() == null || options.durableWrites();
+    warnOfSync(options, isDurable, warnings);
     return new PlannedChange(
         new MetadataChange.CreateKeyspace(
             new KeyspaceMetadata(
                 create.name(),
                 options.replication(),
-                options.durableWrites() == null || options.durableWrites(),
+                isDurable,
                 Objects.requireNonNullElse(options.commitLogSync(), SyncMode.DEFAULT)),
             create.ifNotExists()),
         new SchemaChange(Change.CREATED, Target.KEYSPACE, create.name(), ""),
         options.warnings(create.name(), schema.metadata()));
   }
 
-  @Nullable PlannedChange alterKeyspace(Statement.AlterKeyspace alter, Schema schema) {
+  @Nullable PlannedChange alterKeyspace(
+      Statement.AlterKeyspace alter, Schema schema, OptionWarnings warnings) {
     if (SystemTables.REPLICATED_IN_CASSANDRA.contains(alter.name())) {
+      alter.properties().keySet().stream()
+          .limit(3)
+          .forEach(name -> warnings.noEffect(name, "this keyspace needs no replicas"));
       return null;
     }
     schema.checkModifiable(alter.name());
@@ -73,10 +80,20 @@ final class KeyspaceChanges {
             options.durableWrites() == null ? old.durableWrites() : options.durableWrites(),
             Objects.requireNonNullElse(options.commitLogSync(), old.commitLogSync()));
     checkNodes(schema.metadata(), change);
+    warnOfSync(options, change.durableWrites(), warnings);
     return new PlannedChange(
         change,
         new SchemaChange(Change.UPDATED, Target.KEYSPACE, alter.name(), ""),
         options.warnings(alter.name(), schema.metadata()));
+  }
+
+  private static void warnOfSync(
+      KeyspaceOptions options, boolean isDurable, OptionWarnings warnings) {
+    if (!isDurable
+        && options.commitLogSync() != null
+        && options.commitLogSync() != SyncMode.DEFAULT) {
+      warnings.noEffect("commitlog_sync", "without durable_writes, the commit log is not used");
+    }
   }
 
   /**

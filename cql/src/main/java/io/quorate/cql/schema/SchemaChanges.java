@@ -10,6 +10,7 @@ import io.quorate.cql.parser.Statement;
 import io.quorate.cql.request.ClientState;
 import io.quorate.cql.request.Errors;
 import io.quorate.cql.request.RequestException;
+import io.quorate.cql.request.ResponseReceiver;
 import io.quorate.cql.request.Schema;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Randomness;
@@ -17,7 +18,6 @@ import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.Response;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +42,7 @@ public final class SchemaChanges {
       Schema schema,
       ClientState client,
       long deadlineNanos,
-      Consumer<Response> answer) {
+      ResponseReceiver answer) {
     attempt(statement, schema, client, deadlineNanos, answer, 1);
   }
 
@@ -51,11 +51,15 @@ public final class SchemaChanges {
       Schema schema,
       ClientState client,
       long deadlineNanos,
-      Consumer<Response> answer,
+      ResponseReceiver answer,
       int attempt) {
     Access access = client.access(schema.metadata().roles());
     SchemaAuthorization.check(statement, schema, access);
-    PlannedChange planned = plan(statement, schema);
+    OptionWarnings ofOptions = new OptionWarnings();
+    PlannedChange planned = plan(statement, schema, ofOptions);
+    if (attempt == 1) {
+      ofOptions.texts().forEach(answer::warns);
+    }
     if (planned == null) {
       answer.accept(Response.VoidResult.INSTANCE);
       return;
@@ -121,16 +125,17 @@ public final class SchemaChanges {
   }
 
   /** Computes the change. Returns null when there is nothing to do. */
-  private @Nullable PlannedChange plan(Statement.SchemaStatement statement, Schema schema) {
+  private @Nullable PlannedChange plan(
+      Statement.SchemaStatement statement, Schema schema, OptionWarnings warnings) {
     return switch (statement) {
-      case Statement.CreateKeyspace create -> keyspaces.createKeyspace(create, schema);
-      case Statement.AlterKeyspace alter -> keyspaces.alterKeyspace(alter, schema);
+      case Statement.CreateKeyspace create -> keyspaces.createKeyspace(create, schema, warnings);
+      case Statement.AlterKeyspace alter -> keyspaces.alterKeyspace(alter, schema, warnings);
       case Statement.DropKeyspace drop -> keyspaces.dropKeyspace(drop, schema);
-      case Statement.CreateTable create -> tables.createTable(create, schema);
-      case Statement.CreateTableLike like -> tables.createTableLike(like, schema);
-      case Statement.AlterTable alter -> tables.alterTable(alter, schema);
+      case Statement.CreateTable create -> tables.createTable(create, schema, warnings);
+      case Statement.CreateTableLike like -> tables.createTableLike(like, schema, warnings);
+      case Statement.AlterTable alter -> tables.alterTable(alter, schema, warnings);
       case Statement.DropTable drop -> tables.dropTable(drop, schema);
-      case Statement.CreateIndex create -> tables.createIndex(create, schema);
+      case Statement.CreateIndex create -> tables.createIndex(create, schema, warnings);
       case Statement.DropIndex drop -> tables.dropIndex(drop, schema);
       case Statement.DropUnsupported drop -> {
         String name =

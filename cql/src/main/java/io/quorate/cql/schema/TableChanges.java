@@ -33,7 +33,8 @@ final class TableChanges {
     this.random = random;
   }
 
-  @Nullable PlannedChange createTable(Statement.CreateTable create, Schema schema) {
+  @Nullable PlannedChange createTable(
+      Statement.CreateTable create, Schema schema, OptionWarnings warnings) {
     String keyspace = schema.modifiableKeyspaceOf(create.table());
     SchemaLimits.checkTableName(keyspace, create.table().name());
     if (schema.metadata().keyspace(keyspace) == null) {
@@ -45,13 +46,14 @@ final class TableChanges {
     if (create.compactStorage()) {
       throw RequestException.notYet("COMPACT STORAGE");
     }
-    TableOptions options = TableProperties.ofNewTable(create.properties());
+    TableOptions options = TableProperties.ofNewTable(create.properties(), warnings);
     List<ColumnMetadata> columns = TableColumns.of(create, keyspace, schema.userTypes(keyspace));
     return creating(
         newTable(keyspace, create.table(), columns, options), create.ifNotExists(), schema);
   }
 
-  PlannedChange createTableLike(Statement.CreateTableLike like, Schema schema) {
+  PlannedChange createTableLike(
+      Statement.CreateTableLike like, Schema schema, OptionWarnings warnings) {
     String keyspace = schema.modifiableKeyspaceOf(like.table());
     SchemaLimits.checkTableName(keyspace, like.table().name());
     String sourceKeyspace = schema.modifiableKeyspaceOf(like.source());
@@ -67,7 +69,7 @@ final class TableChanges {
             keyspace,
             like.table(),
             TableColumns.copied(source, from, to),
-            TableProperties.apply(like.properties(), source.options()));
+            TableProperties.apply(like.properties(), source.options(), warnings));
     return creating(
         like.withIndexes() ? IndexDefinitions.copied(source, to, table) : table,
         like.ifNotExists(),
@@ -101,7 +103,8 @@ final class TableChanges {
         new SchemaChange(Change.CREATED, Target.TABLE, table.keyspace(), table.name()));
   }
 
-  @Nullable PlannedChange alterTable(Statement.AlterTable alter, Schema schema) {
+  @Nullable PlannedChange alterTable(
+      Statement.AlterTable alter, Schema schema, OptionWarnings warnings) {
     String keyspace = schema.modifiableKeyspaceOf(alter.table());
     TableMetadata before = schema.metadata().table(keyspace, alter.table().name());
     if (before == null) {
@@ -130,7 +133,8 @@ final class TableChanges {
             if (set.properties().containsKey("id")) {
               throw RequestException.config("Cannot alter table id.");
             }
-            yield before.withOptions(TableProperties.apply(set.properties(), before.options()));
+            yield before.withOptions(
+                TableProperties.apply(set.properties(), before.options(), warnings));
           }
         };
     checkOptions(after, schema);
@@ -198,7 +202,8 @@ final class TableChanges {
 
   // ---- indexes
 
-  @Nullable PlannedChange createIndex(Statement.CreateIndex create, Schema schema) {
+  @Nullable PlannedChange createIndex(
+      Statement.CreateIndex create, Schema schema, OptionWarnings warnings) {
     String keyspaceName = schema.modifiableKeyspaceOf(create.table());
     KeyspaceMetadata keyspace = schema.metadata().keyspace(keyspaceName);
     if (keyspace == null) {
@@ -212,7 +217,7 @@ final class TableChanges {
       throw RequestException.invalid(
           "An index can be created when all nodes run this version; upgrade the others first");
     }
-    return altering(table, IndexDefinitions.added(keyspace, table, create));
+    return altering(table, IndexDefinitions.added(keyspace, table, create, warnings));
   }
 
   @Nullable PlannedChange dropIndex(Statement.DropIndex drop, Schema schema) {

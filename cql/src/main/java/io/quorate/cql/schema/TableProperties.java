@@ -13,7 +13,8 @@ final class TableProperties {
 
   private static final double MIN_FALSE_POSITIVES = 6.71e-5;
 
-  static TableOptions apply(Map<String, Object> properties, TableOptions base) {
+  static TableOptions apply(Map<String, Object> given, TableOptions base, OptionWarnings warnings) {
+    Map<String, Object> properties = new OldSpellings(warnings).translated(given);
     TableOptions options = base;
     for (Map.Entry<String, Object> property : properties.entrySet()) {
       options = apply(property.getKey(), property.getValue(), options);
@@ -26,12 +27,13 @@ final class TableProperties {
           "max_index_interval must be greater than or equal to min_index_interval (%d) (got %d)"
               .formatted(least, options.maxIndexInterval()));
     }
+    warnings.ofTable(properties, options);
     return options;
   }
 
   /** Returns the options of a new table. Leveled tables have a coarser filter, as in Cassandra. */
-  static TableOptions ofNewTable(Map<String, Object> properties) {
-    TableOptions options = apply(properties, TableOptions.DEFAULT);
+  static TableOptions ofNewTable(Map<String, Object> properties, OptionWarnings warnings) {
+    TableOptions options = apply(properties, TableOptions.DEFAULT, warnings);
     boolean isLeveled = options.compaction().getOrDefault("class", "").contains("Leveled");
     return isLeveled && !properties.containsKey("bloom_filter_fp_chance")
         ? apply("bloom_filter_fp_chance", "0.1", options)

@@ -10,6 +10,8 @@
  *   <li>{@code KeyspaceOptions}: the replication of a keyspace.
  *   <li>{@code TableColumns}: the columns and the primary key of a table. {@code TableProperties}:
  *       its options, with {@code StorageOptions} and {@code RetryPolicies}.
+ *   <li>{@code OptionWarnings}: the options without effect. {@code OldSpellings}: those of
+ *       Cassandra 2 and 3.
  *   <li>{@code IndexDefinitions}, {@code IndexOptions}: check CREATE INDEX.
  *   <li>{@code Descriptions}: DESCRIBE, one {@code DescriptionPage} at a time.
  * </ul>

@@ -14,11 +14,7 @@ record Leveled(long tableBytes, int fanout) implements CompactionStrategy {
   private static final int MOST_FLUSHED_TABLES = 32;
 
   static Leveled read(OptionReader in) {
-    if (!in.flag("single_sstable_uplevel", true)) {
-      throw new IllegalArgumentException(
-          "single_sstable_uplevel cannot be switched off: an SSTable that overlaps nothing on the"
-              + " next level is moved there as it is");
-    }
+    in.flag("single_sstable_uplevel", true); // an SSTable that overlaps nothing is always moved
     SizeTiered.read(in); // Cassandra has these options for level 0; here they have no effect
     return new Leveled(
         in.wholeLong("sstable_size_in_mb", 160, 1, 1 << 20) << 20,

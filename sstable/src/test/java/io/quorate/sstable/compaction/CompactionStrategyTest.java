@@ -297,15 +297,12 @@ class CompactionStrategyTest {
   void optionsWithoutAnEffectAreRefused() {
     Map<String, String> refused =
         Map.of(
-            "single_sstable_uplevel", "Leveled",
             "unsafe_aggressive_sstable_expiration", "TimeWindow",
             "expired_sstable_check_frequency_seconds", "SizeTiered",
             "overlap_inclusion_method", "Leveled",
             "tombstone_threshold", "Unified");
     refused.forEach((option, strategy) -> {
-      boolean wasOn = option.equals("single_sstable_uplevel");
-      assertThatThrownBy(() ->
-              strategy("class", strategy + "CompactionStrategy", option, wasOn ? "false" : "true"))
+      assertThatThrownBy(() -> strategy("class", strategy + "CompactionStrategy", option, "true"))
           .isInstanceOf(IllegalArgumentException.class)
           .hasMessageContaining(option);
     });

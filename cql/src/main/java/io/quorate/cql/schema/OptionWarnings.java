@@ -1,0 +1,141 @@
+package io.quorate.cql.schema;
+
+import io.quorate.coordinator.metadata.TableOptions;
+import io.quorate.sstable.compaction.CompactionSettings;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/**
+ * The warnings of one statement about options that do not act as they do in Cassandra. An option
+ * that is given with its default value gets none, because DESCRIBE prints all of them.
+ */
+final class OptionWarnings {
+  /** An option of a table that is only stored. */
+  private record Ignored(String name, Function<TableOptions, Object> value, String reason) {}
+
+  private static final String NO_SUMMARY = "SSTables have no index summary";
+
+  private static final List<Ignored> OF_TABLES =
+      List.of(
+          new Ignored(
+              "additional_write_policy",
+              TableOptions::additionalWritePolicy,
+              "a write is sent to all replicas at once"),
+          new Ignored(
+              "allow_auto_snapshot",
+              TableOptions::allowAutoSnapshot,
+              "DROP and TRUNCATE never take a snapshot"),
+          new Ignored("caching", TableOptions::caching, "all tables share one cache of blocks"),
+          new Ignored("cdc", TableOptions::cdc, "change data capture is not supported yet"),
+          new Ignored("crc_check_chance", TableOptions::crcCheckChance, "each block is verified"),
+          new Ignored(
+              "incremental_backups",
+              TableOptions::incrementalBackups,
+              "a backup treats all tables alike"),
+          new Ignored("max_index_interval", TableOptions::maxIndexInterval, NO_SUMMARY),
+          new Ignored("memtable", TableOptions::memtable, "there is one kind of memtable"),
+          new Ignored(
+              "memtable_flush_period_in_ms",
+              TableOptions::memtableFlushPeriodMillis,
+              "the configuration of the node decides when memtables are flushed"),
+          new Ignored("min_index_interval", TableOptions::minIndexInterval, NO_SUMMARY),
+          new Ignored(
+              "speculative_retry",
+              TableOptions::speculativeRetry,
+              "a read asks another replica when an answer is later than most"));
+
+  private final List<String> texts = new ArrayList<>();
+
+  List<String> texts() {
+    return texts;
+  }
+
+  /** Adds a warning, such as "The option cdc has no effect: …". */
+  void add(String option, String predicate) {
+    texts.add(
+        "The option " + option.substring(0, Math.min(option.length(), 100)) + " " + predicate);
+  }
+
+  void noEffect(String option, String reason) {
+    add(option, "has no effect: " + reason);
+  }
+
+  /**
+   * Adds the warnings for the options of a table.
+   *
+   * @param given the valid properties of the statement, in their present spelling
+   * @param options the options of the table after the statement
+   */
+  void ofTable(Map<String, Object> given, TableOptions options) {
+    for (Ignored option : OF_TABLES) {
+      if (given.containsKey(option.name)
+          && !option.value.apply(options).equals(option.value.apply(TableOptions.DEFAULT))) {
+        noEffect(option.name, option.reason);
+      }
+    }
+    if (given.containsKey("gc_grace_seconds")
+        && options.gcGraceSeconds() != TableOptions.DEFAULT.gcGraceSeconds()
+        && !CompactionSettings.purgesByAge(options.compaction())) {
+      noEffect(
+          "gc_grace_seconds",
+          "tombstones are removed when all replicas have them, unless the compaction option only_purge_repaired_tombstones is false");
+    }
+    if (given.containsKey("id")) {
+      noEffect("id", "a new table always has a new id");
+    }
+    if (!given.getOrDefault("extensions", Map.of()).equals(Map.of())) {
+      noEffect("extensions", "it is not stored");
+    }
+    if (given.containsKey("compaction")) {
+      ofCompaction(options.compaction());
+    }
+    if (given.containsKey("compression")) {
+      ofCompression(options.compression());
+    }
+  }
+
+  private void ofCompaction(Map<String, String> options) {
+    unless(options, "provide_overlapping_tombstones", "NONE", "a compaction reads only its inputs");
+    if (options.getOrDefault("class", "").contains("Leveled")) {
+      String reason = "level 0 is not compacted by size";
+      unless(options, "min_threshold", "4", reason);
+      unless(options, "max_threshold", "32", reason);
+      unless(options, "bucket_low", "0.5", reason);
+      unless(options, "bucket_high", "1.5", reason);
+      unless(options, "min_sstable_size", "52428800", reason);
+      unless(
+          options,
+          "single_sstable_uplevel",
+          "true",
+          "an SSTable that overlaps nothing on the next level is always moved there");
+    }
+  }
+
+  private void ofCompression(Map<String, String> options) {
+    String compressor = options.getOrDefault("class", "");
+    if (compressor.contains("Snappy") || compressor.contains("Deflate")) {
+      add(
+          "class",
+          "names a compressor that Quorate lacks; blocks are compressed with "
+              + (compressor.contains("Snappy") ? "LZ4" : "Zstandard"));
+    }
+    String reason = "each compressor has one level";
+    unless(options, "compression_level", "3", reason);
+    unless(options, "lz4_compressor_type", "fast", reason);
+    unless(options, "lz4_high_compressor_level", "9", reason);
+    unless(
+        options,
+        "min_compress_ratio",
+        "0.0",
+        "a block that shrinks by less than an eighth is stored uncompressed");
+  }
+
+  /** Warns of an entry of a map, unless it has its default value. */
+  void unless(Map<String, String> options, String name, String usual, String reason) {
+    if (!options.getOrDefault(name, usual).equalsIgnoreCase(usual)) {
+      noEffect(name, reason);
+    }
+  }
+}
