@@ -228,13 +228,11 @@ SELECT * FROM n WHERE n IN (-4, 7) ALLOW FILTERING
 -> k int | c int | s counter | n counter
 -> 1 | 2 | 1 | -4
 
-// Cassandra changes a static column once for each row of an IN. Quorate changes it once.
+// A static counter is changed once for each row of an IN.
 UPDATE n SET n = n + 1, s = s + 1 WHERE k = 2 AND c IN (1, 2)
 SELECT DISTINCT s FROM n WHERE k = 2
 -> s counter
 -> 2
-=> s counter
-=> 1
 
 // Cassandra 5.0 does not know the relations of Cassandra 6.
 SELECT v FROM o WHERE k = 2 AND a BETWEEN 2 AND 3

@@ -305,6 +305,9 @@ final class ConditionalStatement implements SerialStatement {
       ElementIds ids,
       ChangeSize size,
       Work work) {
+    if (parts.size() > 1 && parts.stream().anyMatch(part -> part.plan().changesListElements())) {
+      ids.appendNewLists();
+    }
     StoredLists stored = null;
     if (parts.stream().anyMatch(part -> part.plan().readsLists())) {
       stored = new StoredLists(table, nowSeconds);

@@ -135,8 +135,25 @@ class BoundedWorkTest {
     assertThat(cql.rows("SELECT b" + " * 1".repeat(80) + " FROM t")).containsExactly("81");
     assertThat(cql.error("UPDATE t SET l = [" + "1 + 1, ".repeat(20_001) + "1] WHERE k = 1"))
         .contains("at most 20000 operators");
-    assertThat(cql.error("DELETE " + "l[0], ".repeat(100) + "l[0] FROM t WHERE k = 1"))
-        .contains("at most 100 times");
+  }
+
+  @Test
+  void changesOfAListAreLimitedByTheirTimeAlone() {
+    cql.run("CREATE TABLE t (k int PRIMARY KEY, l list<int>)");
+    cql.execute("INSERT INTO t (k, l) VALUES (1, ?)", Collections.nCopies(1_000, 1));
+    String update = "UPDATE t SET " + "l[0] = 2, ".repeat(200) + "l[0] = 2 WHERE k = 1";
+    cql.run(update);
+    cql.nanosPerReading = 100_000_000;
+    assertThat(cql.error(update)).contains("for more than a second");
+  }
+
+  @Test
+  void additionsToAStaticListForManyRowsAreLimited() {
+    cql.run("CREATE TABLE t (k int, c int, v int, s list<int> static, PRIMARY KEY (k, c))");
+    String update =
+        "UPDATE t SET v = 1, s = s + [" + "1, ".repeat(1_000) + "1] WHERE k = 1 AND c IN ?";
+    assertThat(failure(cql.execute(update, IntStream.range(0, 60_000).boxed().toList())))
+        .contains("computes more than");
   }
 
   @Test

@@ -18,6 +18,7 @@ import java.util.UUID;
  */
 public abstract class ElementIds {
   private int newListCount;
+  private boolean appendsNewLists;
 
   /** Returns an identifier above all earlier ones, for an element at the end. */
   public abstract UUID next();
@@ -30,7 +31,17 @@ public abstract class ElementIds {
    * those of all elements that are added later at the beginning and at the end.
    */
   public final UUID nextOfNewList() {
-    return TimeUuids.at(0, newListCount++);
+    return appendsNewLists ? next() : TimeUuids.at(0, newListCount++);
+  }
+
+  /**
+   * Gives the elements of new lists the identifiers of appended ones, as Cassandra does. This is
+   * for a batch that also changes single elements. Its deletion of the old list spares these, so
+   * they must not get the identifier of a new element. Such a batch cannot be repeated safely
+   * anyway.
+   */
+  public final void appendNewLists() {
+    appendsNewLists = true;
   }
 
   /** Returns the identifiers for a request that is not conditional. */

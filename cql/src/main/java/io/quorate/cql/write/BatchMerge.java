@@ -2,10 +2,13 @@ package io.quorate.cql.write;
 
 import io.quorate.coordinator.Coordinator.TableMutation;
 import io.quorate.coordinator.metadata.TableMetadata;
+import io.quorate.cql.request.Work;
+import io.quorate.sstable.row.FragmentDiff;
 import io.quorate.sstable.row.FragmentMerger;
 import io.quorate.sstable.row.Mutation;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +26,14 @@ public final class BatchMerge {
 
   @SuppressWarnings("ArrayRecordComponent") // compared by content below
   private record Partition(TableMetadata table, byte[] key) {
+    static Partition of(TableMutation change) {
+      Mutation mutation = Mutation.of(change.mutation());
+      return new Partition(
+          change.table(),
+          Arrays.copyOfRange(
+              mutation.bytes(), mutation.keyOffset(), mutation.keyOffset() + mutation.keyLength()));
+    }
+
     @Override
     public boolean equals(@Nullable Object other) {
       return other instanceof Partition that
@@ -42,13 +53,9 @@ public final class BatchMerge {
     }
     Map<Partition, List<Mutation>> byPartition = new LinkedHashMap<>();
     for (TableMutation each : mutations) {
-      Mutation mutation = Mutation.of(each.mutation());
-      byte[] key =
-          Arrays.copyOfRange(
-              mutation.bytes(), mutation.keyOffset(), mutation.keyOffset() + mutation.keyLength());
       byPartition
-          .computeIfAbsent(new Partition(each.table(), key), partition -> new ArrayList<>())
-          .add(mutation);
+          .computeIfAbsent(Partition.of(each), partition -> new ArrayList<>())
+          .add(Mutation.of(each.mutation()));
     }
     if (byPartition.size() == mutations.size()) {
       return mutations;
@@ -57,6 +64,51 @@ public final class BatchMerge {
     byPartition.forEach((partition, parts) ->
         merged.add(new TableMutation(partition.table(), merge(partition, parts).bytes())));
     return merged;
+  }
+
+  /**
+   * Removes the increments of counters that the same batch deletes, with a newer timestamp. The
+   * leader of a counter gives an increment a timestamp of its own, so the deletion could lose.
+   */
+  static List<TableMutation> withoutDeletedIncrements(List<TableMutation> mutations, Work work) {
+    if (mutations.stream().allMatch(TableMutation::isIncrement)) {
+      return mutations;
+    }
+    List<TableMutation> kept =
+        new ArrayList<>(
+            byPartition(mutations.stream().filter(each -> !each.isIncrement()).toList()));
+    Map<Partition, byte[]> deletions = new HashMap<>();
+    kept.forEach(deletion -> deletions.put(Partition.of(deletion), fragment(deletion)));
+    for (TableMutation increment : mutations.stream().filter(TableMutation::isIncrement).toList()) {
+      Partition partition = Partition.of(increment);
+      byte[] deleted = deletions.get(partition);
+      if (deleted == null) {
+        kept.add(increment);
+        continue;
+      }
+      work.examined(deleted.length);
+      byte[] rest =
+          FragmentDiff.missing(
+              new FragmentMerger().begin().add(deleted).add(fragment(increment)).merge(), deleted);
+      if (rest != null) {
+        long token = Mutation.of(increment.mutation()).token();
+        kept.add(
+            new TableMutation(
+                increment.table(),
+                Mutation.of(increment.table().id(), token, partition.key(), rest).bytes(),
+                true));
+      }
+    }
+    return kept;
+  }
+
+  /** Returns the rows of a mutation in their canonical form. */
+  private static byte[] fragment(TableMutation change) {
+    Mutation mutation = Mutation.of(change.mutation());
+    return new FragmentMerger()
+        .begin()
+        .add(mutation.bytes(), mutation.fragmentOffset(), mutation.fragmentLength())
+        .merge();
   }
 
   private static Mutation merge(Partition partition, List<Mutation> parts) {

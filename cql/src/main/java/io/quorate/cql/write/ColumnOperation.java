@@ -316,6 +316,13 @@ sealed interface ColumnOperation {
     return !(this instanceof Assign) && !(this instanceof DeleteColumn);
   }
 
+  /** Returns whether the operation has another result when it is applied twice. */
+  default boolean isAddition() {
+    return this instanceof Increment
+        || (column().type() instanceof ListType
+            && (this instanceof Append || this instanceof Prepend));
+  }
+
   /** Returns whether the operation needs the stored elements of its list. */
   default boolean readsList() {
     return this instanceof RemoveValues

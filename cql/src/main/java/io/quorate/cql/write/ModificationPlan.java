@@ -13,9 +13,11 @@ import io.quorate.cql.where.ClusteringSlices;
 import io.quorate.cql.where.Restrictions;
 import io.quorate.protocol.types.BigEndian;
 import io.quorate.protocol.types.ByteSink;
+import io.quorate.protocol.types.CqlType.ListType;
 import io.quorate.protocol.types.RowKey;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.Slice;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -48,6 +50,9 @@ public record ModificationPlan(
     Conditions conditions) {
 
   private static final int MAX_TTL_SECONDS = 20 * 365 * 24 * 60 * 60;
+
+  /** The limit of work that each byte of a repeated addition uses. Its cells are much larger. */
+  private static final int PENDING_BYTES = 64;
 
   /** The kind of data that a statement writes. */
   enum Target {
@@ -111,6 +116,20 @@ public record ModificationPlan(
   /** Returns whether the statement needs the stored elements of lists. */
   public boolean readsLists() {
     return readsLists(rowOperations) || readsLists(staticOperations);
+  }
+
+  /** Returns whether the statement changes elements of a list without replacing it. */
+  public boolean changesListElements() {
+    return changesListElements(rowOperations) || changesListElements(staticOperations);
+  }
+
+  private static boolean changesListElements(List<ColumnOperation> operations) {
+    for (int i = 0; i < operations.size(); i++) {
+      if (operations.get(i).isPartial() && operations.get(i).column().type() instanceof ListType) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Returns the lists whose stored elements the statement needs. */
@@ -202,10 +221,10 @@ public record ModificationPlan(
     switch (target) {
       case DELETED_PARTITION -> writer.partitionDeletion(timestampMicros, nowSeconds);
       case DELETED_ROWS -> deleteRows(context, writer, timestampMicros);
-      case STATIC_ROW -> writeStaticRow(context, writer, changes);
+      case STATIC_ROW -> writeStaticRow(1, context, writer, changes);
       case ROWS -> {
         if (!staticOperations.isEmpty() && !namesNoRow(context)) {
-          writeStaticRow(context, writer, changes);
+          writeStaticRow(staticRounds(context), context, writer, changes);
         }
         writeRows(context, writer, changes, timestampMicros);
       }
@@ -230,19 +249,31 @@ public record ModificationPlan(
   }
 
   /** Returns whether the statement adds to counters. Others on the same tables delete. */
-  private boolean isIncrement() {
+  boolean isIncrement() {
     return table.isCounter()
         && Stream.concat(staticOperations.stream(), rowOperations.stream())
             .anyMatch(operation -> operation instanceof ColumnOperation.Increment);
   }
 
+  /** As in Cassandra, a statement adds to a static counter or list once for each of its rows. */
+  private int staticRounds(ExecutionContext context) {
+    if (staticOperations.stream().noneMatch(ColumnOperation::isAddition)) {
+      return 1;
+    }
+    return (int)
+        ClusteringSlices.prefixes(restrictions.clustering(), context).stream()
+            .map(ByteBuffer::wrap)
+            .distinct()
+            .count();
+  }
+
   private void writeStaticRow(
-      ExecutionContext context, FragmentWriter writer, CellChanges changes) {
+      int rounds, ExecutionContext context, FragmentWriter writer, CellChanges changes) {
     if (!staticOperations.isEmpty()) {
       byte[] rowKey = RowKey.staticRow();
       writer.beginRow(rowKey);
       changes.beginRow(rowKey);
-      apply(staticOperations, context, writer, changes);
+      apply(staticOperations, rounds, context, writer, changes);
       writer.endRow();
     }
   }
@@ -289,7 +320,7 @@ public record ModificationPlan(
         writer.rowLiveness(timestampMicros);
       }
     }
-    apply(rowOperations, context, writer, changes);
+    apply(rowOperations, 1, context, writer, changes);
     writer.endRow();
   }
 
@@ -314,27 +345,41 @@ public record ModificationPlan(
     return key;
   }
 
+  /**
+   * Writes the cells of one row.
+   *
+   * @param rounds the number of times that additions are applied
+   */
   private static void apply(
       List<ColumnOperation> operations,
+      int rounds,
       ExecutionContext context,
       FragmentWriter writer,
       CellChanges changes) {
-    int current = -1;
-    for (ColumnOperation operation : operations) {
-      int id = operation.column().id();
-      if (id != current) {
-        if (current >= 0) {
-          changes.end();
-        }
-        changes.begin(id);
-        current = id;
+    for (int next = 0; next < operations.size(); ) {
+      int first = next;
+      int id = operations.get(first).column().id();
+      changes.begin(id);
+      while (next < operations.size() && operations.get(next).column().id() == id) {
+        changes.beginOperation();
+        operations.get(next++).apply(context, changes);
+        context.changeSize().check(writer.sizeBytes());
       }
-      changes.beginOperation();
-      operation.apply(context, changes);
-      context.changeSize().check(writer.sizeBytes());
-    }
-    if (current >= 0) {
+      for (int round = 1; round < rounds; round++) {
+        repeatAdditions(operations.subList(first, next), context, changes);
+      }
       changes.end();
+    }
+  }
+
+  private static void repeatAdditions(
+      List<ColumnOperation> operations, ExecutionContext context, CellChanges changes) {
+    for (ColumnOperation operation : operations) {
+      context.work().examined(0);
+      if (operation.isAddition()) {
+        operation.apply(context, changes);
+        context.work().computed((long) PENDING_BYTES * Math.max(0, changes.slot().length));
+      }
     }
   }
 

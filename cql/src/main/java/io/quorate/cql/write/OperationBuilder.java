@@ -25,14 +25,10 @@ import java.util.Objects;
  * ColumnOperation}s. Errors have the same messages as in Cassandra. Used for one statement.
  */
 final class OperationBuilder {
-  /** Each change of a list by index or by value goes through all its elements. */
-  private static final int MAX_LIST_READS = 100;
-
   private static final String NULL_INDEX = "Invalid null value for list index";
 
   private final TableMetadata table;
   private final ExpressionBuilder expressions;
-  private int listReads;
 
   OperationBuilder(TableMetadata table, ExpressionBuilder expressions) {
     this.table = table;
@@ -44,23 +40,14 @@ final class OperationBuilder {
     if (column.isPrimaryKey()) {
       throw RequestException.invalid("PRIMARY KEY part " + column.name() + " found in SET part");
     }
-    return counted(
-        switch (assignment.operation()) {
-          case SET -> set(column, assignment.value());
-          case APPEND -> add(column, assignment);
-          case REMOVE -> subtract(column, assignment);
-          case PREPEND -> prepend(column, assignment);
-          case SET_ELEMENT -> setElement(column, assignment);
-          case SET_FIELD -> setField(column, assignment);
-        });
-  }
-
-  private ColumnOperation counted(ColumnOperation operation) {
-    if (operation.readsList() && ++listReads > MAX_LIST_READS) {
-      throw RequestException.invalid(
-          "A statement may change lists by index or by value at most " + MAX_LIST_READS + " times");
-    }
-    return operation;
+    return switch (assignment.operation()) {
+      case SET -> set(column, assignment.value());
+      case APPEND -> add(column, assignment);
+      case REMOVE -> subtract(column, assignment);
+      case PREPEND -> prepend(column, assignment);
+      case SET_ELEMENT -> setElement(column, assignment);
+      case SET_FIELD -> setField(column, assignment);
+    };
   }
 
   private Expression build(Term term, String name, CqlType type) {
@@ -224,7 +211,7 @@ final class OperationBuilder {
               + " for deletion (should not be a PRIMARY KEY part)");
     }
     if (deletion.element() != null) {
-      return counted(deleteElement(column, deletion.element()));
+      return deleteElement(column, deletion.element());
     }
     return deletion.field() != null
         ? deleteField(column, deletion.field())

@@ -52,14 +52,22 @@ public final class Writes {
           checkLevel(parts.isEmpty() ? null : parts.getFirst().plan().table(), context);
           send(mutations, logged, context);
         };
+    if (parts.size() > 1 && parts.stream().anyMatch(part -> part.plan().changesListElements())) {
+      context.elementIds().appendNewLists();
+    }
     if (parts.stream().anyMatch(part -> part.plan().readsLists())) {
       ReadBeforeWrite.start(
           parts, context.deadlineNanos(timeouts.writeMillis()), context.receiver(), write);
       return;
     }
     List<TableMutation> mutations = new ArrayList<>();
-    for (BoundModification part : parts) {
-      mutations.addAll(mutations(part.plan(), part.context(), client));
+    // Deletions of counters come last, so that they have newer timestamps than the increments.
+    for (boolean isIncrement : new boolean[] {true, false}) {
+      for (BoundModification part : parts) {
+        if (part.plan().isIncrement() == isIncrement) {
+          mutations.addAll(mutations(part.plan(), part.context(), client));
+        }
+      }
     }
     write.accept(mutations);
   }
@@ -128,7 +136,7 @@ public final class Writes {
     context
         .coordinator()
         .writeCounters(
-            mutations,
+            BatchMerge.withoutDeletedIncrements(mutations, context.work()),
             level,
             context.deadlineNanos(timeouts.writeMillis()),
             new WriteAnswer(answer));

@@ -22,6 +22,9 @@ public final class Literals {
   /** The length of the longest address, an IPv6 address that ends with an IPv4 address. */
   private static final int MAX_IP_LENGTH = 45;
 
+  private static final int MAX_IPV4_LENGTH = 15;
+  private static final Pattern SHORT_IPV4 = Pattern.compile("\\d+(?:\\.\\d+){0,3}");
+
   private static final String OCTET = "(?:25[0-5]|2[0-4]\\d|[01]?\\d?\\d)";
   private static final String IPV4 = "(?:" + OCTET + "\\.){3}" + OCTET;
   private static final Pattern IP =
@@ -70,7 +73,47 @@ public final class Literals {
    */
   public static byte[] parseOrEmpty(Scalar type, String text) {
     boolean isEmpty = text.isEmpty() && type != Scalar.BLOB && type != Scalar.BOOLEAN;
-    return isEmpty && type.allowsEmpty() ? new byte[0] : parse(type, text);
+    if (isEmpty && type.allowsEmpty()) {
+      return new byte[0];
+    }
+    return parse(type, type == Scalar.INET ? completeAddress(text) : text);
+  }
+
+  /**
+   * Returns the usual form of an address that Cassandra also accepts in a statement. Of a short
+   * IPv4 address, the last number stands for all remaining bytes: 127.1 is 127.0.0.1.
+   */
+  private static String completeAddress(String text) {
+    if (text.equalsIgnoreCase("localhost")) {
+      return "127.0.0.1";
+    }
+    if (text.length() > 2 * MAX_IP_LENGTH) {
+      return text;
+    }
+    if (text.contains(":")) {
+      boolean hasBrackets = text.startsWith("[") && text.endsWith("]");
+      return (hasBrackets ? text.substring(1, text.length() - 1) : text).replaceFirst("%\\w+$", "");
+    }
+    if (text.length() > MAX_IPV4_LENGTH || !SHORT_IPV4.matcher(text).matches()) {
+      return text;
+    }
+    String[] parts = text.split("\\.", -1);
+    long address = 0;
+    for (int i = 0; i < parts.length; i++) {
+      int bits = i == parts.length - 1 ? Integer.SIZE - Byte.SIZE * i : Byte.SIZE;
+      long part = Long.parseLong(parts[i]);
+      if (part >> bits != 0) {
+        return text;
+      }
+      address = address << bits | part;
+    }
+    return (address >> 24)
+        + "."
+        + (address >> 16 & 0xFF)
+        + "."
+        + (address >> 8 & 0xFF)
+        + "."
+        + (address & 0xFF);
   }
 
   private static String unableToMake(Scalar type) {

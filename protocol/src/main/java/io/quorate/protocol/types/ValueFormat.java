@@ -176,7 +176,11 @@ public final class ValueFormat {
   }
 
   private static void json(CqlType type, ElementCursor part, StringBuilder out) {
-    json(type, part.bytes(), part.offset(), part.length(), out);
+    if (part.length() == 0 && type instanceof Scalar && type != Scalar.BLOB) {
+      out.append("\"\""); // as null, it could not be read into a collection again
+    } else {
+      json(type, part.bytes(), part.offset(), part.length(), out);
+    }
   }
 
   private static void jsonScalar(Scalar type, @Nullable Object value, StringBuilder out) {
