@@ -147,6 +147,13 @@ final class CounterLeader {
                     owner,
                     increment.update().mutation().tableId(),
                     () -> queues.remove(partition)))
-        .add(increment);
+        .add(
+            new Increment(
+                increment.update(),
+                increment.level(),
+                increment.epoch(),
+                TimeoutWheel.delegatedDeadline(
+                    increment.deadlineNanos(), writer.replicas().nowNanos()),
+                increment.answer()));
   }
 }

@@ -64,6 +64,12 @@ final class PaxosCommit {
       statement.succeed();
     } else {
       waiting.add(new Waiting(quorum, statement));
+      statement.onTimeout =
+          () -> {
+            QuorumTracker tracker = quorum.unsatisfied();
+            return RequestFailure.writeTimeout(
+                tracker.level(), tracker.received(), tracker.required(), WriteType.CAS);
+          };
     }
   }
 

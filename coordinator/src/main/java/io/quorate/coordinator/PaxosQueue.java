@@ -12,6 +12,7 @@ import io.quorate.coordinator.paxos.Term;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Shard;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.WriteType;
 import io.quorate.sstable.row.ReadResult;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -101,6 +102,12 @@ final class PaxosQueue {
 
   private int failures;
 
+  /** The most replicas that have granted a request, since a majority has last granted one. */
+  private int grants;
+
+  /** The majority of the last request. */
+  private int required = 1;
+
   /**
    * @param idle called when the queue is empty again
    */
@@ -138,8 +145,17 @@ final class PaxosQueue {
           .forEach(each -> each.isRepetition = true);
     }
     queue.add(submission);
+    submission.onTimeout =
+        () -> RequestFailure.writeTimeout(submission.serial, grants, required, WriteType.CAS);
+    node.replicas()
+        .internode()
+        .timeouts()
+        .enter(
+            submission,
+            TimeoutWheel.delegatedDeadline(submission.deadlineNanos, node.clock().nanos()));
     if (!busy) {
       busy = true;
+      grants = 0;
       turn();
     }
   }
@@ -252,18 +268,26 @@ final class PaxosQueue {
   /** Asks all replicas. Continues when a majority has granted the request. */
   private void ask(
       Owners owners, PaxosRequest request, Consumer<Map<NodeInfo, PaxosReply>> granted) {
+    RequestQuorum deciding = owners.deciding();
+    required = deciding.required();
     new PaxosRound(
             node.replicas(),
             node.replica(),
             shard,
-            owners.deciding(),
+            deciding,
             request,
             chosen,
             node.clock().nanos() + ROUND_NANOS,
             new PaxosRound.Listener() {
               @Override
+              public void grantedBy(int count) {
+                grants = Math.max(grants, count);
+              }
+
+              @Override
               public void granted(Map<NodeInfo, PaxosReply> replies) {
                 failures = 0;
+                grants = 0;
                 step(owners, () -> granted.accept(replies));
               }
 

@@ -29,8 +29,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class PaxosRound extends TimeoutWheel.Entry {
 
-  /** Receives the end of a round. One of the methods is called, once. */
+  /** Receives the end of a round: {@link #granted} or {@link #failed} is called, once. */
   interface Listener {
+    /** So many replicas have granted the request, which are too few. */
+    default void grantedBy(int count) {}
+
     /**
      * @param replies the replies of those that have granted the request
      */
@@ -236,6 +239,7 @@ final class PaxosRound extends TimeoutWheel.Entry {
         end();
         listener.granted(granted);
       } else {
+        listener.grantedBy(granted.size());
         planOwn();
       }
     }

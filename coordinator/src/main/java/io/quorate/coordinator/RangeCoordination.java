@@ -13,6 +13,7 @@ import io.quorate.sstable.row.ReadResult;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -63,6 +64,7 @@ final class RangeCoordination extends TimeoutWheel.Entry {
   private final List<PartitionRows> rows = new ArrayList<>();
   private int rowsLeft;
   private int truncatedPieces;
+  private @Nullable Piece current;
   private boolean done;
 
   /** Size of the replicas' rows that this read holds in memory. */
@@ -135,7 +137,8 @@ final class RangeCoordination extends TimeoutWheel.Entry {
         lastWithSameReplicas(metadata, read.table().keyspace(), from.token(), read.lastToken());
     RangeRead piece =
         new RangeRead(read.table(), from, last, read.limits(), rowsLeft, read.sinceMicros());
-    new Piece(piece, quorum).begin();
+    current = new Piece(piece, quorum);
+    current.begin();
   }
 
   /** Returns the last token of a range up to which all rows have the replicas of the first. */
@@ -207,7 +210,9 @@ final class RangeCoordination extends TimeoutWheel.Entry {
 
   @Override
   void timedOut() {
-    fail(RequestFailure.readTimeout(level, 0, quorum(read.from().token()).required(), false));
+    Piece piece = Objects.requireNonNull(current);
+    int received = piece.answered.size();
+    fail(RequestFailure.readTimeout(level, received, piece.quorum.required(), received > 0));
   }
 
   /** A range of tokens that have the same replicas. */

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *            | 2 | message                the statement is invalid
  *            | 3 | message                overloaded, nothing was done
  *            | 4 | level u16 | required u32 | alive u32      unavailable
- *            | 5                          the outcome is not known
+ *            | 5 | level u16 | received u32 | required u32   the outcome is not known
  *            | 6 | message                server error, nothing was done
  *            | 7 | count u16 | name keyspace | name function | name argument type* | message
  *                                         a function has failed
@@ -138,9 +138,13 @@ final class SerialCodec {
         it.argumentTypes().forEach(type -> writeName(out, type));
         writeText(out, failure.message());
       }
+      case ErrorDetails.WriteTimeout it ->
+          writeUnknown(out, it.consistency(), it.received(), it.required());
+      case ErrorDetails.WriteFailure it ->
+          writeUnknown(out, it.consistency(), it.received(), it.required());
       default -> {
         if (!failure.hasNoEffect()) {
-          out.writeByte(5);
+          writeUnknown(out, ConsistencyLevel.SERIAL, 0, 1);
         } else {
           int kind =
               switch (failure.code()) {
@@ -153,6 +157,11 @@ final class SerialCodec {
         }
       }
     }
+  }
+
+  private static void writeUnknown(
+      ByteBuf out, ConsistencyLevel level, int received, int required) {
+    out.writeByte(5).writeShort(level.code()).writeInt(received).writeInt(required);
   }
 
   private static void writeText(ByteBuf out, String text) {
@@ -184,7 +193,13 @@ final class SerialCodec {
           failed(
               RequestFailure.unavailable(
                   ConsistencyLevel.ofCode(in.readUnsignedShort()), in.readInt(), in.readInt()));
-      case 5 -> failed(RequestFailure.writeTimeout(ConsistencyLevel.SERIAL, 0, 1, WriteType.CAS));
+      case 5 ->
+          failed(
+              RequestFailure.writeTimeout(
+                  ConsistencyLevel.ofCode(in.readUnsignedShort()),
+                  in.readInt(),
+                  in.readInt(),
+                  WriteType.CAS));
       case 6 -> failed(RequestFailure.notEvaluated(in.toString(StandardCharsets.UTF_8)));
       case 7 -> failed(readFunctionFailure(in));
       default -> throw new IllegalArgumentException("unknown kind of reply " + kind);

@@ -7,10 +7,12 @@ import io.quorate.coordinator.SerialStatement.Outcome;
 import io.quorate.coordinator.metadata.NodeInfo;
 import io.quorate.environment.Answer;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.WriteType;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One conditional update or SERIAL read. Sends it to the proposer of its partition: the first live
@@ -39,6 +41,9 @@ final class SerialCoordination extends TimeoutWheel.Entry {
   private final Answer<Outcome, RequestFailure> answer;
   private int attempts;
   private boolean answered;
+
+  /** The timeout of the proposer that has had most answers; null if none has had any. */
+  private ErrorDetails.@Nullable WriteTimeout furthest;
 
   /**
    * @param id identifies the statement
@@ -136,7 +141,10 @@ final class SerialCoordination extends TimeoutWheel.Entry {
   }
 
   private RequestFailure timeout(RequestQuorum quorum) {
-    return RequestFailure.writeTimeout(serial, 0, quorum.required(), WriteType.CAS);
+    return furthest == null
+        ? RequestFailure.writeTimeout(serial, 0, quorum.required(), WriteType.CAS)
+        : RequestFailure.writeTimeout(
+            furthest.consistency(), furthest.received(), furthest.required(), WriteType.CAS);
   }
 
   @Override
@@ -173,6 +181,10 @@ final class SerialCoordination extends TimeoutWheel.Entry {
 
     @Override
     public void failed(RequestFailure failure) {
+      if (failure.details() instanceof ErrorDetails.WriteTimeout late
+          && late.received() > (furthest == null ? 0 : furthest.received())) {
+        furthest = late;
+      }
       if (number != attempts) {
         return;
       }

@@ -6,6 +6,7 @@ import io.quorate.environment.Shard;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.WriteType;
 import java.util.UUID;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Owned by the shard of the partition; the answer arrives on the shard that has submitted it.
  */
-final class Submission {
+final class Submission extends TimeoutWheel.Entry {
   final UUID id;
   final SerialStatement statement;
 
@@ -34,7 +35,10 @@ final class Submission {
   /** The decision; null until there is one. */
   @Nullable Outcome outcome;
 
-  private final ConsistencyLevel serial;
+  /** Describes a timeout at the present step: the replicas that are needed and have answered. */
+  Supplier<RequestFailure> onTimeout;
+
+  final ConsistencyLevel serial;
   private final Shard caller;
   private @Nullable Answer<Outcome, RequestFailure> answer;
 
@@ -52,6 +56,7 @@ final class Submission {
     this.isRepetition = isRepetition;
     this.statement = statement;
     this.serial = serial;
+    this.onTimeout = () -> RequestFailure.writeTimeout(serial, 0, 1, WriteType.CAS);
     this.commit = commit;
     this.datacenter = datacenter;
     this.deadlineNanos = deadlineNanos;
@@ -71,6 +76,7 @@ final class Submission {
       return;
     }
     answer = null;
+    leaveWheel();
     if (caller.isCurrent()) {
       waiting.succeeded(decided);
     } else {
@@ -80,13 +86,19 @@ final class Submission {
 
   /** Returns the failure of a statement whose outcome is not known. */
   RequestFailure timeout() {
-    return RequestFailure.writeTimeout(serial, 0, 1, WriteType.CAS);
+    return onTimeout.get();
+  }
+
+  @Override
+  void timedOut() {
+    fail(timeout());
   }
 
   void fail(RequestFailure failure) {
     Answer<Outcome, RequestFailure> waiting = answer;
     if (waiting != null) {
       answer = null;
+      leaveWheel();
       if (caller.isCurrent()) {
         waiting.failed(failure);
       } else {

@@ -132,6 +132,14 @@ final class TimeoutWheel {
     this.nextTick = Math.floorDiv(clock.nanos(), tickNanos);
   }
 
+  /**
+   * Returns the deadline of a node that asks the replicas on behalf of a coordinator. It is a
+   * little earlier, so that the coordinator learns in time how many replicas have answered.
+   */
+  static long delegatedDeadline(long deadlineNanos, long nowNanos) {
+    return deadlineNanos - Math.max(0, deadlineNanos - nowNanos) / 20;
+  }
+
   private Slot slot(long tick) {
     return slots[(int) Math.floorMod(tick, (long) SLOTS)];
   }

@@ -12,6 +12,8 @@ import io.quorate.environment.Done;
 import io.quorate.environment.simulated.RecordedAnswer;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
+import io.quorate.protocol.ErrorDetails;
+import io.quorate.protocol.WriteType;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
@@ -331,5 +333,50 @@ class ConditionalUpdatesTest {
       applied += run.applied;
     }
     assertThat(applied).isGreaterThan(2 * runs);
+  }
+
+  @Test
+  void aTimeoutSaysHowManyReplicasHaveAnswered() throws IOException {
+    // The coordinator is the proposer, another replica, or no replica.
+    for (int coordinator = 1; coordinator <= 6; coordinator++) {
+      nodes = new SimulatedReplicas(6, new Replication.Simple(5));
+      List<NodeInfo> replicas = nodes.metadata().replicas("ks", SimulatedReplicas.token(1));
+      Peer asked = nodes.peer(coordinator);
+      nodes.peers.stream()
+          .filter(peer -> peer != asked && replicas.indexOf(peer.info) > 0)
+          .limit(3)
+          .forEach(peer -> peer.host.pause(10 * SimulatedReplicas.TIMEOUT_NANOS));
+      RecordedAnswer<SerialStatement.Outcome, RequestFailure> outcome =
+          decide(asked, ConsistencyLevel.QUORUM);
+      assertThat(outcome.failure().details())
+          .isEqualTo(new ErrorDetails.WriteTimeout(ConsistencyLevel.SERIAL, 2, 3, WriteType.CAS));
+    }
+  }
+
+  @Test
+  void aTimeoutAfterTheDecisionNamesTheLevelOfTheCommit() {
+    NodeInfo last = nodes.metadata().replicas("ks", SimulatedReplicas.token(1)).getLast();
+    Peer asked = nodes.peers.stream().filter(peer -> !peer.info.equals(last)).findAny().get();
+    nodes.peers.stream()
+        .filter(peer -> peer.info.equals(last))
+        .forEach(peer -> peer.host.pause(10 * SimulatedReplicas.TIMEOUT_NANOS));
+    assertThat(decide(asked, ConsistencyLevel.ALL).failure().details())
+        .isEqualTo(new ErrorDetails.WriteTimeout(ConsistencyLevel.ALL, 2, 3, WriteType.CAS));
+  }
+
+  private RecordedAnswer<SerialStatement.Outcome, RequestFailure> decide(
+      Peer peer, ConsistencyLevel commit) {
+    RecordedAnswer<SerialStatement.Outcome, RequestFailure> outcome = new RecordedAnswer<>();
+    peer.onShard(() ->
+        peer.coordinator.decide(
+            ID,
+            false,
+            new SwapStatement(1, 0, 1),
+            ConsistencyLevel.SERIAL,
+            commit,
+            peer.deadline(),
+            outcome));
+    nodes.run(2 * SimulatedReplicas.TIMEOUT_NANOS);
+    return outcome;
   }
 }

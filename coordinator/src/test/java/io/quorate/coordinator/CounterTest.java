@@ -221,4 +221,15 @@ class CounterTest {
     }
     assertThat(noticed).isTrue();
   }
+
+  @Test
+  void aTimeoutSaysHowManyReplicasHaveAnswered() throws IOException {
+    SimulatedReplicas nodes = threeReplicas();
+    nodes.peer(3).host.pause(10 * SimulatedReplicas.TIMEOUT_NANOS);
+    RecordedAnswer<Done, RequestFailure> answer =
+        nodes.peer(1).increment(KEY, 1, ConsistencyLevel.ALL);
+    nodes.run(SimulatedReplicas.TIMEOUT_NANOS + MOMENT_NANOS);
+    assertThat(answer.failure().details())
+        .isEqualTo(new ErrorDetails.WriteTimeout(ConsistencyLevel.ALL, 2, 3, WriteType.COUNTER));
+  }
 }

@@ -6,6 +6,7 @@ import io.quorate.coordinator.SimulatedReplicas.Peer;
 import io.quorate.coordinator.metadata.Replication;
 import io.quorate.environment.simulated.RecordedAnswer;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.ErrorDetails;
 import io.quorate.sstable.row.ReadResult;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -117,5 +118,16 @@ class SilentReplicaTest {
       unused++;
     }
     return ResponseTimes.MAX_PERMITS - unused;
+  }
+
+  @Test
+  void theTimeoutOfAScanSaysHowManyReplicasHaveAnswered() throws IOException {
+    SimulatedReplicas three = new SimulatedReplicas(3, new Replication.Simple(3));
+    three.peer(3).host.pause(10 * SimulatedReplicas.TIMEOUT_NANOS);
+    RecordedAnswer<Coordinator.RangeRows, RequestFailure> answer =
+        three.peer(1).readAll(ConsistencyLevel.ALL);
+    three.run(2 * SimulatedReplicas.TIMEOUT_NANOS);
+    assertThat(answer.failure().details())
+        .isEqualTo(new ErrorDetails.ReadTimeout(ConsistencyLevel.ALL, 2, 3, true));
   }
 }
