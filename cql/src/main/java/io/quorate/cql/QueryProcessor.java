@@ -116,6 +116,11 @@ public final class QueryProcessor {
     this.conditionalUpdates = new ConditionalUpdates(services);
   }
 
+  /** Prepares for the first request; see {@link Rehearsal}. */
+  public void rehearse() {
+    Rehearsal.plan(system);
+  }
+
   /**
    * Answers a request with statements. Other requests are refused.
    *

@@ -343,6 +343,7 @@ final class Assembly {
   private QueryProcessor queryProcessor(
       RingCoordinator coordinator, Passwords passwords, StorageEngine engine) {
     QueryProcessor queries = newQueryProcessor(coordinator, passwords, engine);
+    queries.rehearse();
     coordinator.decodeWith(queries::decode);
     return queries;
   }

@@ -4,6 +4,7 @@ import io.quorate.coordinator.BatchLog;
 import io.quorate.coordinator.metadata.CanaryTable;
 import io.quorate.coordinator.metadata.Feature;
 import io.quorate.coordinator.paxos.RegisterRows;
+import io.quorate.cql.Rehearsal;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
@@ -128,6 +129,10 @@ public final class Node {
               Assembly.engineOptions(config),
               watch.reports());
       engine.maintenance().configure(config.compaction());
+      // The first requests would wait for both, and time out on a busy machine.
+      if (!config.isWitness()) {
+        environment.background().inParallel(List.of(engine::prepareFirstWrite, Rehearsal::parse));
+      }
       createInternalTables(
           engine,
           List.of(BatchLog.TABLE, RegisterRows.TABLE, CanaryTable.ID).iterator(),

@@ -240,6 +240,11 @@ public final class StorageEngine {
     return Objects.requireNonNull(commitLog, "the engine was started");
   }
 
+  /** See {@link CommitLog#prepareFirstSegment}. */
+  public void prepareFirstWrite() {
+    commitLog().prepareFirstSegment();
+  }
+
   /** The reason why writes are refused; null when they are accepted. */
   public @Nullable String writeRefusal() {
     CommitLog.Refusal refusal = commitLog().refusal();

@@ -15,6 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Training run for the startup cache (the JVM's AOT cache, JEP 483), started by the launcher. Runs
@@ -34,6 +36,23 @@ public final class TrainingRun {
    */
   private static final List<String> LOAD =
       List.of("--keys", "20000", "--replication", "3", "--consistency", "quorum", "--warmup", "0");
+
+  /** The kinds of requests that the load lacks. Ten keys let each node be a proposer. */
+  private static final String STATEMENTS =
+      """
+      CREATE KEYSPACE training
+        WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3};
+      USE training;
+      CREATE TABLE t (k int PRIMARY KEY, v text);
+      CREATE TABLE c (k int PRIMARY KEY, v counter);
+      UPDATE c SET v = v + 1 WHERE k = 1;
+      BEGIN BATCH INSERT INTO t (k, v) VALUES (20, 'a'); DELETE FROM t WHERE k = 21; APPLY BATCH;
+      SELECT * FROM t;
+      UPDATE t SET v = 'b' WHERE k = 20 IF v = 'c';
+      """
+          + IntStream.range(0, 10)
+              .mapToObj("INSERT INTO t (k, v) VALUES (%d, 'a') IF NOT EXISTS;"::formatted)
+              .collect(Collectors.joining());
 
   private final Path directory;
   private final List<Integer> ports = new ArrayList<>();
@@ -74,6 +93,7 @@ public final class TrainingRun {
     bench("write", 2, cql);
     bench("read", 1, cql);
     command("shell", cql, "-e", "DESCRIBE KEYSPACES; SELECT * FROM system.local;");
+    command("shell", cql, "-e", STATEMENTS);
     for (String question : List.of("status", "info", "tablestats", "ring", "compactionstats")) {
       command("nodetool", "-h", ADDRESS, "-p", Integer.toString(adminPort(0)), question);
     }
@@ -111,6 +131,7 @@ public final class TrainingRun {
         admin_port: %d
         seeds: %s
         data_directory: %s
+        write_request_timeout_ms: 20000
         """
             .formatted(
                 ADDRESS,

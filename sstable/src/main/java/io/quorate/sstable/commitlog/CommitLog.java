@@ -167,6 +167,14 @@ public final class CommitLog {
     segments.begin(appenders, tooLong);
   }
 
+  /**
+   * Creates the first segment, which takes as long as writing all its bytes. Otherwise the first
+   * write waits for that. Blocks; to be called before any write.
+   */
+  public void prepareFirstSegment() {
+    segments.prepareNow(nextSegmentId++);
+  }
+
   public LogAppender appender(int shardIndex) {
     return appenders.get(shardIndex);
   }
@@ -406,7 +414,7 @@ public final class CommitLog {
   private OpenSegment openNext() throws IOException {
     prepareAsked = false;
     OpenSegment prepared = segments.takePrepared();
-    if (prepared != null && prepared.id > currentSegmentId) {
+    if (prepared != null && prepared.id >= currentSegmentId) {
       return prepared;
     }
     if (prepared != null) {

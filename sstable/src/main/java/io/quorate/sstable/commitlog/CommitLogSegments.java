@@ -171,18 +171,21 @@ final class CommitLogSegments {
 
   /** Creates a segment in the background that will be needed soon. */
   void prepare(long id) {
-    thread.execute(() -> {
-      try {
-        OpenSegment unused = prepared.getAndSet(create(id));
-        if (unused != null) {
-          closeFile(unused);
-          closed.add(closed(unused));
-        }
-      } catch (IOException e) {
-        // The log tries again when it needs the segment, and refuses writes if that fails.
-        events.backgroundWorkFailed("preparing a commit-log segment", e);
+    thread.execute(() -> prepareNow(id));
+  }
+
+  /** Like {@link #prepare}, but on the calling thread. Other threads call it only at the start. */
+  void prepareNow(long id) {
+    try {
+      OpenSegment unused = prepared.getAndSet(create(id));
+      if (unused != null) {
+        closeFile(unused);
+        closed.add(closed(unused));
       }
-    });
+    } catch (IOException e) {
+      // The log tries again when it needs the segment, and refuses writes if that fails.
+      events.backgroundWorkFailed("preparing a commit-log segment", e);
+    }
   }
 
   /** Takes the prepared segment; null when it is not ready. */
