@@ -102,7 +102,10 @@ final class LocalCluster {
             + settings;
     NodeConfig config =
         ConfigFile.parse(
-            "test", yaml, directory.resolve("node" + number), new Machine(256L << 20, 4L << 30, 2));
+            "test",
+            Patience.addedTo(yaml),
+            directory.resolve("node" + number),
+            new Machine(256L << 20, 4L << 30, 2));
     Node node =
         new Node(
             change.apply(world.environment()),

@@ -2,6 +2,7 @@ package io.quorate.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.datastax.oss.driver.api.core.AllNodesFailedException;
 import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.Row;
@@ -112,6 +113,8 @@ class NewAddressTest {
     InetSocketAddress address = client(Objects.requireNonNull(addresses.get(node)));
     Awaitility.await()
         .atMost(LIMIT)
+        // The open connection may be the control connection, while the pool still has none.
+        .ignoreExceptionsInstanceOf(AllNodesFailedException.class)
         .untilAsserted(() -> {
           Node known = session.getMetadata().getNodes().get(hostIds.get(node));
           assertThat(known).isNotNull();

@@ -70,7 +70,7 @@ final class ServerProcesses implements AutoCloseable {
   Server start(Path directory, String yaml) throws IOException {
     Files.createDirectories(directory);
     Path file = directory.resolve("quorate.yaml");
-    Files.writeString(file, yaml, StandardCharsets.UTF_8);
+    Files.writeString(file, Patience.addedTo(yaml), StandardCharsets.UTF_8);
     return start(directory, file);
   }
 
