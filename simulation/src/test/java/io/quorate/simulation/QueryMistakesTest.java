@@ -32,7 +32,9 @@ class QueryMistakesTest {
       List.of(
           new Edit("sstable.ReadEffort", "(4 << 20, 100_000)", "(4 << 20, 5)"),
           new Edit(
-              "cql.request.Work", "return turn == Turn.OVER;", "return ++uncheckedBytes % 5 == 0;"),
+              "cql.request.Work",
+              "return turn == Turn.OVER;",
+              "return turn == Turn.OVER || ++uncheckedBytes % 5 == 0;"),
           new Edit(
               "sstable.file.PostingsWriter",
               "postings.memoryBytes() >= segmentBytes",
