@@ -125,6 +125,21 @@ class EveryFeatureTest {
         assertThat(Contents.withoutSearches(to.session(), ONE).schema())
             .isEqualTo(expected.schema());
       }
+      for (String options :
+          List.of(
+              "HEADER = false",
+              "HEADER = true AND FORMAT = 'csv'",
+              "FORMAT = 'text'",
+              "HEADER = true AND DELIMITER = '|' AND NULL = 'null' AND BOOLSTYLE = 'yes,no'"
+                  + " AND DECIMALSEP = ',' AND THOUSANDSSEP = '.' AND ENCODING = 'UTF-16'")) {
+        for (String table : expected.tables()) {
+          String file = "'" + directory.resolve("rows.csv") + "' WITH " + options;
+          to.session().execute("TRUNCATE " + table);
+          from.shell("COPY " + table + " TO " + file);
+          to.shell("COPY " + table + " FROM " + file);
+        }
+        Contents.of(to.session(), ONE).assertSameValuesAs(expected);
+      }
     }
   }
 

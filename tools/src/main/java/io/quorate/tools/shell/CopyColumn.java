@@ -8,8 +8,10 @@ import io.quorate.protocol.types.Identifiers;
 import io.quorate.tools.CommandFailed;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /** A column of a table that is copied. */
 record CopyColumn(String name, Kind kind, boolean isCounter) {
@@ -18,7 +20,10 @@ record CopyColumn(String name, Kind kind, boolean isCounter) {
     PARTITION_KEY,
     CLUSTERING,
     STATIC,
-    REGULAR
+    REGULAR,
+
+    /** A column of a file that is not imported. */
+    SKIPPED
   }
 
   /**
@@ -65,18 +70,28 @@ record CopyColumn(String name, Kind kind, boolean isCounter) {
    * Chooses columns by name.
    *
    * @param names all columns if this is empty
+   * @param skipped the names that are not imported. The table need not have them
    */
-  static List<CopyColumn> choose(List<CopyColumn> columns, List<String> names) {
-    if (names.isEmpty()) {
-      return columns;
+  static List<CopyColumn> choose(
+      List<CopyColumn> columns, List<String> names, List<String> skipped) {
+    Map<String, CopyColumn> byName = new LinkedHashMap<>();
+    columns.forEach(column -> byName.put(column.name(), column));
+    List<String> wanted = names.isEmpty() ? List.copyOf(byName.keySet()) : names;
+    for (String name : skipped) {
+      if (!wanted.contains(name)) {
+        throw new CommandFailed("SKIPCOLS names " + name + ", which is no column of the file");
+      }
+      byName.put(name, new CopyColumn(name, Kind.SKIPPED, false));
     }
-    return names.stream()
-        .map(name ->
-            columns.stream()
-                .filter(column -> column.name().equals(name))
-                .findFirst()
-                .orElseThrow(() -> new CommandFailed("the table has no column " + name)))
-        .toList();
+    List<CopyColumn> chosen = new ArrayList<>();
+    for (String name : wanted) {
+      CopyColumn column = byName.get(name);
+      if (column == null) {
+        throw new CommandFailed("the table has no column " + name);
+      }
+      chosen.add(column);
+    }
+    return chosen;
   }
 
   boolean isKey() {

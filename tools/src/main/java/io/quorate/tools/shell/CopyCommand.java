@@ -1,6 +1,9 @@
 package io.quorate.tools.shell;
 
 import io.quorate.tools.CommandFailed;
+import io.quorate.tools.shell.CsvFormat.Dialect;
+import java.nio.charset.Charset;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -20,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param columns the names of the columns; empty if there is no list
  * @param file null for the standard output or input
  * @param options the options that were given
+ * @param withoutEffect the names of further options that were given
  */
 record CopyCommand(
     String text,
@@ -27,11 +31,12 @@ record CopyCommand(
     List<String> columns,
     boolean isImport,
     @Nullable String file,
-    Map<CopyOption, String> options) {
-  private static final String STRING = "'[^']*(?:''[^']*)*'";
+    Map<CopyOption, String> options,
+    List<String> withoutEffect) {
+  private static final String STRING = "'[^']*+(?:''[^']*+)*+'";
   private static final Pattern COMMAND =
       Pattern.compile(
-          "COPY\\s+([^\\s(]+)(?:\\s*\\(([^)]*)\\)\\s*|\\s+)(TO|FROM)\\s+("
+          "COPY\\s+([^\\s(]+)(?:\\s*\\(((?:[^)\"]++|\"[^\"]*+\")*+)\\)\\s*|\\s+)(TO|FROM)\\s+("
               + STRING
               + "|STDOUT|STDIN)(?:\\s+WITH\\s+(.*))?",
           Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
@@ -49,13 +54,43 @@ record CopyCommand(
     }
     String columns = parts.group(2) == null ? "" : parts.group(2);
     String file = parts.group(4);
-    return new CopyCommand(
-        text,
-        TableName.parse(parts.group(1), keyspace),
-        COLUMN.matcher(columns).results().map(name -> TableName.unquoted(name.group())).toList(),
-        parts.group(3).equalsIgnoreCase("FROM"),
-        file.startsWith("'") ? FileName.parse(file) : null,
-        options(parts.group(5) == null ? "" : parts.group(5)));
+    List<String> withoutEffect = new ArrayList<>();
+    CopyCommand command =
+        new CopyCommand(
+            text,
+            TableName.parse(parts.group(1), keyspace),
+            names(columns),
+            parts.group(3).equalsIgnoreCase("FROM"),
+            file.startsWith("'") ? FileName.parse(file) : null,
+            options(parts.group(5) == null ? "" : parts.group(5), withoutEffect),
+            withoutEffect);
+    command.check();
+    return command;
+  }
+
+  /** Returns whether a statement is a {@code COPY} that reads the standard input. */
+  static boolean readsInput(String text) {
+    Matcher parts = COMMAND.matcher(text);
+    return parts.matches() && parts.group(4).equalsIgnoreCase("STDIN");
+  }
+
+  /** Parses a list of columns. */
+  static List<String> names(String text) {
+    return COLUMN.matcher(text).results().map(name -> TableName.unquoted(name.group())).toList();
+  }
+
+  private void check() {
+    CsvFormat csv = csv();
+    if (!isImport && csv.dialect().isOfCqlsh()) {
+      throw new CommandFailed("this FORMAT is only for imports: cqlsh reads the default format");
+    }
+    if (csv.delimiter() == csv.quote() || csv.delimiter() == csv.escape()) {
+      throw new CommandFailed("the DELIMITER must differ from QUOTE and ESCAPE");
+    }
+    String decimal = option(CopyOption.DECIMALSEP);
+    if (decimal.isEmpty() || decimal.equals(option(CopyOption.THOUSANDSSEP))) {
+      throw new CommandFailed("DECIMALSEP must be a character, and differ from THOUSANDSSEP");
+    }
   }
 
   private static String unquoted(String string) {
@@ -64,7 +99,7 @@ record CopyCommand(
         : string;
   }
 
-  private static Map<CopyOption, String> options(String text) {
+  private static Map<CopyOption, String> options(String text, List<String> withoutEffect) {
     Map<CopyOption, String> options = new EnumMap<>(CopyOption.class);
     Matcher matcher = OPTION.matcher(text);
     int end = 0;
@@ -74,6 +109,14 @@ record CopyCommand(
       }
       String name = matcher.group(1).toUpperCase(Locale.ROOT);
       String value = unquoted(matcher.group(2));
+      end = matcher.end();
+      if (CopyOption.WITHOUT_EFFECT.contains(name)) {
+        withoutEffect.add(name);
+        continue;
+      }
+      if (name.equals("CONFIGFILE")) {
+        throw new CommandFailed("CONFIGFILE is not supported: write its options into the command");
+      }
       if (!CopyOption.NAMES.contains(name)) {
         throw new CommandFailed(
             "COPY has no option " + name + "; it has " + String.join(", ", CopyOption.NAMES));
@@ -82,7 +125,6 @@ record CopyCommand(
         throw new CommandFailed("'" + value + "' is no value for the option " + name);
       }
       options.put(CopyOption.valueOf(name), value);
-      end = matcher.end();
     }
     return options;
   }
@@ -100,11 +142,50 @@ record CopyCommand(
   }
 
   CsvFormat csv() {
+    Dialect dialect =
+        Dialect.valueOf(option(CopyOption.FORMAT).toUpperCase(Locale.ROOT).replace('-', '_'));
+    boolean isText = dialect == Dialect.TEXT;
     return new CsvFormat(
-        character(CopyOption.DELIMITER),
-        character(CopyOption.QUOTE),
-        character(CopyOption.ESCAPE),
-        option(CopyOption.NULL));
+            dialect,
+            isText && !options.containsKey(CopyOption.DELIMITER)
+                ? '\t'
+                : character(CopyOption.DELIMITER),
+            character(CopyOption.QUOTE),
+            character(CopyOption.ESCAPE),
+            options.getOrDefault(CopyOption.NULL, isText ? "\\N" : ""))
+        .as(dialect);
+  }
+
+  /** Returns whether an import has to find out the dialect of its file. */
+  boolean guessesFormat() {
+    return !options.containsKey(CopyOption.FORMAT) && csv().escape() != csv().quote();
+  }
+
+  Charset charset() {
+    String name = option(CopyOption.ENCODING);
+    // Python has further names, such as utf_8 and latin-1.
+    for (String known :
+        List.of(name, name.replace('_', '-'), name.replaceAll("[_-]|(?i)sig$", ""))) {
+      if (known.matches("\\p{Alnum}[\\w-]*") && Charset.isSupported(known)) {
+        return Charset.forName(known);
+      }
+    }
+    throw new CommandFailed(
+        "there is no ENCODING '" + name + "'; examples are 'utf8' and 'latin1'");
+  }
+
+  /** Returns this command for one of its files. */
+  CopyCommand withFile(String one) {
+    Matcher parts = COMMAND.matcher(text);
+    String changed =
+        parts.matches()
+            ? text.substring(0, parts.start(4))
+                + "'"
+                + one.replace("'", "''")
+                + "'"
+                + text.substring(parts.end(4))
+            : text;
+    return new CopyCommand(changed, table, columns, isImport, one, options, withoutEffect);
   }
 
   private char character(CopyOption option) {
@@ -118,10 +199,10 @@ record CopyCommand(
     String changed =
         present.find()
             ? present.replaceFirst(setting)
-            : text + (options.isEmpty() ? " WITH " : " AND ") + setting;
+            : text + (options.isEmpty() && withoutEffect.isEmpty() ? " WITH " : " AND ") + setting;
     Map<CopyOption, String> others = new EnumMap<>(CopyOption.class);
     others.putAll(options);
     others.put(option, Long.toString(value));
-    return new CopyCommand(changed, table, columns, isImport, file, others);
+    return new CopyCommand(changed, table, columns, isImport, file, others, withoutEffect);
   }
 }

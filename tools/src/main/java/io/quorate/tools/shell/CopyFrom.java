@@ -4,17 +4,23 @@ import io.quorate.client.Session;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.tools.Amounts;
 import io.quorate.tools.CommandFailed;
+import java.io.ByteArrayInputStream;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
+import java.io.SequenceInputStream;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,10 +31,16 @@ import org.jspecify.annotations.Nullable;
  * can continue with the number of these rows as {@code SKIPROWS}.
  */
 final class CopyFrom {
+  /** The beginning of a pipe from which its format is guessed. */
+  private static final int SAMPLE_BYTES = 1 << 20;
+
   private final CopyCommand command;
   private final Session session;
   private final ConsistencyLevel consistency;
   private final CopyProgress progress;
+
+  /** True if the format was guessed from a part of the rows that has no backslash. */
+  private boolean isFormatUnproven;
 
   CopyFrom(CopyCommand command, Session session, ConsistencyLevel consistency, Screen screen) {
     this.command = command;
@@ -37,26 +49,78 @@ final class CopyFrom {
     this.progress = new CopyProgress(screen);
   }
 
+  /** Imports the file of the command. */
   void run() {
-    List<CopyColumn> all = CopyColumn.of(command.table(), session);
-    try (CsvReader in = new CsvReader(open(), command.csv())) {
-      List<CopyColumn> columns = columns(all, in);
-      checkCounters(columns);
-      String file = errorFile();
-      RefusedRows refused = refusedRows(file, columns, "");
-      RefusedRows unknown = refusedRows(file + ".unknown", columns, "may have been written: ");
-      try (refused;
-          unknown) {
-        RowWriter writer =
-            new RowWriter(command, columns, session, consistency, refused, unknown, progress);
-        long rows = Math.max(copy(in, writer), command.number(CopyOption.SKIPROWS));
-        report(rows, writer.isStopped(), missing(refused, unknown));
+    String file = Objects.requireNonNull(command.file());
+    // Not with Files: that would close the file as soon as this thread is interrupted.
+    try (InputStream in = new FileInputStream(file)) {
+      if (Files.isRegularFile(Path.of(file))) {
+        run(
+            in,
+            command.charset(),
+            format(() -> new FileInputStream(file), true, command.charset()));
+      } else {
+        run(in, command.charset());
       }
-    } catch (CharacterCodingException e) {
-      throw new CommandFailed("the file is not encoded in UTF-8", e);
     } catch (IOException e) {
       throw new CommandFailed("cannot read " + e.getMessage(), e);
     }
+  }
+
+  /** Imports rows that can be read only once. */
+  void run(InputStream in, Charset charset) {
+    try {
+      byte[] sample = in.readNBytes(command.guessesFormat() ? SAMPLE_BYTES : 0);
+      CsvFormat format =
+          format(() -> new ByteArrayInputStream(sample), sample.length < SAMPLE_BYTES, charset);
+      run(new SequenceInputStream(new ByteArrayInputStream(sample), in), charset, format);
+    } catch (IOException e) {
+      throw new CommandFailed("cannot read " + e.getMessage(), e);
+    }
+  }
+
+  private CsvFormat format(FormatGuess.Sample sample, boolean isWhole, Charset charset)
+      throws IOException {
+    if (!command.guessesFormat()) {
+      return command.csv();
+    }
+    FormatGuess guess = FormatGuess.of(sample, isWhole, charset, command.csv());
+    if (!guess.note().isEmpty()) {
+      progress.note(guess.note());
+    }
+    isFormatUnproven = !guess.hasEscapes();
+    return guess.format();
+  }
+
+  private void run(InputStream bytes, Charset charset, CsvFormat format) throws IOException {
+    List<CopyColumn> all = CopyColumn.of(command.table(), session);
+    CsvReader in = new CsvReader(bytes, charset, format);
+    CsvRecord header = command.hasHeader() ? in.read() : null;
+    List<CopyColumn> columns = columns(all, header);
+    String file = errorFile();
+    RefusedRows refused = refusedRows(file, charset, header, "");
+    RefusedRows unknown =
+        refusedRows(file + ".unknown", charset, header, "may have been written: ");
+    try (refused;
+        unknown) {
+      RowWriter writer =
+          new RowWriter(command, columns, session, consistency, refused, unknown, progress);
+      long rows = Math.max(copy(in, writer), command.number(CopyOption.SKIPROWS));
+      report(rows, writer.isStopped(), missing(refused, unknown));
+    }
+  }
+
+  /** Returns the next row; null after the last one. */
+  private @Nullable CsvRecord next(CsvReader in) throws IOException {
+    CsvRecord row = in.read();
+    if (row == null
+        || (command.file() == null && row.text().strip().equals(CsvReader.END_OF_ROWS))) {
+      return null;
+    }
+    if (isFormatUnproven && row.text().contains("\\\\")) {
+      progress.note(FormatGuess.note(CsvFormat.Dialect.ESCAPED));
+    }
+    return row;
   }
 
   /** Returns the number of rows that were read, including those that were skipped. */
@@ -67,14 +131,14 @@ final class CopyFrom {
     long beginNanos = System.nanoTime();
     long number = 0;
     try {
-      List<@Nullable String> row = in.read();
+      CsvRecord row = next(in);
       while (row != null && number < last && !writer.isStopped()) {
         number++;
         if (number > skipped) {
           awaitTurn(number - skipped, beginNanos);
           writer.write(number, row);
         }
-        row = in.read();
+        row = next(in);
       }
       return number;
     } finally {
@@ -96,38 +160,42 @@ final class CopyFrom {
     }
   }
 
-  private InputStreamReader open() throws IOException {
-    // Not with Files: that would close the file as soon as this thread is interrupted.
-    InputStream in = command.file() == null ? System.in : new FileInputStream(command.file());
-    return new InputStreamReader(in, StandardCharsets.UTF_8.newDecoder());
-  }
-
   /** Returns the columns of the file: those of the command, or else of the header, or else all. */
-  private List<CopyColumn> columns(List<CopyColumn> all, CsvReader in) throws IOException {
-    List<@Nullable String> header = command.hasHeader() ? in.read() : null;
+  private List<CopyColumn> columns(List<CopyColumn> all, @Nullable CsvRecord header) {
+    List<String> skipped = CopyCommand.names(command.option(CopyOption.SKIPCOLS));
     if (header == null || !command.columns().isEmpty()) {
-      return CopyColumn.choose(all, command.columns());
+      return CopyColumn.choose(all, command.columns(), skipped);
     }
-    try {
-      return CopyColumn.choose(all, header.stream().map(String::valueOf).toList());
-    } catch (CommandFailed e) {
+    Set<String> known = new HashSet<>(skipped);
+    all.forEach(column -> known.add(column.name()));
+    List<String> names = new ArrayList<>();
+    for (String label : header.values()) {
+      String name = Objects.requireNonNullElse(label, command.csv().nullText());
+      names.add(known.contains(name) ? name : name.strip().toLowerCase(Locale.ROOT));
+    }
+    if (known.containsAll(names)) {
+      return CopyColumn.choose(all, names, skipped);
+    }
+    // As in cqlsh, the header has labels. They must not contradict the order of the table.
+    String unknown =
+        ResultPrinter.excerpt(
+            names.stream().filter(name -> !known.contains(name)).findFirst().orElseThrow());
+    if (names.size() != all.size()
+        || IntStream.range(0, all.size())
+            .anyMatch(
+                i -> known.contains(names.get(i)) && !names.get(i).equals(all.get(i).name()))) {
       throw new CommandFailed(
-          ResultPrinter.excerpt(String.valueOf(e.getMessage()))
-              + ", which the header names: list the columns, COPY table (a, b) FROM",
-          e);
+          "the table has no column "
+              + unknown
+              + ", which the header names: list the columns, COPY table (a, b) FROM");
     }
-  }
-
-  /** Each row of a partition has its static values, which would be added once for each row. */
-  private static void checkCounters(List<CopyColumn> columns) {
-    for (CopyColumn column : columns) {
-      if (column.isCounter() && column.kind() == CopyColumn.Kind.STATIC) {
-        throw new CommandFailed(
-            "cannot import the static counter "
-                + column.cql()
-                + ", which a file repeats in each row: copy the other columns, COPY table (a, b)");
-      }
-    }
+    progress.note(
+        "the table has no column "
+            + unknown
+            + ", so the header is skipped, and the columns are "
+            + ResultPrinter.excerpt(
+                all.stream().map(CopyColumn::cql).collect(Collectors.joining(", "))));
+    return CopyColumn.choose(all, List.of(), skipped);
   }
 
   private String errorFile() {
@@ -137,18 +205,17 @@ final class CopyFrom {
         : file;
   }
 
-  private RefusedRows refusedRows(String name, List<CopyColumn> columns, String reason)
-      throws IOException {
+  private RefusedRows refusedRows(
+      String name, Charset charset, @Nullable CsvRecord header, String reason) throws IOException {
     Path file = Path.of(name);
     if (command.file() != null
         && Files.exists(file)
         && Files.isSameFile(file, Path.of(command.file()))) {
       throw new CommandFailed("refused rows would replace the imported file: change ERRFILE");
     }
-    List<String> header =
-        command.hasHeader() ? columns.stream().map(CopyColumn::name).toList() : List.of();
     boolean isContinued = command.number(CopyOption.SKIPROWS) > 0;
-    return new RefusedRows(file, command.csv(), header, isContinued, reason, progress);
+    return new RefusedRows(
+        file, charset, header == null ? "" : header.text(), isContinued, reason, progress);
   }
 
   /** Returns a sentence about the rows that were not written, or an empty text. */

@@ -2,16 +2,38 @@ package io.quorate.tools.shell;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.stream.Stream;
 
-/** The options of {@code COPY}. Their names are those of cqlsh. */
+/** The options of {@code COPY}. They are those of cqlsh, and {@code FORMAT}. */
 enum CopyOption {
   /** The first line has the names of the columns. */
   HEADER(Kind.FLAG, "false"),
+  /** The {@link CsvFormat.Dialect}. By default an import finds it out. */
+  FORMAT(Kind.DIALECT, "escaped"),
+  ENCODING(Kind.TEXT, "UTF-8"),
   DELIMITER(Kind.CHARACTER, ","),
   QUOTE(Kind.CHARACTER, "\""),
   ESCAPE(Kind.CHARACTER, "\\"),
   NULL(Kind.TEXT, ""),
+
+  /** See {@link TimeFormat}. Empty for the format of CQL. */
+  DATETIMEFORMAT(Kind.TEXT, ""),
+
+  /** The words for true and false. */
+  BOOLSTYLE(Kind.PAIR, "true,false"),
+  DECIMALSEP(Kind.SEPARATOR, "."),
+  THOUSANDSSEP(Kind.SEPARATOR, ""),
+
+  /** The columns of the file that are not imported, with commas between them. */
+  SKIPCOLS(Kind.TEXT, ""),
+
+  /** The tokens between which the rows are exported. */
+  BEGINTOKEN(Kind.TOKEN, ""),
+  ENDTOKEN(Kind.TOKEN, ""),
+
+  /** The rows in each file of an export; -1 for one file. */
+  MAXOUTPUTSIZE(Kind.NUMBER, "-1"),
 
   /** The rows that {@code COPY TO} requests at a time. */
   PAGESIZE(Kind.NUMBER, "1000"),
@@ -49,6 +71,10 @@ enum CopyOption {
     FLAG("true|false"),
     CHARACTER("(?s).|\\\\t"),
     NUMBER("-1|\\d{1,18}"),
+    DIALECT("escaped|csv|text|cqlsh|cqlsh-old"),
+    PAIR("\\s*([^,]*[^,\\s])\\s*,(?!\\s*\\1\\s*$)\\s*[^,]*[^,\\s]\\s*"),
+    SEPARATOR("[^\\p{Alnum}+-]?"),
+    TOKEN("(-?\\d{1,19})?"),
     TEXT("(?s).*");
 
     private final String pattern;
@@ -59,6 +85,25 @@ enum CopyOption {
   }
 
   static final List<String> NAMES = Stream.of(values()).map(CopyOption::name).toList();
+
+  /** Options with which cqlsh tunes its processes, or shortens numbers. They are accepted. */
+  static final Set<String> WITHOUT_EFFECT =
+      Set.of(
+          "CHILDTIMEOUT",
+          "CHUNKSIZE",
+          "DOUBLEPRECISION",
+          "FLOATPRECISION",
+          "MAXBACKOFFATTEMPTS",
+          "MAXBATCHSIZE",
+          "MAXINFLIGHTMESSAGES",
+          "MAXPENDINGCHUNKS",
+          "MINBATCHSIZE",
+          "NUMPROCESSES",
+          "PAGETIMEOUT",
+          "PREPAREDSTATEMENTS",
+          "RATEFILE",
+          "REPORTFREQUENCY",
+          "REQUESTTIMEOUT");
 
   private final Kind kind;
   private final String defaultText;

@@ -2,6 +2,8 @@ package io.quorate.tools.shell;
 
 import io.quorate.tools.Amounts;
 import java.io.PrintWriter;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -16,6 +18,7 @@ final class CopyProgress {
   private final long beginNanos = System.nanoTime();
   private long shownNanos = beginNanos;
   private long shownRows;
+  private final Set<String> notes = new HashSet<>();
 
   CopyProgress(Screen screen) {
     this.out = screen.messages();
@@ -49,6 +52,13 @@ final class CopyProgress {
   /** {@code 1 row} or {@code 1,234 rows}. */
   static String count(long rows) {
     return rows == 1 ? "1 row" : Amounts.count(rows) + " rows";
+  }
+
+  /** Prints a note, unless it was printed before. */
+  synchronized void note(String text) {
+    if (notes.add(text)) {
+      println("note: " + text);
+    }
   }
 
   private void overwrite(String text) {

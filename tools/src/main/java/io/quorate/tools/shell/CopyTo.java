@@ -9,20 +9,28 @@ import io.quorate.client.Statement;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.tools.Amounts;
 import io.quorate.tools.CommandFailed;
+import java.io.BufferedWriter;
+import java.io.FileOutputStream;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.CharsetEncoder;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
+import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,103 +42,142 @@ import org.jspecify.annotations.Nullable;
 final class CopyTo {
   private final CopyCommand command;
   private final Session session;
-  private final ConsistencyLevel consistency;
+
   private final Screen screen;
   private final CopyProgress progress;
+
+  private final CsvFormat csv;
+  private final CsvValues texts;
+  private final List<CopyColumn> columns;
+  private final Statement query;
+
+  private Iterator<Row> page = Collections.emptyIterator();
+
+  /** Null after the last page. */
+  private @Nullable CompletableFuture<ResultPage> nextPage;
+
+  private long rows;
 
   CopyTo(CopyCommand command, Session session, ConsistencyLevel consistency, Screen screen) {
     this.command = command;
     this.session = session;
-    this.consistency = consistency;
     this.screen = screen;
     this.progress = new CopyProgress(screen);
+    this.csv = command.csv();
+    this.texts = new CsvValues(command, progress::note);
+    List<CopyColumn> all = CopyColumn.of(command.table(), session);
+    this.columns = CopyColumn.choose(all, command.columns(), List.of());
+    this.query =
+        Statement.of(
+                "SELECT "
+                    + names(columns.stream())
+                    + " FROM "
+                    + command.table()
+                    + where(command, all))
+            .withConsistency(consistency)
+            .withPageSize(Math.clamp(command.number(CopyOption.PAGESIZE), 1, Integer.MAX_VALUE));
+  }
+
+  private static String names(Stream<CopyColumn> columns) {
+    return columns.map(CopyColumn::cql).collect(Collectors.joining(", "));
+  }
+
+  /** As in cqlsh, the range of tokens includes its end, but not its beginning. */
+  private static String where(CopyCommand command, List<CopyColumn> all) {
+    String token =
+        "token("
+            + names(all.stream().filter(key -> key.kind() == CopyColumn.Kind.PARTITION_KEY))
+            + ")";
+    StringJoiner where = new StringJoiner(" AND ", " WHERE ", "").setEmptyValue("");
+    if (!command.option(CopyOption.BEGINTOKEN).isEmpty()) {
+      where.add(token + " > " + command.option(CopyOption.BEGINTOKEN));
+    }
+    if (!command.option(CopyOption.ENDTOKEN).isEmpty()) {
+      where.add(token + " <= " + command.option(CopyOption.ENDTOKEN));
+    }
+    return where.toString();
   }
 
   void run() {
-    List<CopyColumn> columns =
-        CopyColumn.choose(CopyColumn.of(command.table(), session), command.columns());
     String file = command.file();
-    if (file == null) {
-      progress.end(copy(columns, screen.out()), "copied");
-      return;
-    }
-    Path target = Path.of(file);
-    boolean isDirect =
-        Files.exists(target) && !Files.isRegularFile(target, LinkOption.NOFOLLOW_LINKS);
-    Path part = isDirect ? target : Path.of(file + ".part");
+    long rowsPerFile = command.number(CopyOption.MAXOUTPUTSIZE);
+    nextPage = request(query);
     try {
-      long rows = write(columns, part);
-      if (!isDirect) {
-        Files.move(part, target, StandardCopyOption.REPLACE_EXISTING);
+      if (file == null) {
+        copy(screen.out(), Long.MAX_VALUE);
+        if (screen.out().checkError()) {
+          throw new CommandFailed("cannot write all rows: the disk may be full");
+        }
+      } else if (rowsPerFile <= 0) {
+        write(Path.of(file), Long.MAX_VALUE);
+      } else {
+        for (int number = 0; number == 0 || hasRow(); number++) {
+          write(Path.of(file + "." + number), rowsPerFile);
+        }
       }
-      progress.end(rows, "copied");
+    } catch (CharacterCodingException e) {
+      throw new CommandFailed(
+          "a row has a character that " + command.charset() + " lacks: choose another ENCODING", e);
     } catch (IOException e) {
       throw new CommandFailed("cannot write " + e.getMessage(), e);
     }
+    progress.end(rows, "copied");
   }
 
-  /** Returns the number of rows. Deletes the file if it is not complete. */
-  private long write(List<CopyColumn> columns, Path file) throws IOException {
-    boolean isComplete = false;
-    // Not with Files: that would close the file as soon as this thread is interrupted.
-    PrintWriter out = new PrintWriter(file.toFile(), StandardCharsets.UTF_8);
+  /** Writes the next rows into a file. Leaves no file that is not complete. */
+  private void write(Path target, long maxRows) throws IOException {
+    boolean isDirect =
+        Files.exists(target) && !Files.isRegularFile(target, LinkOption.NOFOLLOW_LINKS);
+    Path part = isDirect ? target : Path.of(target + ".part");
+    CharsetEncoder encoder = command.charset().newEncoder();
     try {
-      long rows = copy(columns, out);
-      out.close();
-      checkWritten(out);
-      isComplete = true;
-      return rows;
+      // Not with Files: that would close the file as soon as this thread is interrupted.
+      try (Writer out =
+          new BufferedWriter(
+              new OutputStreamWriter(new FileOutputStream(part.toFile()), encoder))) {
+        copy(out, maxRows);
+      }
+      if (!isDirect) {
+        Files.move(part, target, StandardCopyOption.REPLACE_EXISTING);
+      }
     } finally {
-      out.close();
-      if (!isComplete && Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
-        Files.delete(file);
+      if (!isDirect) {
+        Files.deleteIfExists(part);
       }
     }
   }
 
-  private static void checkWritten(PrintWriter out) {
-    if (out.checkError()) {
-      throw new CommandFailed("cannot write all rows: the disk may be full");
-    }
-  }
-
-  /** Returns the number of rows. */
-  private long copy(List<CopyColumn> columns, PrintWriter out) {
-    CsvFormat csv = command.csv();
+  private void copy(Writer out, long maxRows) throws IOException {
     if (command.hasHeader()) {
-      out.print(csv.line(columns.stream().map(CopyColumn::name).toList()) + "\n");
+      out.write(csv.line(columns.stream().map(CopyColumn::name).toList()) + "\n");
     }
-    String names = columns.stream().map(CopyColumn::cql).collect(Collectors.joining(", "));
-    Statement query =
-        Statement.of("SELECT " + names + " FROM " + command.table())
-            .withConsistency(consistency)
-            .withPageSize(Math.clamp(command.number(CopyOption.PAGESIZE), 1, Integer.MAX_VALUE));
-    long rows = 0;
-    CompletableFuture<ResultPage> next = request(query);
-    while (next != null) {
-      ResultPage page = await(next, rows);
-      byte[] state = page.pagingState();
-      next = state == null ? null : request(query.withPagingState(state));
-      for (Row row : page.rows()) {
-        out.print(csv.line(values(row)) + "\n");
+    for (long count = 0; count < maxRows && hasRow(); count++, rows++) {
+      Row row = page.next();
+      List<@Nullable String> values = new ArrayList<>();
+      for (int column = 0; column < columns.size(); column++) {
+        values.add(texts.format(row.columns().get(column).type(), row.bytes(column)));
       }
-      rows += page.rows().size();
-      checkWritten(out);
+      out.write(csv.line(values) + "\n");
+    }
+  }
+
+  /** Waits for the next page if necessary, and requests the one after it. */
+  private boolean hasRow() {
+    while (!page.hasNext() && nextPage != null) {
       progress.show(rows);
+      if (command.file() == null && screen.out().checkError()) {
+        return false; // the reader of a pipe has ended
+      }
+      ResultPage answer = await(nextPage, rows);
+      byte[] state = answer.pagingState();
+      nextPage = state == null ? null : request(query.withPagingState(state));
+      page = answer.rows().iterator();
     }
-    return rows;
+    return page.hasNext();
   }
 
-  private static List<@Nullable String> values(Row row) {
-    List<@Nullable String> values = new ArrayList<>();
-    for (int column = 0; column < row.columns().size(); column++) {
-      values.add(CsvValues.format(row, column));
-    }
-    return values;
-  }
-
-  private CompletableFuture<ResultPage> request(Statement page) {
-    return CompletableFuture.supplyAsync(() -> read(page), Thread::startVirtualThread);
+  private CompletableFuture<ResultPage> request(Statement next) {
+    return CompletableFuture.supplyAsync(() -> read(next), Thread::startVirtualThread);
   }
 
   private ResultPage read(Statement page) {

@@ -1,37 +1,90 @@
 package io.quorate.tools.shell;
 
-import io.quorate.client.Row;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.CqlType.Scalar;
-import io.quorate.protocol.types.Literals;
-import io.quorate.protocol.types.ValueFormat;
-import java.time.Instant;
+import io.quorate.protocol.types.CqlType.UserType;
+import io.quorate.protocol.types.Parts;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The text of values in CSV files, as in cqlsh: scalars without quotes, and collections, tuples and
- * user types as CQL literals. Null has no text.
+ * The text of values in the files of {@code COPY}, as in cqlsh: scalars without quotes, and
+ * collections, tuples and user types like CQL literals. A null field has the text of null, which is
+ * empty by default: {@code {street: , zip: 1}}. Used by one thread.
  */
 final class CsvValues {
-  /** The years between these times have four digits. Others are not read back from their text. */
-  private static final Instant FIRST_DATE = Instant.parse("0000-01-01T00:00:00Z");
+  /** Other scalars need quotes inside a collection. */
+  private static final Pattern PLAIN = Pattern.compile("[\\w.+-]+");
 
-  private static final Instant LAST_DATE = Instant.parse("9999-12-31T23:59:59.999Z");
+  private final CsvScalars scalars;
+  private final String nullField;
 
-  private CsvValues() {}
+  /**
+   * @param notes receives a sentence for each value that loses precision
+   */
+  CsvValues(CopyCommand command, Consumer<String> notes) {
+    this.scalars = new CsvScalars(command, notes);
+    String nullText = command.csv().nullText();
+    this.nullField = PLAIN.matcher(nullText).matches() ? nullText : "";
+  }
 
-  static @Nullable String format(Row row, int index) {
-    Object value = row.value(index);
+  @Nullable String format(CqlType type, byte @Nullable [] value) {
     if (value == null) {
       return null;
     }
-    if (value instanceof Instant time && (time.isBefore(FIRST_DATE) || time.isAfter(LAST_DATE))) {
-      return String.valueOf(time.toEpochMilli());
+    if (type instanceof Scalar scalar) {
+      return scalars.format(scalar, value);
     }
-    CqlType type = row.columns().get(index).type();
-    return type instanceof Scalar scalar
-        ? ValueFormat.plain(scalar, value)
-        : ValueFormat.toCql(type, row.bytes(index));
+    StringBuilder out = new StringBuilder();
+    append(type, value, out);
+    return out.toString();
+  }
+
+  private void append(CqlType type, byte @Nullable [] value, StringBuilder out) {
+    if (value == null) {
+      out.append(nullField);
+    } else if (type instanceof Scalar scalar) {
+      String text = scalars.format(scalar, value);
+      boolean isPlain =
+          switch (scalar) {
+            case ASCII, TEXT, TIMESTAMP, DATE, TIME, INET -> false;
+            default -> PLAIN.matcher(text).matches() && !text.equals(nullField);
+          };
+      out.append(isPlain ? text : quoted(text));
+    } else {
+      appendParts(type, Parts.split(type, value), out);
+    }
+  }
+
+  private static String quoted(String text) {
+    return "'" + text.replace("'", "''") + "'";
+  }
+
+  private void appendParts(CqlType type, List<byte @Nullable []> parts, StringBuilder out) {
+    String brackets =
+        switch (type.kind()) {
+          case LIST, VECTOR -> "[]";
+          case TUPLE -> "()";
+          case SET, MAP, USER, SCALAR -> "{}";
+        };
+    // cqlsh reads no null in a tuple, but it reads a tuple without its last fields.
+    while (type.kind() == CqlType.Kind.TUPLE && parts.size() > 1 && parts.getLast() == null) {
+      parts.removeLast();
+    }
+    List<CqlType> types = type.parts();
+    out.append(brackets.charAt(0));
+    for (int i = 0; i < parts.size(); i++) {
+      out.append(i == 0 ? "" : type.kind() == CqlType.Kind.MAP && i % 2 == 1 ? ": " : ", ");
+      if (type instanceof UserType user) {
+        // cqlsh would skip a field whose name is in double quotes.
+        String name = user.fieldNames().get(i);
+        out.append(PLAIN.matcher(name).matches() ? name : quoted(name)).append(": ");
+      }
+      append(types.get(i % types.size()), parts.get(i), out);
+    }
+    out.append(brackets.charAt(1));
   }
 
   /**
@@ -39,19 +92,19 @@ final class CsvValues {
    *
    * @throws io.quorate.protocol.types.InvalidValueException if the text is no value of the type
    */
-  static byte @Nullable [] parse(CqlType type, @Nullable String text) {
+  byte @Nullable [] parse(CqlType type, @Nullable String text) {
     if (text == null) {
       return null;
     }
     if (type instanceof Scalar scalar && scalar.isText()) {
-      return Literals.parse(scalar, text);
+      return scalars.parse(scalar, text);
     }
     String literal = text.strip();
     if (literal.isEmpty()) {
       return null; // other programs quote every value, also missing ones
     }
     return type instanceof Scalar scalar
-        ? Literals.parse(scalar, literal)
-        : CollectionParser.parse(type, literal);
+        ? scalars.parse(scalar, literal)
+        : new CollectionParser(literal, scalars, nullField).parse(type);
   }
 }

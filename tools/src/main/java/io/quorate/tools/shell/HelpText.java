@@ -218,10 +218,16 @@ final class HelpText {
       COPY
         COPY table [(column, ...)] TO|FROM 'file' [WITH option = value AND ...]
         HEADER = true         the first line names the columns
+        FORMAT                'escaped' (default), 'csv' (spreadsheets), 'text'
+                              (PostgreSQL), 'cqlsh' and 'cqlsh-old' (its exports)
+        ENCODING              'utf8' (default), 'latin1', ...
         DELIMITER, QUOTE, ESCAPE, NULL    the format; ',' '"' '\\' '' by default
+        DATETIMEFORMAT, BOOLSTYLE, DECIMALSEP, THOUSANDSSEP    as in cqlsh
+        BEGINTOKEN, ENDTOKEN  the part of the table that is written
+        MAXOUTPUTSIZE         rows per file of COPY TO
         PAGESIZE              rows per request of COPY TO
         MAXREQUESTS           rows that COPY FROM writes at the same time
-        SKIPROWS, MAXROWS     the part of the file that is read
+        SKIPROWS, MAXROWS, SKIPCOLS    the part of the file that is read
         TTL, INGESTRATE       seconds until rows expire; rows per second
         MAXPARSEERRORS, MAXINSERTERRORS, MAXATTEMPTS    when COPY FROM gives up
         ERRFILE               the file for refused rows; increments of counters that

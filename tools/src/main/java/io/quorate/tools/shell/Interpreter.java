@@ -13,12 +13,13 @@ import io.quorate.protocol.ErrorCode;
 import io.quorate.tools.Amounts;
 import io.quorate.tools.CommandFailed;
 import io.quorate.tools.Quorate;
+import java.io.ByteArrayInputStream;
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -39,6 +40,9 @@ final class Interpreter implements AutoCloseable {
   private static final Pattern LOGIN =
       Pattern.compile("('[^']+'|\"[^\"]+\"|[^\\s'\"]+)(?:\\s+('.*'|\\S+))?", Pattern.DOTALL);
 
+  private static final Pattern END_OF_ROWS =
+      Pattern.compile("(?m)^" + Pattern.quote(CsvReader.END_OF_ROWS) + "$");
+
   private final Screen screen;
   private final PrintWriter out;
   private final Settings settings;
@@ -49,6 +53,9 @@ final class Interpreter implements AutoCloseable {
 
   /** Asks the user for a password; null in a script. */
   private @Nullable Supplier<String> passwordPrompt;
+
+  /** Asks the user for a line of {@code COPY FROM STDIN}; null in a script. */
+  private @Nullable Supplier<String> rowPrompt;
 
   private @Nullable String keyspace;
   private int sourceDepth;
@@ -86,6 +93,10 @@ final class Interpreter implements AutoCloseable {
     passwordPrompt = prompt;
   }
 
+  void askRowsWith(Supplier<String> prompt) {
+    rowPrompt = prompt;
+  }
+
   /** Returns whether EXIT was given. */
   boolean hasEnded() {
     return ended;
@@ -110,8 +121,8 @@ final class Interpreter implements AutoCloseable {
   /** Runs all statements of a file. Errors name the file and the line. */
   void runFile(String file) {
     String text;
-    try {
-      text = Files.readString(Path.of(file));
+    try (InputStream in = new FileInputStream(file)) {
+      text = read(in, file);
     } catch (IOException e) {
       throw new CommandFailed("cannot read " + file, e);
     }
@@ -122,10 +133,23 @@ final class Interpreter implements AutoCloseable {
   void runInput() {
     isInputFree = false;
     try {
-      runAll(new String(System.in.readAllBytes(), StandardCharsets.UTF_8));
+      runAll(read(System.in, "standard input"));
     } catch (IOException e) {
       throw new CommandFailed("cannot read standard input", e);
     }
+  }
+
+  private static String read(InputStream in, String name) throws IOException {
+    StringWriter script = new StringWriter();
+    new LosslessReader(in, StandardCharsets.UTF_8).transferTo(script);
+    String text = script.toString();
+    int invalid = LosslessReader.indexOfInvalid(text);
+    if (invalid >= 0) {
+      throw new CommandFailed(
+          "%s, line %d: the text is not encoded in UTF-8"
+              .formatted(name, 1 + newlines(text.substring(0, invalid))));
+    }
+    return text;
   }
 
   /** Runs all statements of a text. The semicolon of the last one is optional. */
@@ -134,26 +158,33 @@ final class Interpreter implements AutoCloseable {
   }
 
   private void runText(String text, @Nullable String file) {
-    StatementSplitter.Split split = StatementSplitter.split(text);
-    List<String> statements = new ArrayList<>(split.statements());
-    if (!split.isComplete()) {
-      statements.add(split.rest().strip());
-    }
-    int end = 0;
     int line = 1;
-    for (String statement : statements) {
-      int begin = text.indexOf(statement, end);
-      line += newlines(text.substring(end, begin));
+    for (int begin = 0; begin < text.length() && !ended; ) {
+      int end = StatementSplitter.end(text, begin);
+      String statement = text.substring(begin, end < 0 ? text.length() : end);
+      int next = Math.min(text.length(), begin + statement.length() + 1);
+      String plain = StatementSplitter.withoutComments(statement).strip();
+      String rows = null;
+      if (CopyCommand.readsInput(plain)) {
+        // As in cqlsh, the rows can follow in the next lines.
+        int first = text.indexOf('\n', next) + 1;
+        Matcher last = END_OF_ROWS.matcher(text);
+        boolean hasEnd = first > 0 && last.find(first);
+        if (hasEnd || (first > 0 && !isInputFree && rowPrompt == null)) {
+          rows = text.substring(first, hasEnd ? last.start() : text.length());
+          next = hasEnd ? last.end() : text.length();
+        }
+      }
+      int firstLine = line + newlines(statement) - newlines(statement.stripLeading());
       try {
-        run(statement, line);
+        if (!plain.isEmpty()) {
+          run(statement.strip(), firstLine, rows);
+        }
       } catch (RuntimeException e) {
-        throw file == null ? e : located(e, file, line);
+        throw file == null ? e : located(e, file, firstLine);
       }
-      if (ended) {
-        return;
-      }
-      end = begin + statement.length();
-      line += newlines(statement);
+      line += newlines(text.substring(begin, next));
+      begin = next;
     }
   }
 
@@ -171,8 +202,9 @@ final class Interpreter implements AutoCloseable {
    * Runs one statement or command, without its semicolon.
    *
    * @param line the number of its first line in the text of the user
+   * @param rows the lines after {@code COPY FROM STDIN}; null if there are none
    */
-  private void run(String statement, int line) {
+  private void run(String statement, int line, @Nullable String rows) {
     String typed = StatementSplitter.withoutComments(statement).strip();
     String plain = Translation.of(typed);
     String[] words = plain.split("\\s+");
@@ -188,7 +220,7 @@ final class Interpreter implements AutoCloseable {
       case "SHOW" -> show(argument);
       case "USE" -> use(words);
       case "LOGIN" -> logIn(argument);
-      case "COPY" -> copy(plain);
+      case "COPY" -> copy(plain, rows);
       default -> {
         // The place of a syntax error is that in the text of the user, with its comments.
         traced(() -> query(plain.equals(typed) ? statement : plain, line));
@@ -323,22 +355,48 @@ final class Interpreter implements AutoCloseable {
     refreshSchema();
   }
 
-  private void copy(String plain) {
+  private void copy(String plain, @Nullable String following) {
     CopyCommand command = CopyCommand.parse(plain, keyspace);
-    if (command.isImport() && command.file() == null && !isInputFree) {
-      throw new CommandFailed(
-          "the standard input has the statements, so it cannot have the rows: use"
-              + " quorate shell -e \"COPY ... FROM STDIN\" < FILE");
+    if (!command.withoutEffect().isEmpty()) {
+      new CopyProgress(screen)
+          .note("without effect here: " + String.join(", ", command.withoutEffect()));
     }
+    String file = command.file();
+    String rows =
+        command.isImport() && file == null && following == null && !isInputFree
+            ? typedRows()
+            : following;
     CtrlC.interrupts(
         !screen.isInteractive(),
         () -> {
-          if (command.isImport()) {
-            new CopyFrom(command, session, settings.consistency(), screen).run();
-          } else {
+          if (!command.isImport()) {
             new CopyTo(command, session, settings.consistency(), screen).run();
+          } else if (rows != null) {
+            InputStream in = new ByteArrayInputStream(rows.getBytes(StandardCharsets.UTF_8));
+            copyFrom(command).run(in, StandardCharsets.UTF_8);
+          } else if (file == null) {
+            copyFrom(command).run(System.in, command.charset());
+          } else {
+            FileName.expand(file).forEach(one -> copyFrom(command.withFile(one)).run());
           }
         });
+  }
+
+  private CopyFrom copyFrom(CopyCommand command) {
+    return new CopyFrom(command, session, settings.consistency(), screen);
+  }
+
+  private String typedRows() {
+    if (rowPrompt == null) {
+      throw new CommandFailed("the rows must follow in the next lines, and end with a line \\.");
+    }
+    out.println("Type the rows, and end them with a line \\.");
+    out.flush();
+    StringBuilder rows = new StringBuilder();
+    for (String row = rowPrompt.get(); !row.equals(CsvReader.END_OF_ROWS); row = rowPrompt.get()) {
+      rows.append(row).append('\n');
+    }
+    return rows.toString();
   }
 
   private ResultPage execute(Statement statement, int line) {

@@ -1,9 +1,11 @@
 package io.quorate.tools.shell;
 
 import io.quorate.tools.CommandFailed;
-import java.io.FileWriter;
+import java.io.BufferedOutputStream;
+import java.io.FileOutputStream;
 import java.io.IOException;
-import java.io.PrintWriter;
+import java.io.PrintStream;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -11,7 +13,6 @@ import java.nio.file.Path;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
-import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -29,12 +30,12 @@ final class RefusedRows implements AutoCloseable {
       DateTimeFormatter.ofPattern(".uuuuMMdd_HHmmssSSS", Locale.ROOT);
 
   private final Path file;
-  private final CsvFormat csv;
-  private final List<String> header;
+  private final Charset charset;
+  private final String header;
   private final boolean isContinued;
   private final String reasonPrefix;
   private final CopyProgress progress;
-  private @Nullable PrintWriter out;
+  private @Nullable PrintStream out;
   private long count;
 
   /**
@@ -47,13 +48,14 @@ final class RefusedRows implements AutoCloseable {
    */
   RefusedRows(
       Path file,
-      CsvFormat csv,
-      List<String> header,
+      Charset charset,
+      String header,
       boolean isContinued,
       String reasonPrefix,
       CopyProgress progress) {
     this.file = file;
-    this.csv = csv;
+    // Otherwise each row would begin with a byte order mark.
+    this.charset = charset.equals(StandardCharsets.UTF_16) ? StandardCharsets.UTF_16BE : charset;
     this.header = header;
     this.isContinued = isContinued;
     this.reasonPrefix = reasonPrefix;
@@ -61,7 +63,7 @@ final class RefusedRows implements AutoCloseable {
   }
 
   /** Adds a row, given by its number in the imported file. */
-  synchronized void add(long number, List<@Nullable String> values, String reason) {
+  synchronized void add(long number, CsvRecord row, String reason) {
     count++;
     if (count <= MAX_REASONS) {
       progress.println("row " + number + ": " + reasonPrefix + ResultPrinter.excerpt(reason));
@@ -71,10 +73,16 @@ final class RefusedRows implements AutoCloseable {
     if (out == null) {
       out = open();
     }
-    out.print(csv.line(values) + "\n");
+    write(row.text(), out);
   }
 
-  private PrintWriter open() {
+  /** Writes a row with the bytes that it had in the imported file. */
+  private void write(String text, PrintStream to) {
+    boolean hasEnd = text.endsWith("\n") || text.endsWith("\r");
+    to.writeBytes(LosslessReader.bytes(hasEnd ? text : text + "\n", charset));
+  }
+
+  private PrintStream open() {
     try {
       if (!isContinued && Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
         Path kept =
@@ -84,10 +92,10 @@ final class RefusedRows implements AutoCloseable {
         progress.println("the older file " + file + " is now " + kept);
       }
       boolean isNew = !Files.exists(file);
-      PrintWriter opened =
-          new PrintWriter(new FileWriter(file.toFile(), StandardCharsets.UTF_8, !isNew));
+      PrintStream opened =
+          new PrintStream(new BufferedOutputStream(new FileOutputStream(file.toFile(), !isNew)));
       if (isNew && !header.isEmpty()) {
-        opened.print(csv.line(header) + "\n");
+        write(header, opened);
       }
       return opened;
     } catch (IOException e) {

@@ -1,6 +1,8 @@
 package io.quorate.tools.shell;
 
+import io.quorate.client.ConnectionError;
 import io.quorate.client.PreparedStatement;
+import io.quorate.client.RequestError;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
 import io.quorate.protocol.BoundValues;
@@ -54,12 +56,16 @@ final class RowWriter {
 
   private final CopyProgress progress;
   private final boolean isCounter;
+  private final CsvValues texts;
+
+  /** Null if there are none. */
+  private final @Nullable StaticCounters staticCounters;
 
   /** Null for counters, whose increments have no timestamp of the client. */
   private final @Nullable ImportTimestamps timestamps;
 
-  /** Writes a row with all columns. */
-  private final Target rows;
+  /** Writes a row with all columns, except for static counters; null if there are no others. */
+  private final @Nullable Target rows;
 
   /** Writes the static columns of a partition without rows. Prepared when there is one. */
   private @Nullable Target partitions;
@@ -89,12 +95,21 @@ final class RowWriter {
     this.progress = progress;
     this.isCounter = columns.stream().anyMatch(CopyColumn::isCounter);
     this.timestamps = isCounter ? null : ImportTimestamps.begin(session);
-    this.rows = prepare(column -> true);
+    this.texts = new CsvValues(command, progress::note);
+    Predicate<CopyColumn> isStaticCounter = column -> isCounter && column.kind() == Kind.STATIC;
+    this.staticCounters =
+        columns.stream().anyMatch(isStaticCounter)
+            ? new StaticCounters(command.table(), columns, session, texts)
+            : null;
+    boolean hasRows =
+        !isCounter || columns.stream().anyMatch(column -> column.kind() == Kind.REGULAR);
+    this.rows = hasRows ? prepare(isStaticCounter.negate()) : null;
   }
 
   private Target prepare(Predicate<CopyColumn> isWritten) {
     List<Integer> positions =
         IntStream.range(0, columns.size())
+            .filter(position -> columns.get(position).kind() != Kind.SKIPPED)
             .filter(position -> isWritten.test(columns.get(position)))
             .boxed()
             // The WHERE of an UPDATE is behind its SET.
@@ -148,15 +163,26 @@ final class RowWriter {
    *
    * @param number its number in the file
    */
-  void write(long number, List<@Nullable String> row) {
+  void write(long number, CsvRecord row) {
     Target target;
     List<byte @Nullable []> values;
     try {
       target = target(row);
-      values = parse(row, target);
+      values = target == null ? List.of() : parse(row.values(), target);
+      if (staticCounters != null) {
+        staticCounters.write(row.values());
+      }
     } catch (InvalidValueException e) {
       countError(parseErrors, CopyOption.MAXPARSEERRORS);
       refused.add(number, row, String.valueOf(e.getMessage()));
+      return;
+    } catch (RequestError | ConnectionError e) {
+      countError(insertErrors, CopyOption.MAXINSERTERRORS);
+      refused.add(number, row, Quorate.describe(e));
+      return;
+    }
+    if (target == null) {
+      written.increment();
       return;
     }
     int size = 0;
@@ -173,8 +199,14 @@ final class RowWriter {
   /**
    * Chooses the statement for a row. A partition without rows has static values only. The cluster
    * refuses other rows whose clustering columns are null.
+   *
+   * @return null if the row has only static counters
    */
-  private Target target(List<@Nullable String> row) {
+  private @Nullable Target target(CsvRecord record) {
+    if (record.problem() != null) {
+      throw new InvalidValueException(record.problem());
+    }
+    List<@Nullable String> row = record.values();
     if (row.size() != columns.size()) {
       throw new InvalidValueException(row.size() + " values for " + columns.size() + " columns");
     }
@@ -183,7 +215,7 @@ final class RowWriter {
         || !hasValue(row, Kind.STATIC)) {
       return rows;
     }
-    if (partitions == null) {
+    if (partitions == null && !isCounter) {
       partitions =
           prepare(column -> column.kind() == Kind.PARTITION_KEY || column.kind() == Kind.STATIC);
     }
@@ -200,7 +232,7 @@ final class RowWriter {
     for (int position : target.positions()) {
       ColumnSpec marker = target.statement().markers().get(values.size());
       try {
-        byte @Nullable [] value = CsvValues.parse(marker.type(), row.get(position));
+        byte @Nullable [] value = texts.parse(marker.type(), row.get(position));
         boolean isMissingCounter = value == null && columns.get(position).isCounter();
         values.add(isMissingCounter ? BoundValues.UNSET_VALUE : value);
       } catch (InvalidValueException e) {
@@ -213,8 +245,7 @@ final class RowWriter {
     return values;
   }
 
-  private void send(
-      long number, List<@Nullable String> row, Statement write, int taken, int attempt) {
+  private void send(long number, CsvRecord row, Statement write, int taken, int attempt) {
     session
         .executeAsync(write)
         .whenComplete((page, failure) -> {

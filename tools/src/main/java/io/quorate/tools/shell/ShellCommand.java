@@ -160,6 +160,7 @@ public final class ShellCommand implements Callable<Integer> {
       terminal.handle(Terminal.Signal.INT, signal -> shell.interrupt());
       try (Interpreter interpreter = new Interpreter(builder, consistency, format, screen)) {
         interpreter.askPasswordsWith(() -> reader.readLine("Password: ", '\0'));
+        interpreter.askRowsWith(() -> readRow(reader));
         LineReader typed = reader(terminal, interpreter);
         out.println("Quorate shell at " + node + ". HELP lists commands; EXIT quits.");
         while (!interpreter.hasEnded()) {
@@ -184,6 +185,15 @@ public final class ShellCommand implements Callable<Integer> {
     }
   }
 
+  /** Reads a row of {@code COPY FROM STDIN}. Ctrl-D ends the rows. */
+  private static String readRow(LineReader reader) {
+    try {
+      return reader.readLine("[copy] ");
+    } catch (EndOfFileException e) {
+      return CsvReader.END_OF_ROWS;
+    }
+  }
+
   private static int columns(Terminal terminal) {
     int columns = terminal.getSize().getColumns();
     return columns > 0 ? columns : DEFAULT_COLUMNS;
@@ -199,7 +209,12 @@ public final class ShellCommand implements Callable<Integer> {
 
   /** Returns a reader of statements; without an interpreter, of plain lines. */
   private static LineReader reader(Terminal terminal, @Nullable Interpreter interpreter) {
-    LineReaderBuilder builder = LineReaderBuilder.builder().terminal(terminal).appName("quorate");
+    LineReaderBuilder builder =
+        LineReaderBuilder.builder()
+            .terminal(terminal)
+            .appName("quorate")
+            // Otherwise the reader removes backslashes.
+            .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true);
     if (interpreter != null) {
       builder
           .history(new DiscreetHistory())
@@ -209,8 +224,7 @@ public final class ShellCommand implements Callable<Integer> {
           .variable(
               LineReader.HISTORY_FILE,
               Path.of(System.getProperty("user.home", "."), ".quorate_history"))
-          .option(LineReader.Option.CASE_INSENSITIVE, true)
-          .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true);
+          .option(LineReader.Option.CASE_INSENSITIVE, true);
     }
     return builder.build();
   }

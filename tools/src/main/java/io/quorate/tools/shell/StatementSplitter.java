@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * Splits text into statements at semicolons, except for those in strings, quoted names, comments
@@ -33,6 +34,11 @@ public final class StatementSplitter {
           "SERIAL",
           "TRACING");
 
+  private static final Pattern BATCH_END = Pattern.compile("(?i)APPLY\\s+BATCH\\s*$");
+
+  /** Only the end of a batch is searched, since it is tested at each semicolon. */
+  private static final int MAX_BATCH_END_LENGTH = 1_000;
+
   /**
    * The result of splitting.
    *
@@ -50,35 +56,53 @@ public final class StatementSplitter {
   public static Split split(String text) {
     List<String> statements = new ArrayList<>();
     int begin = 0;
-    int at = 0;
-    while (at < text.length()) {
-      char c = text.charAt(at);
-      if (c == ';' || (c == '\n' && isCommand(text.substring(begin, at)))) {
-        String statement = text.substring(begin, at);
-        if (c == '\n' || !isOpenBatch(statement)) {
-          add(statement, statements);
-          begin = at + 1;
-        }
-        at++;
-      } else {
-        at = afterToken(text, at);
+    for (int end = end(text, 0); end >= 0; end = end(text, begin)) {
+      String statement = text.substring(begin, end);
+      if (!withoutComments(statement).isBlank()) {
+        statements.add(statement.strip());
       }
-      if (at < 0) {
-        return new Split(statements, text.substring(begin));
+      if (end == text.length()) {
+        return new Split(statements, "");
       }
+      begin = end + 1;
     }
-    String rest = text.substring(begin);
-    if (isCommand(rest) || withoutComments(rest).isBlank()) {
-      add(rest, statements);
-      rest = "";
-    }
-    return new Split(statements, rest);
+    return new Split(statements, text.substring(begin));
   }
 
-  private static void add(String statement, List<String> statements) {
-    if (!withoutComments(statement).isBlank()) {
-      statements.add(statement.strip());
+  /**
+   * Returns the end of the statement that begins at a position: its semicolon, or the end of its
+   * line or of the text. Returns -1 if the statement is not complete.
+   */
+  static int end(String text, int begin) {
+    StringBuilder plain = new StringBuilder(); // without comments
+    String first = "";
+    for (int at = begin, next; at < text.length(); at = next) {
+      char c = text.charAt(at);
+      if (c == ';' || c == '\n') {
+        first = first.isEmpty() ? firstWord(plain.toString()) : first;
+        plain.setLength(first.isEmpty() ? 0 : plain.length());
+        if (c == '\n' ? isCommand(first) : !first.equals("BEGIN") || endsBatch(plain)) {
+          return at;
+        }
+      }
+      next = afterToken(text, at);
+      if (next < 0) {
+        return -1;
+      }
+      plain.append(isComment(text, at) ? " " : text.subSequence(at, next));
     }
+    first = firstWord(plain.toString());
+    return first.isEmpty() || isCommand(first) ? text.length() : -1;
+  }
+
+  private static boolean endsBatch(StringBuilder statement) {
+    return BATCH_END
+        .matcher(statement)
+        .find(Math.max(0, statement.length() - MAX_BATCH_END_LENGTH));
+  }
+
+  private static boolean isComment(String text, int at) {
+    return text.startsWith("--", at) || text.startsWith("//", at) || text.startsWith("/*", at);
   }
 
   /** Returns the position after the token at {@code at}; -1 when it has no end. */
@@ -109,27 +133,19 @@ public final class StatementSplitter {
     int at = 0;
     while (at < text.length()) {
       int next = afterToken(text, at);
-      boolean comment =
-          text.startsWith("--", at) || text.startsWith("//", at) || text.startsWith("/*", at);
       int end = next < 0 ? text.length() : next;
-      out.append(comment ? " " : text.substring(at, end));
+      out.append(isComment(text, at) ? " " : text.substring(at, end));
       at = end;
     }
     return out.toString();
   }
 
-  private static boolean isCommand(String text) {
-    String first = firstWord(text);
+  private static boolean isCommand(String first) {
     return COMMANDS.contains(first) || first.startsWith("\\"); // commands of psql
   }
 
   static String firstWord(String text) {
     String[] words = withoutComments(text).strip().split("\\s+", 2);
     return words[0].toUpperCase(Locale.ROOT);
-  }
-
-  private static boolean isOpenBatch(String text) {
-    String statement = withoutComments(text).strip().toUpperCase(Locale.ROOT);
-    return statement.matches("(?s)BEGIN\\s.*") && !statement.matches("(?s).*APPLY\\s+BATCH");
   }
 }

@@ -15,7 +15,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class CollectionParserTest {
   private static String parsed(String type, String text) {
     CqlType parsed = TypeParser.parse(type, TypeParser.UserTypes.NONE);
-    return ValueFormat.toCql(parsed, CollectionParser.parse(parsed, text));
+    CsvValues values = new CsvValues(CopyCommand.parse("COPY ks.t FROM STDIN", null), note -> {});
+    return ValueFormat.toCql(parsed, values.parse(parsed, text));
   }
 
   @ParameterizedTest
@@ -53,7 +54,14 @@ class CollectionParserTest {
         "list<int>         | [1] 2      | Expected the end at character 5 of '[1] 2'",
         "list<int>         | [null]     | null is not supported inside collections",
         "list<text>        | ['a        | Expected a closing quote at character 2 of '['a'",
-        "tuple<int>        | (1, 2)     | Expected ')' at character 4 of '(1, 2)'"
+        "tuple<int>        | (1, 2)     | Expected ')' at character 4 of '(1, 2)'",
+        "list<text>        | [a,]       | null is not supported inside collections",
+        "vector<int, 2>    | [1]        | A vector<int, 2> cannot be made of 1 elements",
+        "float             | 1e39       | 1e39 is out of the range of float",
+        "double            | 1e-400     | 1e-400 is out of the range of double",
+        "double            | 3d         | Unable to make double from '3d'",
+        "date              | 20261201   | '20261201' is not a date such as 2026-12-01",
+        "timestamp         | 2026-02-30 | there is no day 2026-02-30"
       })
   void errorsNameThePlace(String type, String text, String message) {
     assertThatThrownBy(() -> parsed(type, text))

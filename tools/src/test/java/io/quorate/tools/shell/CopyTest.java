@@ -11,8 +11,10 @@ import io.quorate.tools.TestServer;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -206,7 +208,7 @@ class CopyTest {
   void mistakesInTheCommandAreExplained() {
     assertThatThrownBy(() -> run("COPY orders;")).hasMessageStartingWith("expected COPY table");
     assertThatThrownBy(() -> run("COPY orders TO 'x' WITH HEADERS = true;"))
-        .hasMessageStartingWith("COPY has no option HEADERS; it has HEADER, DELIMITER");
+        .hasMessageStartingWith("COPY has no option HEADERS; it has HEADER, FORMAT");
     assertThatThrownBy(() -> run("COPY orders TO 'x' WITH PAGESIZE = many;"))
         .hasMessage("'many' is no value for the option PAGESIZE");
     assertThatThrownBy(() -> run("COPY orders (x) TO 'x';"))
@@ -238,10 +240,80 @@ class CopyTest {
   @Test
   void staticCountersAreNotMultiplied() throws Exception {
     run("CREATE TABLE sums (k int, c int, total counter STATIC, n counter, PRIMARY KEY (k, c));");
-    String file = file("sums.csv", "1,1,5,1\n1,2,5,1\n");
-    assertThatThrownBy(() -> run("COPY sums FROM '" + file + "';"))
-        .hasMessageStartingWith("cannot import the static counter total");
-    assertThat(rows("sums")).isEqualTo("[]\n");
+    String file = file("sums.csv", "1,1,5,1\n2,,7,\n1,2,5,2\n");
+    for (String rest : List.of("MAXROWS = 1", "SKIPROWS = 1")) {
+      run("COPY sums (k, c, total, n) FROM '" + file + "' WITH " + rest + ";");
+    }
+    assertThat(run("SELECT total, n FROM sums WHERE k = 1;"))
+        .contains("{\"total\": 5, \"n\": 1}", "{\"total\": 5, \"n\": 2}");
+    assertCopied("sums", "");
+  }
+
+  @Test
+  void aHeaderWithLabelsIsSkipped() throws Exception {
+    String file = file("labels.csv", "Number,Amount,Name of the item\n1,4,lamp\n");
+    run("COPY orders FROM '" + file + "' WITH HEADER = true;");
+    assertThat(MESSAGES.toString()).contains("the columns are id, amount, item");
+    assertThat(rows("orders")).contains("{\"id\": 1, \"amount\": 4, \"item\": \"lamp\"}");
+
+    String swapped = file("swapped.csv", "amount,number,item\n4,1,lamp\n");
+    assertThatThrownBy(() -> run("COPY orders FROM '" + swapped + "' WITH HEADER = true;"))
+        .hasMessageContaining("list the columns");
+  }
+
+  @Test
+  void aByteOfAnotherEncodingSpoilsOnlyItsRow() throws Exception {
+    Path file = directory.resolve("latin.csv");
+    Files.writeString(file, "1,1,\"two\nlines\"\n2,2,café\n3,3,tea\n", StandardCharsets.ISO_8859_1);
+    assertThatThrownBy(() -> run("COPY orders FROM '" + file + "';"))
+        .hasMessageStartingWith("refused: 1 row");
+    assertThat(MESSAGES.toString()).contains("row 2: line 3 has the byte 0xe9", "2 rows written");
+
+    run("COPY orders FROM '" + file + ".err' WITH ENCODING = 'latin-1';");
+    assertThat(rows("orders")).contains("café", "tea");
+    assertThatThrownBy(() -> run("COPY orders TO '" + file + "' WITH ENCODING = 'ascii';"))
+        .hasMessageContaining("US-ASCII lacks");
+  }
+
+  @Test
+  void aScriptForCqlshRuns() throws Exception {
+    run(
+        "CREATE TABLE events (id int PRIMARY KEY, at timestamp, ok boolean, price decimal, t text);");
+    String options =
+        " WITH NUMPROCESSES = 4 AND CHUNKSIZE = 100 AND DATETIMEFORMAT = '%d.%m.%Y %H:%M' AND"
+            + " BOOLSTYLE = 'ja, nein' AND DECIMALSEP = ',' AND THOUSANDSSEP = '.' AND DELIMITER = ';'";
+    run(
+        "COPY events (id, other, at, ok, price, t) FROM STDIN"
+            + options
+            + " AND SKIPCOLS = 'other';\n1;x;1.12.2026 10:30;ja;1.234,50;it's\n\\.\n"
+            + "INSERT INTO orders (id) VALUES (7);");
+    assertThat(MESSAGES.toString()).contains("without effect here: NUMPROCESSES, CHUNKSIZE");
+    assertThat(rows("orders")).contains("\"id\": 7");
+    assertThat(rows("events"))
+        .contains("\"at\": \"2026-12-01 10:30:00.000Z\", \"ok\": true, \"price\": 1234.50");
+    assertThat(run("COPY events TO STDOUT" + options + ";"))
+        .isEqualTo("1;01.12.2026 10:30;ja;1.234,50;it's\n");
+  }
+
+  @Test
+  void aTableIsSplitIntoFilesAndTokenRanges() throws Exception {
+    run("COPY orders FROM '" + file("ten.csv", manyRows(10)) + "';");
+    String before = rows("orders");
+    String name = directory.resolve("split").toString();
+    run(
+        "COPY orders TO '"
+            + name
+            + "-low' WITH ENDTOKEN = 0 AND MAXOUTPUTSIZE = 2 AND HEADER = true;");
+    run("COPY orders TO '" + name + "-high' WITH BEGINTOKEN = 0 AND HEADER = true;");
+    assertThat(Path.of(name + "-low.0")).content().hasLineCount(3);
+
+    run(
+        "TRUNCATE orders; COPY orders FROM '"
+            + name
+            + "-low.*, "
+            + name
+            + "-high' WITH HEADER = true;");
+    assertThat(rows("orders")).isEqualTo(before);
   }
 
   @Test

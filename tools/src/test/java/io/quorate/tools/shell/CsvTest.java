@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.tools.CommandFailed;
+import io.quorate.tools.shell.CsvFormat.Dialect;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.StringReader;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -16,20 +19,28 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** If this breaks, {@code COPY} changes values, or misreads the files of other programs. */
 class CsvTest {
-  private static final CsvFormat DEFAULT = new CsvFormat(',', '"', '\\', "");
-  private static final CsvFormat DOUBLED = new CsvFormat(';', '"', '"', "NULL");
+  private static final CsvFormat DEFAULT = new CsvFormat(Dialect.ESCAPED, ',', '"', '\\', "");
+  private static final CsvFormat DOUBLED = new CsvFormat(Dialect.CSV, ';', '"', '"', "NULL");
+  private static final CsvFormat TEXT = new CsvFormat(Dialect.TEXT, ',', '"', '\\', "NULL");
 
   private static List<List<@Nullable String>> read(String text, CsvFormat format)
       throws IOException {
     List<List<@Nullable String>> records = new ArrayList<>();
-    try (CsvReader reader = new CsvReader(new StringReader(text), format)) {
-      @Nullable List<@Nullable String> record = reader.read();
-      while (record != null) {
-        records.add(record);
-        record = reader.read();
+    try (CsvReader reader = new CsvReader(bytes(text), StandardCharsets.UTF_8, format)) {
+      for (CsvRecord record = reader.read(); record != null; record = reader.read()) {
+        assertThat(record.problem()).isNull();
+        records.add(record.values());
       }
     }
     return records;
+  }
+
+  private static InputStream bytes(String text) {
+    return new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static FormatGuess guess(String file) throws IOException {
+    return FormatGuess.of(() -> bytes(file), true, StandardCharsets.UTF_8, DEFAULT);
   }
 
   @ParameterizedTest
@@ -46,16 +57,23 @@ class CsvTest {
         "C:\\dir\\",
         "\\\"",
         "two\nlines",
+        "\\N",
+        "\\.",
+        "\\n",
+        "\uFEFF",
+        "\\\\server",
         "two\r\nlines",
         "ä日😀",
         "{'a': 'b,\"c\"'}"
       })
   void everyValueIsReadBack(String value) throws IOException {
-    for (CsvFormat format : List.of(DEFAULT, DOUBLED)) {
+    for (CsvFormat format : List.of(DEFAULT, DOUBLED, TEXT)) {
       List<@Nullable String> row = Arrays.asList(value, null, value);
       String file = format.line(row) + "\n" + format.line(row) + "\r\n";
       assertThat(read(file, format)).as(file).containsExactly(row, row);
     }
+    String file = DEFAULT.line(List.of(value, value)) + "\n";
+    assertThat(read(file, guess(file).format())).as(file).containsExactly(List.of(value, value));
   }
 
   @Test
@@ -69,8 +87,30 @@ class CsvTest {
   /** Spreadsheets double quotes, and write a byte order mark. */
   @Test
   void filesOfOtherProgramsAreRead() throws IOException {
-    assertThat(read("\uFEFFa,\"say \"\"hi\"\"\"\r\n\r\nC:\\temp,5\" pipe", DEFAULT))
+    String file = "\uFEFFa,\"say \"\"hi\"\"\"\r\n\r\nC:\\temp,5\" pipe";
+    assertThat(read(file, guess(file).format()))
         .containsExactly(List.of("a", "say \"hi\""), List.of("C:\\temp", "5\" pipe"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "1,\\\\server\n",
+        "1,\"a,\\\"\n2,\"b\"\n",
+        "1,\"a,\\\"\n2,b\n",
+        "1,\"\\\\a,b\"\n2,\"say \"\"hi\"\"\"\n",
+        "1,\"C:\\new\"\r\n"
+      })
+  void standardCsvIsNoticed(String file) throws IOException {
+    assertThat(guess(file).format().dialect()).isEqualTo(Dialect.CSV);
+    assertThat(guess(file).note()).contains("FORMAT = 'csv'");
+  }
+
+  @Test
+  void aFileWithTwoMeaningsGetsANote() throws IOException {
+    assertThat(guess("1,\"a,\\\\b\"\n").note()).contains("'escaped'", "one backslash");
+    assertThat(guess("1,\"a \\\"b\\\" c\"\n").note()).isEmpty();
+    assertThat(guess("1,a\n").note()).isEmpty();
   }
 
   @Test

@@ -103,22 +103,27 @@ class ShellCommandTest {
 
   /** The statements have used up the standard input, so an import would find no rows. */
   @Test
-  void rowsCannotComeFromTheInputThatHasTheStatements() {
+  void rowsCanFollowTheirStatementInTheInput() {
     String script =
         """
         CREATE KEYSPACE piped WITH replication =
             {'class': 'SimpleStrategy', 'replication_factor': 1};
         CREATE TABLE piped.rows (k int PRIMARY KEY);
         COPY piped.rows FROM STDIN;
+        41
+        \\.
+        COPY piped.rows FROM STDIN;
+        42
         """;
     InputStream before = System.in;
     System.setIn(new ByteArrayInputStream(script.getBytes(StandardCharsets.UTF_8)));
     try {
-      assertThat(run()).isEqualTo(1);
+      assertThat(run()).isZero();
     } finally {
       System.setIn(before);
     }
-    assertThat(err.toString()).contains("the standard input has the statements");
+    assertThat(run("-e", "SELECT sum(k) FROM piped.rows")).isZero();
+    assertThat(out.toString()).contains("83");
   }
 
   @Test
