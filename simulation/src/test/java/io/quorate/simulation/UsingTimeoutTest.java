@@ -76,7 +76,8 @@ class UsingTimeoutTest {
       assertThat(ask(0, cql, ConsistencyLevel.QUORUM)).as(cql).isInstanceOf(Response.Failure.class);
       assertThat(TimeUnit.NANOSECONDS.toMillis(world.nowNanos() - begunNanos))
           .as(cql)
-          .isBetween(100L, 200L);
+          .isBetween(
+              80L, 200L); // a proposer, or the leader of a counter, gives up a little earlier
       runFor(2_000);
     }
   }
