@@ -32,6 +32,8 @@
     <maven.compiler.release>25</maven.compiler.release>
 
     <netty.version>4.2.18.Final</netty.version>
+    <!-- The version in Spring Boot 3.0.0. The driver must work with it. -->
+    <older-netty.version>4.1.85.Final</older-netty.version>
     <tcnative.version>2.0.84.Final</tcnative.version>
     <bouncycastle.version>1.86</bouncycastle.version>
     <caffeine.version>3.3.1</caffeine.version>

@@ -1,10 +1,6 @@
 package io.quorate.client;
 
-import io.netty.channel.IoHandlerFactory;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollIoHandler;
-import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.quorate.client.Topology.Node;
@@ -36,7 +32,7 @@ final class Cluster {
   private static final int CLOSE_SECONDS = 5;
 
   private final SessionConfig config;
-  private final MultiThreadIoEventLoopGroup loops;
+  private final EventLoopGroup loops;
   private final Map<InetSocketAddress, NodePool> pools = new ConcurrentHashMap<>();
   private final AtomicInteger turn = new AtomicInteger();
   private final RepeatBudget repeatBudget = new RepeatBudget(turn);
@@ -53,12 +49,8 @@ final class Cluster {
   private Cluster(SessionConfig config) {
     this.config = config;
     this.contactLookup = new ContactLookup(config.contactPoints());
-    IoHandlerFactory io =
-        Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
     int threads = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
-    this.loops =
-        new MultiThreadIoEventLoopGroup(
-            threads, new DefaultThreadFactory("quorate-client", true), io);
+    this.loops = Transport.loops(threads, new DefaultThreadFactory("quorate-client", true));
   }
 
   /**

@@ -8,9 +8,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
-import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.quorate.protocol.CausalContext;
 import io.quorate.protocol.Compression;
@@ -23,6 +20,7 @@ import io.quorate.protocol.FrameException;
 import io.quorate.protocol.Opcode;
 import io.quorate.protocol.ProtocolException;
 import io.quorate.protocol.ProtocolVersion;
+import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Request;
 import io.quorate.protocol.Response;
 import io.quorate.protocol.ResponseCodec;
@@ -225,7 +223,8 @@ final class Connection {
   }
 
   /**
-   * Connects, negotiates the version, logs in and selects the keyspace, if any.
+   * Connects, negotiates the version, and logs in. In version 4 it also selects the keyspace, if
+   * any.
    *
    * @param latencies belongs to the event loop
    * @param opened called on the event loop if this fails
@@ -248,7 +247,7 @@ final class Connection {
     Bootstrap bootstrap =
         new Bootstrap()
             .group(loop)
-            .channel(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class)
+            .channel(Transport.sockets())
             .option(ChannelOption.TCP_NODELAY, true)
             .option(
                 ChannelOption.CONNECT_TIMEOUT_MILLIS,
@@ -529,14 +528,28 @@ final class Connection {
         });
   }
 
+  /** Returns whether each request names its keyspace. Otherwise the connection has one. */
+  boolean namesKeyspaces() {
+    return version != ProtocolVersion.V4;
+  }
+
+  /** Returns the keyspace as a request on this connection names it. */
+  @Nullable String named(@Nullable String keyspace) {
+    return namesKeyspaces() ? keyspace : null;
+  }
+
+  static String use(String keyspace) {
+    return "USE \"" + keyspace.replace("\"", "\"\"") + "\"";
+  }
+
   private void useKeyspace(SessionConfig config, Callback opened, Consumer<Connection> ready) {
-    if (config.keyspace() == null) {
+    String keyspace = config.keyspace();
+    if (keyspace == null || namesKeyspaces()) {
       ready.accept(this);
       return;
     }
-    String use = "USE \"" + config.keyspace().replace("\"", "\"\"") + "\"";
     sendOnLoop(
-        new Request.Query(use, io.quorate.protocol.QueryParameters.of(config.consistency())),
+        new Request.Query(use(keyspace), QueryParameters.of(config.consistency())),
         new Callback() {
           @Override
           public void responded(Response response, List<String> warnings) {

@@ -44,6 +44,9 @@ final class Execution implements Connection.Callback {
   private final CompletableFuture<ResultPage> future = new CompletableFuture<>();
   private final long deadlineNanos;
 
+  /** The keyspace of a text. It stays the same for all attempts and pages. */
+  private final @Nullable String keyspace;
+
   /** The timestamp of the statement or of an idempotent write, or none. */
   private final long timestampMicros;
 
@@ -79,6 +82,7 @@ final class Execution implements Connection.Callback {
     this.statement = statement;
     this.nodes = session.cluster().route(statement);
     this.deadlineNanos = deadlineNanos;
+    this.keyspace = statement.keyspace() == null ? session.keyspace() : statement.keyspace();
     // Servers ignore it for conditional updates, counters and changes of the schema.
     this.timestampMicros =
         statement.timestampMicros() == QueryParameters.NO_TIMESTAMP
@@ -215,7 +219,7 @@ final class Execution implements Connection.Callback {
             statement.pagingState(),
             serialLevel == null ? config.serialConsistency() : serialLevel,
             timestampMicros,
-            null,
+            prepared == null ? to.named(keyspace) : null,
             QueryParameters.NO_NOW,
             scope == null ? null : new CustomPayload(null, scope.context()));
     return prepared == null || columns == null
@@ -279,7 +283,29 @@ final class Execution implements Connection.Callback {
     if (prepared != null && result instanceof Response.Rows rows && rows.metadataChanged()) {
       prepared.resultChanged(rows.metadata());
     }
-    future.complete(ResultPage.of(result, warnings, traceId, session, statement));
+    if (result instanceof Response.SetKeyspace use && !use(use.keyspace())) {
+      return;
+    }
+    boolean hasMore = result instanceof Response.Rows rows && rows.pagingState() != null;
+    Statement paged = hasMore ? statement.inKeyspace(keyspace) : statement;
+    future.complete(ResultPage.of(result, warnings, traceId, session, paged));
+  }
+
+  /** Changes the keyspace of the session. Returns false after it has failed the statement. */
+  private boolean use(String name) {
+    Connection used = Objects.requireNonNull(connection);
+    if (used.namesKeyspaces() || name.equals(session.config().keyspace())) {
+      session.use(name);
+      return true;
+    }
+    used.close(); // it has another keyspace than the others now
+    future.completeExceptionally(
+        new ConnectionError(
+            "USE needs version 5 of the protocol, and the node has version 4: open a session with"
+                + " keyspace(\""
+                + name
+                + "\")"));
+    return false;
   }
 
   private void refused(Response.Failure failure) {
@@ -326,7 +352,7 @@ final class Execution implements Connection.Callback {
       return;
     }
     here.send(
-        new Request.Prepare(prepared.query(), null),
+        prepared.preparation(here),
         false,
         deadlineNanos,
         new Connection.Callback() {
@@ -482,7 +508,7 @@ final class Execution implements Connection.Callback {
       if (code == ErrorCode.OVERLOADED) {
         hasCopy = false;
       } else if (code == ErrorCode.UNPREPARED && prepared != null) {
-        Request prepare = new Request.Prepare(prepared.query(), null);
+        Request prepare = prepared.preparation(connection);
         connection.send(prepare, false, deadlineNanos, new PreparedThere(prepared));
       }
     }

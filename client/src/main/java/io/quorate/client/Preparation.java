@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class Preparation {
   private final Cluster cluster;
   private final String cql;
+  private final @Nullable String keyspace;
   private final long deadlineNanos;
   private final CompletableFuture<PreparedStatement> future = new CompletableFuture<>();
 
@@ -22,16 +23,17 @@ final class Preparation {
   private @Nullable NodePool node;
   private int pauses;
 
-  private Preparation(Cluster cluster, String cql, long deadlineNanos) {
+  private Preparation(Cluster cluster, String cql, @Nullable String keyspace, long deadlineNanos) {
     this.cluster = cluster;
     this.cql = cql;
+    this.keyspace = keyspace;
     this.deadlineNanos = deadlineNanos;
     this.nodes = cluster.route(Statement.of(cql));
   }
 
   static CompletableFuture<PreparedStatement> start(
-      Cluster cluster, String cql, long deadlineNanos) {
-    Preparation preparation = new Preparation(cluster, cql, deadlineNanos);
+      Cluster cluster, String cql, @Nullable String keyspace, long deadlineNanos) {
+    Preparation preparation = new Preparation(cluster, cql, keyspace, deadlineNanos);
     preparation.tryNext(null);
     return preparation.future;
   }
@@ -57,7 +59,8 @@ final class Preparation {
     if (connection == null) {
       return false;
     }
-    connection.send(new Request.Prepare(cql, null), false, deadlineNanos, new Attempt());
+    connection.send(
+        new Request.Prepare(cql, connection.named(keyspace)), false, deadlineNanos, new Attempt());
     return true;
   }
 
@@ -84,7 +87,7 @@ final class Preparation {
     @Override
     public void responded(Response response, List<String> warnings) {
       if (response instanceof Response.Prepared result) {
-        future.complete(new PreparedStatement(cql, result));
+        future.complete(new PreparedStatement(cql, keyspace, result));
       } else if (response instanceof Response.Failure failure) {
         RequestError error = new RequestError(failure);
         if (Execution.concernsNode(failure.code())) {

@@ -6,6 +6,7 @@ import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.Md5;
 import io.quorate.protocol.Murmur3;
+import io.quorate.protocol.Request;
 import io.quorate.protocol.Response;
 import io.quorate.protocol.ResultMetadata;
 import io.quorate.protocol.types.ByteSink;
@@ -27,6 +28,9 @@ public final class PreparedStatement {
 
   private final String query;
 
+  /** The keyspace of the session when the text was prepared. */
+  private final @Nullable String defaultKeyspace;
+
   private final ResultMetadata markers;
   private final String keyspace;
   private final int[] partitionKeyIndexes;
@@ -40,8 +44,9 @@ public final class PreparedStatement {
   /** True if the markers have other types now. Its values would be stored as something else. */
   private volatile boolean isStale;
 
-  PreparedStatement(String query, Response.Prepared response) {
+  PreparedStatement(String query, @Nullable String defaultKeyspace, Response.Prepared response) {
     this.query = query;
+    this.defaultKeyspace = defaultKeyspace;
     this.id = response.statementId();
     this.markers = response.markers();
     this.keyspace = markers.columns().isEmpty() ? "" : markers.columns().get(0).keyspace();
@@ -55,6 +60,11 @@ public final class PreparedStatement {
   /** The CQL text. */
   public String query() {
     return query;
+  }
+
+  /** Returns the request that prepares this statement on another node. */
+  Request preparation(Connection to) {
+    return new Request.Prepare(query, to.named(defaultKeyspace));
   }
 
   Md5 id() {

@@ -37,11 +37,13 @@ public final class Session implements AutoCloseable {
   private final SessionConfig config;
   private final Cluster cluster;
   private final TimestampGenerator timestamps = new TimestampGenerator();
-  private final StatementCache statements = new StatementCache(this::prepareAsync);
+  private final StatementCache statements = new StatementCache(this::prepareText);
+  private volatile @Nullable String keyspace;
 
   private Session(SessionConfig config, Cluster cluster) {
     this.config = config;
     this.cluster = cluster;
+    this.keyspace = config.keyspace();
     cluster.onSchemaChange(statements::clear);
   }
 
@@ -51,7 +53,17 @@ public final class Session implements AutoCloseable {
   }
 
   static Session connect(SessionConfig config) {
-    return new Session(config, Cluster.connect(config));
+    Session session = new Session(config, Cluster.connect(config));
+    String keyspace = config.keyspace();
+    if (keyspace != null) {
+      try {
+        session.execute(Statement.of(Connection.use(keyspace)).idempotent()); // it must exist
+      } catch (RuntimeException e) {
+        session.close();
+        throw e;
+      }
+    }
+    return session;
   }
 
   /**
@@ -100,14 +112,15 @@ public final class Session implements AutoCloseable {
   }
 
   private CompletableFuture<ResultPage> bindAndExecute(Statement statement, long deadlineNanos) {
-    CompletableFuture<PreparedStatement> preparation = statements.get(statement.text());
+    StatementCache.Text text = new StatementCache.Text(statement.text(), keyspace);
+    CompletableFuture<PreparedStatement> preparation = statements.get(text);
     return executeWhenPrepared(statement, preparation, deadlineNanos)
         .exceptionallyCompose(error -> {
           if (!mayHaveOldTypes(error, preparation)) {
             return CompletableFuture.failedFuture(error);
           }
-          statements.remove(statement.text(), preparation);
-          return executeWhenPrepared(statement, statements.get(statement.text()), deadlineNanos);
+          statements.remove(text, preparation);
+          return executeWhenPrepared(statement, statements.get(text), deadlineNanos);
         });
   }
 
@@ -152,7 +165,8 @@ public final class Session implements AutoCloseable {
 
   /**
    * Prepares a statement on one node. Other nodes prepare it when they first execute it. A prepared
-   * statement is faster to execute, and is sent to a replica of its row.
+   * statement is faster to execute, and is sent to a replica of its row. It keeps the present
+   * keyspace of the session, also after {@code USE}.
    */
   public PreparedStatement prepare(String cql) {
     return await(prepareAsync(cql), config.requestTimeout().toMillis());
@@ -160,11 +174,15 @@ public final class Session implements AutoCloseable {
 
   /** Like {@link #prepare}, without waiting. */
   public CompletableFuture<PreparedStatement> prepareAsync(String cql) {
+    return prepareText(new StatementCache.Text(cql, keyspace));
+  }
+
+  private CompletableFuture<PreparedStatement> prepareText(StatementCache.Text text) {
     if (cluster.isClosed()) {
       return CompletableFuture.failedFuture(closedError());
     }
     long deadlineNanos = System.nanoTime() + config.requestTimeout().toNanos();
-    return Preparation.start(cluster, cql, deadlineNanos);
+    return Preparation.start(cluster, text.cql(), text.keyspace(), deadlineNanos);
   }
 
   private <T> T await(CompletableFuture<T> future, long limitMillis) {
@@ -193,9 +211,13 @@ public final class Session implements AutoCloseable {
     return timestamps.nextMicros();
   }
 
-  /** The default keyspace, or null. */
+  /** The default keyspace: that of the last {@code USE}, or else of the builder, or null. */
   public @Nullable String keyspace() {
-    return config.keyspace();
+    return keyspace;
+  }
+
+  void use(String name) {
+    keyspace = name;
   }
 
   /** The addresses of the known nodes. */

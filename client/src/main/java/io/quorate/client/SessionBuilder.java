@@ -6,6 +6,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +27,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SessionBuilder {
   private static final int DEFAULT_PORT = 9042;
+  private static final Pattern ADDRESS =
+      Pattern.compile("(?<host>[^\\s,:\\[\\]]+|\\[[^\\s\\]]+])(:(?<port>\\d{1,5}))?");
+  private static final Pattern IPV6_ADDRESS =
+      Pattern.compile("(\\p{XDigit}{0,4}:){2,7}[\\p{XDigit}.]*(%\\S+)?");
 
   private final List<InetSocketAddress> contactPoints = new ArrayList<>();
   private @Nullable String localDatacenter;
@@ -43,12 +49,27 @@ public final class SessionBuilder {
   SessionBuilder() {}
 
   /**
-   * Adds a node, with port 9042. The session connects to the first contact point that answers, and
-   * asks it for the other nodes. When no known node can be reached, the host names of the contact
-   * points are looked up again.
+   * Adds a node. The session connects to the first contact point that answers, and asks it for the
+   * other nodes. When no known node can be reached, the host names of the contact points are looked
+   * up again.
+   *
+   * @param address {@code host}, {@code host:port} or {@code [IPv6 address]:port}. The default port
+   *     is 9042
+   * @throws IllegalArgumentException when the address has another form
    */
-  public SessionBuilder contactPoint(String host) {
-    return contactPoint(host, DEFAULT_PORT);
+  public SessionBuilder contactPoint(String address) {
+    Matcher parts = ADDRESS.matcher(address.strip());
+    if (parts.matches()) {
+      String port = parts.group("port");
+      int number = port == null ? DEFAULT_PORT : Integer.parseInt(port);
+      if (number > 0 && number <= 0xFFFF) {
+        return contactPoint(parts.group("host"), number);
+      }
+    } else if (IPV6_ADDRESS.matcher(address.strip()).matches()) {
+      return contactPoint(address.strip(), DEFAULT_PORT);
+    }
+    throw new IllegalArgumentException(
+        "'" + address + "' is not one contact point: write host, host:port or [IPv6 address]:port");
   }
 
   /** Adds a node with another port than 9042. */
@@ -80,7 +101,7 @@ public final class SessionBuilder {
     return this;
   }
 
-  /** Sets the keyspace of tables that are named without one. */
+  /** Sets the keyspace of tables that are named without one. {@code USE} changes it later. */
   public SessionBuilder keyspace(String name) {
     keyspace = name;
     return this;

@@ -52,6 +52,9 @@ public final class Statement {
   private boolean traced;
   private RareOptions rare = RareOptions.NONE;
 
+  /** The keyspace in which the first page was read; null for the present one of the session. */
+  private @Nullable String keyspace;
+
   /** The options that few statements have. They are apart, so that other statements are small. */
   private record RareOptions(
       @Nullable ConsistencyLevel serialConsistency,
@@ -85,6 +88,7 @@ public final class Statement {
     this.isIdempotent = options.isIdempotent;
     this.traced = options.traced;
     this.rare = options.rare;
+    this.keyspace = options.keyspace;
   }
 
   private Statement copy() {
@@ -192,6 +196,17 @@ public final class Statement {
   public Statement withPagingState(byte @Nullable [] state) {
     Statement copy = copy();
     copy.pagingState = state;
+    return copy;
+  }
+
+  @Nullable String keyspace() {
+    return keyspace;
+  }
+
+  /** Returns a copy that a later {@code USE} does not affect. */
+  Statement inKeyspace(@Nullable String name) {
+    Statement copy = copy();
+    copy.keyspace = name;
     return copy;
   }
 

@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The prepared statements of texts that the application executes with values. The types of the
@@ -13,24 +14,27 @@ import java.util.function.Function;
 final class StatementCache {
   static final int MAX_STATEMENTS = 1_000;
 
-  private final Function<String, CompletableFuture<PreparedStatement>> prepare;
+  /** A text, and the keyspace of the tables that it names without one. */
+  record Text(String cql, @Nullable String keyspace) {}
+
+  private final Function<Text, CompletableFuture<PreparedStatement>> prepare;
 
   /** In the order of their last use. Guarded by this. */
-  private final Map<String, CompletableFuture<PreparedStatement>> byText =
+  private final Map<Text, CompletableFuture<PreparedStatement>> byText =
       new LinkedHashMap<>(16, 0.75f, true) {
         @Override
         protected boolean removeEldestEntry(
-            Map.Entry<String, CompletableFuture<PreparedStatement>> eldest) {
+            Map.Entry<Text, CompletableFuture<PreparedStatement>> eldest) {
           return size() > MAX_STATEMENTS;
         }
       };
 
-  StatementCache(Function<String, CompletableFuture<PreparedStatement>> prepare) {
+  StatementCache(Function<Text, CompletableFuture<PreparedStatement>> prepare) {
     this.prepare = prepare;
   }
 
   /** Returns the prepared statement of a text. Prepares it if it is not known. */
-  synchronized CompletableFuture<PreparedStatement> get(String text) {
+  synchronized CompletableFuture<PreparedStatement> get(Text text) {
     CompletableFuture<PreparedStatement> known = byText.get(text);
     if (known != null && !known.isCompletedExceptionally()) {
       return known;
@@ -45,7 +49,7 @@ final class StatementCache {
    *
    * @param outdated stays removed; a newer preparation of the text is kept
    */
-  synchronized void remove(String text, CompletableFuture<PreparedStatement> outdated) {
+  synchronized void remove(Text text, CompletableFuture<PreparedStatement> outdated) {
     byText.remove(text, outdated);
   }
 

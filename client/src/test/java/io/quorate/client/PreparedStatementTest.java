@@ -23,6 +23,7 @@ class PreparedStatementTest {
   private static boolean fits(ResultMetadata told, ResultMetadata now) {
     return new PreparedStatement(
             "INSERT",
+            null,
             new Response.Prepared(new Md5(1, 2), told, List.of(), ResultMetadata.EMPTY, false))
         .fits(now);
   }

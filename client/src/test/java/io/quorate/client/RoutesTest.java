@@ -69,6 +69,7 @@ class RoutesTest {
     PreparedStatement update =
         new PreparedStatement(
             "UPDATE",
+            null,
             new Response.Prepared(
                 new Md5(1, 2),
                 new ResultMetadata(List.of(ScriptedCluster.column("k", Scalar.INT))),

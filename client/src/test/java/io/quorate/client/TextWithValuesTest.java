@@ -173,10 +173,11 @@ class TextWithValuesTest {
           prepared.add(new CompletableFuture<>());
           return prepared.get(prepared.size() - 1);
         });
-    CompletableFuture<PreparedStatement> old = cache.get(INSERT);
+    StatementCache.Text text = new StatementCache.Text(INSERT, null);
+    CompletableFuture<PreparedStatement> old = cache.get(text);
     for (int i = 0; i < 10; i++) {
-      cache.remove(INSERT, old);
-      assertThat(cache.get(INSERT)).isSameAs(prepared.get(1));
+      cache.remove(text, old);
+      assertThat(cache.get(text)).isSameAs(prepared.get(1));
     }
   }
 

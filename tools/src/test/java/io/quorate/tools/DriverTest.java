@@ -7,11 +7,13 @@ import io.quorate.client.CausalScope;
 import io.quorate.client.ConnectionError;
 import io.quorate.client.PreparedStatement;
 import io.quorate.client.RequestError;
+import io.quorate.client.ResultPage;
 import io.quorate.client.Row;
 import io.quorate.client.Session;
 import io.quorate.client.SessionBuilder;
 import io.quorate.client.Statement;
 import io.quorate.protocol.ConsistencyLevel;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -20,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -104,6 +107,48 @@ class DriverTest {
 
   private int rowRequests() {
     return first.rowRequests() + second.rowRequests();
+  }
+
+  /** Returns the value that each node reads in the session's keyspace. */
+  private static Set<Integer> values(Session reader, String cql, Object... values) {
+    return IntStream.range(0, 12)
+        .mapToObj(i -> reader.execute(cql, values).rows().getFirst().getInt("v"))
+        .collect(Collectors.toSet());
+  }
+
+  @Test
+  void useChangesTheKeyspaceOfTheWholeSession() {
+    session.execute("INSERT INTO safe.t (k, c, v) VALUES (77, 0, 1)");
+    session.execute("INSERT INTO safe.t (k, c, v) VALUES (77, 1, 1)");
+    session.execute("INSERT INTO pairs.t (k, c, v) VALUES (77, 0, 2)");
+    String text = "SELECT v FROM t WHERE k = 77";
+    String marked = "SELECT v FROM t WHERE k = ?";
+    try (Session own = connect(1).keyspace("safe").consistency(ConsistencyLevel.QUORUM).build()) {
+      assertThat(values(own, marked, 77)).containsExactly(1);
+      PreparedStatement before = own.prepare("SELECT v FROM t WHERE k = 77 AND c = 0");
+      ResultPage begun = own.execute(Statement.of(text).withPageSize(1));
+
+      own.execute("USE PAIRS");
+      assertThatThrownBy(() -> own.execute("USE missing")).isInstanceOf(RequestError.class);
+      assertThat(values(own, text)).containsExactly(2);
+      assertThat(values(own, marked, 77)).containsExactly(2);
+      assertThat(own.keyspace()).isEqualTo("pairs");
+      assertThat(begun)
+          .as("a result keeps its keyspace")
+          .hasSize(2)
+          .allMatch(row -> row.getInt("v") == 1);
+      for (int i = 0; i < 12; i++) { // other nodes prepare it only now
+        assertThat(own.execute(before.bind()).rows().getFirst().getInt("v")).isEqualTo(1);
+      }
+    }
+  }
+
+  @Test
+  void aContactPointCanHaveAPort() {
+    try (Session own =
+        Session.builder().contactPoint(SUBNET + "2:9042").onlyContactPoints().build()) {
+      assertThat(own.nodes()).containsExactly(new InetSocketAddress(SUBNET + 2, 9042));
+    }
   }
 
   /** Racks a, a and b: a row is on the third node, and on one of the other two. */

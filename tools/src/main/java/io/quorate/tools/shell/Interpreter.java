@@ -314,7 +314,7 @@ final class Interpreter implements AutoCloseable {
     }
   }
 
-  /** Connects again with the new keyspace, since the keyspace is set per connection. */
+  /** Connects again with the new keyspace, which also works with version 4 of the protocol. */
   private void use(String[] words) {
     if (words.length != 2) {
       throw new CommandFailed("USE takes the name of a keyspace");
