@@ -55,7 +55,7 @@ final class Planner {
     List<ColumnSpec> specs = markers.specs();
     return new PreparedStatement(
         schema.metadata().schemaVersion(),
-        StatementId.of(query, keyspace, specs, plan.tables()),
+        StatementId.of(query, keyspace, specs, schema.metadata()),
         query,
         keyspace,
         plan,

@@ -1,6 +1,7 @@
 package io.quorate.cql;
 
-import io.quorate.coordinator.metadata.TableMetadata;
+import io.quorate.coordinator.metadata.ClusterMetadata;
+import io.quorate.coordinator.metadata.KeyspaceMetadata;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.Md5;
 import io.quorate.protocol.types.ByteSink;
@@ -21,24 +22,21 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>The columns of the result do not count. They are sent with the rows if they may have
  *       changed.
- *   <li>A user type can get new fields, and its fields new names. So the id of the table counts in
- *       place of the fields: while a table has a type, the type cannot be replaced by another one.
+ *   <li>A user type can get new fields, and its fields new names. So the epoch of its creation
+ *       counts in place of the fields.
  * </ul>
  */
 final class StatementId {
   private final ByteSink out = new ByteSink();
-  private final List<TableMetadata> tables;
+  private final ClusterMetadata metadata;
 
-  private StatementId(List<TableMetadata> tables) {
-    this.tables = tables;
+  private StatementId(ClusterMetadata metadata) {
+    this.metadata = metadata;
   }
 
   static Md5 of(
-      String query,
-      @Nullable String keyspace,
-      List<ColumnSpec> markers,
-      List<TableMetadata> tables) {
-    StatementId id = new StatementId(tables);
+      String query, @Nullable String keyspace, List<ColumnSpec> markers, ClusterMetadata metadata) {
+    StatementId id = new StatementId(metadata);
     id.add(query);
     id.add(keyspace == null ? "" : keyspace);
     markers.forEach(marker -> id.add(marker.type()));
@@ -64,12 +62,8 @@ final class StatementId {
   }
 
   private void add(UserType type) {
-    for (TableMetadata table : tables) {
-      if (table.columns().stream().anyMatch(column -> column.type().mentions(type))) {
-        add(table.id() + type.name());
-        return;
-      }
-    }
-    TypeCode.encode(type, out); // of a hint, as in to_json((point) ?)
+    KeyspaceMetadata keyspace = metadata.keyspace(type.keyspace());
+    add(type.name());
+    out.writeLong(keyspace == null ? 0 : keyspace.typeEpochs().getOrDefault(type.name(), 0L));
   }
 }

@@ -107,6 +107,17 @@ class StatementIdTest {
     assertThat(id(INSERT)).isEqualTo(first).isEqualTo(idOnAnotherNode(INSERT));
   }
 
+  /** Test suites and restores create tables again, while applications keep their statements. */
+  @Test
+  void aTableWithTheSameUserTypeHasTheSameId() {
+    cql.run("CREATE TYPE pair (a int)");
+    createTable("pair");
+    Md5 first = id(INSERT);
+    createTable("pair");
+
+    assertThat(id(INSERT)).isEqualTo(first).isEqualTo(idOnAnotherNode(INSERT));
+  }
+
   @Test
   void aUserTypeThatWasCreatedAgainHasAnotherId() {
     cql.run("CREATE TYPE pair (a int)");

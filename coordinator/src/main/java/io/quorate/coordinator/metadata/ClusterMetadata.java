@@ -814,9 +814,7 @@ public final class ClusterMetadata {
           ? new ChangeOutcome.Unchanged()
           : new ChangeOutcome.Invalid("A user type with name '" + type.name() + "' already exists");
     }
-    SortedMap<String, UserType> types = new TreeMap<>(keyspace.types());
-    types.put(type.name(), type);
-    return schemaWith(keyspace.with(keyspace.tables(), types));
+    return schemaWith(keyspace.withNewType(type, epoch + 1));
   }
 
   private ChangeOutcome alterType(MetadataChange.AlterType alter) {
@@ -871,9 +869,7 @@ public final class ClusterMetadata {
               + "' as it is still used by "
               + inUse);
     }
-    SortedMap<String, UserType> types = new TreeMap<>(keyspace.types());
-    types.remove(drop.name());
-    return schemaWith(keyspace.with(keyspace.tables(), types));
+    return schemaWith(keyspace.withoutType(drop.name()));
   }
 
   private static ChangeOutcome unknownKeyspace(String name) {
@@ -891,7 +887,8 @@ public final class ClusterMetadata {
             alter.commitLogSync(),
             old.tables(),
             old.types(),
-            old.truncations()));
+            old.truncations(),
+            old.typeEpochs()));
     if (old.replication().equals(alter.replication())) {
       return schema(changed);
     }

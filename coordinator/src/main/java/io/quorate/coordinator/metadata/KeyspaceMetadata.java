@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param durableWrites true if writes go to the commit log
  * @param commitLogSync when writes are acknowledged, if they go to the commit log
  * @param truncations epoch of the last truncation by table ID
+ * @param typeEpochs epoch of the creation by the name of a type. It tells a type that was altered
+ *     from one that was created again
  */
 public record KeyspaceMetadata(
     String name,
@@ -23,12 +25,14 @@ public record KeyspaceMetadata(
     SyncMode commitLogSync,
     SortedMap<String, TableMetadata> tables,
     SortedMap<String, UserType> types,
-    SortedMap<UUID, Long> truncations) {
+    SortedMap<UUID, Long> truncations,
+    SortedMap<String, Long> typeEpochs) {
 
   public KeyspaceMetadata {
     tables = PersistentMap.copyOf(tables);
     types = PersistentMap.copyOf(types);
     truncations = PersistentMap.copyOf(truncations);
+    typeEpochs = PersistentMap.copyOf(typeEpochs);
   }
 
   public KeyspaceMetadata(String name, Replication replication, boolean durableWrites) {
@@ -42,6 +46,7 @@ public record KeyspaceMetadata(
         replication,
         durableWrites,
         commitLogSync,
+        new TreeMap<>(),
         new TreeMap<>(),
         new TreeMap<>(),
         new TreeMap<>());
@@ -85,17 +90,41 @@ public record KeyspaceMetadata(
     SortedMap<UUID, Long> truncated =
         gone == null ? truncations : PersistentMap.copyOf(truncations).without(gone.id());
     return new KeyspaceMetadata(
-        name, replication, durableWrites, commitLogSync, changed, types, truncated);
+        name, replication, durableWrites, commitLogSync, changed, types, truncated, typeEpochs);
+  }
+
+  KeyspaceMetadata withNewType(UserType type, long epoch) {
+    return new KeyspaceMetadata(
+        name,
+        replication,
+        durableWrites,
+        commitLogSync,
+        tables,
+        PersistentMap.copyOf(types).with(type.name(), type),
+        truncations,
+        PersistentMap.copyOf(typeEpochs).with(type.name(), epoch));
+  }
+
+  KeyspaceMetadata withoutType(String typeName) {
+    return new KeyspaceMetadata(
+        name,
+        replication,
+        durableWrites,
+        commitLogSync,
+        tables,
+        PersistentMap.copyOf(types).without(typeName),
+        truncations,
+        PersistentMap.copyOf(typeEpochs).without(typeName));
   }
 
   KeyspaceMetadata withTruncations(SortedMap<UUID, Long> others) {
     return new KeyspaceMetadata(
-        name, replication, durableWrites, commitLogSync, tables, types, others);
+        name, replication, durableWrites, commitLogSync, tables, types, others, typeEpochs);
   }
 
   public KeyspaceMetadata withReplication(Replication other) {
     return new KeyspaceMetadata(
-        name, other, durableWrites, commitLogSync, tables, types, truncations);
+        name, other, durableWrites, commitLogSync, tables, types, truncations, typeEpochs);
   }
 
   KeyspaceMetadata truncated(UUID table, long epoch) {
@@ -106,6 +135,13 @@ public record KeyspaceMetadata(
   public KeyspaceMetadata with(
       SortedMap<String, TableMetadata> newTables, SortedMap<String, UserType> newTypes) {
     return new KeyspaceMetadata(
-        name, replication, durableWrites, commitLogSync, newTables, newTypes, truncations);
+        name,
+        replication,
+        durableWrites,
+        commitLogSync,
+        newTables,
+        newTypes,
+        truncations,
+        typeEpochs);
   }
 }

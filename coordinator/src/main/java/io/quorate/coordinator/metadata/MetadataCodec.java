@@ -603,6 +603,7 @@ public final class MetadataCodec {
     out.writeInt(keyspace.types().size());
     for (UserType type : keyspace.types().values()) {
       TypeCodec.write(out, type);
+      out.writeLong(keyspace.typeEpochs().getOrDefault(type.name(), 0L));
     }
     out.writeInt(keyspace.tables().size());
     for (TableMetadata table : keyspace.tables().values()) {
@@ -641,9 +642,11 @@ public final class MetadataCodec {
     Replication replication = readReplication(in);
     int durability = in.readUnsignedByte();
     SortedMap<String, UserType> types = new TreeMap<>();
+    SortedMap<String, Long> typeEpochs = new TreeMap<>();
     for (int left = in.readInt(); left > 0; left--) {
       UserType type = (UserType) TypeCodec.read(in);
       types.put(type.name(), type);
+      typeEpochs.put(type.name(), in.readLong());
     }
     SortedMap<String, TableMetadata> tables = new TreeMap<>();
     for (int left = in.readInt(); left > 0; left--) {
@@ -657,7 +660,8 @@ public final class MetadataCodec {
         commitLogSync(durability),
         tables,
         types,
-        new TreeMap<>());
+        new TreeMap<>(),
+        typeEpochs);
   }
 
   private static void writeReplication(DataOutputStream out, Replication replication)

@@ -217,14 +217,8 @@ public final class Descriptions {
           tables.put(table.metadata().name(), table.metadata());
         }
       }
-      return new KeyspaceMetadata(
-          wanted,
-          new Replication.Local(),
-          true,
-          SyncMode.DEFAULT,
-          tables,
-          new TreeMap<>(),
-          new TreeMap<>());
+      return new KeyspaceMetadata(wanted, new Replication.Local(), true)
+          .with(tables, new TreeMap<>());
     }
     KeyspaceMetadata keyspace = schema.metadata().keyspace(wanted);
     if (keyspace == null) {
