@@ -175,7 +175,8 @@ public final class AbsenceLab {
   }
 
   private AbsenceReport.Table result(SmallRows table, long equalAfterMillis) {
-    long[] values = readAll(table, cluster.hosts().getFirst(), ConsistencyLevel.QUORUM);
+    // The other nodes might ask only each other.
+    long[] values = readAll(table, cluster.hosts().getLast(), ConsistencyLevel.QUORUM);
     int back = 0;
     int missing = 0;
     for (int row = 0; row < values.length; row++) {
