@@ -2,6 +2,7 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.coordinator.metadata.Feature;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.raft.Role;
@@ -23,6 +24,17 @@ class ClusterStartTest {
         .hosts()
         .forEach(
             host -> assertThat(cluster.node(host).coordinator().metadata().nodes()).hasSize(3));
+  }
+
+  /** If this breaks, a new cluster answers TRUNCATE with "upgrade the other nodes first". */
+  @Test
+  void aNewNodeIsReadyOnlyWhenItsFeaturesAreEnabled() {
+    SimulatedCluster cluster = new SimulatedCluster(new SimulatedWorld(1), 1);
+    SimulatedHost host = cluster.hosts().getFirst();
+    cluster.makeAlone(host);
+    host.slowDisk(100);
+    cluster.startAll();
+    assertThat(cluster.node(host).coordinator().metadata().features()).isEqualTo(Feature.KNOWN);
   }
 
   /** If this breaks, a container for a test is ready some seconds later than it could be. */

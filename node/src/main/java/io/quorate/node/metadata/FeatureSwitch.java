@@ -9,6 +9,7 @@ import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import io.quorate.raft.RaftNode;
 import io.quorate.raft.Role;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -63,16 +64,15 @@ public final class FeatureSwitch {
     if (proposing || raft.status().role() != Role.LEADER) {
       return;
     }
-    ClusterMetadata metadata = ring.metadata();
-    for (String feature : known) {
-      boolean isDue =
-          !metadata.features().contains(feature)
-              && metadata.members().stream().allMatch(node -> node.features().contains(feature));
-      if (isDue) {
-        enable(feature);
-        return; // the next feature follows when this one is enabled
-      }
-    }
+    // The next feature follows when this one is enabled.
+    firstDue(ring.metadata(), known).ifPresent(this::enable);
+  }
+
+  /** Returns a feature of a build that all members support, and that is not enabled yet. */
+  public static Optional<String> firstDue(ClusterMetadata metadata, SortedSet<String> known) {
+    return known.stream()
+        .filter(feature -> !metadata.features().contains(feature) && metadata.isKnownToAll(feature))
+        .findFirst();
   }
 
   private void enable(String feature) {

@@ -173,7 +173,13 @@ public final class Joining {
       return;
     }
 
-    // 5. The node serves clients, as soon as it knows which of the other nodes are alive.
+    // 5. A new cluster enables its features. Until then it would refuse TRUNCATE, for example.
+    if (!isJoined && FeatureSwitch.firstDue(metadata, self.features()).isPresent()) {
+      shard.schedule(HEAR_PAUSE_NANOS, this::join);
+      return;
+    }
+
+    // 6. The node serves clients, as soon as it knows which of the other nodes are alive.
     watchAddress();
     serve();
   }
@@ -348,7 +354,7 @@ public final class Joining {
   }
 
   // ---------------------------------------------------------------------------------------------
-  // Steps 3 to 5
+  // Steps 3 to 6
 
   private void waitForRows() {
     if (!isBegun) {
