@@ -410,6 +410,11 @@ public final class SnapshotImport {
   }
 
   private void publish() throws IOException {
+    for (Staged one : staged.values()) {
+      for (SSTable sstable : one.sstables()) {
+        engine.arrivals().expect(one.table().id(), sstable.statistics().minTimestampMicros());
+      }
+    }
     List<Staged> waiting = new ArrayList<>(staged.values());
     try {
       while (!waiting.isEmpty()) {

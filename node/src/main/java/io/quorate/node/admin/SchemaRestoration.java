@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 final class SchemaRestoration implements Answer<ChangeOutcome, RequestFailure> {
   private static final long WORK_NANOS = TimeUnit.SECONDS.toNanos(3);
 
+  /** Each request plans all changes again. So with many changes, it works for a longer time. */
+  private static final long NANOS_PER_CHANGE = TimeUnit.MILLISECONDS.toNanos(20);
+
   private final Clock clock;
   private final AdministeredNode node;
   private final String role;
@@ -57,7 +60,7 @@ final class SchemaRestoration implements Answer<ChangeOutcome, RequestFailure> {
     this.role = role;
     this.plan = plan;
     this.reply = reply;
-    this.endNanos = clock.nanos() + WORK_NANOS;
+    this.endNanos = clock.nanos() + Math.max(WORK_NANOS, NANOS_PER_CHANGE * plan.steps().size());
     this.left = new ArrayDeque<>(plan.steps());
     left.removeIf(step -> !altersTables && step.change() instanceof MetadataChange.AlterTable);
   }

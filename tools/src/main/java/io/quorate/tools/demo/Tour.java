@@ -200,10 +200,10 @@ final class Tour implements AutoCloseable {
     try (Session asked = only(third)) {
       String before = text(asked, ConsistencyLevel.ONE, id);
       output.claim("old".equals(before), "node 3 at ONE reads '" + before + "': it is stale");
-      long repairs = third.admin().json("/v1/info").number("read_repairs");
+      long repairs = third.admin(START_LIMIT).json("/v1/info").number("read_repairs");
       String quorum = text(asked, ConsistencyLevel.QUORUM, id);
       output.claim("new".equals(quorum), "node 3 at QUORUM reads '" + quorum + "'");
-      long repaired = third.admin().json("/v1/info").number("read_repairs") - repairs;
+      long repaired = third.admin(START_LIMIT).json("/v1/info").number("read_repairs") - repairs;
       String after = text(asked, ConsistencyLevel.ONE, id);
       output.claim(
           "new".equals(after) && repaired > 0,
@@ -281,13 +281,13 @@ final class Tour implements AutoCloseable {
   private long hints(String counter) {
     long sum = 0;
     for (NodeDirectory node : List.of(first, second)) {
-      sum += node.admin().json("/v1/info").at("hints").number(counter);
+      sum += node.admin(START_LIMIT).json("/v1/info").at("hints").number(counter);
     }
     return sum;
   }
 
   private static long upCount(NodeDirectory node) {
-    return node.admin().json("/v1/status").at("nodes").elements().stream()
+    return node.admin(START_LIMIT).json("/v1/status").at("nodes").elements().stream()
         .map(seen -> seen.text("status"))
         .filter("UP"::equals)
         .count();

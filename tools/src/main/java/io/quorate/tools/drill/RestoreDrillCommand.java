@@ -137,7 +137,7 @@ final class RestoreDrillCommand implements Callable<Integer> {
       cluster.startNew(1, address, settings(backup), START_LIMIT);
       NodeDirectory node = cluster.nodes().getFirst();
       createKeyspaces(live, backup, node.config());
-      new ClusterBackup(node.admin(), false, false, progress)
+      new ClusterBackup(node.admin(Duration.ofMillis(ANSWER_MILLIS)), false, false, progress)
           .restore(backup.name(), Map.of(), "", false);
       double seconds = (System.nanoTime() - begun) / 1e9;
       int code = report(backup, seconds, compare(live, node.config(), backup, progress));
