@@ -6,6 +6,7 @@ import com.datastax.oss.driver.api.core.CqlSession;
 import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.metadata.ClusterMetadata;
 import io.quorate.environment.Endpoint;
+import io.quorate.environment.Environment;
 import io.quorate.environment.Messaging;
 import io.quorate.environment.real.RealEnvironment;
 import io.quorate.node.ConfigFile;
@@ -20,6 +21,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 
@@ -38,13 +40,22 @@ public final class TestServer implements AutoCloseable {
    * @param settings lines of its configuration
    */
   public TestServer(Path directory, String address, String settings) throws Exception {
+    this(directory, address, settings, world -> world);
+  }
+
+  /**
+   * @param change of the node's environment, such as a slow disk
+   */
+  public TestServer(
+      Path directory, String address, String settings, UnaryOperator<Environment> change)
+      throws Exception {
     this.address = address;
     world = new RealEnvironment(2, ready::completeExceptionally);
     String yaml = "listen_address: " + address + "\n" + settings;
     node =
         new Node(
-            world
-                .environment()
+            change
+                .apply(world.environment())
                 .withMessaging(new CountingMessaging(world.environment().messaging(), rowRequests)),
             ConfigFile.parse(
                 "test", yaml, directory.resolve(address), new Machine(256L << 20, 4L << 30, 2)),
@@ -121,7 +132,7 @@ public final class TestServer implements AutoCloseable {
   /**
    * Runs a command of {@code quorate}, which must exit with the given code, and returns its output.
    */
-  static String run(int code, String... words) {
+  public static String run(int code, String... words) {
     StringWriter printed = new StringWriter();
     CommandLine line = Quorate.commandLine();
     line.setOut(new PrintWriter(printed));

@@ -20,6 +20,8 @@ enum Dimension {
   /** A table that exists in every dimension. */
   static final String FIRST_TABLE = "k0.t0";
 
+  static final boolean IS_FULL = Boolean.getBoolean("quorate.size.full");
+
   private final int shortSize;
   private final int fullSize;
 
@@ -43,7 +45,7 @@ enum Dimension {
   }
 
   int size() {
-    return Boolean.getBoolean("quorate.size.full") ? fullSize : shortSize;
+    return IS_FULL ? fullSize : shortSize;
   }
 
   /** Returns the names of the tables. Each has the columns k and v. */

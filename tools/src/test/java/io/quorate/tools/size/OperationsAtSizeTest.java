@@ -2,9 +2,13 @@ package io.quorate.tools.size;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.tools.drill.TestLauncher;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -29,6 +33,29 @@ class OperationsAtSizeTest {
     Costs smaller = new SimulatedOperations(dimension, size / Costs.STEP).runAll();
     Costs larger = new SimulatedOperations(dimension, size).runAll();
     assertThat(larger.excessOver(smaller, size + " " + dimension)).isEmpty();
+  }
+
+  /** The short form has only two dimensions, because these nodes wait for a real disk. */
+  static Stream<Dimension> dimensionsOfTools() {
+    Set<Dimension> some = Set.of(Dimension.TABLES, Dimension.COLUMNS);
+    return dimensions().filter(dimension -> Dimension.IS_FULL || some.contains(dimension));
+  }
+
+  @ParameterizedTest(allowZeroInvocations = true)
+  @MethodSource("dimensionsOfTools")
+  void theOperationsOfToolsGrowLinearly(Dimension dimension, @TempDir Path directory)
+      throws Exception {
+    int size = dimension.size();
+    boolean drills = Dimension.IS_FULL || dimension == Dimension.TABLES;
+    TestLauncher.install(directory);
+    try {
+      Costs smaller =
+          ToolOperations.runAll(directory.resolve("small"), dimension, size / Costs.STEP, drills);
+      Costs larger = ToolOperations.runAll(directory.resolve("large"), dimension, size, drills);
+      assertThat(larger.excessOver(smaller, size + " " + dimension)).isEmpty();
+    } finally {
+      TestLauncher.uninstall();
+    }
   }
 
   @Test
