@@ -341,7 +341,7 @@ public final class Descriptions {
   private static Entry entry(UserType type) {
     StringBuilder out = new StringBuilder("CREATE TYPE ");
     out.append(Identifiers.quoteIfNeeded(type.keyspace())).append('.');
-    out.append(Identifiers.quoteIfNeeded(type.name())).append(" (\n");
+    out.append(Identifiers.quoteTypeIfNeeded(type.name())).append(" (\n");
     for (int i = 0; i < type.fieldNames().size(); i++) {
       out.append("    ").append(Identifiers.quoteIfNeeded(type.fieldNames().get(i))).append(' ');
       out.append(type.fieldTypes().get(i));

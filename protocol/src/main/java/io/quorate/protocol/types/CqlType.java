@@ -350,7 +350,7 @@ public sealed interface CqlType {
 
     @Override
     public String toString() {
-      return frozenText(isFrozen, Identifiers.quoteIfNeeded(name));
+      return frozenText(isFrozen, Identifiers.quoteTypeIfNeeded(name));
     }
   }
 

@@ -1,7 +1,10 @@
 package io.quorate.protocol.types;
 
+import io.quorate.protocol.types.CqlType.Scalar;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The rules for names in CQL text. */
 public final class Identifiers {
@@ -72,15 +75,35 @@ public final class Identifiers {
           "where",
           "with");
 
+  /** These words are constants, not keywords. */
+  private static final Set<String> BOOLEANS = Set.of("true", "false");
+
+  /** Beside the names of scalars, these words name no user type unless they are quoted. */
+  private static final Pattern OTHER_TYPES =
+      Pattern.compile(
+          "varchar|frozen|list|map|tuple|vector|byte|complex|enum|interval|macaddr|bitstring");
+
+  private static final Set<String> SCALARS =
+      Stream.of(Scalar.values()).map(Scalar::toString).collect(Collectors.toUnmodifiableSet());
+
   public static boolean isReserved(String lowerCaseWord) {
     return RESERVED.contains(lowerCaseWord);
   }
 
   /** Returns the name as CQL text, quoted if necessary. */
   public static String quoteIfNeeded(String name) {
-    if (PLAIN.matcher(name).matches() && !isReserved(name)) {
-      return name;
-    }
+    boolean isPlain =
+        PLAIN.matcher(name).matches() && !isReserved(name) && !BOOLEANS.contains(name);
+    return isPlain ? name : quote(name);
+  }
+
+  /** Returns the name of a user type as CQL text. Without quotes, {@code date} is the scalar. */
+  public static String quoteTypeIfNeeded(String name) {
+    boolean isTaken = SCALARS.contains(name) || OTHER_TYPES.matcher(name).matches();
+    return isTaken ? quote(name) : quoteIfNeeded(name);
+  }
+
+  private static String quote(String name) {
     return '"' + name.replace("\"", "\"\"") + '"';
   }
 }

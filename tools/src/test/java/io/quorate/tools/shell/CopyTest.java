@@ -103,6 +103,16 @@ class CopyTest {
   }
 
   @Test
+  void columnsWithTheNamesOfKeywordsComeBack() {
+    run(
+        """
+        CREATE TABLE words ("json" int PRIMARY KEY, "true" int, "distinct" int, "count" int);
+        INSERT INTO words ("json", "true", "distinct", "count") VALUES (1, 2, 3, 4);
+        """);
+    assertCopied("words", " WITH HEADER = true");
+  }
+
+  @Test
   void valuesOfAllTypesComeBack() {
     run(
         """
@@ -126,6 +136,7 @@ class CopyTest {
         """);
     assertCopied("everything", "");
     assertCopied("everything", " WITH HEADER = true AND ESCAPE = '\"' AND DELIMITER = '\t'");
+    assertCopied("everything", " WITH NULL = '\\N'");
     assertCopied("everything", " WITH NULL = 'null' AND PAGESIZE = 1 AND MAXREQUESTS = 1");
   }
 
