@@ -127,6 +127,17 @@ class SchemaRestoreTest {
         .contains("index i of ks.t is not restored");
   }
 
+  /** CREATE INDEX refuses a second one, so the output of DESCRIBE could not be run. */
+  @Test
+  void aColumnGetsNoSecondStorageAttachedIndex() {
+    run("CREATE INDEX old ON t (v) USING 'sai' WITH OPTIONS = {'case_sensitive': 'false'}");
+    backup = List.copyOf(metadata().keyspaces());
+    run("DROP INDEX old; CREATE INDEX new ON t (v) USING 'sai'");
+
+    assertThat(restore().present().indexes()).hasSize(2);
+    assertThat(plan().differences()).singleElement().asString().contains("index old of ks.t");
+  }
+
   @Test
   void dataCentresWithoutNodesAreLeftOut() {
 

@@ -77,6 +77,14 @@ public record IndexMetadata(
     return new IndexMetadata(newName, columnId, target, className, options);
   }
 
+  /** Returns whether both are storage-attached indexes of the same target, which has only one. */
+  public boolean excludes(IndexMetadata other) {
+    return kind() == Kind.SAI
+        && other.kind() == Kind.SAI
+        && other.columnId == columnId
+        && other.target == target;
+  }
+
   /** Returns the indexed column as CQL, such as {@code keys(tags)}. */
   public String targetText(TableMetadata table) {
     String column = Identifiers.quoteIfNeeded(table.column(this).name());

@@ -278,6 +278,9 @@ public final class SchemaRestore {
     if (!hasSameType) {
       return "its column has another type";
     }
+    if (others.stream().anyMatch(index::excludes)) {
+      return "its column has another storage-attached index";
+    }
     if (others.size() >= IndexMetadata.MAX_PER_TABLE) {
       return "the table has too many indexes";
     }

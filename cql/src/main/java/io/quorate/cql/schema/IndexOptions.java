@@ -77,9 +77,7 @@ final class IndexOptions {
           "Properties specified " + unknown + " are not understood by StorageAttachedIndex");
     }
     for (IndexMetadata other : table.indexes()) {
-      if (other.kind() == index.kind()
-          && other.columnId() == index.columnId()
-          && other.target() == index.target()) {
+      if (index.excludes(other)) {
         throw RequestException.invalid(
             "Cannot create more than one storage-attached index on the same column: "
                 + column.name());
