@@ -75,6 +75,10 @@ final class RowComparison {
       return position >= 0;
     }
 
+    boolean isPartitionKey() {
+      return kind.equals("partition_key");
+    }
+
     /** Returns the same for a key column that was renamed. */
     Column withoutName() {
       return new Column("", kind, position, type, descending);
@@ -98,17 +102,34 @@ final class RowComparison {
     Counts counts = new Counts(0, 0, 0, 0);
     Row row = next(rows);
     Row copy = next(copies);
+    Row earlierCopy = null;
     while (row != null || copy != null) {
       int order = row == null ? 1 : copy == null ? -1 : compareKeys(keys, row, copy);
-      counts =
-          counts.plus(
-              row == null || order > 0
-                  ? DELETED
-                  : compareValues(keys.size(), row, order == 0 ? copy : null));
+      if (row != null && order <= 0) {
+        Row statics =
+            isSamePartition(keys, row, copy)
+                ? copy
+                : isSamePartition(keys, row, earlierCopy) ? earlierCopy : null;
+        counts = counts.plus(compareValues(others, row, order == 0 ? copy : null, statics));
+      } else if (row == null || !isSamePartition(keys, row, copy) || hasClustering(keys, copy)) {
+        counts = counts.plus(DELETED); // otherwise a partition without rows has got its first one
+      }
       row = order <= 0 ? next(rows) : row;
-      copy = order >= 0 ? next(copies) : copy;
+      if (order >= 0) {
+        earlierCopy = copy;
+        copy = next(copies);
+      }
     }
     return counts;
+  }
+
+  private static boolean isSamePartition(List<Column> keys, Row row, @Nullable Row copy) {
+    List<Column> partitionKey = keys.stream().filter(Column::isPartitionKey).toList();
+    return copy != null && compareKeys(partitionKey, row, copy) == 0;
+  }
+
+  private static boolean hasClustering(List<Column> keys, @Nullable Row row) {
+    return row != null && row.bytes(keys.size()) != null;
   }
 
   private static @Nullable Row next(Iterator<Row> rows) {
@@ -125,7 +146,7 @@ final class RowComparison {
     List<String> selected = new ArrayList<>();
     selected.add(
         keys.stream()
-            .filter(key -> key.kind().equals("partition_key"))
+            .filter(Column::isPartitionKey)
             .map(Column::name)
             .collect(Collectors.joining(", ", "token(", ")")));
     keys.forEach(key -> selected.add(key.name()));
@@ -159,13 +180,20 @@ final class RowComparison {
     return ((Number) Objects.requireNonNull(value)).longValue();
   }
 
-  private Counts compareValues(int keyColumns, Row row, @Nullable Row copy) {
+  /**
+   * @param copy the same row in the backup
+   * @param statics any row of the same partition in the backup, which has its static values
+   */
+  private Counts compareValues(
+      List<Column> columns, Row row, @Nullable Row copy, @Nullable Row statics) {
     boolean differs = copy == null;
-    for (int i = 1 + keyColumns; i < row.columns().size(); i += 3) {
+    int first = row.columns().size() - 3 * columns.size();
+    for (int i = first; i < row.columns().size(); i += 3) {
+      Row source = columns.get((i - first) / 3).kind().equals("static") ? statics : copy;
       CqlType type = row.columns().get(i).type();
       byte[] value = row.bytes(i);
-      byte[] saved = copy == null ? null : copy.bytes(i);
-      if (isSame(type, value, saved)) {
+      byte[] saved = source == null ? null : source.bytes(i);
+      if (isSame(type, value, source == null ? type : source.columns().get(i).type(), saved)) {
         continue;
       }
       differs = true;
@@ -189,20 +217,28 @@ final class RowComparison {
         : ttl != null && number(ttl) <= EXPIRING_SECONDS;
   }
 
-  /** Compares two values. The saved one lacks the fields that its user types have got since. */
-  private static boolean isSame(CqlType type, byte @Nullable [] value, byte @Nullable [] saved) {
+  /**
+   * Compares two values. The saved one lacks the fields that its user types have got since. A user
+   * type that was created again may have other fields altogether.
+   */
+  private static boolean isSame(
+      CqlType type, byte @Nullable [] value, CqlType savedType, byte @Nullable [] saved) {
     if (Arrays.equals(value, saved)) {
       return true;
     }
-    if (value == null || saved == null || type instanceof Scalar) {
+    if (value == null
+        || saved == null
+        || type instanceof Scalar
+        || type.kind() != savedType.kind()) {
       return false;
     }
     List<byte @Nullable []> parts = Parts.split(type, value);
-    List<byte @Nullable []> savedParts = Parts.split(type, saved);
+    List<byte @Nullable []> savedParts = Parts.split(savedType, saved);
     for (int i = 0; i < Math.max(parts.size(), savedParts.size()); i++) {
       if (!isSame(
           type.parts().get(i % type.parts().size()),
           i < parts.size() ? parts.get(i) : null,
+          savedType.parts().get(i % savedType.parts().size()),
           i < savedParts.size() ? savedParts.get(i) : null)) {
         return false;
       }

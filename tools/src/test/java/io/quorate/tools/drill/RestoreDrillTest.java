@@ -10,6 +10,7 @@ import io.quorate.tools.TestServer;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.assertj.core.data.Offset;
 import org.awaitility.Awaitility;
@@ -57,6 +58,10 @@ class RestoreDrillTest {
     return line.execute(words);
   }
 
+  private static void run(Session session, String statements) {
+    List.of(statements.split(";")).forEach(session::execute);
+  }
+
   private int drill() {
     return run("drill", "restore", ADDRESS, "-o", "json", "--address", "127.0.93.1");
   }
@@ -86,6 +91,17 @@ class RestoreDrillTest {
         session.execute(
             "INSERT INTO app.t (k, c, v, \"Tags\") VALUES (?, ?, 'a', {'x'})", c % 7, c);
       }
+      run(
+          session,
+          """
+          CREATE TABLE app.u (k int, c int, s int static, v int, PRIMARY KEY (k, c));
+          INSERT INTO app.u (k, s) VALUES (1, 1);
+          INSERT INTO app.u (k, c, s) VALUES (2, 1, 2);
+          INSERT INTO app.u (k, c, s) VALUES (3, 1, 3);
+          CREATE TYPE app.shape (a int);
+          CREATE TABLE app.v (k int PRIMARY KEY, v frozen<shape>);
+          INSERT INTO app.v (k, v) VALUES (1, {a: 7})
+          """);
       assertThat(drill()).isEqualTo(1);
       assertThat(err.toString()).contains("there is no complete backup in ");
       // The drill allows for clocks that differ by a second.
@@ -98,7 +114,24 @@ class RestoreDrillTest {
       session.execute("UPDATE app.t SET v = null WHERE k = 1 AND c = 1");
       session.execute("UPDATE app.t SET \"Tags\" = {} WHERE k = 2 AND c = 2");
       session.execute("DELETE FROM app.t WHERE k = 3 AND c = 3");
+      // The new rows show old static values. The user type has only its name in common.
+      run(
+          session,
+          """
+          INSERT INTO app.u (k, c) VALUES (1, 1);
+          INSERT INTO app.u (k, c) VALUES (2, 0);
+          INSERT INTO app.u (k, c) VALUES (2, 2);
+          DELETE FROM app.u WHERE k = 3 AND c = 1;
+          DROP TABLE app.v;
+          DROP TYPE app.shape;
+          CREATE TYPE app.shape (a frozen<list<int>>);
+          CREATE TABLE app.v (k int PRIMARY KEY, v frozen<shape>);
+          INSERT INTO app.v (k, v) VALUES (1, {a: [1]})
+          """);
       assertThat(drill()).as("%s", err).isZero();
+      Json statics = Json.parse(out.toString()).at("tables").elements().get(1);
+      assertThat(statics.number("newer")).isEqualTo(4);
+      assertThat(statics.number("deleted")).isEqualTo(1);
       Json table = Json.parse(out.toString()).at("tables").elements().getFirst();
       assertThat(table.text("table")).isEqualTo("app.t");
       assertThat(table.number("equal")).isEqualTo(46);
@@ -115,8 +148,9 @@ class RestoreDrillTest {
       session.execute(
           "INSERT INTO app.t (k, c, v) VALUES (1, 103, 'x') USING TIMESTAMP 1000 AND TTL 50");
       session.execute("INSERT INTO app.t (k, c, v) VALUES (1, 101, 'old') USING TIMESTAMP 1000");
+      session.execute("INSERT INTO app.u (k, c, s) VALUES (4, 1, 4) USING TIMESTAMP 1000");
       assertThat(drill()).isEqualTo(1);
-      assertThat(err.toString()).contains("backup monday lacks 2 rows");
+      assertThat(err.toString()).contains("backup monday lacks 3 rows");
       assertThat(lastDrill()).as("a drill that fails does not count").isEqualTo(good);
     }
   }
