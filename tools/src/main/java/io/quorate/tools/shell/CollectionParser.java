@@ -80,7 +80,11 @@ final class CollectionParser {
     Matcher time = TIME.matcher(text).region(position, text.length());
     position = type == Scalar.TIME && time.lookingAt() ? time.end() : position;
     skipUntil(ends);
-    String literal = text.substring(begin, position).strip();
+    int end = position;
+    while (end > begin && isBlank(text.charAt(end - 1))) {
+      end--;
+    }
+    String literal = text.substring(begin, end);
     boolean isText = type instanceof Scalar scalar && scalar.isText();
     // A composite value of PostgreSQL has no word for null.
     boolean hasNullWord = !(isOfPostgres && ends.endsWith(")"));
@@ -186,6 +190,9 @@ final class CollectionParser {
     while (position < text.length()) {
       char c = text.charAt(position++);
       if (c == quote && !isAt(quote)) {
+        if (value.codePoints().anyMatch(code -> Character.getType(code) == Character.SURROGATE)) {
+          throw new InvalidValueException("a text has half of a surrogate pair");
+        }
         return value.toString();
       }
       boolean isEscape = c == '\\' && quote == '"' && position < text.length();
@@ -235,9 +242,14 @@ final class CollectionParser {
   }
 
   private void skipBlanks() {
-    while (position < text.length() && Character.isWhitespace(text.charAt(position))) {
+    while (position < text.length() && isBlank(text.charAt(position))) {
       position++;
     }
+  }
+
+  /** PostgreSQL writes other blanks, such as the wide one of Japanese, without quotes. */
+  private static boolean isBlank(char c) {
+    return c == ' ' || (c >= '\t' && c <= '\r');
   }
 
   private InvalidValueException unexpected(String expected) {

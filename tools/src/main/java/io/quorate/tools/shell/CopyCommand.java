@@ -87,6 +87,10 @@ record CopyCommand(
     if (csv.delimiter() == csv.quote() || csv.delimiter() == csv.escape()) {
       throw new CommandFailed("the DELIMITER must differ from QUOTE and ESCAPE");
     }
+    String special = "\r\n" + csv.delimiter() + (csv.dialect() == Dialect.TEXT ? "" : csv.quote());
+    if (csv.nullText().chars().anyMatch(c -> special.indexOf(c) >= 0)) {
+      throw new CommandFailed("NULL must not contain the DELIMITER, the QUOTE or a line break");
+    }
     String decimal = option(CopyOption.DECIMALSEP);
     if (decimal.isEmpty() || decimal.equals(option(CopyOption.THOUSANDSSEP))) {
       throw new CommandFailed("DECIMALSEP must be a character, and differ from THOUSANDSSEP");

@@ -109,6 +109,9 @@ final class CsvReader implements AutoCloseable {
   private int readValue(List<@Nullable String> values) throws IOException {
     StringBuilder value = new StringBuilder();
     long valueLine = line;
+    int begin = text.length();
+    String earlierProblem = problem;
+    boolean wasTypical = isTypical;
     boolean wasQuoted = peek() == format.quote();
     boolean isQuoted = wasQuoted && next() >= 0;
     int c;
@@ -132,10 +135,31 @@ final class CsvReader implements AutoCloseable {
         value.append((char) c);
       }
     }
-    String read = value.toString();
-    boolean isNull = !wasQuoted && read.equals(format.nullText());
-    values.add(isNull ? null : format.dialect().isOfCqlsh() ? unescaped(read) : read);
+    if (!format.dialect().isOfCqlsh() && isNullText(begin, c)) {
+      // It is written without escapes, also if it has a backslash.
+      problem = earlierProblem;
+      isTypical = wasTypical;
+      values.add(null);
+      return c;
+    }
+    String read = format.dialect().isOfCqlsh() ? unescaped(value.toString()) : value.toString();
+    // The old cqlsh quotes each value with a backslash, also the text of null.
+    boolean mayBeNull =
+        !wasQuoted || (format.dialect() == Dialect.CQLSH_OLD && read.contains("\\"));
+    values.add(mayBeNull && read.equals(format.nullText()) ? null : read);
     return c;
+  }
+
+  /**
+   * Returns whether the value that was just read is the text of null.
+   *
+   * @param begin its position in the row
+   * @param end the character after it
+   */
+  private boolean isNullText(int begin, int end) {
+    int length = text.length() - begin - (end < 0 ? 0 : 1);
+    return length == format.nullText().length()
+        && text.substring(begin, begin + length).equals(format.nullText());
   }
 
   /** Reads the character after an escape. */

@@ -8,11 +8,17 @@ import io.quorate.protocol.types.Literals;
 import io.quorate.protocol.types.ValueFormat;
 import java.math.BigDecimal;
 import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.text.ParsePosition;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
+import java.time.temporal.TemporalAccessor;
+import java.time.temporal.TemporalQueries;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -44,6 +50,8 @@ final class CsvScalars {
   private static final Pattern FLOATING =
       Pattern.compile("(?i)[+-]?(?:(\\d+\\.?\\d*|\\.\\d+)(?:e[+-]?\\d+)?|nan|infinity)");
   private static final Pattern DAY = Pattern.compile("(\\d{1,4})-(\\d\\d?)-(\\d\\d?)(?!\\d)");
+  private static final Pattern ZONE_NAME = Pattern.compile(" (?!UTC|GMT)([A-Z]{3,5})$");
+  private static final DateTimeFormatter ZONE = DateTimeFormatter.ofPattern("z", Locale.US);
   private static final Pattern BELOW_MILLIS = Pattern.compile("\\.\\d{3}0*[1-9]");
   private static final Pattern THOUSANDS = Pattern.compile("(?<=\\d)(?=(?:\\d{3})+$)");
 
@@ -171,7 +179,7 @@ final class CsvScalars {
     }
     long days = Long.parseLong(text);
     int year = days == (int) days ? LocalDate.ofEpochDay(days).getYear() : 1970;
-    if ((year >= 1 && year <= 9999) || text.matches("(19|20)\\d\\d[01]\\d[0-3]\\d")) {
+    if ((year >= 1 && year <= 9999) || text.matches("[12]\\d{3}(0[1-9]|1[0-2])[0-3]\\d")) {
       throw new InvalidValueException("'" + text + "' is not a date such as 2026-12-01");
     }
     return JavaValues.encode(Scalar.DATE, LocalDate.ofEpochDay(days));
@@ -184,11 +192,34 @@ final class CsvScalars {
         : BELOW_MILLIS.matcher(text).find()) {
       notes.accept("some timestamps have parts of a millisecond, which are cut off");
     }
-    if (time != null) {
-      return JavaValues.encode(Scalar.TIMESTAMP, time);
+    byte[] bytes = time != null ? JavaValues.encode(Scalar.TIMESTAMP, time) : timestampOfCql(text);
+    checkZone(text, Instant.ofEpochMilli(ByteBuffer.wrap(bytes).getLong()));
+    return bytes;
+  }
+
+  /**
+   * Java takes the abbreviation of a zone for a region, and applies the rules of that region. So
+   * IST is the time of Iceland, and EST in July is daylight saving time.
+   */
+  private static void checkZone(String text, Instant time) {
+    Matcher name = ZONE_NAME.matcher(text);
+    if (!name.find()) {
+      return;
     }
+    TemporalAccessor parsed = ZONE.parseUnresolved(name.group(1), new ParsePosition(0));
+    ZoneId zone = parsed == null ? null : parsed.query(TemporalQueries.zoneId());
+    if (zone != null && !ZONE.format(time.atZone(zone)).equals(name.group(1))) {
+      throw new InvalidValueException(
+          "the zone " + name.group(1) + " is ambiguous: write an offset such as +01:00");
+    }
+  }
+
+  private static byte[] timestampOfCql(String text) {
     Matcher day = DAY.matcher(text);
     if (day.lookingAt()) {
+      if (day.group(1).length() <= 2) { // it may be a day, or a year without its century
+        throw new InvalidValueException("the year of '" + text + "' needs four digits");
+      }
       try { // CQL takes the 30th of February for the last day of the month
         LocalDate _ = LocalDate.of(number(day, 1), number(day, 2), number(day, 3));
       } catch (DateTimeException e) {

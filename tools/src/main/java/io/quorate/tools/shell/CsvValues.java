@@ -19,6 +19,9 @@ final class CsvValues {
   private static final Pattern PLAIN = Pattern.compile("[\\w.+-]+");
 
   private final CsvScalars scalars;
+  private final String nullText;
+
+  /** The text of null if it needs no quotes inside a collection, and otherwise empty. */
   private final String nullField;
 
   /**
@@ -26,7 +29,7 @@ final class CsvValues {
    */
   CsvValues(CopyCommand command, Consumer<String> notes) {
     this.scalars = new CsvScalars(command, notes);
-    String nullText = command.csv().nullText();
+    this.nullText = command.csv().nullText();
     this.nullField = PLAIN.matcher(nullText).matches() ? nullText : "";
   }
 
@@ -105,6 +108,6 @@ final class CsvValues {
     }
     return type instanceof Scalar scalar
         ? scalars.parse(scalar, literal)
-        : new CollectionParser(literal, scalars, nullField).parse(type);
+        : new CollectionParser(literal, scalars, nullText).parse(type);
   }
 }

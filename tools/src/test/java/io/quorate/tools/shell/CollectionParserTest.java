@@ -38,6 +38,29 @@ class CollectionParserTest {
   }
 
   @Test
+  void aFieldWithTheTextOfNullIsNull() {
+    CqlType type = TypeParser.parse("tuple<text, text, int>", TypeParser.UserTypes.NONE);
+    CsvValues values =
+        new CsvValues(CopyCommand.parse("COPY k.t FROM STDIN WITH NULL = 'N/A'", null), _ -> {});
+    assertThat(ValueFormat.toCql(type, values.parse(type, "(N/A, 'N/A', N/A)")))
+        .isEqualTo("(null, 'N/A', null)");
+  }
+
+  @Test
+  void aZoneIsReadIfItsNameFitsTheDay() {
+    assertThat(parsed("list<timestamp>", "[2026-07-01 10:00 CEST, 2026-12-01 10:00 UTC]"))
+        .isEqualTo("['2026-07-01 08:00:00.000Z', '2026-12-01 10:00:00.000Z']");
+    assertThat(parsed("list<text>", "[\"\\ud83d\\ude00\"]")).isEqualTo("['😀']");
+  }
+
+  /** PostgreSQL quotes an element only for the blanks of ASCII. */
+  @Test
+  void otherBlanksBelongToTheText() {
+    assertThat(parsed("list<text>", "{\u3000a\u2003, \037b }"))
+        .isEqualTo("['\u3000a\u2003', '\037b']");
+  }
+
+  @Test
   void quotesAndSpacesCanBeOmitted() {
     assertThat(parsed("set<text>", "{b,a b}")).isEqualTo("{'a b', 'b'}");
     assertThat(parsed("map<uuid, text>", "{123e4567-e89b-12d3-a456-426614174000:x}"))
@@ -61,6 +84,11 @@ class CollectionParserTest {
         "double            | 1e-400     | 1e-400 is out of the range of double",
         "double            | 3d         | Unable to make double from '3d'",
         "date              | 20261201   | '20261201' is not a date such as 2026-12-01",
+        "date              | 18991230   | '18991230' is not a date such as 2026-12-01",
+        "list<text>        | [\"\\ud800\"] | a text has half of a surrogate pair",
+        "timestamp         | 26-12-01   | the year of '26-12-01' needs four digits",
+        "timestamp | 2026-12-01 10:00 IST | the zone IST is ambiguous: write an offset such as +01:00",
+        "timestamp | 2026-07-01 10:00 EST | the zone EST is ambiguous: write an offset such as +01:00",
         "timestamp         | 2026-02-30 | there is no day 2026-02-30"
       })
   void errorsNameThePlace(String type, String text, String message) {

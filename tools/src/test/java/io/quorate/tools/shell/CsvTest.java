@@ -76,6 +76,26 @@ class CsvTest {
     assertThat(read(file, guess(file).format())).as(file).containsExactly(List.of(value, value));
   }
 
+  /** MySQL, Hive and others write this text for null. It is no escape. */
+  @Test
+  void theTextOfNullMayHaveABackslash() throws IOException {
+    CsvFormat format = new CsvFormat(Dialect.ESCAPED, ',', '"', '\\', "\\N");
+    List<@Nullable String> row = Arrays.asList("C:\\new", null, "\\N", null);
+    String file = format.line(row) + "\n";
+    FormatGuess guess = FormatGuess.of(() -> bytes(file), true, StandardCharsets.UTF_8, format);
+    assertThat(read(file, guess.format())).containsExactly(row);
+    // cqlsh escapes the backslash of null twice.
+    assertThat(read("a,\\\\\\\\N\r\n", format.as(Dialect.CQLSH)))
+        .containsExactly(Arrays.asList("a", null));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a,b", "\"", "a\nb"})
+  void aTextOfNullThatCannotBeReadBackIsRefused(String text) {
+    assertThatThrownBy(() -> CopyCommand.parse("COPY k.t TO 'f' WITH NULL = '" + text + "'", null))
+        .hasMessageContaining("NULL must not contain");
+  }
+
   @Test
   void linesHaveTheFormOfCqlsh() {
     assertThat(DEFAULT.line(Arrays.asList("a", "say \"hi\"", null, "", "1,5")))
