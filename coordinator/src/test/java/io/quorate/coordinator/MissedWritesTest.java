@@ -38,6 +38,7 @@ class MissedWritesTest {
   @Test
   void aWriteRefusedByTheLocalReplicaBecomesAHint() throws IOException {
     breakDisk(first);
+    first.host.disk().fail(Operation.WRITE, "tables"); // or the refused write would be flushed
     RecordedAnswer<Done, RequestFailure> write = first.write(KEY, ConsistencyLevel.QUORUM);
     nodes.run(MOMENT_NANOS);
     write.value();
