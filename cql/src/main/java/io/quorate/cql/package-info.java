@@ -8,6 +8,7 @@
  *       PreparedStatements} caches it in a {@code PreparedStatement}, under its {@code
  *       StatementId}. {@code PlanText} and {@code BatchText} describe statements for traces and
  *       logs.
+ *   <li>{@link io.quorate.cql.Rehearsal}: loads the parser and the planner while the node starts.
  *   <li>{@code TimeoutClauses}: {@code USING TIMEOUT}.
  *   <li>{@code Authorization}: the permissions that a plan needs.
  *   <li>{@code ConditionalUpdates}: starts statements with {@code IF}. A {@code
