@@ -227,9 +227,9 @@ class ClusterBackupTest {
     assertThat(node(1).tool(1, "restore", "one"))
         .contains("no rows were restored", "TRUNCATE", "--merge")
         .doesNotContain("--partial");
-    node(1).tool(0, "restore", "one", "--merge");
+    assertThat(node(1).tool(0, "restore", "one", "--merge")).containsOnlyOnce("to undo them");
     session.execute("TRUNCATE safe.aged");
-    node(1).tool(0, "restore", "one");
+    assertThat(node(1).tool(0, "restore", "one")).doesNotContain("to undo them");
     assertThat(session.execute("SELECT k FROM safe.aged").all()).hasSize(1);
   }
 

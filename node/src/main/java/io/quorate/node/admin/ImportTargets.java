@@ -11,6 +11,7 @@ import io.quorate.sstable.SnapshotImport.PurgedTombstones;
 import io.quorate.sstable.SnapshotManifest.Origin;
 import io.quorate.sstable.row.TokenRange;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,10 +49,15 @@ final class ImportTargets implements SnapshotImport.Targets {
     if (!conflicts.isEmpty()) {
       throw new IOException(String.join("; ", conflicts));
     }
+    List<String> omissions = new ArrayList<>(restored.omissions());
+    if (saved.id().equals(table.id()) && metadata.truncatedAt(table) <= origin.epoch()) {
+      omissions.add(
+          "later updates and deletions stay: to undo them, TRUNCATE their table, and restore again");
+    }
     return new SnapshotImport.Target(
         table.id(),
         restored.mapping(),
-        restored.omissions(),
+        omissions,
         ownedByKeyspace.computeIfAbsent(
             table.keyspace(), keyspace -> metadata.ownedTokens(node.hostId(), keyspace)),
         "true".equals(request.parameter("merge")) ? PurgedTombstones.IGNORED : purged(table));
