@@ -91,6 +91,9 @@ record CopyColumn(String name, Kind kind, boolean isCounter) {
       }
       chosen.add(column);
     }
+    if (chosen.stream().allMatch(column -> column.kind() == Kind.SKIPPED)) {
+      throw new CommandFailed("SKIPCOLS leaves no column to import");
+    }
     return chosen;
   }
 

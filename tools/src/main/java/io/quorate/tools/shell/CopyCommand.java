@@ -87,6 +87,15 @@ record CopyCommand(
     if (csv.delimiter() == csv.quote() || csv.delimiter() == csv.escape()) {
       throw new CommandFailed("the DELIMITER must differ from QUOTE and ESCAPE");
     }
+    if (csv.delimiter() == '\n'
+        || csv.delimiter() == '\r'
+        || (csv.dialect() == Dialect.TEXT && Character.isLetterOrDigit(csv.delimiter()))) {
+      throw new CommandFailed(
+          "the DELIMITER cannot be a line break, nor a letter or digit in the FORMAT 'text'");
+    }
+    if (!isImport && !charset().canEncode()) {
+      throw new CommandFailed("this ENCODING is only for imports");
+    }
     String special = "\r\n" + csv.delimiter() + (csv.dialect() == Dialect.TEXT ? "" : csv.quote());
     if (csv.nullText().chars().anyMatch(c -> special.indexOf(c) >= 0)) {
       throw new CommandFailed("NULL must not contain the DELIMITER, the QUOTE or a line break");

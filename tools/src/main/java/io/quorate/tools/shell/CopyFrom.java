@@ -176,6 +176,9 @@ final class CopyFrom {
     if (known.containsAll(names)) {
       return CopyColumn.choose(all, names, skipped);
     }
+    if (header.problem() != null && header.text().indexOf('\0') >= 0) {
+      throw new CommandFailed("the file seems to be in UTF-16: name the ENCODING, 'utf-16'");
+    }
     // As in cqlsh, the header has labels. They must not contradict the order of the table.
     String unknown =
         ResultPrinter.excerpt(

@@ -111,8 +111,13 @@ final class CopyTo {
       } else if (rowsPerFile <= 0) {
         write(Path.of(file), Long.MAX_VALUE);
       } else {
-        for (int number = 0; number == 0 || hasRow(); number++) {
-          write(Path.of(file + "." + number), rowsPerFile);
+        int number = 0;
+        do {
+          write(Path.of(file + "." + number++), rowsPerFile);
+        } while (hasRow());
+        if (Files.exists(Path.of(file + "." + number))) {
+          progress.note(
+              file + "." + number + " is not of this export: delete it and those after it");
         }
       }
     } catch (CharacterCodingException e) {

@@ -112,6 +112,32 @@ class CopyTest {
     assertCopied("words", " WITH HEADER = true");
   }
 
+  /** An import of all numbered files would bring old rows back. */
+  @Test
+  void filesOfAnEarlierExportAreNamed() {
+    String copy = "COPY orders TO '" + directory.resolve("parts") + "' WITH MAXOUTPUTSIZE = ";
+    run("INSERT INTO orders (id) VALUES (1); INSERT INTO orders (id) VALUES (2);" + copy + "1;");
+    assertThat(MESSAGES.toString()).doesNotContain("note");
+    run(copy + "2;");
+    assertThat(MESSAGES.toString()).contains("parts.1 is not of this export");
+  }
+
+  @Test
+  void optionsThatCannotWorkAreRefused() throws Exception {
+    Path file =
+        Files.writeString(directory.resolve("wide.csv"), "id\n1\n", StandardCharsets.UTF_16);
+    assertThatThrownBy(() -> run("COPY orders FROM '" + file + "' WITH HEADER = true;"))
+        .hasMessageContaining("name the ENCODING");
+    assertThatThrownBy(() -> run("COPY orders (id) FROM '" + file + "' WITH SKIPCOLS = 'id';"))
+        .hasMessageContaining("SKIPCOLS leaves no column");
+    assertThatThrownBy(() -> run("COPY orders TO '" + file + "' WITH ENCODING = 'ISO-2022-CN';"))
+        .hasMessageContaining("only for imports");
+    for (String options : List.of("DELIMITER = '\n'", "DELIMITER = 'n' AND FORMAT = 'text'")) {
+      assertThatThrownBy(() -> run("COPY orders TO STDOUT WITH " + options + ";"))
+          .hasMessageContaining("the DELIMITER");
+    }
+  }
+
   @Test
   void valuesOfAllTypesComeBack() {
     run(
