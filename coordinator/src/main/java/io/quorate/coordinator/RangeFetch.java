@@ -35,6 +35,10 @@ import org.jspecify.annotations.Nullable;
 public final class RangeFetch {
   private static final long PAGE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final long FULL_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final int FIRST_ROW_LIMIT = 1_024;
+
+  /** At least the bytes that a mutation has beside its key and its rows. */
+  private static final int MUTATION_HEAD_BYTES = 64;
 
   /** The token under which a node stores its promise for all deleted registers. */
   public static final long FLOOR_TOKEN = RegisterFloor.PARTITION.token();
@@ -84,6 +88,9 @@ public final class RangeFetch {
   private List<UUID> registerTables;
   private boolean acceptsDamage;
   private boolean stopped;
+
+  /** The limit of rows in a page. It is lowered if a partition is too large for one write. */
+  private int pageRows = Integer.MAX_VALUE;
 
   /** Whether this node has the promise of the source for the registers that were deleted. */
   private boolean hasFloor;
@@ -140,10 +147,21 @@ public final class RangeFetch {
     }
     long epoch = internode.epoch();
     if (!ofRegisters) {
-      read(table, from, lastToken, ReadLimits.all(clock.wallSeconds()), epoch, new Page(epoch));
+      read(
+          table,
+          from,
+          lastToken,
+          ReadLimits.all(clock.wallSeconds()),
+          epoch,
+          new Page(from, epoch));
     } else if (hasFloor) {
       read(
-          RegisterRows.TABLE, from, lastToken, registersOf(registerTables), epoch, new Page(epoch));
+          RegisterRows.TABLE,
+          from,
+          lastToken,
+          registersOf(registerTables),
+          epoch,
+          new Page(from, epoch));
     } else {
       read(
           RegisterRows.TABLE,
@@ -178,7 +196,7 @@ public final class RangeFetch {
     ReadCodec.writeUuid(request, from);
     ReadCodec.writePosition(request, first);
     request.writeLong(last);
-    request.writeInt(Integer.MAX_VALUE);
+    request.writeInt(pageRows);
     ReadCodec.writeUpdates(request, AwaitedUpdates.NONE);
     ReadCodec.writeLimits(request, limits);
     if (acceptsDamage) { // only nodes that know repair rounds get it
@@ -206,6 +224,12 @@ public final class RangeFetch {
       stopped = true;
       listener.failed(source.internode() + ": " + why);
     }
+  }
+
+  /** With small segments of the commit log, a write cannot have as many bytes as a page. */
+  private boolean isTooLarge(PartitionRows partition) {
+    return partition.fragment().length + partition.key().length + MUTATION_HEAD_BYTES
+        > local.maxMutationBytes();
   }
 
   /** Applies the rows of one page. */
@@ -366,9 +390,11 @@ public final class RangeFetch {
   }
 
   private final class Page extends Internode.Pending {
+    private final RangePosition from;
     private final long epoch;
 
-    Page(long epoch) {
+    Page(RangePosition from, long epoch) {
+      this.from = from;
       this.epoch = epoch;
     }
 
@@ -383,6 +409,11 @@ public final class RangeFetch {
       }
       long bytes = payload.readableBytes();
       RangeRows rows = Internode.decode(payload, ReadCodec::readRows);
+      if (pageRows > 1 && rows.partitions().stream().anyMatch(RangeFetch.this::isTooLarge)) {
+        pageRows = Math.min(pageRows / 4 + 1, FIRST_ROW_LIMIT);
+        start(from);
+        return;
+      }
       if (ofRegisters) {
         rows.partitions().forEach(partition -> listener.receivedRegisters(partition.token()));
       }
