@@ -16,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -161,7 +160,7 @@ class AdminServerTest {
       }
       // While many connections are being closed, a new one may be refused.
       Awaitility.await()
-          .atMost(30, TimeUnit.SECONDS)
+          .atMost(Patience.LIMIT)
           .ignoreExceptionsInstanceOf(IOException.class)
           .until(() -> ask("GET /health/live", "Host: localhost").startsWith(OK));
       assertThat(isClosed(idle.getFirst())).as("the oldest is closed").isTrue();

@@ -177,7 +177,7 @@ class BadDiskTest {
 
       Files.delete(ballast);
       Awaitility.await()
-          .atMost(Duration.ofSeconds(60))
+          .atMost(Patience.LIMIT)
           .ignoreExceptions()
           .until(() -> get("/health/ready").statusCode() == 200);
       for (int key = 10_000; key < 10_010; key++) {
@@ -215,9 +215,7 @@ class BadDiskTest {
     }
     assertThat(refusedWrite().errorMessage()).contains("the disk is full");
     Files.delete(fill());
-    Awaitility.await()
-        .atMost(Duration.ofSeconds(60))
-        .until(() -> get("/health/ready").statusCode() == 200);
+    Awaitility.await().atMost(Patience.LIMIT).until(() -> get("/health/ready").statusCode() == 200);
     try (CqlSession session = connect()) {
       session.execute("INSERT INTO app.t (k, v) VALUES (2, ?)", value(2));
       assertAllThere(session, List.of(1, 2));

@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -222,7 +221,7 @@ class CausalContextTest {
     UUID host = cluster.node(3).coordinator().localHostId();
     cluster.stop(3);
     Awaitility.await()
-        .atMost(60, TimeUnit.SECONDS)
+        .atMost(Patience.LIMIT)
         .until(() -> !cluster.node(1).coordinator().isAlive(host));
     Statement<?> read = select(20).setNode(node(session, 1));
     assertThat(session.execute(read).all()).as("without a context").isEmpty();

@@ -118,7 +118,7 @@ class DamagedTableTest {
     assertThat(refused.errorCode()).isEqualTo(ErrorCode.READ_FAILURE.code());
     // The file is moved to the quarantine after the answer.
     Awaitility.await()
-        .atMost(Duration.ofSeconds(60))
+        .atMost(Patience.LIMIT)
         .untilAsserted(() ->
             assertThat(ask("GET", "/metrics"))
                 .contains("\nquorate_sstables_quarantined 1.0\n")
@@ -131,7 +131,7 @@ class DamagedTableTest {
     assertThat(ask("GET", "/v1/info"))
         .contains("token ranges with lost rows: 1", "this node refuses reads");
     Awaitility.await()
-        .atMost(Duration.ofSeconds(60))
+        .atMost(Patience.LIMIT)
         .untilAsserted(
             () -> assertThat(ask("GET", "/v1/tasks")).contains("no other node has them"));
   }
@@ -160,7 +160,7 @@ class DamagedTableTest {
                 .setConsistencyLevel(ConsistencyLevel.ALL);
         assertThatThrownBy(() -> session.execute(all)).isInstanceOf(ReadFailureException.class);
         Awaitility.await()
-            .atMost(Duration.ofSeconds(60))
+            .atMost(Patience.LIMIT)
             .ignoreExceptionsInstanceOf(ReadFailureException.class)
             .untilAsserted(() ->
                 assertThat(Objects.requireNonNull(session.execute(all).one()).getInt(0))

@@ -123,7 +123,7 @@ class DashboardTest {
       List<Query> queries = queries();
       assertThat(queries).hasSizeGreaterThan(15);
       Awaitility.await()
-          .atMost(Duration.ofSeconds(60))
+          .atMost(Patience.LIMIT)
           .pollInterval(Duration.ofMillis(500))
           .ignoreExceptionsInstanceOf(IOException.class) // it has not started yet
           .untilAsserted(() -> {

@@ -369,7 +369,7 @@ class JavaDriverTest {
     assertThat(one("SELECT v FROM app.expiring WHERE k = 2").getInt(0)).isEqualTo(2);
     session.execute("INSERT INTO app.expiring (k, v) VALUES (3, 3) USING TTL 1");
     Awaitility.await()
-        .atMost(30, TimeUnit.SECONDS)
+        .atMost(Patience.LIMIT)
         .until(() -> session.execute("SELECT * FROM app.expiring WHERE k = 3").one() == null);
   }
 
@@ -406,7 +406,7 @@ class JavaDriverTest {
     assertThat(table.getColumn("b")).isPresent();
     session.execute("DROP TABLE app.altered");
     Awaitility.await()
-        .atMost(30, TimeUnit.SECONDS)
+        .atMost(Patience.LIMIT)
         .until(() ->
             session
                 .getMetadata()

@@ -25,7 +25,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
@@ -104,7 +103,7 @@ class KillNineTest {
           load.acknowledged.stream().filter(key -> !byVictim.contains(key)).toList();
       assertThat(hinted).hasSizeGreaterThan(4_000);
       Awaitility.await()
-          .atMost(30, TimeUnit.SECONDS)
+          .atMost(Patience.LIMIT)
           .untilAsserted(() ->
               assertThat(missing(session, hinted, ConsistencyLevel.LOCAL_ONE, back)).isEmpty());
       // For writes that the killed node coordinated, the two other replicas may have answered
@@ -178,7 +177,7 @@ class KillNineTest {
   /** While ALL is refused, some node still reports another one as down. */
   private static void awaitAllAlive(CqlSession session) {
     Awaitility.await()
-        .atMost(30, TimeUnit.SECONDS)
+        .atMost(Patience.LIMIT)
         .pollInterval(Duration.ofMillis(200))
         .ignoreExceptions()
         .until(() -> {
@@ -295,7 +294,7 @@ class KillNineTest {
 
     void awaitAcknowledged(int count) {
       Awaitility.await()
-          .atMost(30, TimeUnit.SECONDS)
+          .atMost(Patience.LIMIT)
           .pollInterval(Duration.ofMillis(10))
           .until(() -> acknowledged.size() >= count);
     }

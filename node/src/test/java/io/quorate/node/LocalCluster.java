@@ -69,7 +69,7 @@ final class LocalCluster {
       starts.add(begin(i));
     }
     for (CompletableFuture<Boolean> start : starts) {
-      start.get(60, TimeUnit.SECONDS);
+      start.get(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
     }
     awaitAllAlive();
   }
@@ -133,7 +133,7 @@ final class LocalCluster {
 
   /** Starts a node that was stopped. */
   void start(int number) throws Exception {
-    begin(number).get(60, TimeUnit.SECONDS);
+    begin(number).get(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
   }
 
   RunningNode node(int number) {
@@ -147,7 +147,7 @@ final class LocalCluster {
 
   /** Waits until each running node sees all running nodes as up. */
   void awaitAllAlive() throws InterruptedException {
-    long limit = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+    long limit = System.nanoTime() + Patience.LIMIT.toNanos();
     while (!allAlive()) {
       if (System.nanoTime() > limit) {
         throw new IllegalStateException("the nodes do not see each other");
@@ -177,7 +177,7 @@ final class LocalCluster {
     if (found != null) {
       CountDownLatch stopped = new CountDownLatch(1);
       found.node.stop(stopped::countDown);
-      if (!stopped.await(30, TimeUnit.SECONDS)) {
+      if (!stopped.await(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS)) {
         throw new IllegalStateException("node " + number + " did not stop");
       }
       found.world.close();

@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,11 +65,11 @@ class MaintenanceApiTest {
       String second = ADDRESS + ".2:7000";
       String version = cluster.node(1).coordinator().metadata().schemaVersion().toString();
       Awaitility.await()
-          .atMost(30, TimeUnit.SECONDS)
+          .atMost(Patience.LIMIT)
           .until(() -> schemaVersions().get(version) instanceof List<?> all && all.size() == 2);
       UUID other = new UUID(1, 2);
       Awaitility.await()
-          .atMost(30, TimeUnit.SECONDS)
+          .atMost(Patience.LIMIT)
           .until(() -> {
             Membership membership = cluster.node(2).parts().membership();
             membership.updateSelf(self -> self.withSchemaVersion(other));

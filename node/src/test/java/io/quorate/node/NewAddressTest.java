@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class NewAddressTest {
   private static final String SUBNET = "127.0.130.";
-  private static final Duration LIMIT = Duration.ofSeconds(60);
+  private static final Duration LIMIT = Patience.LIMIT;
 
   @TempDir Path directory;
 

@@ -13,7 +13,6 @@ import com.datastax.oss.driver.api.core.metadata.NodeState;
 import com.datastax.oss.driver.api.core.servererrors.UnavailableException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,7 +39,7 @@ class NodeDownTest {
       insert(session, 1, ConsistencyLevel.ALL);
       cluster.stop(3);
       Awaitility.await()
-          .atMost(30, TimeUnit.SECONDS)
+          .atMost(Patience.LIMIT)
           .until(() -> node(session, cluster.contact(3)).getState() == NodeState.DOWN);
       for (int i = 0; i < 50; i++) {
         insert(session, i, ConsistencyLevel.QUORUM);
@@ -56,7 +55,7 @@ class NodeDownTest {
       cluster.awaitAllAlive();
       Node back = node(session, cluster.contact(3));
       Awaitility.await()
-          .atMost(30, TimeUnit.SECONDS)
+          .atMost(Patience.LIMIT)
           .ignoreExceptionsInstanceOf(AllNodesFailedException.class)
           .until(() -> {
             Row count =

@@ -18,7 +18,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
@@ -100,17 +99,17 @@ class NodesUnderLoadTest {
               session.prepare("SELECT v FROM app.t WHERE k = ?"));
       Server fourth = start(4).awaitReady();
       Awaitility.await()
-          .atMost(30, TimeUnit.SECONDS)
+          .atMost(Patience.LIMIT)
           .until(() -> session.getMetadata().getNodes().size() == 4);
       int before = served.get();
-      Awaitility.await().atMost(30, TimeUnit.SECONDS).until(() -> served.get() > before + 50);
+      Awaitility.await().atMost(Patience.LIMIT).until(() -> served.get() > before + 50);
 
       assertThat(ask("POST", "/v1/decommission")).contains("LEAVE");
       Awaitility.await()
-          .atMost(60, TimeUnit.SECONDS)
+          .atMost(Patience.LIMIT)
           .until(() -> ask("GET", "/v1/info").contains("DECOMMISSIONED"));
       Awaitility.await()
-          .atMost(30, TimeUnit.SECONDS)
+          .atMost(Patience.LIMIT)
           .until(() -> session.getMetadata().getNodes().size() == 3);
       working.set(false);
       load.join(60_000);

@@ -14,7 +14,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -151,7 +150,7 @@ class OverviewTest {
             .withLocalDatacenter("datacenter1")
             .build()) {
       Awaitility.await()
-          .atMost(Duration.ofSeconds(30))
+          .atMost(Patience.LIMIT)
           .untilAsserted(() -> {
             for (int k = 0; k < 300; k++) {
               session.execute("INSERT INTO app.t (k) VALUES (" + k + ")");
@@ -193,7 +192,7 @@ class OverviewTest {
   /** Returns the first overview in which a node has a state. */
   private Map<?, ?> awaitState(String host, String state) {
     return Awaitility.await()
-        .atMost(Duration.ofSeconds(10))
+        .atMost(Patience.LIMIT)
         .until(() -> overview(1), overview -> state.equals(node(overview, host).get("state")));
   }
 
@@ -205,7 +204,7 @@ class OverviewTest {
     String problem = "no answer within a second from " + hanging;
     assertThat(first.get("problems")).asString().as("one slow answer").doesNotContain(problem);
     Awaitility.await()
-        .atMost(Duration.ofSeconds(10))
+        .atMost(Patience.LIMIT)
         .untilAsserted(() -> assertThat(overview(1).get("problems")).asString().contains(problem));
     long firstEnded = System.nanoTime();
     for (int i = 0; i < 5; i++) {
@@ -223,7 +222,7 @@ class OverviewTest {
   void aNodeOfAnOlderVersionIsShownWithoutFigures() throws Exception {
     old = cluster.address(3);
     Awaitility.await()
-        .atMost(Duration.ofSeconds(10))
+        .atMost(Patience.LIMIT)
         .untilAsserted(() -> {
           Map<?, ?> node = node(overview(1), old);
           assertThat(node.get("state")).isEqualTo("UP");

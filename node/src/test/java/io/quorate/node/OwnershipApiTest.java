@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -75,7 +74,7 @@ class OwnershipApiTest {
       String both =
           "/v1/transition/plan?kind=removenode&force=true&node=" + SUBNET + ".2," + SUBNET + ".3";
       Awaitility.await()
-          .atMost(30, TimeUnit.SECONDS)
+          .atMost(Patience.LIMIT)
           .until(() -> ask("GET", 1, both).body().contains("may be lost"));
       assertThat(ask("GET", 1, both + "&accept_data_loss=true").statusCode()).isEqualTo(200);
       refused(1, "/v1/transition/cancel", "no change of ownership is in progress");
@@ -101,11 +100,11 @@ class OwnershipApiTest {
       // A change waits while a participant is down, and can be cancelled.
       cluster.stop(3);
       Awaitility.await()
-          .atMost(30, TimeUnit.SECONDS)
+          .atMost(Patience.LIMIT)
           .until(() -> ask("GET", 4, "/v1/status").body().contains("\"status\":\"DOWN\""));
       // The stopped node may have been the leader of the metadata ring.
       Awaitility.await()
-          .atMost(30, TimeUnit.SECONDS)
+          .atMost(Patience.LIMIT)
           .until(() -> {
             ask("POST", 4, "/v1/decommission");
             return isChanging(1);
@@ -122,21 +121,21 @@ class OwnershipApiTest {
       refused(1, "/v1/transition/cancel?change=" + SUBNET + ".1", "no change of ownership of");
       assertThat(ask("POST", 1, "/v1/transition/cancel?change=" + SUBNET + ".4").statusCode())
           .isEqualTo(200);
-      Awaitility.await().atMost(30, TimeUnit.SECONDS).until(() -> !isChanging(4));
+      Awaitility.await().atMost(Patience.LIMIT).until(() -> !isChanging(4));
 
       cluster.start(3);
       cluster.stop(4);
       Awaitility.await()
-          .atMost(30, TimeUnit.SECONDS)
+          .atMost(Patience.LIMIT)
           .until(() -> ask("POST", 1, "/v1/removenode?node=" + SUBNET + ".4").statusCode() == 200);
       Awaitility.await()
-          .atMost(60, TimeUnit.SECONDS)
+          .atMost(Patience.LIMIT)
           .until(() -> !ask("GET", 1, "/v1/status").body().contains(SUBNET + ".4"));
       // A node that was removed while it was down learns this when it returns.
       CompletableFuture<Boolean> back = cluster.begin(4);
       Awaitility.await()
           .ignoreExceptionsInstanceOf(ConnectException.class) // until it listens
-          .atMost(30, TimeUnit.SECONDS)
+          .atMost(Patience.LIMIT)
           .until(() ->
               back.isCompletedExceptionally()
                   || "DECOMMISSIONED".equals(transition(4).get("state")));
@@ -144,13 +143,13 @@ class OwnershipApiTest {
       // A leaving voter is replaced by a node that stays.
       cluster.start(5);
       Awaitility.await()
-          .atMost(30, TimeUnit.SECONDS)
+          .atMost(Patience.LIMIT)
           .until(() -> ask("POST", 2, "/v1/decommission").statusCode() == 200);
       Awaitility.await()
-          .atMost(60, TimeUnit.SECONDS)
+          .atMost(Patience.LIMIT)
           .until(() -> "DECOMMISSIONED".equals(transition(2).get("state")));
       Awaitility.await()
-          .atMost(30, TimeUnit.SECONDS)
+          .atMost(Patience.LIMIT)
           .until(() -> voters(1).contains(SUBNET + ".5") && !voters(1).contains(SUBNET + ".2:"));
     } finally {
       cluster.close();

@@ -184,7 +184,7 @@ class PeerMessagesTest {
       say(stranger, gossip);
       // Messages between nodes may be lost, so the request is repeated.
       Awaitility.await()
-          .atMost(Duration.ofSeconds(20))
+          .atMost(Patience.LIMIT)
           .until(() -> {
             say(stranger, read);
             return answered.isDone();

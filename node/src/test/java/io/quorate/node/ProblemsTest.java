@@ -131,7 +131,7 @@ class ProblemsTest {
       assertThat(problems(cluster)).doesNotContainKeys("QuorateNodeDown", "QuorateHintsRefused");
       long backMillis = System.currentTimeMillis();
       Awaitility.await()
-          .atMost(Duration.ofSeconds(90))
+          .atMost(Patience.LIMIT)
           .untilAsserted(() -> {
             Map<?, ?> repair = repair(cluster);
             assertThat(repair.get("equal_until_millis"))

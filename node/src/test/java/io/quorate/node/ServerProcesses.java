@@ -43,7 +43,7 @@ final class ServerProcesses implements AutoCloseable {
 
     /** Waits until the server is ready for clients. */
     Server awaitReady() throws Exception {
-      long limit = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+      long limit = System.nanoTime() + Patience.LIMIT.toNanos();
       while (!output().contains("ready: CQL at ")) {
         if (!process.isAlive() || System.nanoTime() > limit) {
           throw new AssertionError("not ready: " + errors() + "\n" + output());
@@ -54,7 +54,7 @@ final class ServerProcesses implements AutoCloseable {
     }
 
     int awaitExit() throws Exception {
-      if (!process.waitFor(60, TimeUnit.SECONDS)) {
+      if (!process.waitFor(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS)) {
         throw new AssertionError("still runs: " + errors() + "\n" + output());
       }
       return process.exitValue();

@@ -127,7 +127,7 @@ class SlowQueryLogTest {
           "shop.orders, range at LOCAL_ONE, 1,000 rows, 1,000 deleted rows: SELECT * FROM"
               + " shop.orders WHERE v = ? ALLOW FILTERING";
       Awaitility.await()
-          .atMost(60, TimeUnit.SECONDS)
+          .atMost(Patience.LIMIT)
           .until(() -> {
             assertThat(session.execute(select.bind("secret")).all()).hasSize(1_000);
             return lines().stream().anyMatch(line -> line.endsWith(expected));

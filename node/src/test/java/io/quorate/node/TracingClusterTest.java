@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -202,6 +201,6 @@ class TracingClusterTest {
   }
 
   private static void await(Callable<Boolean> condition) {
-    Awaitility.await().atMost(60, TimeUnit.SECONDS).until(condition);
+    Awaitility.await().atMost(Patience.LIMIT).until(condition);
   }
 }
