@@ -56,6 +56,7 @@ public final class SimulatedCluster {
   private VoterPolicy voterPolicy = VoterPolicy.DEFAULT;
   private int metadataSnapshotEntries = 10_000;
   private int tokens = 8;
+  private long memtableBytes = BYTES;
 
   /** Short, so that flushes happen during the faults of a simulated minute. */
   private long memtableMaxAgeMillis = 10_000;
@@ -165,6 +166,11 @@ public final class SimulatedCluster {
   /** Sets the downtime for which nodes keep hints. Call this before a node starts. */
   public void setHintWindow(long millis) {
     hintWindowMillis = millis;
+  }
+
+  /** Sets the memory for memtables. Call this before a node starts. */
+  public void setMemtableBytes(long bytes) {
+    memtableBytes = bytes;
   }
 
   /** Sets the age at which memtables are flushed. Call this before a node starts. */
@@ -294,7 +300,7 @@ public final class SimulatedCluster {
         1_000,
         COMMIT_LOG_SEGMENT_BYTES,
         null,
-        BYTES,
+        memtableBytes,
         memtableMaxAgeMillis,
         BYTES,
         CompactionOptions.DEFAULT,

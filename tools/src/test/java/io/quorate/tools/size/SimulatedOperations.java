@@ -49,6 +49,9 @@ final class SimulatedOperations implements Dimension.Database {
   private static final Path KEYS = Path.of("/keys");
   private static final long HINT_WINDOW_MILLIS = 1_000;
 
+  /** The memory for memtables with the heap of {@code quorate up}. */
+  private static final long DEFAULT_MEMTABLE_BYTES = 128 << 20;
+
   /** The page size of cqlsh. */
   private static final int PAGE_ROWS = 100;
 
@@ -78,6 +81,9 @@ final class SimulatedOperations implements Dimension.Database {
     tables = dimension.tables(size);
     cluster.setHintWindow(HINT_WINDOW_MILLIS);
     cluster.setMemtableMaxAge(HOURS.toMillis(1));
+    if (dimension != Dimension.SLOW_DISK) { // its writes should fill the memtables
+      cluster.setMemtableBytes(DEFAULT_MEMTABLE_BYTES);
+    }
     cluster.startAll();
     world.runFor(SECONDS.toNanos(2));
     dimension.fill(this, size, 3);
@@ -92,6 +98,7 @@ final class SimulatedOperations implements Dimension.Database {
     costs.measure("long absence", this::absence);
     costs.measure("join", () -> join(cluster.addHost()));
     costs.measure("replace", this::replace);
+    passRound();
     costs.measure("ALTER KEYSPACE", this::alterKeyspace);
     costs.measure("decommission", this::decommission);
     for (String table : tables) {
