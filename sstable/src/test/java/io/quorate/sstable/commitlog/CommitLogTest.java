@@ -318,10 +318,11 @@ class CommitLogTest {
         .as("a sync that succeeds later proves nothing")
         .isInstanceOf(ApplyOutcome.Unavailable.class);
     assertThat(fixture.events.poisoned).isNotEmpty();
-    fixture.read(TABLE, "before").value();
+    fixture.world.runFor(2_000_000_000L); // the refused write is flushed before it can be read
+    String read = fixture.value("before");
     fixture.host.crash();
     fixture.reopen();
-    assertThat(fixture.value("before")).isIn("1", "2");
+    assertThat(fixture.value("before")).isIn("1", "2").isEqualTo(read);
     fixture.put("before", "4");
   }
 

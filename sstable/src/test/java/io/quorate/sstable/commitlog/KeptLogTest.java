@@ -348,20 +348,43 @@ class KeptLogTest {
   /** Repeated updates of a row take less space in an SSTable than in the log. */
   @Test
   void aLogThatCannotBeRewrittenIsFlushed() throws IOException {
-    fixture.put("before", "1");
-    fixture.succeed(done -> fixture.engine.flush(TABLE, done));
-    for (int i = 0; i < 200; i++) {
-      fixture.put("key", "x".repeat(200) + i);
-    }
-    fixture.host.crash();
-    long much = 1L << 30;
-    fixture.host.disk().capacity(much);
-    long used = much - fixture.host.disk().usableBytes(EngineFixture.DIRECTORY);
-    fixture.host.disk().capacity(used + (6 << 10));
-    fixture.reopen();
-    assertThat(fixture.files(".sst")).hasSize(2);
-    assertThat(fixture.files(".log")).isEmpty();
+    EngineFixture large = new EngineFixture(EngineOptions.DEFAULT, 2);
+    large.createTable(TABLE, TableSettings.DEFAULT);
+    restartWithLittleSpace(large, 20_000, 2 << 20);
+    assertThat(large.files(".sst")).hasSize(2);
+    assertThat(large.files(".log")).isEmpty();
+    assertThat(large.value("key")).endsWith("199");
+  }
+
+  @Test
+  void aLogThatCannotBeRewrittenOrFlushedStaysInPlace() throws IOException {
+    restartWithLittleSpace(fixture, 200, 6 << 10);
+    assertThat(fixture.files(".sst")).hasSize(1);
     assertThat(fixture.value("key")).endsWith("199");
+
+    fixture.host.disk().capacity(Long.MAX_VALUE);
+    fixture.world.runFor(2_000_000_000L);
+    fixture.put("after", "1");
+    crash();
+    assertThat(fixture.events.damaged).isEmpty();
+    assertThat(fixture.value("key")).endsWith("199");
+    assertThat(fixture.value("after")).isEqualTo("1");
+  }
+
+  /** Overwrites one row 200 times, so that the log is much larger than the memtable. */
+  private static void restartWithLittleSpace(EngineFixture engine, int valueBytes, int freeBytes)
+      throws IOException {
+    engine.put("before", "1");
+    engine.succeed(done -> engine.engine.flush(TABLE, done));
+    for (int i = 0; i < 200; i++) {
+      engine.put("key", "x".repeat(valueBytes) + (1_000 + i));
+    }
+    engine.host.crash();
+    long much = 1L << 30;
+    engine.host.disk().capacity(much);
+    long used = much - engine.host.disk().usableBytes(EngineFixture.DIRECTORY);
+    engine.host.disk().capacity(used + freeBytes);
+    engine.reopen();
   }
 
   /** Damage is reported at one start, not at each one until a flush. */
