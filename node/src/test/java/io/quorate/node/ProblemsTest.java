@@ -126,10 +126,12 @@ class ProblemsTest {
       assertThat(problems(cluster))
           .containsEntry(
               "QuorateHintsRefused", "127.0.44.3 lacks writes for which no hints are left");
+      // On a busy machine, the round for the node can begin before its start has returned.
+      long backMillis = System.currentTimeMillis();
       cluster.start(3);
       cluster.awaitAllAlive();
       assertThat(problems(cluster)).doesNotContainKeys("QuorateNodeDown", "QuorateHintsRefused");
-      long backMillis = System.currentTimeMillis();
+
       Awaitility.await()
           .atMost(Patience.LIMIT)
           .untilAsserted(() -> {

@@ -78,7 +78,7 @@ final class DurableLog {
   private final List<PeerId> initialVoters;
   private final ArrayDeque<Segment> closed;
 
-  /** Whether only a snapshot was recovered. Then older segments are not continuous with it. */
+  /** True if only a snapshot was recovered. Then older segments are not continuous with it. */
   private final boolean hasOnlySnapshot;
 
   private boolean isBegun;
