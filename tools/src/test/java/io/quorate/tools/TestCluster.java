@@ -21,6 +21,15 @@ final class TestCluster implements AutoCloseable {
   /** The test may be slow beside other work. */
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
+  /** Repair rounds and leaving nodes wait twice as long as a write, so its limit is the lowest. */
+  private static final String TIMEOUTS =
+      """
+      write_request_timeout_ms: 6000
+      read_request_timeout_ms: 20000
+      range_request_timeout_ms: 25000
+      metadata_request_timeout_ms: 25000
+      """;
+
   private final Path directory;
   private final String subnet;
   private final String settings;
@@ -44,7 +53,7 @@ final class TestCluster implements AutoCloseable {
     List<Integer> numbers = IntStream.rangeClosed(1, count).boxed().toList();
     this.settings =
         "seeds: %s\nbackup_directory: ../backups\n%s"
-            .formatted(numbers.stream().map(this::address).toList(), settings);
+            .formatted(numbers.stream().map(this::address).toList(), TIMEOUTS + settings);
     start(numbers, "");
   }
 
