@@ -27,6 +27,7 @@ import io.quorate.environment.Messaging;
 import io.quorate.environment.Timer;
 import io.quorate.environment.TlsMode;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -616,13 +617,18 @@ final class TcpMessaging implements Messaging {
         // Detects a peer that has vanished, because it does not acknowledge data any more.
         bootstrap.option(EpollChannelOption.TCP_USER_TIMEOUT, UNACKNOWLEDGED_LIMIT_MILLIS);
       }
-      if (++attempts % 4 != 0) { // some attempts use any port, in case these are not available
+      // Some attempts use any port, in case these are not available.
+      boolean choosesPort = ++attempts % 4 != 0;
+      if (choosesPort) {
         bootstrap.localAddress(localPort());
       }
       bootstrap
           .connect(endpoint.host(), endpoint.port())
           .addListener((ChannelFuture future) -> {
-            if (!future.isSuccess() || closed) {
+            if (choosesPort && !closed && isLocalPortInUse(future.cause())) {
+              future.channel().close();
+              connect(identity, withTls); // the peer is not at fault, so its messages are kept
+            } else if (!future.isSuccess() || closed) {
               failed(future.channel());
             } else if (withTls) {
               shakeHands(future.channel(), identity);
@@ -668,6 +674,14 @@ final class TcpMessaging implements Messaging {
                 : TlsHandshake.reason(cause));
       }
       failed(open);
+    }
+
+    /** The native transport tells this only by the text of the system's error. */
+    private static boolean isLocalPortInUse(@Nullable Throwable failure) {
+      String text = failure == null ? "" : String.valueOf(failure.getMessage());
+      return failure instanceof BindException
+          || text.contains("Address already in use")
+          || text.contains("Cannot assign requested address");
     }
 
     /** Returns a random port that tells the number of this shard. */

@@ -19,6 +19,7 @@ import io.quorate.environment.Messaging.Identity;
 import io.quorate.environment.Shards;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -72,6 +73,34 @@ class TcpMessagingTest {
         });
     for (int size : sizes) {
       assertThat(arrived.poll(30, TimeUnit.SECONDS)).isEqualTo(pattern(size));
+    }
+  }
+
+  /** A shard chooses its local port at random, and other programs may have that port. */
+  @Test
+  void theFirstMessageArrivesIfTheLocalPortIsInUse() throws Exception {
+    BlockingQueue<byte[]> arrived = new LinkedBlockingQueue<>();
+    start("c", new LinkedBlockingQueue<>());
+    Environment sender = started.getFirst().environment();
+    Endpoint to = start("c", arrived);
+    List<ServerSocket> taken = new ArrayList<>();
+    try {
+      for (int port = 32_768; port < 61_000; port += 64) { // those of shard 0
+        try {
+          taken.add(new ServerSocket(port, 1, InetAddress.getLoopbackAddress()));
+        } catch (BindException e) {
+          // Another program has it already.
+        }
+      }
+      sender
+          .shards()
+          .get(0)
+          .execute(() -> sender.messaging().send(to, Unpooled.wrappedBuffer(pattern(1))));
+      assertThat(arrived.poll(30, TimeUnit.SECONDS)).isEqualTo(pattern(1));
+    } finally {
+      for (ServerSocket socket : taken) {
+        socket.close();
+      }
     }
   }
 
