@@ -121,12 +121,13 @@ class NodeToolTest {
   void histogramsAreShownInTheColumnsOfCassandra() throws Exception {
     try (CqlSession session = node.connect()) {
       session.execute("CREATE TABLE shop.visits (k int, c int, v text, PRIMARY KEY (k, c))");
+      assertThat(tool("tablehistograms shop.visits")).startsWith("No SSTables exist");
       for (int c = 0; c < 100; c++) {
         session.execute(
             "INSERT INTO shop.visits (k, c, v) VALUES (" + c % 10 + ", " + c + ", 'v')");
       }
-      assertThat(tool("tablehistograms shop.visits")).startsWith("No SSTables exist");
       tool("flush shop visits");
+      tool("compact shop visits"); // the node may have flushed by itself between the inserts
       session.execute("SELECT * FROM shop.visits WHERE k = 1");
       session.execute("SELECT * FROM shop.visits");
     }
