@@ -17,6 +17,7 @@
     <module>gossip</module>
     <module>raft</module>
     <module>hinted-handoff</module>
+    <module>metadata</module>
     <module>coordinator</module>
     <module>cql</module>
     <module>client</module>
@@ -99,6 +100,7 @@
       <dependency><groupId>io.quorate</groupId><artifactId>gossip</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>raft</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>hinted-handoff</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>metadata</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>coordinator</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>cql</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>client</artifactId><version>${project.version}</version></dependency>

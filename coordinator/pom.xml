@@ -10,14 +10,13 @@
   </parent>
   <artifactId>coordinator</artifactId>
   <name>Quorate :: coordinator</name>
-  <description>Token ring, replication, consistency levels, reads, writes and repair</description>
+  <description>Replication, consistency levels, reads, writes and repair</description>
 
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>environment</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>protocol</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>sstable</artifactId></dependency>
-    <dependency><groupId>io.quorate</groupId><artifactId>gossip</artifactId></dependency>
-    <dependency><groupId>io.quorate</groupId><artifactId>hinted-handoff</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>metadata</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>

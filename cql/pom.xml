@@ -13,6 +13,7 @@
   <description>The language: grammar, statements, planning, functions, system tables</description>
 
   <dependencies>
+    <dependency><groupId>io.quorate</groupId><artifactId>metadata</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>coordinator</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>protocol</artifactId></dependency>
     <dependency><groupId>org.antlr</groupId><artifactId>antlr4-runtime</artifactId></dependency>

@@ -22,6 +22,7 @@
     <dependency><groupId>io.quorate</groupId><artifactId>gossip</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>raft</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>hinted-handoff</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>metadata</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>coordinator</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>cql</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId></dependency>

@@ -1,9 +1,13 @@
 package io.quorate.coordinator;
 
-import io.quorate.coordinator.metadata.NodeInfo;
+import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.quorum.Replicas;
+import io.quorate.coordinator.request.MetadataRing;
+import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Shard;
+import io.quorate.metadata.NodeInfo;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -1,20 +1,51 @@
 package io.quorate.coordinator;
 
+import io.quorate.coordinator.counter.CounterCoordination;
+import io.quorate.coordinator.counter.CounterLeader;
+import io.quorate.coordinator.counter.CounterUpdate;
+import io.quorate.coordinator.counter.ForwardedIncrement;
 import io.quorate.coordinator.index.ColumnIndex;
 import io.quorate.coordinator.index.IndexCondition;
-import io.quorate.coordinator.metadata.ChangeOutcome;
-import io.quorate.coordinator.metadata.ClusterMetadata;
-import io.quorate.coordinator.metadata.MetadataChange;
-import io.quorate.coordinator.metadata.NodeInfo;
-import io.quorate.coordinator.metadata.TableMetadata;
+import io.quorate.coordinator.internode.ClusterClock;
+import io.quorate.coordinator.internode.Internode;
+import io.quorate.coordinator.paxos.SerialService;
+import io.quorate.coordinator.quorum.CausalRequest;
+import io.quorate.coordinator.quorum.CoordinationTrace;
+import io.quorate.coordinator.quorum.Hints;
+import io.quorate.coordinator.quorum.Replanning;
+import io.quorate.coordinator.quorum.Replicas;
+import io.quorate.coordinator.quorum.RequestQuorum;
+import io.quorate.coordinator.read.IndexLookup;
+import io.quorate.coordinator.read.IndexedRead;
+import io.quorate.coordinator.read.LocalRead;
+import io.quorate.coordinator.read.RangeCoordination;
+import io.quorate.coordinator.read.ReadCoordination;
+import io.quorate.coordinator.repair.RepairService;
+import io.quorate.coordinator.repair.TableRepair;
+import io.quorate.coordinator.replica.LocalReplica;
+import io.quorate.coordinator.replica.PurgeHorizon;
+import io.quorate.coordinator.replica.ReplicaService;
+import io.quorate.coordinator.request.Coordinator;
+import io.quorate.coordinator.request.MetadataRing;
+import io.quorate.coordinator.request.PartitionRead;
+import io.quorate.coordinator.request.RangeRead;
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.coordinator.tracing.Trace;
 import io.quorate.coordinator.tracing.TraceRecord;
 import io.quorate.coordinator.tracing.Tracing;
+import io.quorate.coordinator.write.BatchLog;
+import io.quorate.coordinator.write.WriteCoordination;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.Shard;
+import io.quorate.metadata.ChangeOutcome;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.CausalContext;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorDetails;
@@ -466,7 +497,7 @@ public final class RingCoordinator implements Coordinator {
         answer);
   }
 
-  SerialService serial() {
+  public SerialService serial() {
     return serial;
   }
 
@@ -614,7 +645,7 @@ public final class RingCoordinator implements Coordinator {
    *
    * @param without replicas that are left out because they are down
    */
-  void repairRange(
+  public void repairRange(
       RangeRead read,
       Set<UUID> without,
       long deadlineNanos,

@@ -1,13 +1,18 @@
 package io.quorate.coordinator;
 
 import io.netty.buffer.ByteBuf;
-import io.quorate.coordinator.Internode.MalformedPayload;
-import io.quorate.coordinator.Internode.Status;
-import io.quorate.coordinator.metadata.NodeInfo;
+import io.quorate.coordinator.internode.Internode;
+import io.quorate.coordinator.internode.Internode.MalformedPayload;
+import io.quorate.coordinator.internode.Internode.Status;
+import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.replica.ReadCodec;
+import io.quorate.coordinator.request.MetadataRing;
+import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.tracing.TraceIds;
 import io.quorate.coordinator.tracing.TraceRecord;
 import io.quorate.coordinator.tracing.Tracing;
 import io.quorate.environment.Answer;
+import io.quorate.metadata.NodeInfo;
 import io.quorate.protocol.ConsistencyLevel;
 import java.util.Optional;
 import java.util.UUID;
@@ -25,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Safe for use from every shard.
  */
-final class TraceLookup {
+public final class TraceLookup {
   private final UUID hostId;
   private final MetadataRing ring;
   private final Internode internode;
@@ -101,7 +106,7 @@ final class TraceLookup {
     }
 
     @Override
-    void responded(Status status, ByteBuf payload) throws MalformedPayload {
+    public void responded(Status status, ByteBuf payload) throws MalformedPayload {
       // A node of an older version has no traces, and refuses the request.
       if (status == Status.OK && payload.isReadable()) {
         answer.succeeded(Optional.of(Internode.decode(payload, TraceRecord::read)));
@@ -111,7 +116,7 @@ final class TraceLookup {
     }
 
     @Override
-    void expired() {
+    public void expired() {
       answer.failed(RequestFailure.readTimeout(ConsistencyLevel.ONE, 0, 1, false));
     }
   }

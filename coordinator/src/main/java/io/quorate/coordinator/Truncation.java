@@ -1,14 +1,20 @@
 package io.quorate.coordinator;
 
 import io.netty.buffer.ByteBuf;
-import io.quorate.coordinator.Internode.Status;
-import io.quorate.coordinator.metadata.ChangeOutcome;
-import io.quorate.coordinator.metadata.Feature;
-import io.quorate.coordinator.metadata.MetadataChange;
-import io.quorate.coordinator.metadata.NodeInfo;
-import io.quorate.coordinator.metadata.TableMetadata;
+import io.quorate.coordinator.internode.Internode;
+import io.quorate.coordinator.internode.Internode.Status;
+import io.quorate.coordinator.internode.TimeoutWheel;
+import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.quorum.Replicas;
+import io.quorate.coordinator.request.MetadataRing;
+import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
+import io.quorate.metadata.ChangeOutcome;
+import io.quorate.metadata.Feature;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import java.util.List;
 
@@ -21,7 +27,7 @@ import java.util.List;
  *
  * <p>Belongs to the shard that asked.
  */
-final class Truncation extends TimeoutWheel.Entry {
+public final class Truncation extends TimeoutWheel.Entry {
   private final MetadataRing ring;
   private final Replicas replicas;
   private final long deadlineNanos;
@@ -123,7 +129,7 @@ final class Truncation extends TimeoutWheel.Entry {
   }
 
   @Override
-  void timedOut() {
+  public void timedOut() {
     fail("this node did not remove the rows in time");
   }
 
@@ -136,7 +142,7 @@ final class Truncation extends TimeoutWheel.Entry {
     }
 
     @Override
-    void responded(Status status, ByteBuf payload) {
+    public void responded(Status status, ByteBuf payload) {
       if (status == Status.OK) {
         adopted();
       } else {
@@ -145,7 +151,7 @@ final class Truncation extends TimeoutWheel.Entry {
     }
 
     @Override
-    void expired() {
+    public void expired() {
       fail(node.internode() + " did not answer in time");
     }
   }

@@ -6,9 +6,9 @@
  * <p>A request of a client:
  *
  * <ul>
- *   <li>{@link io.quorate.coordinator.Coordinator}: the interface to the query language. {@link
- *       io.quorate.coordinator.RingCoordinator} implements it, and starts one of the following for
- *       each request.
+ *   <li>{@link io.quorate.coordinator.request.Coordinator}: the interface to the query language.
+ *       {@link io.quorate.coordinator.RingCoordinator} implements it, and starts one of the
+ *       following for each request.
  *   <li>{@code WriteCoordination}: one write.
  *   <li>{@code CounterCoordination}: one increment of counters, as a {@code ForwardedIncrement} to
  *       one of the replicas.
@@ -23,7 +23,7 @@
  *       it needs for this.
  *   <li>{@code Truncation}: one TRUNCATE.
  *   <li>{@code Replanning}: sends a request again when ownership has changed meanwhile.
- *   <li>{@link io.quorate.coordinator.RequestFailure}: the reason why a request failed.
+ *   <li>{@link io.quorate.coordinator.request.RequestFailure}: the reason why a request failed.
  *   <li>{@code CoordinationTrace}: adds the steps of a request to its trace, if it is traced.
  *       {@code TraceLookup} finds traces, also those of other nodes. {@code coordinator.tracing}
  *       has the traces themselves.
@@ -39,9 +39,9 @@
  *       counts them in both sets of owners while ownership changes.
  *   <li>{@code Reconciliation}: the merged rows of several replicas. {@code Repairs}: the repairs
  *       that the answer waits for.
- *   <li>{@link io.quorate.coordinator.LocalReplica}: the data of this node, from any shard. {@code
- *       Refusal}: the reason why a replica refused.
- *   <li>{@link io.quorate.coordinator.ReplicaService}: answers other coordinators.
+ *   <li>{@link io.quorate.coordinator.replica.LocalReplica}: the data of this node, from any shard.
+ *       {@code Refusal}: the reason why a replica refused.
+ *   <li>{@link io.quorate.coordinator.replica.ReplicaService}: answers other coordinators.
  *   <li>{@code CounterLeader}: adds to counters, in one {@code CounterQueue} for each partition.
  *       {@code CounterUpdate}: the amounts and the totals. {@code SeenNumbers} recognises
  *       increments that arrive twice.
@@ -66,28 +66,32 @@
  * <p>Messages and time:
  *
  * <ul>
- *   <li>{@link io.quorate.coordinator.Internode}: requests and responses between nodes. {@link
- *       io.quorate.coordinator.Verb} names them, and {@code ReadCodec} encodes reads.
+ *   <li>{@link io.quorate.coordinator.internode.Internode}: requests and responses between nodes.
+ *       {@link io.quorate.coordinator.internode.Verb} names them, and {@code ReadCodec} encodes
+ *       reads.
  *   <li>{@code TimeoutWheel}: the deadlines of a shard's requests. {@code ResponseTimes}: says when
  *       an answer is overdue.
- *   <li>{@link io.quorate.coordinator.ClusterClock}: the clock that all nodes follow. {@code
- *       ClockLead} selects it, and {@code HybridClock} takes write timestamps from it.
+ *   <li>{@link io.quorate.coordinator.internode.ClusterClock}: the clock that all nodes follow.
+ *       {@code ClockLead} selects it, and {@code HybridClock} takes write timestamps from it.
  * </ul>
  *
  * <p>Work that outlives a request:
  *
  * <ul>
- *   <li>{@link io.quorate.coordinator.BatchLog}: completes logged batches after a crash. {@code
- *       LoggedBatch}: one batch at its coordinator. {@code BatchEntry}: its form on disk and in
- *       messages.
- *   <li>{@link io.quorate.coordinator.Hints}: keeps writes for replicas that missed them. {@link
- *       io.quorate.coordinator.HintDelivery} sends them later, each as a {@code HintedMutation}.
- *   <li>{@link io.quorate.coordinator.RangeFetch}: copies a range from another node to a new owner.
- *   <li>{@link io.quorate.coordinator.TableRepair}: compares the replicas of a table, and repairs
- *       them. {@code RepairService} asks them for checksums of their rows ({@code RangeSummation}).
- *   <li>{@link io.quorate.coordinator.PurgeHorizon}: the tombstones that all replicas have.
- *   <li>{@link io.quorate.coordinator.MetadataRing}: the metadata of the cluster, as requests use
- *       them. {@code coordinator.metadata} has the metadata themselves.
+ *   <li>{@link io.quorate.coordinator.write.BatchLog}: completes logged batches after a crash.
+ *       {@code LoggedBatch}: one batch at its coordinator. {@code BatchEntry}: its form on disk and
+ *       in messages.
+ *   <li>{@link io.quorate.coordinator.quorum.Hints}: keeps writes for replicas that missed them.
+ *       {@link io.quorate.coordinator.write.HintDelivery} sends them later, each as a {@code
+ *       HintedMutation}.
+ *   <li>{@link io.quorate.coordinator.repair.RangeFetch}: copies a range from another node to a new
+ *       owner.
+ *   <li>{@link io.quorate.coordinator.repair.TableRepair}: compares the replicas of a table, and
+ *       repairs them. {@code RepairService} asks them for checksums of their rows ({@code
+ *       RangeSummation}).
+ *   <li>{@link io.quorate.coordinator.replica.PurgeHorizon}: the tombstones that all replicas have.
+ *   <li>{@link io.quorate.coordinator.request.MetadataRing}: the metadata of the cluster, as
+ *       requests use them. {@code metadata} has the metadata themselves.
  * </ul>
  *
  * <p>Invariants, checked in production too:

@@ -3,9 +3,9 @@ package io.quorate.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.SimulatedReplicas.Peer;
-import io.quorate.coordinator.metadata.MetadataChange;
-import io.quorate.coordinator.metadata.Replication;
-import io.quorate.coordinator.metadata.Transition;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.Replication;
+import io.quorate.metadata.Transition;
 import io.quorate.protocol.ConsistencyLevel;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;

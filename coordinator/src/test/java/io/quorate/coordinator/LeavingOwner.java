@@ -3,34 +3,34 @@ package io.quorate.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.SimulatedReplicas.Peer;
-import io.quorate.coordinator.metadata.ClusterMetadata;
-import io.quorate.coordinator.metadata.MetadataChange;
-import io.quorate.coordinator.metadata.NodeInfo;
-import io.quorate.coordinator.metadata.Replication;
-import io.quorate.coordinator.metadata.Transition;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.Replication;
+import io.quorate.metadata.Transition;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Four nodes, and a row with three replicas, one of which leaves. */
-final class LeavingOwner {
-  static final int KEY = 7;
-  static final long MOMENT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+public final class LeavingOwner {
+  public static final int KEY = 7;
+  public static final long MOMENT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  final SimulatedReplicas nodes = new SimulatedReplicas(4, new Replication.Simple(3));
+  public final SimulatedReplicas nodes = new SimulatedReplicas(4, new Replication.Simple(3));
   private final List<Peer> before = owners(nodes.metadata().replicas("ks", token()));
 
   /** The owner that leaves. */
-  final Peer leaving = before.getFirst();
+  public final Peer leaving = before.getFirst();
 
-  final Peer second = before.get(1);
-  final Peer third = before.getLast();
+  public final Peer second = before.get(1);
+  public final Peer third = before.getLast();
 
   /** The new owner of the row. */
-  final Peer coming =
+  public final Peer coming =
       nodes.peers.stream().filter(peer -> !before.contains(peer)).findFirst().orElseThrow();
 
-  LeavingOwner() throws IOException {}
+  public LeavingOwner() throws IOException {}
 
   private static long token() {
     return SimulatedReplicas.token(KEY);
@@ -43,7 +43,7 @@ final class LeavingOwner {
         .toList();
   }
 
-  void isAnnouncedToAll() {
+  public void isAnnouncedToAll() {
     ClusterMetadata announced =
         nodes.change(
             new MetadataChange.BeginTransition(Transition.Kind.LEAVE, leaving.info, null, false));
@@ -57,7 +57,7 @@ final class LeavingOwner {
   }
 
   /** All nodes know the step, and the new owner has fetched the row. Reads use the new owners. */
-  void readsAskTheOwnersAfter() {
+  public void readsAskTheOwnersAfter() {
     long number = transition().number();
     for (Peer peer : nodes.peers) {
       nodes.change(
@@ -71,7 +71,7 @@ final class LeavingOwner {
   }
 
   /** The leaving owner has left. */
-  void isOver() {
+  public void isOver() {
     long number = transition().number();
     for (Peer peer : nodes.peers) {
       nodes.change(
@@ -81,7 +81,7 @@ final class LeavingOwner {
     adoptAll();
   }
 
-  void adoptAll() {
+  public void adoptAll() {
     nodes.peers.forEach(peer -> peer.ring.adopt(nodes.metadata()));
   }
 }

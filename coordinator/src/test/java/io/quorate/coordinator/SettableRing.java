@@ -1,30 +1,32 @@
 package io.quorate.coordinator;
 
-import io.quorate.coordinator.metadata.ChangeOutcome;
-import io.quorate.coordinator.metadata.ClusterMetadata;
-import io.quorate.coordinator.metadata.MetadataChange;
+import io.quorate.coordinator.request.MetadataRing;
+import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
+import io.quorate.metadata.ChangeOutcome;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.MetadataChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
 /** The metadata ring as one node sees it. The test decides when the node learns of changes. */
-final class SettableRing implements MetadataRing {
+public final class SettableRing implements MetadataRing {
   private record Waiter(long epoch, long deadlineNanos, Shard shard, Runnable then) {}
 
   private final Environment environment;
   private final List<Waiter> waiters = new ArrayList<>();
   private ClusterMetadata metadata;
-  boolean hasMajority = true;
+  public boolean hasMajority = true;
 
   SettableRing(Environment environment, ClusterMetadata metadata) {
     this.environment = environment;
     this.metadata = metadata;
   }
 
-  void adopt(ClusterMetadata newer) {
+  public void adopt(ClusterMetadata newer) {
     metadata = newer;
     for (Waiter waiter : List.copyOf(waiters)) {
       if (waiter.epoch <= newer.epoch()) {

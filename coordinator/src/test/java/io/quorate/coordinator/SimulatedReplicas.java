@@ -4,22 +4,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.quorate.coordinator.Coordinator.PartitionRows;
-import io.quorate.coordinator.Coordinator.RangeRows;
-import io.quorate.coordinator.Coordinator.TableMutation;
-import io.quorate.coordinator.metadata.ChangeOutcome;
-import io.quorate.coordinator.metadata.ClusterMetadata;
-import io.quorate.coordinator.metadata.ColumnMetadata;
-import io.quorate.coordinator.metadata.Feature;
-import io.quorate.coordinator.metadata.KeyspaceMetadata;
-import io.quorate.coordinator.metadata.MetadataChange;
-import io.quorate.coordinator.metadata.NodeInfo;
-import io.quorate.coordinator.metadata.Replication;
-import io.quorate.coordinator.metadata.TableMetadata;
-import io.quorate.coordinator.metadata.TableOptions;
+import io.quorate.coordinator.internode.ClusterClock;
+import io.quorate.coordinator.internode.Internode;
+import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.paxos.PaxosRegister;
+import io.quorate.coordinator.paxos.PaxosRequest;
 import io.quorate.coordinator.paxos.RegisterRows;
+import io.quorate.coordinator.paxos.SwapStatement;
+import io.quorate.coordinator.quorum.HintedMutation;
+import io.quorate.coordinator.replica.AwaitedRange;
+import io.quorate.coordinator.replica.LocalReplica;
+import io.quorate.coordinator.replica.Refusal;
+import io.quorate.coordinator.replica.ReplicaService;
+import io.quorate.coordinator.request.Coordinator.PartitionRows;
+import io.quorate.coordinator.request.Coordinator.RangeRows;
+import io.quorate.coordinator.request.Coordinator.TableMutation;
+import io.quorate.coordinator.request.PartitionRead;
+import io.quorate.coordinator.request.RangeRead;
+import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.tracing.Tracing;
+import io.quorate.coordinator.write.BatchLog;
+import io.quorate.coordinator.write.HintDelivery;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
 import io.quorate.environment.Endpoint;
@@ -30,13 +35,22 @@ import io.quorate.environment.Shard;
 import io.quorate.environment.simulated.RecordedAnswer;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.metadata.ChangeOutcome;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.ColumnMetadata;
+import io.quorate.metadata.Feature;
+import io.quorate.metadata.KeyspaceMetadata;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.Replication;
+import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.TableOptions;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.sstable.EngineOptions;
 import io.quorate.sstable.ReadCommand;
 import io.quorate.sstable.StorageEngine;
-import io.quorate.sstable.TableSettings;
 import io.quorate.sstable.index.SecondaryIndex;
 import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.FragmentWriter;
@@ -45,6 +59,7 @@ import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.row.RowReader;
+import io.quorate.sstable.table.TableSettings;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -67,9 +82,9 @@ import org.jspecify.annotations.Nullable;
  * know. Node {@code i} is in data centre {@code dci}, counted from 1, unless the test says
  * otherwise.
  */
-final class SimulatedReplicas {
-  static final UUID TABLE_ID = new UUID(1, 2);
-  static final TableMetadata TABLE =
+public final class SimulatedReplicas {
+  public static final UUID TABLE_ID = new UUID(1, 2);
+  public static final TableMetadata TABLE =
       new TableMetadata(
           TABLE_ID,
           "ks",
@@ -80,15 +95,15 @@ final class SimulatedReplicas {
           List.of(),
           2,
           TableOptions.DEFAULT);
-  static final byte[] ROW_KEY = {0x40};
-  static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
+  public static final byte[] ROW_KEY = {0x40};
+  public static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   /** The age from which a logged batch counts as interrupted. */
-  static final long BATCH_AGE_NANOS = TimeUnit.SECONDS.toNanos(9);
+  public static final long BATCH_AGE_NANOS = TimeUnit.SECONDS.toNanos(9);
 
-  final SimulatedWorld world;
-  final List<Peer> peers = new ArrayList<>();
-  final Set<UUID> dead = new TreeSet<>();
+  public final SimulatedWorld world;
+  public final List<Peer> peers = new ArrayList<>();
+  public final Set<UUID> dead = new TreeSet<>();
   private ClusterMetadata metadata = ClusterMetadata.EMPTY;
   private long micros = 1_000;
 
@@ -96,36 +111,36 @@ final class SimulatedReplicas {
   private long generation;
 
   /** A bug on purpose: the generation of a node stays the same when it restarts. */
-  boolean keepsGeneration;
+  public boolean keepsGeneration;
 
   /** The number of messages that all nodes have received. */
-  long messages;
+  public long messages;
 
   /** The options with which nodes start again. */
-  EngineOptions options = EngineOptions.DEFAULT;
+  public EngineOptions options = EngineOptions.DEFAULT;
 
   /** The requests about conditional updates that have arrived at a node from another one. */
-  final List<Class<? extends PaxosRequest>> paxosRequests = new ArrayList<>();
+  public final List<Class<? extends PaxosRequest>> paxosRequests = new ArrayList<>();
 
   /** Changes a request about conditional updates on its way to another node: a bug on purpose. */
-  interface Alteration {
+  public interface Alteration {
     /** Returns the request that arrives; null if none does. */
     @Nullable PaxosRequest alter(Peer from, Peer to, PaxosRequest request);
   }
 
-  Alteration alteration = (from, to, request) -> request;
+  public Alteration alteration = (from, to, request) -> request;
 
   /** Decides for each read of another node whether it is lost. */
-  BooleanSupplier losesRead = () -> false;
+  public BooleanSupplier losesRead = () -> false;
 
   /** False for a bug on purpose: reads at QUORUM do not wait for conditional updates. */
-  boolean readsWait = true;
+  public boolean readsWait = true;
 
   /** The size of the written values. */
-  int valueBytes = 8;
+  public int valueBytes = 8;
 
   /** Shared by all nodes, so that a test can check that all memory is released. */
-  final MemoryBudget memory = new MemoryBudget(1 << 20);
+  public final MemoryBudget memory = new MemoryBudget(1 << 20);
 
   private final class MaybeWaiting implements LocalReplica.Registers {
     private final LocalReplica.Registers registers;
@@ -160,25 +175,25 @@ final class SimulatedReplicas {
   }
 
   /** A running node. */
-  final class Peer {
-    final SimulatedHost host;
-    final NodeInfo info;
-    final SettableRing ring;
-    final RingCoordinator coordinator;
-    final LocalReplica local;
+  public final class Peer {
+    public final SimulatedHost host;
+    public final NodeInfo info;
+    public final SettableRing ring;
+    public final RingCoordinator coordinator;
+    public final LocalReplica local;
     final HintDelivery hintDelivery;
-    final BatchLog batchLog;
-    final Internode internode;
+    public final BatchLog batchLog;
+    public final Internode internode;
 
     /** The time that this node waits before it handles a request of another node. */
-    long latenessNanos;
+    public long latenessNanos;
 
     /** A bug on purpose: each hint is reported twice. */
-    boolean storesHintsTwice;
+    public boolean storesHintsTwice;
 
-    final List<UUID> hinted = new ArrayList<>();
-    final List<byte[]> hints = new ArrayList<>();
-    final Environment environment;
+    public final List<UUID> hinted = new ArrayList<>();
+    public final List<byte[]> hints = new ArrayList<>();
+    public final Environment environment;
     private final StorageEngine engine;
 
     Peer(SimulatedHost host, NodeInfo info) throws IOException {
@@ -290,22 +305,22 @@ final class SimulatedReplicas {
       }
     }
 
-    void useIndexes(List<SecondaryIndex> indexes) {
+    public void useIndexes(List<SecondaryIndex> indexes) {
       await(done -> engine.useIndexes(TABLE_ID, indexes, done));
     }
 
-    long deadline() {
+    public long deadline() {
       return world.nowNanos() + TIMEOUT_NANOS;
     }
 
-    RecordedAnswer<Done, RequestFailure> write(int key, ConsistencyLevel level) {
+    public RecordedAnswer<Done, RequestFailure> write(int key, ConsistencyLevel level) {
       RecordedAnswer<Done, RequestFailure> outcome = new RecordedAnswer<>();
       byte[] mutation = mutation(key);
       onShard(() -> coordinator.write(TABLE, mutation, level, deadline(), outcome));
       return outcome;
     }
 
-    RecordedAnswer<Done, RequestFailure> writeBatch(ConsistencyLevel level, int... keys) {
+    public RecordedAnswer<Done, RequestFailure> writeBatch(ConsistencyLevel level, int... keys) {
       RecordedAnswer<Done, RequestFailure> outcome = new RecordedAnswer<>();
       List<TableMutation> mutations = new ArrayList<>();
       for (int key : keys) {
@@ -316,12 +331,13 @@ final class SimulatedReplicas {
     }
 
     /** Adds to the counter with a key. */
-    RecordedAnswer<Done, RequestFailure> increment(int key, long amount, ConsistencyLevel level) {
+    public RecordedAnswer<Done, RequestFailure> increment(
+        int key, long amount, ConsistencyLevel level) {
       return incrementAll(amount, level, key);
     }
 
     /** Adds the same amount to several counters, as a batch does. */
-    RecordedAnswer<Done, RequestFailure> incrementAll(
+    public RecordedAnswer<Done, RequestFailure> incrementAll(
         long amount, ConsistencyLevel level, int... keys) {
       List<TableMutation> mutations = new ArrayList<>();
       for (int key : keys) {
@@ -340,7 +356,7 @@ final class SimulatedReplicas {
     }
 
     /** Returns the value of a counter; 0 if nothing was added to it. */
-    long counter(int key, ConsistencyLevel level) {
+    public long counter(int key, ConsistencyLevel level) {
       RecordedAnswer<ReadResult, RequestFailure> answer = read(key, level);
       world.runUntil(() -> !answer.isOpen(), 2 * TIMEOUT_NANOS);
       FragmentReader fragment = new FragmentReader().reset(answer.value().fragment());
@@ -356,50 +372,50 @@ final class SimulatedReplicas {
     }
 
     /** Delivers a hint. The list receives whether the hint can be deleted. */
-    List<Boolean> deliver(int key, Peer target) {
+    public List<Boolean> deliver(int key, Peer target) {
       return deliver(hint(key), target);
     }
 
-    List<Boolean> deliver(byte[] hint, Peer target) {
+    public List<Boolean> deliver(byte[] hint, Peer target) {
       List<Boolean> acknowledged = new ArrayList<>();
       onShard(() -> hintDelivery.send(target.info.hostId(), hint, acknowledged::add));
       return acknowledged;
     }
 
     /** Returns the hint for a write that is planned with the present metadata. */
-    byte[] hint(int key) {
+    public byte[] hint(int key) {
       ClusterMetadata now = ring.metadata();
       return new HintedMutation(now.epoch(), Mutation.of(mutation(key))).encode(now);
     }
 
     /** Adopts metadata with a truncation. As in a node, the table is truncated first. */
-    void adoptTruncation() {
+    public void adoptTruncation() {
       truncateOnly();
       ring.adopt(metadata);
     }
 
-    void truncateOnly() {
+    public void truncateOnly() {
       long epoch = metadata.truncatedAt(TABLE);
       await(done -> engine.truncate(TABLE_ID, epoch, done));
     }
 
-    boolean answersAlone(int key, ConsistencyLevel level) {
+    public boolean answersAlone(int key, ConsistencyLevel level) {
       return coordinator.answersAlone(TABLE, token(key), level);
     }
 
-    RecordedAnswer<ReadResult, RequestFailure> read(int key, ConsistencyLevel level) {
+    public RecordedAnswer<ReadResult, RequestFailure> read(int key, ConsistencyLevel level) {
       RecordedAnswer<ReadResult, RequestFailure> outcome = new RecordedAnswer<>();
       onShard(() -> read(key, level, outcome));
       return outcome;
     }
 
     /** Runs on the calling shard. */
-    void read(int key, ConsistencyLevel level, Answer<ReadResult, RequestFailure> outcome) {
+    public void read(int key, ConsistencyLevel level, Answer<ReadResult, RequestFailure> outcome) {
       PartitionRead read = new PartitionRead(TABLE, token(key), key(key), limits());
       coordinator.read(read, level, deadline(), outcome);
     }
 
-    RecordedAnswer<RangeRows, RequestFailure> readAll(ConsistencyLevel level) {
+    public RecordedAnswer<RangeRows, RequestFailure> readAll(ConsistencyLevel level) {
       RecordedAnswer<RangeRows, RequestFailure> outcome = new RecordedAnswer<>();
       RangeRead read =
           new RangeRead(
@@ -408,20 +424,20 @@ final class SimulatedReplicas {
       return outcome;
     }
 
-    Shard firstShard() {
+    public Shard firstShard() {
       return environment.shards().get(0);
     }
 
-    Shard secondShard() {
+    public Shard secondShard() {
       return environment.shards().get(1);
     }
 
-    void onShard(Runnable task) {
+    public void onShard(Runnable task) {
       firstShard().execute(task);
     }
 
     /** Returns whether this node itself has the row. */
-    boolean has(int key) {
+    public boolean has(int key) {
       List<Boolean> found = new ArrayList<>();
       onShard(() ->
           local.read(
@@ -432,7 +448,7 @@ final class SimulatedReplicas {
     }
 
     /** Returns the registers of conditional updates that this node has stored. */
-    Map<RegisterRows.Key, PaxosRegister> registers() {
+    public Map<RegisterRows.Key, PaxosRegister> registers() {
       List<Map<RegisterRows.Key, PaxosRegister>> found = new ArrayList<>();
       onShard(() ->
           local.readRange(
@@ -452,7 +468,7 @@ final class SimulatedReplicas {
       return found.getFirst();
     }
 
-    int loggedBatches() {
+    public int loggedBatches() {
       List<Integer> found = new ArrayList<>();
       onShard(() ->
           local.readRange(
@@ -473,22 +489,22 @@ final class SimulatedReplicas {
     }
 
     /** Flushes all rows and restarts the node, so that its memtables are empty. */
-    Peer flushAndStart() throws IOException {
+    public Peer flushAndStart() throws IOException {
       await(done -> engine.flush(TABLE_ID, done));
       return crashAndStart();
     }
 
-    void loseTable() {
+    public void loseTable() {
       loseTable(TABLE_ID);
     }
 
     /** Drops a table in the storage engine only, so that it refuses all writes to the table. */
-    void loseTable(UUID table) {
+    public void loseTable(UUID table) {
       await(done -> engine.dropTable(table, done));
     }
 
     /** Restarts the node after a power loss. */
-    Peer crashAndStart() throws IOException {
+    public Peer crashAndStart() throws IOException {
       host.crash();
       if (!keepsGeneration) {
         generation++;
@@ -516,18 +532,19 @@ final class SimulatedReplicas {
   }
 
   /** Starts nodes that know each other, with a table that has the given replication. */
-  SimulatedReplicas(int nodes, Replication replication) throws IOException {
+  public SimulatedReplicas(int nodes, Replication replication) throws IOException {
     this(1, nodes, replication);
   }
 
-  SimulatedReplicas(long seed, int nodes, Replication replication) throws IOException {
+  public SimulatedReplicas(long seed, int nodes, Replication replication) throws IOException {
     this(seed, nodes, replication, node -> "dc" + node);
   }
 
   /**
    * @param datacenter returns the data centre of each node, counted from 1
    */
-  SimulatedReplicas(long seed, int nodes, Replication replication, IntFunction<String> datacenter)
+  public SimulatedReplicas(
+      long seed, int nodes, Replication replication, IntFunction<String> datacenter)
       throws IOException {
     world = new SimulatedWorld(seed);
     Map<SimulatedHost, NodeInfo> hosts = new LinkedHashMap<>();
@@ -555,7 +572,7 @@ final class SimulatedReplicas {
   }
 
   /** Returns the metadata after a change that no node knows yet. */
-  ClusterMetadata change(MetadataChange change) {
+  public ClusterMetadata change(MetadataChange change) {
     ChangeOutcome outcome = metadata.apply(change);
     assertThat(outcome).isInstanceOf(ChangeOutcome.Applied.class);
     metadata = ((ChangeOutcome.Applied) outcome).metadata();
@@ -563,11 +580,11 @@ final class SimulatedReplicas {
   }
 
   /** Writes a row on some nodes only, as a write whose coordinator has crashed. */
-  void put(int key, Peer... some) {
+  public void put(int key, Peer... some) {
     apply(mutation(key), some);
   }
 
-  void apply(byte[] mutation, Peer... some) {
+  public void apply(byte[] mutation, Peer... some) {
     List<String> applied = new ArrayList<>();
     for (Peer one : some) {
       one.onShard(() ->
@@ -576,20 +593,20 @@ final class SimulatedReplicas {
     assertThat(world.runUntil(() -> applied.size() == some.length, TIMEOUT_NANOS)).isTrue();
   }
 
-  ClusterMetadata metadata() {
+  public ClusterMetadata metadata() {
     return metadata;
   }
 
-  Peer peer(int number) {
+  public Peer peer(int number) {
     return peers.get(number - 1);
   }
 
-  void run(long nanos) {
+  public void run(long nanos) {
     world.runFor(nanos);
   }
 
   /** Returns a key whose first replica is the given node. */
-  int keyOf(Peer owner, int after) {
+  public int keyOf(Peer owner, int after) {
     int key = after + 1;
     while (!owner.info.equals(metadata.replicas("ks", token(key)).getFirst())) {
       key++;
@@ -598,7 +615,7 @@ final class SimulatedReplicas {
   }
 
   /** Returns a key whose first replica is the given shard of a node. */
-  int keyOf(Peer owner, Shard shard) {
+  public int keyOf(Peer owner, Shard shard) {
     int key = keyOf(owner, 0);
     while (!owner.environment.shards().owner(token(key)).equals(shard)) {
       key = keyOf(owner, key);
@@ -607,7 +624,7 @@ final class SimulatedReplicas {
   }
 
   /** Returns a write of the row with a key, newer than all others. */
-  byte[] mutation(int key) {
+  public byte[] mutation(int key) {
     micros++;
     return new FragmentWriter()
         .begin(TABLE_ID, token(key), key(key))
@@ -622,15 +639,15 @@ final class SimulatedReplicas {
     return ReadLimits.all(1_800_000_000L);
   }
 
-  static byte[] key(int key) {
+  public static byte[] key(int key) {
     return ByteBuffer.allocate(4).putInt(key).array();
   }
 
-  static long token(int key) {
+  public static long token(int key) {
     return Murmur3.token(key(key));
   }
 
-  static boolean hasRows(byte[] fragment) {
+  public static boolean hasRows(byte[] fragment) {
     return new FragmentReader().reset(fragment).next() == FragmentReader.Entry.ROW;
   }
 }

@@ -3,11 +3,14 @@ package io.quorate.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.SimulatedReplicas.Peer;
-import io.quorate.coordinator.metadata.Feature;
-import io.quorate.coordinator.metadata.MetadataChange;
-import io.quorate.coordinator.metadata.Replication;
+import io.quorate.coordinator.quorum.HintedMutation;
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.coordinator.write.BatchLogTest;
 import io.quorate.environment.Done;
 import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.metadata.Feature;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.Replication;
 import io.quorate.protocol.ConsistencyLevel;
 import java.io.IOException;
 import java.util.List;

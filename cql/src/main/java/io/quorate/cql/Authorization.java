@@ -1,18 +1,18 @@
 package io.quorate.cql;
 
-import static io.quorate.coordinator.roles.Permission.MODIFY;
-import static io.quorate.coordinator.roles.Permission.SELECT;
-import static io.quorate.coordinator.roles.Permission.SELECT_MASKED;
-import static io.quorate.coordinator.roles.Permission.UNMASK;
+import static io.quorate.metadata.roles.Permission.MODIFY;
+import static io.quorate.metadata.roles.Permission.SELECT;
+import static io.quorate.metadata.roles.Permission.SELECT_MASKED;
+import static io.quorate.metadata.roles.Permission.UNMASK;
 
-import io.quorate.coordinator.metadata.ColumnMetadata;
-import io.quorate.coordinator.metadata.TableMetadata;
-import io.quorate.coordinator.roles.Access;
 import io.quorate.cql.read.SelectPlan;
 import io.quorate.cql.request.Permissions;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.system.SystemTables;
 import io.quorate.cql.write.ModificationPlan;
+import io.quorate.metadata.ColumnMetadata;
+import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.roles.Access;
 import java.util.List;
 
 /**

@@ -1,7 +1,7 @@
 package io.quorate.cql;
 
-import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.cql.request.ExecutedStatement;
+import io.quorate.metadata.TableMetadata;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;

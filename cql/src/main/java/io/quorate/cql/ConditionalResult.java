@@ -1,8 +1,6 @@
 package io.quorate.cql;
 
-import io.quorate.coordinator.PartitionRead;
-import io.quorate.coordinator.metadata.ColumnMetadata;
-import io.quorate.coordinator.metadata.TableMetadata;
+import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.cql.expression.ColumnSlots;
 import io.quorate.cql.expression.ColumnValue;
 import io.quorate.cql.expression.Masks;
@@ -12,6 +10,8 @@ import io.quorate.cql.expression.RowSource;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.write.ModificationPlan;
+import io.quorate.metadata.ColumnMetadata;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.Response;
 import io.quorate.protocol.ResultMetadata;

@@ -1,10 +1,8 @@
 package io.quorate.cql;
 
-import io.quorate.coordinator.Coordinator.TableMutation;
-import io.quorate.coordinator.RequestFailure;
-import io.quorate.coordinator.SerialStatement;
-import io.quorate.coordinator.metadata.Feature;
-import io.quorate.coordinator.metadata.TableMetadata;
+import io.quorate.coordinator.request.Coordinator.TableMutation;
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.cql.parser.Statement.Conditions.Kind;
 import io.quorate.cql.request.ChangeSize;
 import io.quorate.cql.request.ElementIds;
@@ -16,6 +14,8 @@ import io.quorate.cql.write.BatchMerge;
 import io.quorate.cql.write.Conditions;
 import io.quorate.cql.write.ModificationPlan;
 import io.quorate.cql.write.StoredLists;
+import io.quorate.metadata.Feature;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.Envelope;
 import io.quorate.protocol.ErrorDetails;

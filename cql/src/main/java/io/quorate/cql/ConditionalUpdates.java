@@ -1,8 +1,8 @@
 package io.quorate.cql;
 
-import io.quorate.coordinator.PartitionRead;
-import io.quorate.coordinator.RequestFailure;
-import io.quorate.coordinator.SerialStatement;
+import io.quorate.coordinator.request.PartitionRead;
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.cql.functions.TimeUuids;
 import io.quorate.cql.request.Errors;
 import io.quorate.cql.request.ExecutionContext;

@@ -1,10 +1,10 @@
 package io.quorate.cql;
 
-import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.cql.parser.Statement;
 import io.quorate.cql.read.SelectPlan;
 import io.quorate.cql.system.VirtualTable;
 import io.quorate.cql.write.ModificationPlan;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.ResultMetadata;
 import java.util.List;
 

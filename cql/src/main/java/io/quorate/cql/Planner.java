@@ -1,7 +1,5 @@
 package io.quorate.cql;
 
-import io.quorate.coordinator.metadata.ColumnMetadata;
-import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.cql.expression.Expression;
 import io.quorate.cql.expression.ExpressionBuilder;
 import io.quorate.cql.expression.Markers;
@@ -16,6 +14,8 @@ import io.quorate.cql.request.Schema;
 import io.quorate.cql.system.VirtualTable;
 import io.quorate.cql.write.ModificationPlan;
 import io.quorate.cql.write.ModificationPlanner;
+import io.quorate.metadata.ColumnMetadata;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.ResultMetadata;
 import io.quorate.protocol.types.CqlType;

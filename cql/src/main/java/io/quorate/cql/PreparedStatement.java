@@ -1,10 +1,10 @@
 package io.quorate.cql;
 
-import io.quorate.coordinator.metadata.ClusterMetadata;
-import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.cql.parser.Statement;
 import io.quorate.cql.request.ExecutedStatement;
 import io.quorate.cql.system.SystemTables;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.Md5;
 import io.quorate.protocol.ResultMetadata;
 import io.quorate.protocol.types.CqlType.UserType;

@@ -2,12 +2,12 @@ package io.quorate.cql;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.quorate.coordinator.Coordinator;
-import io.quorate.coordinator.metadata.ClusterMetadata;
+import io.quorate.coordinator.request.Coordinator;
 import io.quorate.cql.expression.PlanSize;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Schema;
 import io.quorate.cql.system.SystemTables;
+import io.quorate.metadata.ClusterMetadata;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.Md5;

@@ -1,11 +1,8 @@
 package io.quorate.cql;
 
-import io.quorate.coordinator.Coordinator;
-import io.quorate.coordinator.RequestFailure;
-import io.quorate.coordinator.SerialStatement;
-import io.quorate.coordinator.metadata.TableMetadata;
-import io.quorate.coordinator.roles.Access;
-import io.quorate.coordinator.roles.Permission;
+import io.quorate.coordinator.request.Coordinator;
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.cql.expression.PlanSize;
 import io.quorate.cql.functions.TimeUuids;
 import io.quorate.cql.parser.ParserMemory;
@@ -36,6 +33,9 @@ import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
+import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.roles.Access;
+import io.quorate.metadata.roles.Permission;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.Md5;

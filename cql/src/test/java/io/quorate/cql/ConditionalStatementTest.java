@@ -2,10 +2,10 @@ package io.quorate.cql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.coordinator.RequestFailure;
-import io.quorate.coordinator.SerialStatement;
-import io.quorate.coordinator.metadata.Feature;
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.environment.Answer;
+import io.quorate.metadata.Feature;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.ConsistencyLevel;

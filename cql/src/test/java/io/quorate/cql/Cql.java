@@ -2,9 +2,6 @@ package io.quorate.cql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.coordinator.metadata.ChangeOutcome;
-import io.quorate.coordinator.metadata.MetadataChange;
-import io.quorate.coordinator.metadata.NodeInfo;
 import io.quorate.cql.request.ClientState;
 import io.quorate.cql.request.Guardrails;
 import io.quorate.cql.request.ResponseReceiver;
@@ -15,6 +12,9 @@ import io.quorate.environment.Clock;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.Randomness;
+import io.quorate.metadata.ChangeOutcome;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.NodeInfo;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.ConsistencyLevel;

@@ -2,9 +2,9 @@ package io.quorate.cql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.coordinator.metadata.KeyspaceMetadata;
 import io.quorate.cql.parser.CqlParser;
 import io.quorate.cql.schema.Descriptions;
+import io.quorate.metadata.KeyspaceMetadata;
 import io.quorate.protocol.types.CqlType.Scalar;
 import java.util.List;
 import java.util.Locale;

@@ -2,13 +2,13 @@ package io.quorate.cql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.coordinator.metadata.ChangeOutcome;
-import io.quorate.coordinator.metadata.ClusterMetadata;
-import io.quorate.coordinator.metadata.Feature;
-import io.quorate.coordinator.metadata.MetadataChange;
-import io.quorate.coordinator.metadata.MetadataCodec;
-import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.cql.schema.Descriptions;
+import io.quorate.metadata.ChangeOutcome;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.Feature;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.MetadataCodec;
+import io.quorate.metadata.TableMetadata;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;

@@ -3,7 +3,7 @@ package io.quorate.cql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.coordinator.RequestFailure;
+import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.cql.read.PagingState;
 import io.quorate.cql.request.ClientState;
 import io.quorate.environment.MemoryBudget;

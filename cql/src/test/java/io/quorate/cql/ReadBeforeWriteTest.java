@@ -2,7 +2,7 @@ package io.quorate.cql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.coordinator.RequestFailure;
+import io.quorate.coordinator.request.RequestFailure;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

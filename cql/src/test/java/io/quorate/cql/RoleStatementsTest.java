@@ -2,15 +2,15 @@ package io.quorate.cql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.coordinator.metadata.ChangeOutcome;
-import io.quorate.coordinator.metadata.Feature;
-import io.quorate.coordinator.metadata.MetadataChange;
-import io.quorate.coordinator.roles.Login;
-import io.quorate.coordinator.roles.Role;
-import io.quorate.coordinator.roles.RoleUsage;
 import io.quorate.cql.request.ClientState;
 import io.quorate.cql.schema.Descriptions;
 import io.quorate.environment.MemoryBudget;
+import io.quorate.metadata.ChangeOutcome;
+import io.quorate.metadata.Feature;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.roles.Login;
+import io.quorate.metadata.roles.Role;
+import io.quorate.metadata.roles.RoleUsage;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.QueryParameters;

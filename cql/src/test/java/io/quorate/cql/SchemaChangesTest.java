@@ -2,9 +2,9 @@ package io.quorate.cql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.coordinator.metadata.ChangeOutcome;
-import io.quorate.coordinator.metadata.Feature;
-import io.quorate.coordinator.metadata.MetadataChange;
+import io.quorate.metadata.ChangeOutcome;
+import io.quorate.metadata.Feature;
+import io.quorate.metadata.MetadataChange;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.ErrorDetails;

@@ -2,7 +2,7 @@ package io.quorate.cql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.coordinator.SerialStatement;
+import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.environment.Answer;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.ConsistencyLevel;

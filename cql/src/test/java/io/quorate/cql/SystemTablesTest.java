@@ -3,13 +3,13 @@ package io.quorate.cql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
-import io.quorate.coordinator.RequestFailure;
-import io.quorate.coordinator.metadata.ChangeOutcome;
-import io.quorate.coordinator.metadata.Feature;
-import io.quorate.coordinator.metadata.MetadataChange;
-import io.quorate.coordinator.metadata.NodeInfo;
+import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Endpoint;
+import io.quorate.metadata.ChangeOutcome;
+import io.quorate.metadata.Feature;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.NodeInfo;
 import io.quorate.protocol.Response;
 import java.lang.management.ManagementFactory;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.quorate.node;
 
-import io.quorate.coordinator.HintDelivery;
-import io.quorate.coordinator.Hints;
+import io.quorate.coordinator.quorum.Hints;
+import io.quorate.coordinator.write.HintDelivery;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import io.quorate.hintedhandoff.HintConfig;

@@ -1,8 +1,9 @@
 package io.quorate.node;
 
-import io.quorate.coordinator.metadata.ClusterMetadata;
-import io.quorate.coordinator.metadata.NodeInfo;
 import io.quorate.environment.Endpoint;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.node.config.NodeConfig;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Set;

@@ -1,8 +1,8 @@
 package io.quorate.node;
 
-import io.quorate.coordinator.BatchLog;
-import io.quorate.coordinator.RequestFailure;
 import io.quorate.coordinator.RingCoordinator;
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.coordinator.write.BatchLog;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Done;

@@ -2,6 +2,7 @@ package io.quorate.node;
 
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileSystem;
+import io.quorate.node.config.StartupException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

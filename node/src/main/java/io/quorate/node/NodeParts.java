@@ -1,14 +1,16 @@
 package io.quorate.node;
 
-import io.quorate.coordinator.ClusterClock;
-import io.quorate.coordinator.Internode;
 import io.quorate.coordinator.RingCoordinator;
-import io.quorate.coordinator.metadata.NodeInfo;
+import io.quorate.coordinator.internode.ClusterClock;
+import io.quorate.coordinator.internode.Internode;
 import io.quorate.gossip.Membership;
+import io.quorate.metadata.NodeInfo;
 import io.quorate.node.access.AuditLog;
 import io.quorate.node.access.LoginStart;
 import io.quorate.node.admin.Encryption;
 import io.quorate.node.canary.Canaries;
+import io.quorate.node.clients.Clients;
+import io.quorate.node.clients.Queries;
 import io.quorate.node.metadata.MetadataRecovery;
 import io.quorate.node.metadata.RaftMetadataRing;
 import io.quorate.node.metadata.RingEvents;

@@ -1,9 +1,10 @@
 package io.quorate.node;
 
-import io.quorate.coordinator.ClusterClock;
-import io.quorate.coordinator.metadata.NodeInfo;
+import io.quorate.coordinator.internode.ClusterClock;
 import io.quorate.gossip.Member;
 import io.quorate.gossip.Membership;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.node.clients.Clients;
 import io.quorate.node.metadata.RaftMetadataRing;
 
 /**

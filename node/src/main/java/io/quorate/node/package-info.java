@@ -17,8 +17,8 @@
  *
  * <ul>
  *   <li>{@link io.quorate.node.NodeProcess}: the process. It reads {@code quorate.yaml} ({@link
- *       io.quorate.node.ConfigFile}, {@code ConfigValues}) into a {@link
- *       io.quorate.node.NodeConfig}.
+ *       io.quorate.node.config.ConfigFile}, {@code ConfigValues}) into a {@link
+ *       io.quorate.node.config.NodeConfig}.
  *   <li>{@link io.quorate.node.Node}: reads the disk, and then becomes a {@link
  *       io.quorate.node.RunningNode}, which joins the cluster, serves clients, and leaves or stops.
  *   <li>{@code Assembly}: creates the parts of a node ({@code NodeParts}), each after those that it
@@ -26,9 +26,10 @@
  *   <li>{@code NodeIdentity}: the host ID and the cluster, as stored on disk. {@code IdentityFile}
  *       records that the node has become a member or has left.
  *   <li>{@code KeyReloader}: reads the certificates and secrets that {@link
- *       io.quorate.node.TlsConfig} names, and reads them again when they change.
+ *       io.quorate.node.config.TlsConfig} names, and reads them again when they change.
  *   <li>{@code Lifecycle}: the {@link io.quorate.node.NodeState}, and the report of the start.
- *   <li>{@link io.quorate.node.Spelling}: suggests the right name of a misspelt key or command.
+ *   <li>{@link io.quorate.node.config.Spelling}: suggests the right name of a misspelt key or
+ *       command.
  * </ul>
  *
  * <p>Clients:

@@ -4,6 +4,10 @@ import io.quorate.coordinator.RingCoordinator;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.real.RealEnvironment;
+import io.quorate.node.config.ConfigFile;
+import io.quorate.node.config.Machine;
+import io.quorate.node.config.NodeConfig;
+import io.quorate.node.config.StartupException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
 /** The nodes of a cluster in the process of the test, each with its own loopback address. */
-final class LocalCluster {
+public final class LocalCluster {
   private final Path directory;
   private final String subnet;
   private final List<Endpoint> voters = new ArrayList<>();
@@ -42,7 +46,8 @@ final class LocalCluster {
   /**
    * @param settings further lines of each node's configuration
    */
-  LocalCluster(Path directory, String subnet, int nodeCount, String settings) throws Exception {
+  public LocalCluster(Path directory, String subnet, int nodeCount, String settings)
+      throws Exception {
     this(directory, subnet, nodeCount, settings, world -> world);
   }
 
@@ -78,7 +83,7 @@ final class LocalCluster {
     return subnet + "." + number;
   }
 
-  InetSocketAddress contact(int number) {
+  public InetSocketAddress contact(int number) {
     return new InetSocketAddress(address(number), 9042);
   }
 
@@ -184,7 +189,7 @@ final class LocalCluster {
     }
   }
 
-  void close() throws InterruptedException {
+  public void close() throws InterruptedException {
     for (int number : List.copyOf(running.keySet())) {
       stop(number);
     }

@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.List;
 
 /** The timeouts of real nodes in tests. Other work on the machine may stop a node for seconds. */
-final class Patience {
+public final class Patience {
   /** The limit for events that must happen. Only a test that fails waits for so long. */
-  static final Duration LIMIT = Duration.ofMinutes(5);
+  public static final Duration LIMIT = Duration.ofMinutes(5);
 
   /** Repair rounds and leaving nodes wait twice as long as a write, so its limit is the lowest. */
   private static final List<String> TIMEOUTS =

@@ -21,14 +21,14 @@ import java.util.function.Consumer;
 import javax.net.SocketFactory;
 
 /** A connection for requests that no driver would send. Uses version 4, without segments. */
-final class RawClient implements AutoCloseable {
+public final class RawClient implements AutoCloseable {
   static final int ERROR = 0x00;
-  static final int STARTUP = 0x01;
+  public static final int STARTUP = 0x01;
   static final int READY = 0x02;
   static final int AUTHENTICATE = 0x03;
-  static final int OPTIONS = 0x05;
+  public static final int OPTIONS = 0x05;
   static final int SUPPORTED = 0x06;
-  static final int QUERY = 0x07;
+  public static final int QUERY = 0x07;
   static final int RESULT = 0x08;
   static final int PREPARE = 0x09;
   static final int EXECUTE = 0x0A;
@@ -91,7 +91,7 @@ final class RawClient implements AutoCloseable {
     return bytes.toByteArray();
   }
 
-  static byte[] frame(int version, int stream, int opcode, byte[] body) throws IOException {
+  public static byte[] frame(int version, int stream, int opcode, byte[] body) throws IOException {
     return header(version, stream, opcode, body.length, body);
   }
 
@@ -111,7 +111,7 @@ final class RawClient implements AutoCloseable {
   /**
    * @param options names of further options
    */
-  static byte[] startupBody(String... options) throws IOException {
+  public static byte[] startupBody(String... options) throws IOException {
     return bytes(out -> {
       out.writeShort(1 + options.length);
       string(out, "CQL_VERSION");
@@ -123,7 +123,7 @@ final class RawClient implements AutoCloseable {
     });
   }
 
-  static byte[] queryBody(byte[] cql, byte[]... values) throws IOException {
+  public static byte[] queryBody(byte[] cql, byte[]... values) throws IOException {
     return bytes(out -> {
       longString(out, cql);
       parameters(out, values);

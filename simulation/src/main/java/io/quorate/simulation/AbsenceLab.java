@@ -1,12 +1,12 @@
 package io.quorate.simulation;
 
-import io.quorate.coordinator.metadata.KeyspaceMetadata;
-import io.quorate.coordinator.metadata.MetadataChange;
-import io.quorate.coordinator.metadata.Replication;
-import io.quorate.coordinator.metadata.TableOptions;
 import io.quorate.environment.Answer;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.metadata.KeyspaceMetadata;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.Replication;
+import io.quorate.metadata.TableOptions;
 import io.quorate.protocol.ConsistencyLevel;
 import java.util.ArrayList;
 import java.util.Arrays;

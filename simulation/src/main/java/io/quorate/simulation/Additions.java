@@ -1,6 +1,6 @@
 package io.quorate.simulation;
 
-import io.quorate.coordinator.RequestFailure;
+import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;

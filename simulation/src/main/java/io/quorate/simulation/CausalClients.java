@@ -1,6 +1,6 @@
 package io.quorate.simulation;
 
-import io.quorate.coordinator.Coordinator;
+import io.quorate.coordinator.request.Coordinator;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.protocol.CausalContext;

@@ -1,19 +1,19 @@
 package io.quorate.simulation;
 
-import io.quorate.coordinator.PartitionRead;
-import io.quorate.coordinator.RequestFailure;
 import io.quorate.coordinator.RingCoordinator;
-import io.quorate.coordinator.SerialStatement;
-import io.quorate.coordinator.metadata.ColumnMetadata;
-import io.quorate.coordinator.metadata.MetadataChange;
-import io.quorate.coordinator.metadata.TableMetadata;
-import io.quorate.coordinator.metadata.TableOptions;
+import io.quorate.coordinator.request.PartitionRead;
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.environment.Answer;
 import io.quorate.environment.simulated.Linearizability;
 import io.quorate.environment.simulated.Linearizability.Action;
 import io.quorate.environment.simulated.Linearizability.Operation;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.metadata.ColumnMetadata;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.TableOptions;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;

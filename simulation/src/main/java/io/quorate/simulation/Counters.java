@@ -1,17 +1,17 @@
 package io.quorate.simulation;
 
-import io.quorate.coordinator.Coordinator.TableMutation;
-import io.quorate.coordinator.PartitionRead;
-import io.quorate.coordinator.RequestFailure;
 import io.quorate.coordinator.RingCoordinator;
-import io.quorate.coordinator.metadata.ColumnMetadata;
-import io.quorate.coordinator.metadata.MetadataChange;
-import io.quorate.coordinator.metadata.TableMetadata;
-import io.quorate.coordinator.metadata.TableOptions;
+import io.quorate.coordinator.request.Coordinator.TableMutation;
+import io.quorate.coordinator.request.PartitionRead;
+import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.metadata.ColumnMetadata;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.TableOptions;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.types.CqlType.Scalar;

@@ -1,8 +1,8 @@
 package io.quorate.simulation;
 
-import io.quorate.coordinator.metadata.Replication;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.metadata.Replication;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.simulation.History.Kind;
 import io.quorate.simulation.History.Operation;

@@ -2,13 +2,13 @@ package io.quorate.simulation;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.quorate.coordinator.metadata.ClusterMetadata;
-import io.quorate.coordinator.metadata.NodeInfo;
-import io.quorate.coordinator.metadata.TableMetadata;
-import io.quorate.coordinator.metadata.Transition;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Messaging;
 import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.Transition;
 import io.quorate.node.RunningNode;
 import io.quorate.sstable.row.Mutation;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package io.quorate.simulation;
 
-import io.quorate.coordinator.metadata.ClusterMetadata;
-import io.quorate.coordinator.metadata.KeyspaceMetadata;
-import io.quorate.coordinator.metadata.NodeInfo;
-import io.quorate.coordinator.metadata.Replication;
 import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.KeyspaceMetadata;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.Replication;
 import io.quorate.node.NodeState;
 import io.quorate.node.RunningNode;
 import io.quorate.raft.PeerId;

@@ -1,17 +1,17 @@
 package io.quorate.simulation;
 
-import io.quorate.coordinator.RequestFailure;
 import io.quorate.coordinator.RingCoordinator;
-import io.quorate.coordinator.metadata.ChangeOutcome;
-import io.quorate.coordinator.metadata.ClusterMetadata;
-import io.quorate.coordinator.metadata.MetadataChange;
-import io.quorate.coordinator.metadata.NodeInfo;
-import io.quorate.coordinator.metadata.TokenAllocation;
-import io.quorate.coordinator.metadata.Transition;
+import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.metadata.ChangeOutcome;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.TokenAllocation;
+import io.quorate.metadata.Transition;
 import io.quorate.node.NodeState;
 import io.quorate.raft.PeerId;
 import io.quorate.raft.RaftNode;

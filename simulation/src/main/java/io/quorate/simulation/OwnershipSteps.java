@@ -1,10 +1,10 @@
 package io.quorate.simulation;
 
-import io.quorate.coordinator.metadata.ClusterMetadata;
-import io.quorate.coordinator.metadata.Feature;
-import io.quorate.coordinator.metadata.KeyspaceMetadata;
-import io.quorate.coordinator.metadata.NodeInfo;
-import io.quorate.coordinator.metadata.Transition;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.Feature;
+import io.quorate.metadata.KeyspaceMetadata;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.Transition;
 import io.quorate.raft.SafetyChecker;
 import java.util.HashSet;
 import java.util.List;

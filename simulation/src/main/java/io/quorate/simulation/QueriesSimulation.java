@@ -1,7 +1,6 @@
 package io.quorate.simulation;
 
 import io.netty.buffer.ByteBuf;
-import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Messaging;
@@ -9,6 +8,7 @@ import io.quorate.environment.Randomness;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.environment.simulated.SimulatedWorld.SimulationFailure;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.node.RunningNode;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;

@@ -1,14 +1,14 @@
 package io.quorate.simulation;
 
-import io.quorate.coordinator.metadata.ClusterMetadata;
-import io.quorate.coordinator.metadata.MetadataChange;
-import io.quorate.coordinator.metadata.Replication;
-import io.quorate.coordinator.metadata.Transition;
 import io.quorate.environment.simulated.Linearizability;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.environment.simulated.SimulatedWorld.SimulationFailure;
 import io.quorate.hintedhandoff.HintStats;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.Replication;
+import io.quorate.metadata.Transition;
 import io.quorate.node.NodeState;
 import io.quorate.node.RunningNode;
 import io.quorate.node.metadata.VoterPolicy;

@@ -1,6 +1,5 @@
 package io.quorate.simulation;
 
-import io.quorate.coordinator.metadata.Feature;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Messaging;
@@ -8,15 +7,16 @@ import io.quorate.environment.Shard;
 import io.quorate.environment.encrypted.KeySource;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.metadata.Feature;
 import io.quorate.node.Node;
-import io.quorate.node.NodeConfig;
 import io.quorate.node.NodeState;
-import io.quorate.node.RequestLimits;
 import io.quorate.node.RunningNode;
-import io.quorate.node.SecurityConfig;
+import io.quorate.node.config.NodeConfig;
+import io.quorate.node.config.RequestLimits;
+import io.quorate.node.config.SecurityConfig;
 import io.quorate.node.metadata.VoterPolicy;
-import io.quorate.sstable.CompactionOptions;
 import io.quorate.sstable.commitlog.SyncMode;
+import io.quorate.sstable.maintenance.CompactionOptions;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,9 +2,9 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.coordinator.metadata.Feature;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.metadata.Feature;
 import io.quorate.node.canary.CanaryReport;
 import io.quorate.node.canary.CanaryReport.Result;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.coordinator.metadata.Feature;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.metadata.Feature;
 import io.quorate.raft.Role;
 import java.util.List;
 import java.util.Objects;

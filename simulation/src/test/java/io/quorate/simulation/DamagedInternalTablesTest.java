@@ -2,22 +2,22 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.coordinator.RequestFailure;
-import io.quorate.coordinator.SerialStatement;
-import io.quorate.coordinator.metadata.CanaryTable;
 import io.quorate.coordinator.paxos.PaxosRegister;
 import io.quorate.coordinator.paxos.RegisterRows;
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Shards;
 import io.quorate.environment.simulated.RecordedAnswer;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.metadata.CanaryTable;
 import io.quorate.protocol.Murmur3;
 import io.quorate.sstable.ReadCommand;
-import io.quorate.sstable.ReadFailure;
 import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
+import io.quorate.sstable.table.ReadFailure;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

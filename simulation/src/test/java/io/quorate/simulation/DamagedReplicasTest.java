@@ -2,15 +2,15 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.coordinator.metadata.KeyspaceMetadata;
-import io.quorate.coordinator.metadata.MetadataChange;
-import io.quorate.coordinator.metadata.Replication;
-import io.quorate.coordinator.metadata.TableOptions;
 import io.quorate.environment.Answer;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.metadata.KeyspaceMetadata;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.Replication;
+import io.quorate.metadata.TableOptions;
 import io.quorate.protocol.ConsistencyLevel;
-import io.quorate.sstable.StorageTask;
+import io.quorate.sstable.table.StorageTask;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.coordinator.Coordinator;
+import io.quorate.coordinator.request.Coordinator;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.simulation.DeletesSimulation.Control;
 import io.quorate.simulation.DeletesSimulation.Verdict;

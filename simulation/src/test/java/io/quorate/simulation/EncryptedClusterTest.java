@@ -13,7 +13,7 @@ import io.quorate.node.RunningNode;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.simulation.ClusterSimulation.Options;
 import io.quorate.simulation.ClusterSimulation.Verdict;
-import io.quorate.sstable.StorageTask;
+import io.quorate.sstable.table.StorageTask;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -2,11 +2,11 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.coordinator.metadata.Feature;
-import io.quorate.coordinator.metadata.MetadataChange;
-import io.quorate.coordinator.metadata.Replication;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.metadata.Feature;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.Replication;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.simulation.History.Outcome;
 import io.quorate.sstable.commitlog.SyncMode;

@@ -2,16 +2,16 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.coordinator.metadata.ClusterMetadata;
-import io.quorate.coordinator.metadata.Feature;
-import io.quorate.coordinator.metadata.MetadataChange;
-import io.quorate.coordinator.metadata.NodeInfo;
-import io.quorate.coordinator.metadata.Replication;
-import io.quorate.coordinator.metadata.TokenAllocation;
-import io.quorate.coordinator.metadata.Transition;
-import io.quorate.coordinator.metadata.Transition.Step;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.Feature;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.Replication;
+import io.quorate.metadata.TokenAllocation;
+import io.quorate.metadata.Transition;
+import io.quorate.metadata.Transition.Step;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.raft.RaftNode;
 import io.quorate.raft.Role;

@@ -40,7 +40,7 @@ class QueryMistakesTest {
               "postings.memoryBytes() >= segmentBytes",
               "length % 4 == 0"),
           new Edit(
-              "coordinator.IndexedRead",
+              "coordinator.read.IndexedRead",
               "Math.clamp(range.rowLimit(), LEAST_LIMIT, IndexCommand.MAX_LIMIT)",
               "1 + range.rowLimit() % 7"));
 
@@ -50,7 +50,7 @@ class QueryMistakesTest {
   @SuppressWarnings("ImmutableEnumChecker") // the edit is immutable
   enum Mistake {
     SEARCHES_ONE_REPLICA(
-        "coordinator.IndexLookup",
+        "coordinator.read.IndexLookup",
         "ofRead(metadata, keyspace, first, level,",
         "ofRead(metadata, keyspace, first, ConsistencyLevel.ONE,"),
     READS_CANDIDATES_FROM_ONE_REPLICA(
@@ -58,9 +58,9 @@ class QueryMistakesTest {
         "RingCoordinator.this.read(read, level, deadlineNanos, rows)",
         "RingCoordinator.this.read(read, ConsistencyLevel.ONE, deadlineNanos, rows)"),
     TRUSTS_THE_LONGEST_ANSWER(
-        "coordinator.IndexLookup", "end.compareTo(reached) < 0", "end.compareTo(reached) > 0"),
+        "coordinator.read.IndexLookup", "end.compareTo(reached) < 0", "end.compareTo(reached) > 0"),
     INTERSECTS_BEYOND_THE_END_OF_A_LIST(
-        "coordinator.CandidateLists", "at >= 0 || !candidates.covers(wanted)", "at >= 0"),
+        "coordinator.read.CandidateLists", "at >= 0 || !candidates.covers(wanted)", "at >= 0"),
     TRUSTS_CANDIDATES(
         "cql.read.SelectCursor",
         "!filter.accepts(row)",

@@ -31,31 +31,35 @@ class RepairMistakesTest {
     PURGES_BY_AGE_WITHOUT_ROUNDS(
         4,
         new Edit(
-            "coordinator.PurgeHorizon",
+            "coordinator.replica.PurgeHorizon",
             "return Horizon.of(before(rounds.purgeableBeforeSeconds(List.of())));",
             "return Horizon.of(before(nowSeconds - 15));"),
         new Edit("node.repair.RoundMember", "isDue(metadata, now)", "false")),
     PURGES_BEFORE_THE_NEXT_ROUND(
         24,
         new Edit(
-            "coordinator.PurgeHorizon",
+            "coordinator.replica.PurgeHorizon",
             "rounds.purgeableBeforeSeconds(List.of())",
             "rounds.equalSeconds()")),
     DELIVERS_OLD_HINTS(
         112,
         new Edit("node.repair.RoundClosing", "!undelivered.isEmpty() && isPatient", "false"),
         new Edit(
-            "coordinator.PurgeHorizon", "plannedEpoch < metadata.repairRounds().fence()", "false")),
+            "coordinator.replica.PurgeHorizon",
+            "plannedEpoch < metadata.repairRounds().fence()",
+            "false")),
     PURGES_TIMESTAMPS_OF_THE_FUTURE(
         1,
         new Edit(
-            "coordinator.PurgeHorizon",
+            "coordinator.replica.PurgeHorizon",
             "new Purge(seconds, TimeUnit.SECONDS.toMicros(seconds))",
             "new Purge(seconds, Long.MAX_VALUE)")),
     REFILL_KEEPS_OLD_ROWS(
         111, new Edit("node.repair.DamagedRows", "piece.beforeMicros != Long.MIN_VALUE", "false")),
     IMPORTS_OLD_SNAPSHOTS(
-        67, new Edit("sstable.SnapshotImport", "oldestMicros(piece) < purgedMicros", "false")),
+        67,
+        new Edit(
+            "sstable.maintenance.SnapshotImport", "oldestMicros(piece) < purgedMicros", "false")),
     CLOSES_WITHOUT_FLUSH(
         60, new Edit("node.repair.RoundClosing", ".flushAll(", ".flush(new UUID(0, 0),")),
     IGNORES_LOST_HINTS(

@@ -2,13 +2,13 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.coordinator.metadata.KeyspaceMetadata;
-import io.quorate.coordinator.metadata.MetadataChange;
-import io.quorate.coordinator.metadata.RepairRound;
-import io.quorate.coordinator.metadata.Replication;
-import io.quorate.coordinator.metadata.TableOptions;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.metadata.KeyspaceMetadata;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.RepairRound;
+import io.quorate.metadata.Replication;
+import io.quorate.metadata.TableOptions;
 import io.quorate.protocol.ConsistencyLevel;
 import java.io.IOException;
 import java.nio.file.Path;

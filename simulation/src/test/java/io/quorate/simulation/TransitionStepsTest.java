@@ -2,11 +2,11 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.coordinator.metadata.MetadataChange;
-import io.quorate.coordinator.metadata.NodeInfo;
-import io.quorate.coordinator.metadata.Transition;
-import io.quorate.coordinator.metadata.Transition.Step;
 import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.Transition;
+import io.quorate.metadata.Transition.Step;
 import io.quorate.simulation.FlawedMessaging.Flaw;
 import io.quorate.simulation.History.Outcome;
 import io.quorate.simulation.OwnershipRun.Moment;

@@ -20,6 +20,10 @@ import io.quorate.sstable.row.FragmentAssembler;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.PartitionMerger;
 import io.quorate.sstable.row.ReadResult;
+import io.quorate.sstable.table.ReadFailure;
+import io.quorate.sstable.table.RequestSamples;
+import io.quorate.sstable.table.Table;
+import io.quorate.sstable.table.TableSettings;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -38,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * The part of the engine that one shard owns: the memtables of its tokens and its part of the
  * commit log. All methods must be called on the shard unless they say otherwise.
  */
-final class EngineShard {
+public final class EngineShard {
   private static final long RETRY_NANOS = 500_000_000L;
 
   /** The longest delay of an answer to a write, when the memory for memtables is nearly full. */
@@ -477,7 +481,7 @@ final class EngineShard {
    * The least timestamp of a table's writes that are in memtables, or that a replay would bring
    * back.
    */
-  long minTimestampMicros(UUID tableId) {
+  public long minTimestampMicros(UUID tableId) {
     TableShard table = tables.get(tableId);
     return table == null ? Long.MAX_VALUE : table.minTimestampMicros(log.oldestSegmentId());
   }

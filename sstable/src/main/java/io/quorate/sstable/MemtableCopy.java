@@ -7,6 +7,8 @@ import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.RowKeys;
 import io.quorate.sstable.row.RowMerger;
 import io.quorate.sstable.row.StoreKey;
+import io.quorate.sstable.table.PartitionCopy;
+import io.quorate.sstable.table.SSTableSeries;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.BooleanSupplier;

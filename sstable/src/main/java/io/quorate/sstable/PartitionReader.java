@@ -17,6 +17,9 @@ import io.quorate.sstable.row.RowKeys;
 import io.quorate.sstable.row.RowMerger;
 import io.quorate.sstable.row.Slice;
 import io.quorate.sstable.row.StoreKey;
+import io.quorate.sstable.table.ReadFailure;
+import io.quorate.sstable.table.TableManifest;
+import io.quorate.sstable.table.Version;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -61,7 +64,7 @@ final class PartitionReader {
   private int deletedRows;
 
   /**
-   * @param sampleWeight number of reads for which this one counts in the {@link RequestSamples}; 0
+   * @param sampleWeight number of reads for which this one counts in the {@code RequestSamples}; 0
    *     if it is not measured
    */
   PartitionReader(

@@ -5,6 +5,8 @@ import io.quorate.environment.Shards;
 import io.quorate.sstable.commitlog.CommitLogReplay;
 import io.quorate.sstable.memtable.Memtable;
 import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.table.Arrivals;
+import io.quorate.sstable.table.Table;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

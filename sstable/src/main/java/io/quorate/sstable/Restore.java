@@ -3,6 +3,7 @@ package io.quorate.sstable;
 import io.quorate.environment.Environment;
 import io.quorate.sstable.commitlog.Timelines;
 import io.quorate.sstable.row.Partitioner;
+import io.quorate.sstable.table.StorageEvents;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -15,6 +15,10 @@ import io.quorate.sstable.file.BlockCache;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.index.Candidates;
 import io.quorate.sstable.index.SecondaryIndex;
+import io.quorate.sstable.maintenance.Compaction;
+import io.quorate.sstable.maintenance.CompactionQueue;
+import io.quorate.sstable.maintenance.Maintenance;
+import io.quorate.sstable.maintenance.Snapshots;
 import io.quorate.sstable.memtable.Memtable;
 import io.quorate.sstable.row.ApplyCallback;
 import io.quorate.sstable.row.Mutation;
@@ -22,6 +26,23 @@ import io.quorate.sstable.row.Partitioner;
 import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.row.SizeEstimate;
 import io.quorate.sstable.row.TokenRange;
+import io.quorate.sstable.table.Arrivals;
+import io.quorate.sstable.table.PurgeLimit;
+import io.quorate.sstable.table.PurgeRule;
+import io.quorate.sstable.table.Quarantine;
+import io.quorate.sstable.table.ReadFailure;
+import io.quorate.sstable.table.SSTableNumbers;
+import io.quorate.sstable.table.SSTableSeries;
+import io.quorate.sstable.table.StorageEvents;
+import io.quorate.sstable.table.Table;
+import io.quorate.sstable.table.TableDirectory;
+import io.quorate.sstable.table.TableHistograms;
+import io.quorate.sstable.table.TableManifest;
+import io.quorate.sstable.table.TableSettings;
+import io.quorate.sstable.table.TableStats;
+import io.quorate.sstable.table.TableUse;
+import io.quorate.sstable.table.Truncations;
+import io.quorate.sstable.table.Version;
 import java.io.Closeable;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -273,7 +294,7 @@ public final class StorageEngine {
     }
   }
 
-  EngineShard shard(int index) {
+  public EngineShard shard(int index) {
     return shards.get(index);
   }
 
@@ -561,7 +582,7 @@ public final class StorageEngine {
     truncations().note(table.id(), epoch);
   }
 
-  Arrivals arrivals() {
+  public Arrivals arrivals() {
     return Objects.requireNonNull(arrivals, "the engine was started");
   }
 
@@ -618,11 +639,11 @@ public final class StorageEngine {
   }
 
   /** An action on a table that may fail with a disk error. */
-  interface TableAction {
+  public interface TableAction {
     void run(Table table) throws IOException;
   }
 
-  void withTable(UUID tableId, Answer<Done, IOException> answer, TableAction action) {
+  public void withTable(UUID tableId, Answer<Done, IOException> answer, TableAction action) {
     adminThread.execute(() -> {
       Table table = tables.get(tableId);
       if (table == null) {
@@ -672,7 +693,7 @@ public final class StorageEngine {
    * Flushes the memtables of some tables. Fails if any of their rows are not on the disk then, also
    * those of a memtable whose flush has failed before and will be repeated.
    */
-  void flushWhere(Predicate<UUID> wanted, Answer<Done, IOException> answer) {
+  public void flushWhere(Predicate<UUID> wanted, Answer<Done, IOException> answer) {
     flushChosen(
         shard -> shard.tables().stream().filter(table -> wanted.test(table.table.id())).toList(),
         answer);
@@ -743,7 +764,7 @@ public final class StorageEngine {
    * Opens a writer for new SSTables of a table. The caller adds them to the table when they are
    * complete.
    */
-  SSTableSeries newTables(Table table, int level, List<Long> boundaries, long outputBytes) {
+  public SSTableSeries newTables(Table table, int level, List<Long> boundaries, long outputBytes) {
     return new SSTableSeries(
         files,
         table,
@@ -767,7 +788,7 @@ public final class StorageEngine {
     purgeRule = rule;
   }
 
-  PurgeRule purgeRule() {
+  public PurgeRule purgeRule() {
     return purgeRule;
   }
 
@@ -776,16 +797,16 @@ public final class StorageEngine {
     purgeLimit = wrong;
   }
 
-  PurgeLimit purgeLimit() {
+  public PurgeLimit purgeLimit() {
     return purgeLimit;
   }
 
-  long nowSeconds() {
+  public long nowSeconds() {
     return environment.clock().wallSeconds();
   }
 
   /** Bytes that can be written next to a path before writes are refused. */
-  long usableBytes(Path path) throws IOException {
+  public long usableBytes(Path path) throws IOException {
     return Math.max(0, files.usableBytes(path) - reservedDiskBytes);
   }
 
@@ -794,12 +815,12 @@ public final class StorageEngine {
   }
 
   /** Runs an action with all tables, on the admin thread. */
-  void onTables(Consumer<Map<UUID, Table>> action) {
+  public void onTables(Consumer<Map<UUID, Table>> action) {
     adminThread.execute(() -> action.accept(tables));
   }
 
   /** Writes a whole file to a path. */
-  interface FileMaker {
+  public interface FileMaker {
     void make(Path path) throws IOException;
   }
 
@@ -807,7 +828,7 @@ public final class StorageEngine {
    * Opens an SSTable that comes from elsewhere, under a new number. The caller adds it to the
    * table.
    */
-  SSTable adopt(Table table, FileMaker maker) throws IOException {
+  public SSTable adopt(Table table, FileMaker maker) throws IOException {
     long number = numbers.next();
     Path path = table.pathOf(number);
     maker.make(path);
@@ -815,31 +836,31 @@ public final class StorageEngine {
   }
 
   /** Opens an SSTable of another directory, for a scan. */
-  SSTable openElsewhere(Path path, long number) throws IOException {
+  public SSTable openElsewhere(Path path, long number) throws IOException {
     // A cache of its own: an SSTable of this engine may have the same number.
     return SSTable.open(files, path, number, 0, new BlockCache(0), partitioner);
   }
 
   /** Deletes SSTables that no manifest has listed. */
-  void discard(List<SSTable> unlisted) {
+  public void discard(List<SSTable> unlisted) {
     unlisted.forEach(SSTable::obsolete);
     release(unlisted);
   }
 
   /** Checks in the background whether a compaction of the table is due. */
-  void consider(Table table) {
+  public void consider(Table table) {
     compaction.consider(table);
   }
 
   // ---- quarantine and deletion ----
 
   /** The damaged files. */
-  Quarantine quarantined() {
+  public Quarantine quarantined() {
     return quarantine;
   }
 
   /** Moves a damaged SSTable to the quarantine. Reads that may need it are refused from then on. */
-  void quarantine(Table table, CorruptFileException damage) {
+  public void quarantine(Table table, CorruptFileException damage) {
     adminThread.execute(() -> {
       for (SSTable sstable : table.version().tables()) {
         if (sstable.path().equals(damage.file())) {
@@ -862,7 +883,7 @@ public final class StorageEngine {
     }
   }
 
-  boolean hasOld(UUID tableId, List<TokenRange> tokens, long beforeMicros) {
+  public boolean hasOld(UUID tableId, List<TokenRange> tokens, long beforeMicros) {
     return version(tableId).tables().stream()
         .anyMatch(sstable -> Maintenance.hasOld(sstable, tokens, beforeMicros));
   }
@@ -908,7 +929,7 @@ public final class StorageEngine {
         });
   }
 
-  void retire(List<SSTable> removed) {
+  public void retire(List<SSTable> removed) {
     retire(removed, () -> {});
   }
 
@@ -928,7 +949,7 @@ public final class StorageEngine {
   }
 
   /** Releases references to SSTables. Called on a background thread. */
-  void release(List<SSTable> retained) {
+  public void release(List<SSTable> retained) {
     for (SSTable table : retained) {
       try {
         table.release();

@@ -2,6 +2,8 @@ package io.quorate.sstable;
 
 import io.quorate.sstable.commitlog.LogAppender;
 import io.quorate.sstable.memtable.Memtable;
+import io.quorate.sstable.table.Table;
+import io.quorate.sstable.table.TableCounters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;

@@ -33,13 +33,14 @@
  * <ul>
  *   <li>{@code MemtableFlush}: writes frozen memtables to SSTables.
  *   <li>{@code Compaction}: carries out what is due, and the requests of administrators, which come
- *       through {@link io.quorate.sstable.Maintenance}. A {@code CompactionJob} works in short
- *       steps: {@code RewriteJob}, {@code VerifyJob} or {@code ScrubJob}. {@link
- *       io.quorate.sstable.CompactionHistory} lists the last jobs.
+ *       through {@link io.quorate.sstable.maintenance.Maintenance}. A {@code CompactionJob} works
+ *       in short steps: {@code RewriteJob}, {@code VerifyJob} or {@code ScrubJob}. {@link
+ *       io.quorate.sstable.maintenance.CompactionHistory} lists the last jobs.
  *   <li>{@code PartitionCopy}: merges memtables or SSTables into new SSTables. {@link
- *       io.quorate.sstable.PurgeRule} and {@code PurgeLimit} decide which tombstones it may leave
- *       out.
- *   <li>{@link io.quorate.sstable.Snapshots}: keeps, exports and imports the SSTables of tables.
+ *       io.quorate.sstable.table.PurgeRule} and {@code PurgeLimit} decide which tombstones it may
+ *       leave out.
+ *   <li>{@link io.quorate.sstable.maintenance.Snapshots}: keeps, exports and imports the SSTables
+ *       of tables.
  *   <li>{@code Arrivals}: the least timestamp of recent data, so that repairs can skip older data.
  *   <li>{@code Quarantine}: keeps damaged files.
  * </ul>

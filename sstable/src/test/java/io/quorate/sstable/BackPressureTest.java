@@ -11,6 +11,8 @@ import io.quorate.sstable.row.ApplyOutcome;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.ReadLimits;
+import io.quorate.sstable.table.ReadFailure;
+import io.quorate.sstable.table.TableSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,5 +1,7 @@
 package io.quorate.sstable;
 
+import io.quorate.sstable.table.StorageEvents;
+import io.quorate.sstable.table.StorageTask;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,6 +7,7 @@ import io.quorate.environment.Shard;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.row.ApplyOutcome;
 import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.table.TableSettings;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,6 +3,8 @@ package io.quorate.sstable;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.compaction.CompactionSettings;
 import io.quorate.sstable.file.Compression;
+import io.quorate.sstable.maintenance.CompactionOptions;
+import io.quorate.sstable.table.TableSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileSystem;
+import io.quorate.sstable.table.TableSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -13,6 +13,8 @@ import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.ReadResult;
+import io.quorate.sstable.table.ReadFailure;
+import io.quorate.sstable.table.TableSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Random;

@@ -7,6 +7,7 @@ import io.quorate.environment.Randomness;
 import io.quorate.environment.encrypted.EncryptedFiles;
 import io.quorate.environment.encrypted.MasterKeys;
 import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.sstable.table.PurgeLimit;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Base64;

@@ -21,6 +21,8 @@ import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.row.RowReader;
+import io.quorate.sstable.table.ReadFailure;
+import io.quorate.sstable.table.TableSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -8,6 +8,8 @@ import io.quorate.environment.Answer;
 import io.quorate.environment.Shard;
 import io.quorate.sstable.row.ApplyOutcome;
 import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.table.TableSettings;
+import io.quorate.sstable.table.Truncations;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -12,6 +12,7 @@ import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.EntryCursor;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.RowKeys;
+import io.quorate.sstable.table.TableSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,10 +2,10 @@ package io.quorate.testing;
 
 import io.quorate.environment.Invariant;
 import io.quorate.environment.real.RealEnvironment;
-import io.quorate.node.ConfigFile;
-import io.quorate.node.Machine;
 import io.quorate.node.Node;
-import io.quorate.node.NodeConfig;
+import io.quorate.node.config.ConfigFile;
+import io.quorate.node.config.Machine;
+import io.quorate.node.config.NodeConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

@@ -1,6 +1,6 @@
 package io.quorate.tools;
 
-import io.quorate.coordinator.PurgeHorizon;
+import io.quorate.coordinator.replica.PurgeHorizon;
 import io.quorate.environment.Environment;
 import io.quorate.environment.encrypted.KeySource;
 import io.quorate.environment.real.RealEnvironment;
@@ -8,7 +8,7 @@ import io.quorate.node.admin.Encryption;
 import io.quorate.protocol.Murmur3;
 import io.quorate.sstable.EngineOptions;
 import io.quorate.sstable.Restore;
-import io.quorate.sstable.StorageEvents;
+import io.quorate.sstable.table.StorageEvents;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -1,6 +1,6 @@
 package io.quorate.tools;
 
-import io.quorate.node.Spelling;
+import io.quorate.node.config.Spelling;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

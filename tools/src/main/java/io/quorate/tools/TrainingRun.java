@@ -1,10 +1,10 @@
 package io.quorate.tools;
 
 import io.quorate.environment.real.RealEnvironment;
-import io.quorate.node.ConfigFile;
-import io.quorate.node.Machine;
 import io.quorate.node.Node;
-import io.quorate.node.NodeConfig;
+import io.quorate.node.config.ConfigFile;
+import io.quorate.node.config.Machine;
+import io.quorate.node.config.NodeConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -2,10 +2,10 @@ package io.quorate.tools;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.coordinator.metadata.IndexMetadata;
-import io.quorate.coordinator.metadata.KeyspaceMetadata;
 import io.quorate.cql.parser.CqlText;
 import io.quorate.cql.parser.Statement;
+import io.quorate.metadata.IndexMetadata;
+import io.quorate.metadata.KeyspaceMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import io.netty.buffer.ByteBuf;
-import io.quorate.coordinator.metadata.ClusterMetadata;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Messaging;
 import io.quorate.environment.real.RealEnvironment;
-import io.quorate.node.ConfigFile;
-import io.quorate.node.Machine;
+import io.quorate.metadata.ClusterMetadata;
 import io.quorate.node.Node;
+import io.quorate.node.config.ConfigFile;
+import io.quorate.node.config.Machine;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

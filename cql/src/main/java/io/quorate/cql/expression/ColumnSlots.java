@@ -1,7 +1,7 @@
 package io.quorate.cql.expression;
 
-import io.quorate.coordinator.metadata.ColumnMetadata;
-import io.quorate.coordinator.metadata.TableMetadata;
+import io.quorate.metadata.ColumnMetadata;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.types.RowKey;
 import java.util.Arrays;
 import java.util.List;

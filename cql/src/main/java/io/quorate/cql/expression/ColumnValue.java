@@ -1,9 +1,9 @@
 package io.quorate.cql.expression;
 
-import io.quorate.coordinator.metadata.TableMetadata;
-import io.quorate.coordinator.roles.Permission;
 import io.quorate.cql.functions.ScalarFunction;
 import io.quorate.cql.request.Permissions;
+import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.roles.Permission;
 import io.quorate.protocol.types.BigEndian;
 import io.quorate.protocol.types.ByteSink;
 import io.quorate.protocol.types.CqlType;

@@ -1,7 +1,5 @@
 package io.quorate.cql.expression;
 
-import io.quorate.coordinator.metadata.ColumnMetadata;
-import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.cql.functions.AggregateFunction;
 import io.quorate.cql.functions.Function;
 import io.quorate.cql.functions.Functions;
@@ -10,6 +8,8 @@ import io.quorate.cql.functions.ScalarFunction;
 import io.quorate.cql.parser.Term;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Schema;
+import io.quorate.metadata.ColumnMetadata;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.CqlType.ListType;

@@ -1,13 +1,13 @@
 package io.quorate.cql.expression;
 
-import io.quorate.coordinator.metadata.ColumnMask;
-import io.quorate.coordinator.metadata.ColumnMetadata;
-import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.cql.functions.Functions;
 import io.quorate.cql.functions.MaskFunctions;
 import io.quorate.cql.functions.ScalarFunction;
 import io.quorate.cql.parser.Term;
 import io.quorate.cql.request.RequestException;
+import io.quorate.metadata.ColumnMask;
+import io.quorate.metadata.ColumnMetadata;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.CqlType.Scalar;

@@ -1,7 +1,7 @@
 package io.quorate.cql.expression;
 
-import io.quorate.coordinator.metadata.ColumnMetadata;
 import io.quorate.cql.request.ExecutionContext;
+import io.quorate.metadata.ColumnMetadata;
 import io.quorate.protocol.types.ByteSink;
 import java.util.ArrayList;
 import java.util.Arrays;

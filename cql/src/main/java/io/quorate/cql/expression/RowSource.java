@@ -1,9 +1,9 @@
 package io.quorate.cql.expression;
 
-import io.quorate.coordinator.metadata.ColumnMetadata;
 import io.quorate.cql.request.PartitionKeyFormat;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.ValueSlot;
+import io.quorate.metadata.ColumnMetadata;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.types.BigEndian;

@@ -1,12 +1,12 @@
 package io.quorate.cql.expression;
 
-import io.quorate.coordinator.metadata.ColumnMetadata;
-import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.cql.parser.Selector;
 import io.quorate.cql.parser.Statement;
 import io.quorate.cql.parser.Term;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.ValueSlot;
+import io.quorate.metadata.ColumnMetadata;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.ResultMetadata;
 import java.util.ArrayList;

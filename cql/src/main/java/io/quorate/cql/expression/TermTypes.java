@@ -1,6 +1,5 @@
 package io.quorate.cql.expression;
 
-import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.cql.functions.Argument;
 import io.quorate.cql.functions.Arithmetic;
 import io.quorate.cql.functions.Function;
@@ -9,6 +8,7 @@ import io.quorate.cql.functions.Match;
 import io.quorate.cql.parser.Term;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Schema;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.CqlType.ListType;
 import io.quorate.protocol.types.CqlType.MapType;

@@ -1,9 +1,9 @@
 package io.quorate.cql.parser;
 
-import io.quorate.coordinator.roles.Permission;
-import io.quorate.coordinator.roles.Resource;
 import io.quorate.cql.parser.Statement.Password;
 import io.quorate.cql.parser.Statement.RoleOptions;
+import io.quorate.metadata.roles.Permission;
+import io.quorate.metadata.roles.Resource;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;

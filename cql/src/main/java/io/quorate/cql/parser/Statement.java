@@ -1,7 +1,7 @@
 package io.quorate.cql.parser;
 
-import io.quorate.coordinator.roles.Permission;
-import io.quorate.coordinator.roles.Resource;
+import io.quorate.metadata.roles.Permission;
+import io.quorate.metadata.roles.Resource;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

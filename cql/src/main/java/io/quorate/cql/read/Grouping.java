@@ -1,7 +1,5 @@
 package io.quorate.cql.read;
 
-import io.quorate.coordinator.metadata.ColumnMetadata;
-import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.cql.expression.ColumnValue;
 import io.quorate.cql.expression.ColumnValueBuilder;
 import io.quorate.cql.expression.ExpressionBuilder;
@@ -10,6 +8,8 @@ import io.quorate.cql.parser.Statement;
 import io.quorate.cql.parser.Term;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.where.Restrictions;
+import io.quorate.metadata.ColumnMetadata;
+import io.quorate.metadata.TableMetadata;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,10 +1,10 @@
 package io.quorate.cql.read;
 
-import io.quorate.coordinator.Coordinator.PartitionRows;
-import io.quorate.coordinator.Coordinator.RangeRows;
-import io.quorate.coordinator.PartitionRead;
-import io.quorate.coordinator.RangeRead;
-import io.quorate.coordinator.RequestFailure;
+import io.quorate.coordinator.request.Coordinator.PartitionRows;
+import io.quorate.coordinator.request.Coordinator.RangeRows;
+import io.quorate.coordinator.request.PartitionRead;
+import io.quorate.coordinator.request.RangeRead;
+import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.where.ClusteringRestriction;
 import io.quorate.cql.where.ClusteringSlices;

@@ -1,9 +1,9 @@
 package io.quorate.cql.read;
 
-import io.quorate.coordinator.metadata.ColumnMetadata;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.PartitionKeyFormat;
 import io.quorate.cql.request.ValueSlot;
+import io.quorate.metadata.ColumnMetadata;
 import io.quorate.protocol.types.ByteComparable;
 import io.quorate.protocol.types.ByteSink;
 import java.util.Arrays;

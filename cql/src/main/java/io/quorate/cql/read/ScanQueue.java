@@ -1,6 +1,6 @@
 package io.quorate.cql.read;
 
-import io.quorate.coordinator.RequestFailure;
+import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Timer;
 import io.quorate.protocol.ConsistencyLevel;

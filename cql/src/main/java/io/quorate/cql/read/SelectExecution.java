@@ -1,6 +1,6 @@
 package io.quorate.cql.read;
 
-import io.quorate.coordinator.RequestFailure;
+import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.cql.request.Errors;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.RequestException;

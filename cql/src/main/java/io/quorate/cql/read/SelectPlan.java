@@ -1,7 +1,5 @@
 package io.quorate.cql.read;
 
-import io.quorate.coordinator.metadata.ColumnMetadata;
-import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.cql.expression.ColumnSlots;
 import io.quorate.cql.expression.Expression;
 import io.quorate.cql.expression.Selection;
@@ -10,6 +8,8 @@ import io.quorate.cql.request.Guardrails;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.ValueSlot;
 import io.quorate.cql.where.Restrictions;
+import io.quorate.metadata.ColumnMetadata;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.types.BigEndian;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

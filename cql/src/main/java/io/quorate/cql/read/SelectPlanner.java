@@ -1,8 +1,5 @@
 package io.quorate.cql.read;
 
-import io.quorate.coordinator.metadata.ColumnMetadata;
-import io.quorate.coordinator.metadata.ColumnMetadata.Kind;
-import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.cql.expression.ColumnSlots;
 import io.quorate.cql.expression.ExpressionBuilder;
 import io.quorate.cql.expression.RowBuffer;
@@ -13,6 +10,9 @@ import io.quorate.cql.request.Schema;
 import io.quorate.cql.where.IndexChoice;
 import io.quorate.cql.where.RestrictionAnalyzer;
 import io.quorate.cql.where.Restrictions;
+import io.quorate.metadata.ColumnMetadata;
+import io.quorate.metadata.ColumnMetadata.Kind;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.types.CqlType.Scalar;
 import java.util.ArrayList;

@@ -1,8 +1,5 @@
 package io.quorate.cql.read;
 
-import io.quorate.coordinator.metadata.ColumnMetadata;
-import io.quorate.coordinator.roles.Access;
-import io.quorate.coordinator.roles.Permission;
 import io.quorate.cql.expression.RowBuffer;
 import io.quorate.cql.request.Errors;
 import io.quorate.cql.request.ExecutionContext;
@@ -13,6 +10,9 @@ import io.quorate.cql.system.VirtualTable;
 import io.quorate.cql.where.ClusteringSlices;
 import io.quorate.cql.where.RowFilter;
 import io.quorate.environment.Answer;
+import io.quorate.metadata.ColumnMetadata;
+import io.quorate.metadata.roles.Access;
+import io.quorate.metadata.roles.Permission;
 import io.quorate.protocol.Response;
 import io.quorate.protocol.types.ByteSink;
 import io.quorate.protocol.types.CqlType;

@@ -1,11 +1,11 @@
 package io.quorate.cql.request;
 
-import io.quorate.coordinator.roles.Access;
-import io.quorate.coordinator.roles.Login;
-import io.quorate.coordinator.roles.RoleUsage;
-import io.quorate.coordinator.roles.Roles;
 import io.quorate.environment.Clock;
 import io.quorate.environment.MemoryBudget;
+import io.quorate.metadata.roles.Access;
+import io.quorate.metadata.roles.Login;
+import io.quorate.metadata.roles.RoleUsage;
+import io.quorate.metadata.roles.Roles;
 import io.quorate.protocol.Response;
 import io.quorate.sstable.row.FragmentWriter;
 import java.util.function.Consumer;

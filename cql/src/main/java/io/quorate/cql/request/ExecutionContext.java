@@ -1,14 +1,14 @@
 package io.quorate.cql.request;
 
-import io.quorate.coordinator.Coordinator;
-import io.quorate.coordinator.metadata.Feature;
-import io.quorate.coordinator.roles.Access;
+import io.quorate.coordinator.request.Coordinator;
 import io.quorate.coordinator.tracing.Trace;
 import io.quorate.cql.functions.ScalarFunction;
 import io.quorate.cql.functions.TimeUuids;
 import io.quorate.environment.Clock;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.Randomness;
+import io.quorate.metadata.Feature;
+import io.quorate.metadata.roles.Access;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.CausalContext;
 import io.quorate.protocol.QueryParameters;

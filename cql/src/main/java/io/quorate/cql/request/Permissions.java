@@ -1,9 +1,9 @@
 package io.quorate.cql.request;
 
-import io.quorate.coordinator.metadata.TableMetadata;
-import io.quorate.coordinator.roles.Access;
-import io.quorate.coordinator.roles.Permission;
-import io.quorate.coordinator.roles.Resource;
+import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.roles.Access;
+import io.quorate.metadata.roles.Permission;
+import io.quorate.metadata.roles.Resource;
 
 /** Checks single permissions of a client. Stateless. */
 public final class Permissions {

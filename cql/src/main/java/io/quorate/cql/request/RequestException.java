@@ -1,7 +1,7 @@
 package io.quorate.cql.request;
 
-import io.quorate.coordinator.Coordinator;
-import io.quorate.coordinator.RequestFailure;
+import io.quorate.coordinator.request.Coordinator;
+import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.Response;

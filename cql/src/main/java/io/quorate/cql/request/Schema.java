@@ -1,13 +1,13 @@
 package io.quorate.cql.request;
 
-import io.quorate.coordinator.metadata.ClusterMetadata;
-import io.quorate.coordinator.metadata.ColumnMetadata;
-import io.quorate.coordinator.metadata.KeyspaceMetadata;
-import io.quorate.coordinator.metadata.TableMetadata;
-import io.quorate.coordinator.roles.Resource;
 import io.quorate.cql.parser.QualifiedName;
 import io.quorate.cql.system.SystemTables;
 import io.quorate.cql.system.VirtualTable;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.ColumnMetadata;
+import io.quorate.metadata.KeyspaceMetadata;
+import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.roles.Resource;
 import io.quorate.protocol.types.CqlType.UserType;
 import io.quorate.protocol.types.Identifiers;
 import io.quorate.protocol.types.TypeParser;

@@ -1,11 +1,7 @@
 package io.quorate.cql.roles;
 
-import io.quorate.coordinator.Coordinator;
-import io.quorate.coordinator.RequestFailure;
-import io.quorate.coordinator.metadata.ChangeOutcome;
-import io.quorate.coordinator.metadata.ClusterMetadata;
-import io.quorate.coordinator.metadata.Feature;
-import io.quorate.coordinator.metadata.NodeInfo;
+import io.quorate.coordinator.request.Coordinator;
+import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.cql.expression.ResultRows;
 import io.quorate.cql.parser.Statement;
 import io.quorate.cql.parser.Statement.Password;
@@ -16,6 +12,10 @@ import io.quorate.cql.request.Schema;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Randomness;
+import io.quorate.metadata.ChangeOutcome;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.Feature;
+import io.quorate.metadata.NodeInfo;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.ErrorDetails;

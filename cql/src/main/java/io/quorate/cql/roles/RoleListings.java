@@ -1,14 +1,14 @@
 package io.quorate.cql.roles;
 
-import io.quorate.coordinator.roles.Access;
-import io.quorate.coordinator.roles.Permission;
-import io.quorate.coordinator.roles.Resource;
-import io.quorate.coordinator.roles.Role;
-import io.quorate.coordinator.roles.Roles;
 import io.quorate.cql.expression.ResultRows;
 import io.quorate.cql.parser.Statement;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Schema;
+import io.quorate.metadata.roles.Access;
+import io.quorate.metadata.roles.Permission;
+import io.quorate.metadata.roles.Resource;
+import io.quorate.metadata.roles.Role;
+import io.quorate.metadata.roles.Roles;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.Response;
 import io.quorate.protocol.ResultMetadata;

@@ -1,17 +1,17 @@
 package io.quorate.cql.roles;
 
-import io.quorate.coordinator.metadata.MetadataChange.ChangeRoles;
-import io.quorate.coordinator.roles.Access;
-import io.quorate.coordinator.roles.Permission;
-import io.quorate.coordinator.roles.Resource;
-import io.quorate.coordinator.roles.Role;
-import io.quorate.coordinator.roles.Roles;
 import io.quorate.cql.parser.Statement;
 import io.quorate.cql.parser.Statement.RoleOptions;
 import io.quorate.cql.request.Permissions;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Schema;
 import io.quorate.environment.Randomness;
+import io.quorate.metadata.MetadataChange.ChangeRoles;
+import io.quorate.metadata.roles.Access;
+import io.quorate.metadata.roles.Permission;
+import io.quorate.metadata.roles.Resource;
+import io.quorate.metadata.roles.Role;
+import io.quorate.metadata.roles.Roles;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -2,15 +2,15 @@ package io.quorate.cql.roles;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.quorate.coordinator.metadata.ClusterMetadata;
-import io.quorate.coordinator.metadata.NodeInfo;
-import io.quorate.coordinator.roles.Cidr;
-import io.quorate.coordinator.roles.Credentials;
-import io.quorate.coordinator.roles.Role;
-import io.quorate.coordinator.roles.RoleLimits;
 import io.quorate.cql.parser.Statement.Password;
 import io.quorate.cql.parser.Statement.RoleOptions;
 import io.quorate.cql.request.RequestException;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.roles.Cidr;
+import io.quorate.metadata.roles.Credentials;
+import io.quorate.metadata.roles.Role;
+import io.quorate.metadata.roles.RoleLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,13 +1,5 @@
 package io.quorate.cql.schema;
 
-import io.quorate.coordinator.metadata.ColumnMetadata;
-import io.quorate.coordinator.metadata.IndexMetadata;
-import io.quorate.coordinator.metadata.KeyspaceMetadata;
-import io.quorate.coordinator.metadata.NodeInfo;
-import io.quorate.coordinator.metadata.Replication;
-import io.quorate.coordinator.metadata.TableMetadata;
-import io.quorate.coordinator.metadata.TableOptions;
-import io.quorate.coordinator.metadata.TokenRing;
 import io.quorate.cql.expression.Masks;
 import io.quorate.cql.expression.ResultRows;
 import io.quorate.cql.parser.QualifiedName;
@@ -17,6 +9,14 @@ import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Schema;
 import io.quorate.cql.system.SystemTables;
 import io.quorate.cql.system.VirtualTable;
+import io.quorate.metadata.ColumnMetadata;
+import io.quorate.metadata.IndexMetadata;
+import io.quorate.metadata.KeyspaceMetadata;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.Replication;
+import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.TableOptions;
+import io.quorate.metadata.TokenRing;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.Response;
 import io.quorate.protocol.ResultMetadata;

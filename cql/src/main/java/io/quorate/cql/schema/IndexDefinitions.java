@@ -1,16 +1,16 @@
 package io.quorate.cql.schema;
 
-import io.quorate.coordinator.metadata.ColumnMetadata;
-import io.quorate.coordinator.metadata.IndexMetadata;
-import io.quorate.coordinator.metadata.IndexMetadata.Kind;
-import io.quorate.coordinator.metadata.IndexMetadata.Target;
-import io.quorate.coordinator.metadata.KeyspaceMetadata;
-import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.cql.parser.Statement.CreateIndex;
 import io.quorate.cql.parser.Statement.IndexTarget;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Schema;
 import io.quorate.cql.where.TypedRelation;
+import io.quorate.metadata.ColumnMetadata;
+import io.quorate.metadata.IndexMetadata;
+import io.quorate.metadata.IndexMetadata.Kind;
+import io.quorate.metadata.IndexMetadata.Target;
+import io.quorate.metadata.KeyspaceMetadata;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.CqlType.MapType;
 import io.quorate.protocol.types.CqlType.UserType;

@@ -2,11 +2,11 @@ package io.quorate.cql.schema;
 
 import io.quorate.coordinator.index.ColumnIndex;
 import io.quorate.coordinator.index.TextAnalyzer;
-import io.quorate.coordinator.metadata.ColumnMetadata;
-import io.quorate.coordinator.metadata.IndexMetadata;
-import io.quorate.coordinator.metadata.IndexMetadata.Target;
-import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.cql.request.RequestException;
+import io.quorate.metadata.ColumnMetadata;
+import io.quorate.metadata.IndexMetadata;
+import io.quorate.metadata.IndexMetadata.Target;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.CqlType.VectorType;

@@ -1,16 +1,16 @@
 package io.quorate.cql.schema;
 
-import io.quorate.coordinator.Coordinator;
-import io.quorate.coordinator.metadata.ChangeOutcome;
-import io.quorate.coordinator.metadata.ClusterMetadata;
-import io.quorate.coordinator.metadata.KeyspaceMetadata;
-import io.quorate.coordinator.metadata.MetadataChange;
-import io.quorate.coordinator.metadata.NodeInfo;
-import io.quorate.coordinator.metadata.Replication;
+import io.quorate.coordinator.request.Coordinator;
 import io.quorate.cql.parser.Statement;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Schema;
 import io.quorate.cql.system.SystemTables;
+import io.quorate.metadata.ChangeOutcome;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.KeyspaceMetadata;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.Replication;
 import io.quorate.protocol.SchemaChange;
 import io.quorate.protocol.SchemaChange.Change;
 import io.quorate.protocol.SchemaChange.Target;

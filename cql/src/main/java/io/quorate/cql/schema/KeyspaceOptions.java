@@ -1,10 +1,10 @@
 package io.quorate.cql.schema;
 
-import io.quorate.coordinator.metadata.ClusterMetadata;
-import io.quorate.coordinator.metadata.KeyspaceMetadata;
-import io.quorate.coordinator.metadata.NodeInfo;
-import io.quorate.coordinator.metadata.Replication;
 import io.quorate.cql.request.RequestException;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.KeyspaceMetadata;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.Replication;
 import io.quorate.sstable.commitlog.SyncMode;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.quorate.cql.schema;
 
-import io.quorate.coordinator.metadata.MetadataChange;
+import io.quorate.metadata.MetadataChange;
 import io.quorate.protocol.SchemaChange;
 import java.util.List;
 

@@ -1,17 +1,17 @@
 package io.quorate.cql.schema;
 
-import static io.quorate.coordinator.roles.Permission.ALTER;
-import static io.quorate.coordinator.roles.Permission.CREATE;
-import static io.quorate.coordinator.roles.Permission.DROP;
-import static io.quorate.coordinator.roles.Permission.SELECT;
+import static io.quorate.metadata.roles.Permission.ALTER;
+import static io.quorate.metadata.roles.Permission.CREATE;
+import static io.quorate.metadata.roles.Permission.DROP;
+import static io.quorate.metadata.roles.Permission.SELECT;
 
-import io.quorate.coordinator.metadata.TableMetadata;
-import io.quorate.coordinator.roles.Access;
-import io.quorate.coordinator.roles.Resource;
 import io.quorate.cql.parser.QualifiedName;
 import io.quorate.cql.parser.Statement;
 import io.quorate.cql.request.Permissions;
 import io.quorate.cql.request.Schema;
+import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.roles.Access;
+import io.quorate.metadata.roles.Resource;
 
 /** The permissions that changes of the schema need. They are the same as in Cassandra 5.0. */
 final class SchemaAuthorization {

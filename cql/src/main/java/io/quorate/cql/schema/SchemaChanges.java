@@ -1,11 +1,7 @@
 package io.quorate.cql.schema;
 
-import io.quorate.coordinator.Coordinator;
-import io.quorate.coordinator.RequestFailure;
-import io.quorate.coordinator.metadata.ChangeOutcome;
-import io.quorate.coordinator.metadata.ClusterMetadata;
-import io.quorate.coordinator.metadata.MetadataChange;
-import io.quorate.coordinator.roles.Access;
+import io.quorate.coordinator.request.Coordinator;
+import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.cql.parser.Statement;
 import io.quorate.cql.request.ClientState;
 import io.quorate.cql.request.Errors;
@@ -14,6 +10,10 @@ import io.quorate.cql.request.ResponseReceiver;
 import io.quorate.cql.request.Schema;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Randomness;
+import io.quorate.metadata.ChangeOutcome;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.roles.Access;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.Response;

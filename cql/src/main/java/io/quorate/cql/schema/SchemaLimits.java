@@ -1,8 +1,8 @@
 package io.quorate.cql.schema;
 
-import io.quorate.coordinator.metadata.Feature;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Schema;
+import io.quorate.metadata.Feature;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.CqlType.VectorType;

@@ -1,9 +1,9 @@
 package io.quorate.cql.schema;
 
-import io.quorate.coordinator.metadata.TableOptions;
 import io.quorate.cql.request.RequestException;
-import io.quorate.sstable.CompressionSettings;
+import io.quorate.metadata.TableOptions;
 import io.quorate.sstable.compaction.CompactionSettings;
+import io.quorate.sstable.table.CompressionSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -1,18 +1,18 @@
 package io.quorate.cql.schema;
 
-import io.quorate.coordinator.Coordinator;
-import io.quorate.coordinator.metadata.ClusterMetadata;
-import io.quorate.coordinator.metadata.ColumnMetadata;
-import io.quorate.coordinator.metadata.Feature;
-import io.quorate.coordinator.metadata.KeyspaceMetadata;
-import io.quorate.coordinator.metadata.MetadataChange;
-import io.quorate.coordinator.metadata.TableMetadata;
-import io.quorate.coordinator.metadata.TableOptions;
+import io.quorate.coordinator.request.Coordinator;
 import io.quorate.cql.parser.QualifiedName;
 import io.quorate.cql.parser.Statement;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Schema;
 import io.quorate.environment.Randomness;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.ColumnMetadata;
+import io.quorate.metadata.Feature;
+import io.quorate.metadata.KeyspaceMetadata;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.TableOptions;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.SchemaChange;
 import io.quorate.protocol.SchemaChange.Change;

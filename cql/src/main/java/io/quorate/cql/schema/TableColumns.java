@@ -1,14 +1,14 @@
 package io.quorate.cql.schema;
 
-import io.quorate.coordinator.metadata.ColumnMetadata;
-import io.quorate.coordinator.metadata.ColumnMetadata.Kind;
-import io.quorate.coordinator.metadata.KeyspaceMetadata;
-import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.cql.expression.Masks;
 import io.quorate.cql.parser.Statement;
 import io.quorate.cql.parser.Term;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Schema;
+import io.quorate.metadata.ColumnMetadata;
+import io.quorate.metadata.ColumnMetadata.Kind;
+import io.quorate.metadata.KeyspaceMetadata;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.CqlType.UserType;

@@ -1,13 +1,13 @@
 package io.quorate.cql.schema;
 
-import io.quorate.coordinator.metadata.ColumnMetadata;
-import io.quorate.coordinator.metadata.Feature;
-import io.quorate.coordinator.metadata.KeyspaceMetadata;
-import io.quorate.coordinator.metadata.MetadataChange;
-import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.cql.parser.Statement;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Schema;
+import io.quorate.metadata.ColumnMetadata;
+import io.quorate.metadata.Feature;
+import io.quorate.metadata.KeyspaceMetadata;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.SchemaChange;
 import io.quorate.protocol.SchemaChange.Change;
 import io.quorate.protocol.SchemaChange.Target;

@@ -1,9 +1,9 @@
 package io.quorate.cql.system;
 
-import io.quorate.coordinator.Coordinator;
-import io.quorate.coordinator.roles.Cidr;
-import io.quorate.coordinator.roles.Permission;
-import io.quorate.coordinator.roles.Role;
+import io.quorate.coordinator.request.Coordinator;
+import io.quorate.metadata.roles.Cidr;
+import io.quorate.metadata.roles.Permission;
+import io.quorate.metadata.roles.Role;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedSet;

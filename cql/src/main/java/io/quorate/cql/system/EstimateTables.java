@@ -1,12 +1,12 @@
 package io.quorate.cql.system;
 
-import io.quorate.coordinator.Coordinator;
-import io.quorate.coordinator.metadata.ClusterMetadata;
-import io.quorate.coordinator.metadata.KeyspaceMetadata;
-import io.quorate.coordinator.metadata.NodeInfo;
-import io.quorate.coordinator.metadata.TableMetadata;
-import io.quorate.coordinator.metadata.TokenRing;
+import io.quorate.coordinator.request.Coordinator;
 import io.quorate.environment.Done;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.KeyspaceMetadata;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.TokenRing;
 import io.quorate.sstable.row.SizeEstimate;
 import io.quorate.sstable.row.TokenRange;
 import java.nio.charset.StandardCharsets;

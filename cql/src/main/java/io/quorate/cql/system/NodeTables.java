@@ -1,12 +1,12 @@
 package io.quorate.cql.system;
 
-import io.quorate.coordinator.Coordinator;
 import io.quorate.coordinator.index.ColumnIndex;
-import io.quorate.coordinator.metadata.ClusterMetadata;
-import io.quorate.coordinator.metadata.KeyspaceMetadata;
-import io.quorate.coordinator.metadata.NodeInfo;
-import io.quorate.coordinator.metadata.TableMetadata;
+import io.quorate.coordinator.request.Coordinator;
 import io.quorate.environment.Endpoint;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.KeyspaceMetadata;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.InvalidValueException;
 import io.quorate.protocol.types.JavaValues;

@@ -1,16 +1,16 @@
 package io.quorate.cql.system;
 
-import io.quorate.coordinator.Coordinator;
 import io.quorate.coordinator.index.ColumnIndex;
 import io.quorate.coordinator.index.TextAnalyzer;
-import io.quorate.coordinator.metadata.ColumnMask;
-import io.quorate.coordinator.metadata.ColumnMetadata;
-import io.quorate.coordinator.metadata.ColumnMetadata.Kind;
-import io.quorate.coordinator.metadata.IndexMetadata;
-import io.quorate.coordinator.metadata.KeyspaceMetadata;
-import io.quorate.coordinator.metadata.Replication;
-import io.quorate.coordinator.metadata.TableMetadata;
-import io.quorate.coordinator.metadata.TableOptions;
+import io.quorate.coordinator.request.Coordinator;
+import io.quorate.metadata.ColumnMask;
+import io.quorate.metadata.ColumnMetadata;
+import io.quorate.metadata.ColumnMetadata.Kind;
+import io.quorate.metadata.IndexMetadata;
+import io.quorate.metadata.KeyspaceMetadata;
+import io.quorate.metadata.Replication;
+import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.TableOptions;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.JavaValues;
 import io.quorate.protocol.types.ValueFormat;

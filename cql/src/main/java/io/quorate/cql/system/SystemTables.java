@@ -1,6 +1,6 @@
 package io.quorate.cql.system;
 
-import io.quorate.coordinator.Coordinator;
+import io.quorate.coordinator.request.Coordinator;
 import io.quorate.sstable.row.SizeEstimate;
 import io.quorate.sstable.row.TokenRange;
 import java.util.Collection;

@@ -1,13 +1,13 @@
 package io.quorate.cql.system;
 
-import io.quorate.coordinator.Coordinator;
-import io.quorate.coordinator.RequestFailure;
-import io.quorate.coordinator.metadata.NodeInfo;
+import io.quorate.coordinator.request.Coordinator;
+import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.tracing.TraceIds;
 import io.quorate.coordinator.tracing.TraceRecord;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
 import io.quorate.environment.TimeUuid;
+import io.quorate.metadata.NodeInfo;
 import io.quorate.protocol.types.BigEndian;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.JavaValues;

@@ -1,12 +1,12 @@
 package io.quorate.cql.system;
 
-import io.quorate.coordinator.RequestFailure;
-import io.quorate.coordinator.metadata.ColumnMetadata;
-import io.quorate.coordinator.metadata.ColumnMetadata.Kind;
-import io.quorate.coordinator.metadata.TableMetadata;
-import io.quorate.coordinator.metadata.TableOptions;
+import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
+import io.quorate.metadata.ColumnMetadata;
+import io.quorate.metadata.ColumnMetadata.Kind;
+import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.TableOptions;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.JavaValues;
 import io.quorate.protocol.types.TypeParser;

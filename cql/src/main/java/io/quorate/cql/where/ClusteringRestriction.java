@@ -1,9 +1,9 @@
 package io.quorate.cql.where;
 
-import io.quorate.coordinator.metadata.ColumnMetadata;
 import io.quorate.cql.parser.Relation.Operator;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.RequestException;
+import io.quorate.metadata.ColumnMetadata;
 import io.quorate.protocol.types.ElementCursor;
 import java.util.ArrayList;
 import java.util.Arrays;

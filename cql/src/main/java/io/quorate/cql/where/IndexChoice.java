@@ -2,11 +2,11 @@ package io.quorate.cql.where;
 
 import io.quorate.coordinator.index.ColumnIndex;
 import io.quorate.coordinator.index.TextAnalyzer;
-import io.quorate.coordinator.metadata.ColumnMetadata;
-import io.quorate.coordinator.metadata.IndexMetadata.Kind;
-import io.quorate.coordinator.metadata.IndexMetadata.Target;
 import io.quorate.cql.parser.Relation.Operator;
 import io.quorate.cql.where.Restrictions.Filter;
+import io.quorate.metadata.ColumnMetadata;
+import io.quorate.metadata.IndexMetadata.Kind;
+import io.quorate.metadata.IndexMetadata.Target;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;

@@ -1,13 +1,13 @@
 package io.quorate.cql.where;
 
 import io.quorate.coordinator.index.ColumnIndex;
-import io.quorate.coordinator.metadata.ColumnMetadata;
-import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.cql.expression.ExpressionBuilder;
 import io.quorate.cql.parser.Relation;
 import io.quorate.cql.parser.Relation.Operator;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Schema;
+import io.quorate.metadata.ColumnMetadata;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.types.CqlType.Scalar;
 import java.util.ArrayList;

@@ -1,13 +1,13 @@
 package io.quorate.cql.where;
 
 import io.quorate.coordinator.index.ColumnIndex;
-import io.quorate.coordinator.metadata.ColumnMetadata;
-import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.cql.expression.Expression;
 import io.quorate.cql.parser.Relation;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.PartitionKeyFormat;
 import io.quorate.cql.request.RequestException;
+import io.quorate.metadata.ColumnMetadata;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.types.BigEndian;
 import io.quorate.protocol.types.CqlType;
 import java.nio.ByteBuffer;

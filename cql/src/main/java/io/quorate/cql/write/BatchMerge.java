@@ -1,8 +1,8 @@
 package io.quorate.cql.write;
 
-import io.quorate.coordinator.Coordinator.TableMutation;
-import io.quorate.coordinator.metadata.TableMetadata;
+import io.quorate.coordinator.request.Coordinator.TableMutation;
 import io.quorate.cql.request.Work;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.sstable.row.FragmentDiff;
 import io.quorate.sstable.row.FragmentMerger;
 import io.quorate.sstable.row.Mutation;

@@ -1,11 +1,11 @@
 package io.quorate.cql.write;
 
-import io.quorate.coordinator.metadata.ColumnMetadata;
 import io.quorate.cql.expression.Expression;
 import io.quorate.cql.request.ElementIds;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.ValueSlot;
+import io.quorate.metadata.ColumnMetadata;
 import io.quorate.protocol.types.BigEndian;
 import io.quorate.protocol.types.ByteComparable;
 import io.quorate.protocol.types.ByteSink;

@@ -1,7 +1,5 @@
 package io.quorate.cql.write;
 
-import io.quorate.coordinator.metadata.ColumnMetadata;
-import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.cql.expression.ColumnSlots;
 import io.quorate.cql.expression.Expression;
 import io.quorate.cql.expression.ExpressionBuilder;
@@ -17,6 +15,8 @@ import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Schema;
 import io.quorate.cql.request.ValueSlot;
 import io.quorate.cql.where.TypedRelation;
+import io.quorate.metadata.ColumnMetadata;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.types.BigEndian;
 import io.quorate.protocol.types.ByteComparable;

@@ -1,8 +1,6 @@
 package io.quorate.cql.write;
 
-import io.quorate.coordinator.Coordinator.TableMutation;
-import io.quorate.coordinator.metadata.ColumnMetadata;
-import io.quorate.coordinator.metadata.TableMetadata;
+import io.quorate.coordinator.request.Coordinator.TableMutation;
 import io.quorate.cql.expression.Expression;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.RequestException;
@@ -11,6 +9,8 @@ import io.quorate.cql.where.AllowedValues;
 import io.quorate.cql.where.ClusteringRestriction;
 import io.quorate.cql.where.ClusteringSlices;
 import io.quorate.cql.where.Restrictions;
+import io.quorate.metadata.ColumnMetadata;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.types.BigEndian;
 import io.quorate.protocol.types.ByteSink;
 import io.quorate.protocol.types.CqlType.ListType;

@@ -1,8 +1,5 @@
 package io.quorate.cql.write;
 
-import io.quorate.coordinator.metadata.ColumnMetadata;
-import io.quorate.coordinator.metadata.ColumnMetadata.Kind;
-import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.cql.expression.Expression;
 import io.quorate.cql.expression.ExpressionBuilder;
 import io.quorate.cql.expression.JsonRow;
@@ -19,6 +16,9 @@ import io.quorate.cql.where.RestrictionAnalyzer;
 import io.quorate.cql.where.RestrictionAnalyzer.Purpose;
 import io.quorate.cql.where.Restrictions;
 import io.quorate.cql.write.ModificationPlan.Target;
+import io.quorate.metadata.ColumnMetadata;
+import io.quorate.metadata.ColumnMetadata.Kind;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.CqlType.Scalar;

@@ -1,7 +1,5 @@
 package io.quorate.cql.write;
 
-import io.quorate.coordinator.metadata.ColumnMetadata;
-import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.cql.expression.Expression;
 import io.quorate.cql.expression.ExpressionBuilder;
 import io.quorate.cql.expression.TermTypes;
@@ -11,6 +9,8 @@ import io.quorate.cql.parser.Statement.Assignment;
 import io.quorate.cql.parser.Term;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Schema;
+import io.quorate.metadata.ColumnMetadata;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.CqlType.ListType;

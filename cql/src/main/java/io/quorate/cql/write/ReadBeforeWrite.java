@@ -1,16 +1,16 @@
 package io.quorate.cql.write;
 
-import io.quorate.coordinator.Coordinator;
-import io.quorate.coordinator.Coordinator.TableMutation;
-import io.quorate.coordinator.PartitionRead;
-import io.quorate.coordinator.RequestFailure;
-import io.quorate.coordinator.metadata.TableMetadata;
+import io.quorate.coordinator.request.Coordinator;
+import io.quorate.coordinator.request.Coordinator.TableMutation;
+import io.quorate.coordinator.request.PartitionRead;
+import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.cql.request.Errors;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Work;
 import io.quorate.cql.where.ClusteringSlices;
 import io.quorate.environment.Answer;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Response;
 import io.quorate.sstable.row.FragmentWriter;

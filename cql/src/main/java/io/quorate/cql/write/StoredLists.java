@@ -1,8 +1,8 @@
 package io.quorate.cql.write;
 
-import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.cql.request.ChangeSize;
 import io.quorate.cql.request.RequestException;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.RowReader;
 import java.util.Arrays;

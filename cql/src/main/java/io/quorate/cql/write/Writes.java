@@ -1,8 +1,7 @@
 package io.quorate.cql.write;
 
-import io.quorate.coordinator.Coordinator.TableMutation;
-import io.quorate.coordinator.RequestFailure;
-import io.quorate.coordinator.metadata.TableMetadata;
+import io.quorate.coordinator.request.Coordinator.TableMutation;
+import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.cql.request.ClientState;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.RequestException;
@@ -11,6 +10,7 @@ import io.quorate.cql.request.ResponseReceiver;
 import io.quorate.cql.request.Timeouts;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Response;
 import java.util.ArrayList;

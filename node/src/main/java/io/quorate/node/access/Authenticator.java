@@ -1,16 +1,16 @@
 package io.quorate.node.access;
 
-import io.quorate.coordinator.MetadataRing;
-import io.quorate.coordinator.roles.Login;
-import io.quorate.coordinator.roles.Role;
-import io.quorate.coordinator.roles.RoleUsage;
-import io.quorate.coordinator.roles.Roles;
+import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.cql.roles.Passwords;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Environment;
 import io.quorate.environment.LogLimit;
 import io.quorate.environment.Shard;
 import io.quorate.environment.TlsSession;
+import io.quorate.metadata.roles.Login;
+import io.quorate.metadata.roles.Role;
+import io.quorate.metadata.roles.RoleUsage;
+import io.quorate.metadata.roles.Roles;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

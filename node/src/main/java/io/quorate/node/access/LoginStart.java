@@ -1,16 +1,16 @@
 package io.quorate.node.access;
 
-import io.quorate.coordinator.MetadataRing;
-import io.quorate.coordinator.metadata.ClusterMetadata;
-import io.quorate.coordinator.metadata.Feature;
-import io.quorate.coordinator.metadata.MetadataChange;
-import io.quorate.coordinator.roles.Credentials;
-import io.quorate.coordinator.roles.Role;
-import io.quorate.coordinator.roles.Roles;
+import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.cql.roles.Passwords;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.Feature;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.roles.Credentials;
+import io.quorate.metadata.roles.Role;
+import io.quorate.metadata.roles.Roles;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.UUID;

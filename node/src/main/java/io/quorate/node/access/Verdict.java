@@ -1,6 +1,6 @@
 package io.quorate.node.access;
 
-import io.quorate.coordinator.roles.Login;
+import io.quorate.metadata.roles.Login;
 
 /** The result of an attempt to log in. */
 public sealed interface Verdict {

@@ -12,7 +12,7 @@
  *       io.quorate.node.access.AuditSettings}. {@code AuditFile} writes them.
  * </ul>
  *
- * <p>The roles are in {@code coordinator.roles}. The module {@code cql} checks the permissions.
+ * <p>The roles are in {@code metadata.roles}. The module {@code cql} checks the permissions.
  *
  * <p>Invariant: no password, hash or token appears in a log or in an error message.
  *

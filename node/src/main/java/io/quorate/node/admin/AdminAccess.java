@@ -1,12 +1,12 @@
 package io.quorate.node.admin;
 
-import io.quorate.coordinator.roles.Access;
-import io.quorate.coordinator.roles.Login;
-import io.quorate.coordinator.roles.Permission;
-import io.quorate.coordinator.roles.Resource;
-import io.quorate.coordinator.roles.Roles;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Network.Connection;
+import io.quorate.metadata.roles.Access;
+import io.quorate.metadata.roles.Login;
+import io.quorate.metadata.roles.Permission;
+import io.quorate.metadata.roles.Resource;
+import io.quorate.metadata.roles.Roles;
 import io.quorate.node.access.AuditEvent;
 import io.quorate.node.access.AuditLog;
 import io.quorate.node.access.Authenticator;

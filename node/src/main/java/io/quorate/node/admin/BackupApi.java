@@ -1,18 +1,20 @@
 package io.quorate.node.admin;
 
 import com.fasterxml.jackson.jr.ob.JSON;
-import io.quorate.coordinator.metadata.ClusterMetadata;
-import io.quorate.coordinator.metadata.KeyspaceMetadata;
-import io.quorate.coordinator.metadata.NodeInfo;
-import io.quorate.coordinator.metadata.Replication;
-import io.quorate.coordinator.metadata.SchemaRestore;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.FileSystem;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.KeyspaceMetadata;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.Replication;
+import io.quorate.metadata.SchemaRestore;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
-import io.quorate.sstable.SnapshotManifest;
+import io.quorate.node.monitor.AdministeredNode;
+import io.quorate.node.monitor.BackupTimes;
+import io.quorate.sstable.maintenance.SnapshotManifest;
 import io.quorate.sstable.row.TokenRange;
 import java.io.IOException;
 import java.nio.file.Path;

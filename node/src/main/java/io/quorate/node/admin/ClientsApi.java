@@ -2,6 +2,8 @@ package io.quorate.node.admin;
 
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
+import io.quorate.node.monitor.AdministeredNode;
+import io.quorate.node.monitor.ConnectedClient;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

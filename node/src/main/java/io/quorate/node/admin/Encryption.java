@@ -9,7 +9,7 @@ import io.quorate.environment.encrypted.KeySource;
 import io.quorate.environment.encrypted.MasterKeys;
 import io.quorate.node.admin.DataFiles.Area;
 import io.quorate.node.admin.DataFiles.Entry;
-import io.quorate.sstable.StorageTask;
+import io.quorate.sstable.table.StorageTask;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,11 +1,15 @@
 package io.quorate.node.admin;
 
-import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.cql.request.RequestKind;
 import io.quorate.environment.Histogram;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.node.admin.AdminServer.Request;
+import io.quorate.node.monitor.AdministeredNode;
+import io.quorate.node.monitor.DurationBuckets;
+import io.quorate.node.monitor.RequestStats;
+import io.quorate.node.monitor.ShardStats;
 import io.quorate.protocol.ConsistencyLevel;
-import io.quorate.sstable.TableHistograms;
+import io.quorate.sstable.table.TableHistograms;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;

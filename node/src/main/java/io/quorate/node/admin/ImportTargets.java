@@ -1,14 +1,15 @@
 package io.quorate.node.admin;
 
-import io.quorate.coordinator.PurgeHorizon;
-import io.quorate.coordinator.metadata.ClusterMetadata;
-import io.quorate.coordinator.metadata.RestoredTable;
-import io.quorate.coordinator.metadata.TableMetadata;
+import io.quorate.coordinator.replica.PurgeHorizon;
 import io.quorate.environment.Clock;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.RestoredTable;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.node.admin.AdminServer.Request;
-import io.quorate.sstable.SnapshotImport;
-import io.quorate.sstable.SnapshotImport.PurgedTombstones;
-import io.quorate.sstable.SnapshotManifest.Origin;
+import io.quorate.node.monitor.AdministeredNode;
+import io.quorate.sstable.maintenance.SnapshotImport;
+import io.quorate.sstable.maintenance.SnapshotImport.PurgedTombstones;
+import io.quorate.sstable.maintenance.SnapshotManifest.Origin;
 import io.quorate.sstable.row.TokenRange;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.quorate.node.admin;
 
-import io.quorate.coordinator.metadata.ColumnMetadata;
-import io.quorate.coordinator.metadata.TableMetadata;
+import io.quorate.metadata.ColumnMetadata;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.InvalidValueException;
 import io.quorate.protocol.types.JavaValues;
@@ -16,7 +16,7 @@ import java.util.List;
  * separated by colons. Long keys are cut. Control characters are replaced, because the text is
  * shown on terminals.
  */
-final class KeyText {
+public final class KeyText {
   private static final int MAX_LENGTH = 64;
 
   private KeyText() {}
@@ -24,7 +24,7 @@ final class KeyText {
   /**
    * @param key its encoded components, or the first part of them
    */
-  static String of(TableMetadata table, byte[] key) {
+  public static String of(TableMetadata table, byte[] key) {
     List<ColumnMetadata> columns = table.partitionKey();
     List<byte[]> components = CompositeKey.decode(key, columns.size());
     List<String> texts = new ArrayList<>();

@@ -1,18 +1,20 @@
 package io.quorate.node.admin;
 
-import io.quorate.coordinator.metadata.ClusterMetadata;
-import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileFailure;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
-import io.quorate.sstable.CompactionHistory;
-import io.quorate.sstable.CompactionOptions;
-import io.quorate.sstable.CompactionStats;
-import io.quorate.sstable.Maintenance;
-import io.quorate.sstable.StorageTask;
+import io.quorate.node.monitor.AdministeredNode;
+import io.quorate.node.monitor.Tasks;
+import io.quorate.sstable.maintenance.CompactionHistory;
+import io.quorate.sstable.maintenance.CompactionOptions;
+import io.quorate.sstable.maintenance.CompactionStats;
+import io.quorate.sstable.maintenance.Maintenance;
 import io.quorate.sstable.row.TokenRange;
+import io.quorate.sstable.table.StorageTask;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

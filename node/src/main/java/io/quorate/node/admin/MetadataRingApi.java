@@ -1,10 +1,11 @@
 package io.quorate.node.admin;
 
-import io.quorate.coordinator.metadata.NodeInfo;
+import io.quorate.metadata.NodeInfo;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
 import io.quorate.node.metadata.MetadataRecovery;
 import io.quorate.node.metadata.RaftMetadataRing;
+import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.raft.PeerId;
 import io.quorate.raft.RaftStatus;
 import io.quorate.raft.RecoveryPlan;

@@ -2,6 +2,12 @@ package io.quorate.node.admin;
 
 import io.quorate.environment.Environment;
 import io.quorate.node.admin.AdminServer.Reply;
+import io.quorate.node.monitor.AdministeredNode;
+import io.quorate.node.monitor.ClusterPoll;
+import io.quorate.node.monitor.Overview;
+import io.quorate.node.monitor.OwnFigures;
+import io.quorate.node.monitor.Problem;
+import io.quorate.node.monitor.ProblemWatch;
 
 /**
  * The state of the whole cluster in one answer, for people who watch it.

@@ -1,9 +1,10 @@
 package io.quorate.node.admin;
 
-import io.quorate.coordinator.metadata.ClusterMetadata;
-import io.quorate.coordinator.metadata.TableMetadata;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
+import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.sstable.UsedPartitions;
 import io.quorate.sstable.UsedPartitions.Partition;
 import java.util.Comparator;

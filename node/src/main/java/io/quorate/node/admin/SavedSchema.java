@@ -1,11 +1,11 @@
 package io.quorate.node.admin;
 
-import io.quorate.coordinator.metadata.KeyspaceMetadata;
-import io.quorate.coordinator.metadata.MetadataCodec;
-import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.cql.schema.Descriptions;
+import io.quorate.metadata.KeyspaceMetadata;
+import io.quorate.metadata.MetadataCodec;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.node.admin.AdminServer.Request;
-import io.quorate.sstable.SnapshotManifest;
+import io.quorate.sstable.maintenance.SnapshotManifest;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Collections;

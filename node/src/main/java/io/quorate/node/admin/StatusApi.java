@@ -1,17 +1,24 @@
 package io.quorate.node.admin;
 
-import io.quorate.coordinator.metadata.ClusterMetadata;
-import io.quorate.coordinator.metadata.NodeInfo;
-import io.quorate.coordinator.metadata.TokenRing;
-import io.quorate.coordinator.metadata.Transition;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import io.quorate.gossip.Member;
 import io.quorate.gossip.Membership;
 import io.quorate.hintedhandoff.HintStats;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.TokenRing;
+import io.quorate.metadata.Transition;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
 import io.quorate.node.metadata.NodeLookup;
+import io.quorate.node.monitor.AdministeredNode;
+import io.quorate.node.monitor.BackupTimes;
+import io.quorate.node.monitor.Metrics;
+import io.quorate.node.monitor.Problem;
+import io.quorate.node.monitor.ProblemWatch;
+import io.quorate.node.monitor.RepairStatus;
+import io.quorate.node.monitor.StorageWatch;
 import io.quorate.raft.RaftStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -38,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  *   POST /v1/hints/truncate?node=      deletes the hints for a node, or for all nodes
  * </pre>
  */
-final class StatusApi {
+public final class StatusApi {
   /** Time limit for updating the figures of the storage before an answer. */
   private static final long UPDATE_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -171,7 +178,7 @@ final class StatusApi {
    * Returns the state of a node. The metadata have precedence, since they know joining and leaving
    * nodes.
    */
-  static String state(ClusterMetadata metadata, UUID hostId, @Nullable Member member) {
+  public static String state(ClusterMetadata metadata, UUID hostId, @Nullable Member member) {
     Transition transition = metadata.transitionOf(hostId);
     if (transition != null) {
       return switch (transition.kind()) {

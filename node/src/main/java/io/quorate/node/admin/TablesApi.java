@@ -1,11 +1,12 @@
 package io.quorate.node.admin;
 
-import io.quorate.coordinator.metadata.ClusterMetadata;
-import io.quorate.coordinator.metadata.KeyspaceMetadata;
-import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.environment.Answer;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.KeyspaceMetadata;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
+import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.InvalidValueException;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *   POST /v1/flush?keyspace=&amp;table=
  * </pre>
  */
-final class TablesApi {
+public final class TablesApi {
   private final AdministeredNode node;
 
   TablesApi(AdministeredNode node) {
@@ -165,7 +166,7 @@ final class TablesApi {
   }
 
   /** Returns the name of a table, or its ID if it does not exist. */
-  static String name(ClusterMetadata metadata, @Nullable UUID id) {
+  public static String name(ClusterMetadata metadata, @Nullable UUID id) {
     TableMetadata table = id == null ? null : metadata.table(id);
     return table == null ? String.valueOf(id) : table.keyspace() + "." + table.name();
   }

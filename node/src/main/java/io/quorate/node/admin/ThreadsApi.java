@@ -5,6 +5,8 @@ import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
+import io.quorate.node.monitor.AdministeredNode;
+import io.quorate.node.monitor.ConnectedClient;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -2,6 +2,7 @@ package io.quorate.node.admin;
 
 import io.quorate.coordinator.tracing.Tracing;
 import io.quorate.node.admin.AdminServer.Request;
+import io.quorate.node.monitor.AdministeredNode;
 import java.util.Map;
 
 /**

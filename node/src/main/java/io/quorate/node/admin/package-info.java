@@ -10,7 +10,7 @@
  *       requests.
  *   <li>{@code AdminServer}: HTTP, and the table of routes. {@code CrossSiteGuard} refuses requests
  *       of web pages.
- *   <li>{@link io.quorate.node.admin.AdministeredNode}: the parts of the node that requests use.
+ *   <li>{@link io.quorate.node.monitor.AdministeredNode}: the parts of the node that requests use.
  * </ul>
  *
  * <p>Requests:
@@ -23,7 +23,7 @@
  *       browsers ({@code ConsolePage}). {@code ClusterPoll} asks the nodes, and each answers with
  *       its {@code NodeFigures}, which {@code OwnFigures} collects.
  *   <li>{@code ClientsApi}: the connections of CQL clients ({@link
- *       io.quorate.node.admin.ConnectedClient}) and their port.
+ *       io.quorate.node.monitor.ConnectedClient}) and their port.
  *   <li>{@code ThreadsApi}: shards, background threads and the work that waits for them.
  *   <li>{@code LoggingApi}: the levels of the log.
  *   <li>{@code TracingApi}: the share of requests that are traced.
@@ -44,17 +44,18 @@
  * <p>Observation, which begins before there is a port:
  *
  * <ul>
- *   <li>{@link io.quorate.node.admin.Tasks}: long-running tasks, which can be listed and cancelled.
- *   <li>{@link io.quorate.node.admin.StorageWatch}: the state of the disk. {@link
- *       io.quorate.node.admin.StorageReports} counts the events of the storage engine, and {@link
- *       io.quorate.node.admin.WatchedFiles} the failures of file operations.
- *   <li>{@link io.quorate.node.admin.ShardStats}: the durations and errors of client requests. Each
- *       shard has its own {@link io.quorate.node.admin.RequestStats}, so that counting costs
+ *   <li>{@link io.quorate.node.monitor.Tasks}: long-running tasks, which can be listed and
+ *       cancelled.
+ *   <li>{@link io.quorate.node.monitor.StorageWatch}: the state of the disk. {@link
+ *       io.quorate.node.monitor.StorageReports} counts the events of the storage engine, and {@link
+ *       io.quorate.node.monitor.WatchedFiles} the failures of file operations.
+ *   <li>{@link io.quorate.node.monitor.ShardStats}: the durations and errors of client requests.
+ *       Each shard has its own {@link io.quorate.node.monitor.RequestStats}, so that counting costs
  *       little.
- *   <li>{@link io.quorate.node.admin.ProblemWatch}: the {@link io.quorate.node.admin.Problem}s on
- *       which an operator has to act. {@link io.quorate.node.admin.Alert} lists their kinds. {@code
- *       LoadProblems} finds some of them in the {@code Load} between two {@code LoadTotals}; {@code
- *       RecentLoad} is the load of the last seconds.
+ *   <li>{@link io.quorate.node.monitor.ProblemWatch}: the {@link io.quorate.node.monitor.Problem}s
+ *       on which an operator has to act. {@link io.quorate.node.monitor.Alert} lists their kinds.
+ *       {@code LoadProblems} finds some of them in the {@code Load} between two {@code LoadTotals};
+ *       {@code RecentLoad} is the load of the last seconds.
  * </ul>
  *
  * <p>Invariants:

@@ -1,16 +1,16 @@
 package io.quorate.node.canary;
 
-import io.quorate.coordinator.Coordinator;
-import io.quorate.coordinator.Internode;
-import io.quorate.coordinator.Verb;
-import io.quorate.coordinator.metadata.CanaryTable;
-import io.quorate.coordinator.metadata.ClusterMetadata;
-import io.quorate.coordinator.metadata.Feature;
-import io.quorate.coordinator.metadata.NodeInfo;
+import io.quorate.coordinator.internode.Internode;
+import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.request.Coordinator;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
+import io.quorate.metadata.CanaryTable;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.Feature;
+import io.quorate.metadata.NodeInfo;
 import io.quorate.node.canary.CanaryReport.Result;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;

@@ -1,9 +1,9 @@
 package io.quorate.node.canary;
 
 import io.netty.buffer.ByteBuf;
-import io.quorate.coordinator.Coordinator;
-import io.quorate.coordinator.Internode;
-import io.quorate.coordinator.Verb;
+import io.quorate.coordinator.internode.Internode;
+import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.request.Coordinator;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
 import io.quorate.protocol.ConsistencyLevel;

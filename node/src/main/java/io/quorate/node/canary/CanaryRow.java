@@ -1,8 +1,8 @@
 package io.quorate.node.canary;
 
 import io.netty.buffer.ByteBuf;
-import io.quorate.coordinator.PartitionRead;
-import io.quorate.coordinator.metadata.CanaryTable;
+import io.quorate.coordinator.request.PartitionRead;
+import io.quorate.metadata.CanaryTable;
 import io.quorate.protocol.Murmur3;
 import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.FragmentWriter;

@@ -1,12 +1,12 @@
 package io.quorate.node.metadata;
 
-import io.quorate.coordinator.RequestFailure;
-import io.quorate.coordinator.metadata.ChangeOutcome;
-import io.quorate.coordinator.metadata.ClusterMetadata;
-import io.quorate.coordinator.metadata.MetadataChange;
+import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
+import io.quorate.metadata.ChangeOutcome;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.MetadataChange;
 import io.quorate.raft.RaftNode;
 import io.quorate.raft.Role;
 import java.util.Optional;

@@ -1,13 +1,13 @@
 package io.quorate.node.metadata;
 
 import io.netty.buffer.ByteBufUtil;
-import io.quorate.coordinator.Internode;
-import io.quorate.coordinator.Verb;
-import io.quorate.coordinator.metadata.Feature;
+import io.quorate.coordinator.internode.Internode;
+import io.quorate.coordinator.internode.Verb;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Timer;
+import io.quorate.metadata.Feature;
 import io.quorate.raft.PeerId;
 import io.quorate.raft.RaftNode;
 import io.quorate.raft.RaftStatus;

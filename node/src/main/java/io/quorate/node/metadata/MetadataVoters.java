@@ -1,10 +1,10 @@
 package io.quorate.node.metadata;
 
-import io.quorate.coordinator.metadata.ClusterMetadata;
-import io.quorate.coordinator.metadata.NodeInfo;
-import io.quorate.coordinator.metadata.Transition;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.Transition;
 import io.quorate.raft.ConfigurationOutcome;
 import io.quorate.raft.PeerId;
 import io.quorate.raft.RaftNode;

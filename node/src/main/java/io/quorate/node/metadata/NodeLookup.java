@@ -1,7 +1,7 @@
 package io.quorate.node.metadata;
 
-import io.quorate.coordinator.metadata.ClusterMetadata;
-import io.quorate.coordinator.metadata.NodeInfo;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.NodeInfo;
 import java.util.List;
 
 /** Finds nodes by the names that operators use for them. */

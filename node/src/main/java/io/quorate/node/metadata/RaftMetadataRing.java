@@ -1,17 +1,17 @@
 package io.quorate.node.metadata;
 
-import io.quorate.coordinator.MetadataRing;
-import io.quorate.coordinator.RequestFailure;
-import io.quorate.coordinator.metadata.ChangeOutcome;
-import io.quorate.coordinator.metadata.ClusterMetadata;
-import io.quorate.coordinator.metadata.MetadataChange;
-import io.quorate.coordinator.metadata.MetadataCodec;
-import io.quorate.coordinator.metadata.NodeInfo;
+import io.quorate.coordinator.request.MetadataRing;
+import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Invariant;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Timer;
+import io.quorate.metadata.ChangeOutcome;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.MetadataCodec;
+import io.quorate.metadata.NodeInfo;
 import io.quorate.raft.PeerId;
 import io.quorate.raft.ProposalOutcome;
 import io.quorate.raft.RaftNode;

@@ -1,17 +1,17 @@
 package io.quorate.node.metadata;
 
 import io.quorate.coordinator.index.ColumnIndex;
-import io.quorate.coordinator.metadata.ClusterMetadata;
-import io.quorate.coordinator.metadata.KeyspaceMetadata;
-import io.quorate.coordinator.metadata.TableMetadata;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
 import io.quorate.environment.Shard;
-import io.quorate.sstable.CompressionSettings;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.KeyspaceMetadata;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.sstable.StorageEngine;
-import io.quorate.sstable.TableSettings;
 import io.quorate.sstable.compaction.CompactionSettings;
 import io.quorate.sstable.index.SecondaryIndex;
+import io.quorate.sstable.table.CompressionSettings;
+import io.quorate.sstable.table.TableSettings;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.UUID;

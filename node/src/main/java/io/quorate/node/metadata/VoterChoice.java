@@ -1,6 +1,6 @@
 package io.quorate.node.metadata;
 
-import io.quorate.coordinator.metadata.NodeInfo;
+import io.quorate.metadata.NodeInfo;
 import io.quorate.raft.PeerId;
 import java.util.ArrayList;
 import java.util.Collection;

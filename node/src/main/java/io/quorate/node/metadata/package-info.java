@@ -3,8 +3,8 @@
  *
  * <ul>
  *   <li>{@link io.quorate.node.metadata.RaftMetadataRing}: applies the changes in the order of the
- *       Raft log, and publishes the {@link io.quorate.coordinator.metadata.ClusterMetadata}. It
- *       also proposes changes.
+ *       Raft log, and publishes the {@link io.quorate.metadata.ClusterMetadata}. It also proposes
+ *       changes.
  *   <li>{@link io.quorate.node.metadata.SchemaFollower}: makes the storage engine create, alter,
  *       truncate and drop tables before new metadata are published.
  *   <li>{@link io.quorate.node.metadata.RingEvents}: logs the events of the ring, and tells the

@@ -1,15 +1,15 @@
 package io.quorate.node.ownership;
 
-import io.quorate.coordinator.RequestFailure;
-import io.quorate.coordinator.metadata.ChangeOutcome;
-import io.quorate.coordinator.metadata.ClusterMetadata;
-import io.quorate.coordinator.metadata.MetadataChange;
-import io.quorate.coordinator.metadata.NodeInfo;
-import io.quorate.coordinator.metadata.TokenAllocation;
-import io.quorate.coordinator.metadata.Transition;
+import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
+import io.quorate.metadata.ChangeOutcome;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.TokenAllocation;
+import io.quorate.metadata.Transition;
 import io.quorate.node.metadata.FeatureSwitch;
 import io.quorate.node.metadata.NodeLookup;
 import io.quorate.node.metadata.RaftMetadataRing;

@@ -1,16 +1,16 @@
 package io.quorate.node.ownership;
 
-import io.quorate.coordinator.metadata.ChangeOutcome;
-import io.quorate.coordinator.metadata.ClusterMetadata;
-import io.quorate.coordinator.metadata.KeyspaceMetadata;
-import io.quorate.coordinator.metadata.MetadataChange;
-import io.quorate.coordinator.metadata.NodeInfo;
-import io.quorate.coordinator.metadata.Receivers.Fetch;
-import io.quorate.coordinator.metadata.TableMetadata;
-import io.quorate.coordinator.metadata.TokenAllocation;
-import io.quorate.coordinator.metadata.TokenRing;
-import io.quorate.coordinator.metadata.Transition;
 import io.quorate.environment.Endpoint;
+import io.quorate.metadata.ChangeOutcome;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.KeyspaceMetadata;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.Receivers.Fetch;
+import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.TokenAllocation;
+import io.quorate.metadata.TokenRing;
+import io.quorate.metadata.Transition;
 import io.quorate.sstable.StorageEngine;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

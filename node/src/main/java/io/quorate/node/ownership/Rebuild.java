@@ -1,13 +1,13 @@
 package io.quorate.node.ownership;
 
-import io.quorate.coordinator.metadata.ClusterMetadata;
-import io.quorate.coordinator.metadata.KeyspaceMetadata;
-import io.quorate.coordinator.metadata.NodeInfo;
-import io.quorate.coordinator.metadata.Replication;
-import io.quorate.coordinator.metadata.TokenRing;
 import io.quorate.environment.Shard;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.KeyspaceMetadata;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.Replication;
+import io.quorate.metadata.TokenRing;
 import io.quorate.node.metadata.RaftMetadataRing;
-import io.quorate.sstable.StorageTask;
+import io.quorate.sstable.table.StorageTask;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;

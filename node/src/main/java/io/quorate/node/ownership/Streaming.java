@@ -1,16 +1,16 @@
 package io.quorate.node.ownership;
 
-import io.quorate.coordinator.RangeFetch;
-import io.quorate.coordinator.metadata.ClusterMetadata;
-import io.quorate.coordinator.metadata.Feature;
-import io.quorate.coordinator.metadata.KeyspaceMetadata;
-import io.quorate.coordinator.metadata.NodeInfo;
-import io.quorate.coordinator.metadata.Receivers.Fetch;
-import io.quorate.coordinator.metadata.TableMetadata;
-import io.quorate.coordinator.metadata.Transition;
+import io.quorate.coordinator.repair.RangeFetch;
 import io.quorate.environment.Shard;
-import io.quorate.sstable.StorageTask;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.Feature;
+import io.quorate.metadata.KeyspaceMetadata;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.Receivers.Fetch;
+import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.Transition;
 import io.quorate.sstable.row.RangePosition;
+import io.quorate.sstable.table.StorageTask;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;

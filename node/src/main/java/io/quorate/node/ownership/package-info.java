@@ -13,8 +13,8 @@
  *   <li>{@link io.quorate.node.ownership.OwnershipPlan}: a preview of a change.
  * </ul>
  *
- * <p>The metadata decide who owns which rows. {@link io.quorate.coordinator.metadata.Transition}
- * says what each step of a change means.
+ * <p>The metadata decide who owns which rows. {@link io.quorate.metadata.Transition} says what each
+ * step of a change means.
  *
  * <p>Invariants:
  *

@@ -1,17 +1,17 @@
 package io.quorate.node.repair;
 
-import io.quorate.coordinator.Internode;
-import io.quorate.coordinator.LocalReplica;
-import io.quorate.coordinator.RangeFetch;
-import io.quorate.coordinator.metadata.ClusterMetadata;
-import io.quorate.coordinator.metadata.KeyspaceMetadata;
-import io.quorate.coordinator.metadata.NodeInfo;
-import io.quorate.coordinator.metadata.RepairRound;
-import io.quorate.coordinator.metadata.TableMetadata;
+import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.paxos.RegisterRows;
+import io.quorate.coordinator.repair.RangeFetch;
+import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
 import io.quorate.environment.FileFailure;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.KeyspaceMetadata;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.RepairRound;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.TokenRange;
 import java.io.IOException;

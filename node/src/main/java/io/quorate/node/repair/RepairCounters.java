@@ -1,6 +1,6 @@
 package io.quorate.node.repair;
 
-import io.quorate.coordinator.TableRepair.Report;
+import io.quorate.coordinator.repair.TableRepair.Report;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Statistics of the comparisons of this node since its start. Safe for any thread. */

@@ -1,9 +1,9 @@
 package io.quorate.node.repair;
 
-import io.quorate.coordinator.metadata.ClusterMetadata;
-import io.quorate.coordinator.metadata.MetadataChange.CloseRound;
-import io.quorate.coordinator.metadata.RepairRound;
 import io.quorate.environment.Answer;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.MetadataChange.CloseRound;
+import io.quorate.metadata.RepairRound;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;

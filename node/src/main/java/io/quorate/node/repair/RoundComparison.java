@@ -1,12 +1,12 @@
 package io.quorate.node.repair;
 
-import io.quorate.coordinator.TableRepair.Report;
-import io.quorate.coordinator.TableRepair.Scope;
-import io.quorate.coordinator.metadata.ClusterMetadata;
-import io.quorate.coordinator.metadata.KeyspaceMetadata;
-import io.quorate.coordinator.metadata.RepairRounds;
-import io.quorate.coordinator.metadata.TableMetadata;
+import io.quorate.coordinator.repair.TableRepair.Report;
+import io.quorate.coordinator.repair.TableRepair.Scope;
 import io.quorate.environment.Shard;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.KeyspaceMetadata;
+import io.quorate.metadata.RepairRounds;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.sstable.row.TokenRange;
 import java.util.ArrayDeque;
 import java.util.List;

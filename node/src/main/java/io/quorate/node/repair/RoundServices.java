@@ -1,12 +1,12 @@
 package io.quorate.node.repair;
 
-import io.quorate.coordinator.BatchLog;
-import io.quorate.coordinator.metadata.ClusterMetadata;
-import io.quorate.coordinator.metadata.MetadataChange;
-import io.quorate.coordinator.metadata.RepairRound;
+import io.quorate.coordinator.write.BatchLog;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.RepairRound;
 import io.quorate.node.metadata.RaftMetadataRing;
 import io.quorate.sstable.StorageEngine;
 import java.util.Set;

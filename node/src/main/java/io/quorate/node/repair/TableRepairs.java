@@ -1,11 +1,11 @@
 package io.quorate.node.repair;
 
 import io.quorate.coordinator.RingCoordinator;
-import io.quorate.coordinator.TableRepair;
-import io.quorate.coordinator.TableRepair.Report;
-import io.quorate.coordinator.TableRepair.Scope;
+import io.quorate.coordinator.repair.TableRepair;
+import io.quorate.coordinator.repair.TableRepair.Report;
+import io.quorate.coordinator.repair.TableRepair.Scope;
 import io.quorate.environment.Shard;
-import io.quorate.sstable.StorageTask;
+import io.quorate.sstable.table.StorageTask;
 import java.util.ArrayDeque;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;

@@ -1,9 +1,8 @@
 /**
  * Repair: makes the replicas equal. Each replica gets the rows that it lacks.
  *
- * <p>All nodes do this together in repair rounds. {@link
- * io.quorate.coordinator.metadata.RepairRounds} explains the rounds and holds their state. The
- * classes for them are:
+ * <p>All nodes do this together in repair rounds. {@link io.quorate.metadata.RepairRounds} explains
+ * the rounds and holds their state. The classes for them are:
  *
  * <ul>
  *   <li>{@link io.quorate.node.repair.RoundMember}: takes part in the rounds for this node. It uses
@@ -21,7 +20,7 @@
  *
  * <ul>
  *   <li>{@link io.quorate.node.repair.TableRepairs}: runs the comparisons of tables, one after the
- *       other. {@link io.quorate.coordinator.TableRepair} is such a comparison.
+ *       other. {@link io.quorate.coordinator.repair.TableRepair} is such a comparison.
  *   <li>{@link io.quorate.node.repair.DamagedRows}: fetches the rows of damaged SSTables.
  *   <li>{@link io.quorate.node.repair.DamagedRegisters}: does the same for the registers of
  *       conditional updates.

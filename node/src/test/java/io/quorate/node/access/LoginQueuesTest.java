@@ -2,12 +2,12 @@ package io.quorate.node.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.coordinator.roles.Login;
-import io.quorate.coordinator.roles.Role;
-import io.quorate.coordinator.roles.RoleUsage;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.metadata.roles.Login;
+import io.quorate.metadata.roles.Role;
+import io.quorate.metadata.roles.RoleUsage;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.quorate.node.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.coordinator.metadata.NodeInfo;
 import io.quorate.environment.Endpoint;
+import io.quorate.metadata.NodeInfo;
 import io.quorate.raft.PeerId;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -2,14 +2,14 @@ package io.quorate.node.ownership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.coordinator.RangeFetch;
-import io.quorate.coordinator.metadata.NodeInfo;
+import io.quorate.coordinator.repair.RangeFetch;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.metadata.NodeInfo;
 import io.quorate.node.ownership.Streaming.Piece;
-import io.quorate.sstable.StorageTask;
 import io.quorate.sstable.row.RangePosition;
+import io.quorate.sstable.table.StorageTask;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

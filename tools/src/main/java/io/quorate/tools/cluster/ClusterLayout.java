@@ -1,6 +1,6 @@
 package io.quorate.tools.cluster;
 
-import io.quorate.node.NodeConfig;
+import io.quorate.node.config.NodeConfig;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

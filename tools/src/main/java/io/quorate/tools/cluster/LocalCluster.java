@@ -1,7 +1,7 @@
 package io.quorate.tools.cluster;
 
 import io.quorate.environment.Endpoint;
-import io.quorate.node.NodeConfig;
+import io.quorate.node.config.NodeConfig;
 import io.quorate.tools.AdminClient;
 import io.quorate.tools.CommandFailed;
 import io.quorate.tools.Json;

@@ -1,13 +1,13 @@
 package io.quorate.tools.cluster;
 
 import io.quorate.environment.TlsMode;
-import io.quorate.node.AccessConfig;
-import io.quorate.node.ConfigFile;
-import io.quorate.node.ConfigFile.ConfigException;
-import io.quorate.node.Machine;
-import io.quorate.node.NodeConfig;
-import io.quorate.node.SecretSource;
-import io.quorate.node.TlsConfig;
+import io.quorate.node.config.AccessConfig;
+import io.quorate.node.config.ConfigFile;
+import io.quorate.node.config.ConfigFile.ConfigException;
+import io.quorate.node.config.Machine;
+import io.quorate.node.config.NodeConfig;
+import io.quorate.node.config.SecretSource;
+import io.quorate.node.config.TlsConfig;
 import io.quorate.tools.AdminClient;
 import io.quorate.tools.CommandFailed;
 import io.quorate.tools.LocalLogin;

@@ -1,6 +1,6 @@
 package io.quorate.tools.cluster;
 
-import io.quorate.node.NodeConfig;
+import io.quorate.node.config.NodeConfig;
 import io.quorate.tools.AdminClient;
 import io.quorate.tools.CommandFailed;
 import java.io.IOException;

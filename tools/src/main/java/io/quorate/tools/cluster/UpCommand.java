@@ -1,9 +1,9 @@
 package io.quorate.tools.cluster;
 
 import io.quorate.environment.TlsMode;
-import io.quorate.node.AccessConfig;
-import io.quorate.node.NodeConfig;
-import io.quorate.node.SecretSource;
+import io.quorate.node.config.AccessConfig;
+import io.quorate.node.config.NodeConfig;
+import io.quorate.node.config.SecretSource;
 import io.quorate.tools.CommandFailed;
 import io.quorate.tools.LocalLogin;
 import io.quorate.tools.TextTable;

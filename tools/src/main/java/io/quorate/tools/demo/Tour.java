@@ -7,7 +7,7 @@ import io.quorate.client.Row;
 import io.quorate.client.Session;
 import io.quorate.client.SessionBuilder;
 import io.quorate.client.Statement;
-import io.quorate.node.NodeConfig;
+import io.quorate.node.config.NodeConfig;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorDetails;
 import io.quorate.tools.CommandFailed;

@@ -1,7 +1,7 @@
 package io.quorate.tools.drill;
 
 import io.quorate.client.Session;
-import io.quorate.node.NodeConfig;
+import io.quorate.node.config.NodeConfig;
 import io.quorate.protocol.types.Identifiers;
 import io.quorate.tools.AdminClient;
 import io.quorate.tools.Amounts;

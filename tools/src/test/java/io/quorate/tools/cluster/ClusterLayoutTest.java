@@ -3,9 +3,9 @@ package io.quorate.tools.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.node.ConfigFile;
-import io.quorate.node.Machine;
-import io.quorate.node.NodeConfig;
+import io.quorate.node.config.ConfigFile;
+import io.quorate.node.config.Machine;
+import io.quorate.node.config.NodeConfig;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -1,0 +1,186 @@
+package io.quorate.coordinator.counter;
+
+import io.netty.buffer.ByteBuf;
+import io.quorate.coordinator.counter.CounterLeader.Increment;
+import io.quorate.coordinator.internode.Internode;
+import io.quorate.coordinator.internode.Internode.MalformedPayload;
+import io.quorate.coordinator.internode.Internode.Status;
+import io.quorate.coordinator.internode.TimeoutWheel;
+import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.quorum.ReplicaOrder;
+import io.quorate.coordinator.quorum.Replicas;
+import io.quorate.coordinator.quorum.RequestQuorum;
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.coordinator.write.WriteCoordination;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Done;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.protocol.WriteType;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One increment of counters, at its coordinator. It is sent to one replica, the leader: to this
+ * node if it is a replica, otherwise to the one that {@link ReplicaOrder} prefers.
+ *
+ * <p>An increment must not be added twice. So the next leader is asked only after the one before
+ * has refused, which means that it has added nothing and never will. When a leader does not answer,
+ * the outcome is unknown, and the client is told so.
+ *
+ * <p>Owned by the calling shard.
+ */
+public final class CounterCoordination extends TimeoutWheel.Entry {
+  private final Replicas replicas;
+  private final CounterLeader self;
+  private final ForwardedIncrement increment;
+  private final RequestQuorum quorum;
+  private final long deadlineNanos;
+
+  /** The possible leaders that were not asked yet, by preference. */
+  private final List<NodeInfo> leaders;
+
+  private int refusals;
+  private @Nullable Answer<Done, RequestFailure> waiting;
+
+  private CounterCoordination(
+      Replicas replicas,
+      CounterLeader self,
+      ForwardedIncrement increment,
+      RequestQuorum quorum,
+      long deadlineNanos,
+      Answer<Done, RequestFailure> answer) {
+    this.replicas = replicas;
+    this.self = self;
+    this.increment = increment;
+    this.quorum = quorum;
+    this.deadlineNanos = deadlineNanos;
+    this.leaders = ReplicaOrder.forRead(replicas, quorum);
+    this.waiting = answer;
+  }
+
+  public static void start(
+      Replicas replicas,
+      CounterLeader self,
+      ForwardedIncrement increment,
+      RequestQuorum quorum,
+      long deadlineNanos,
+      Answer<Done, RequestFailure> answer) {
+    Optional<RequestFailure> unavailable = WriteCoordination.unavailable(replicas, quorum);
+    if (unavailable.isPresent()) {
+      answer.failed(unavailable.get());
+      return;
+    }
+    CounterCoordination coordination =
+        new CounterCoordination(replicas, self, increment, quorum, deadlineNanos, answer);
+    replicas.internode().timeouts().enter(coordination, deadlineNanos);
+    coordination.askNext("no replica is alive");
+  }
+
+  /**
+   * @param why the reason why the leader before has refused
+   */
+  private void askNext(String why) {
+    if (waiting == null) {
+      return;
+    }
+    if (leaders.isEmpty()) {
+      end().failed(RequestFailure.notIncremented(quorum.level(), refusals, why));
+      return;
+    }
+    NodeInfo leader = leaders.removeFirst();
+    replicas.trace().asksLeader(leader);
+    if (replicas.isLocal(leader)) {
+      self.add(
+          new Increment(
+              increment.update(), quorum.level(), quorum.epoch(), deadlineNanos, new Outcome()));
+      return;
+    }
+    Internode internode = replicas.internode();
+    ByteBuf request =
+        internode.request(
+            leader.internode(),
+            Verb.INCREMENT,
+            increment.sizeBytes(),
+            new RemoteLeader(),
+            deadlineNanos,
+            quorum.epoch());
+    increment.write(request);
+    internode.send(leader.internode(), request);
+  }
+
+  private Answer<Done, RequestFailure> end() {
+    leaveWheel();
+    Answer<Done, RequestFailure> answer = Objects.requireNonNull(waiting, "an increment ends once");
+    waiting = null;
+    return answer;
+  }
+
+  @Override
+  public void timedOut() {
+    end()
+        .failed(
+            RequestFailure.writeTimeout(quorum.level(), 0, quorum.required(), WriteType.COUNTER));
+  }
+
+  /** The outcome at a leader. */
+  private final class Outcome implements Answer<Done, RequestFailure> {
+    @Override
+    public void succeeded(Done done) {
+      if (waiting != null) {
+        end().succeeded(done);
+      }
+    }
+
+    @Override
+    public void failed(RequestFailure failure) {
+      if (failure.hasNoEffect()) {
+        refusals++;
+        askNext(failure.message());
+      } else if (waiting != null) {
+        end().failed(failure);
+      }
+    }
+  }
+
+  private final class RemoteLeader extends Internode.Pending {
+    @Override
+    public void responded(Status status, ByteBuf payload) {
+      Outcome outcome = new Outcome();
+      switch (status) {
+        case OK -> {
+          if (payload.isReadable()) {
+            outcome.failed(failure(payload));
+          } else {
+            outcome.succeeded(Done.DONE);
+          }
+        }
+        case FAILED, STALE_EPOCH, NOT_OWNER ->
+            outcome.failed(
+                RequestFailure.notIncremented(quorum.level(), 1, Internode.text(payload)));
+        // The network can deliver the request twice, and the leader may have accepted the other
+        // one.
+        case OVERLOADED -> outcome.failed(unknown(Internode.text(payload)));
+      }
+    }
+
+    private RequestFailure failure(ByteBuf payload) {
+      try {
+        return Internode.decode(
+            payload, response -> ForwardedIncrement.readFailure(response, quorum.level()));
+      } catch (MalformedPayload e) {
+        return unknown(String.valueOf(e.getMessage()));
+      }
+    }
+
+    private RequestFailure unknown(String why) {
+      return RequestFailure.writeFailure(
+          quorum.level(), 0, quorum.required(), 1, WriteType.COUNTER, why);
+    }
+
+    /** The increment ends at the same deadline; see {@link CounterCoordination#timedOut}. */
+    @Override
+    public void expired() {}
+  }
+}

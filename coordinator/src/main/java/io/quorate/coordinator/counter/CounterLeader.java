@@ -1,0 +1,164 @@
+package io.quorate.coordinator.counter;
+
+import io.quorate.coordinator.internode.ClusterClock;
+import io.quorate.coordinator.internode.TimeoutWheel;
+import io.quorate.coordinator.quorum.Replicas;
+import io.quorate.coordinator.request.MetadataRing;
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Done;
+import io.quorate.environment.Endpoint;
+import io.quorate.environment.Shard;
+import io.quorate.environment.Shards;
+import io.quorate.protocol.ConsistencyLevel;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.LongSupplier;
+
+/**
+ * Adds to counters, as the leader that a coordinator has chosen among the replicas.
+ *
+ * <p>A counter is stored as several cells, its <em>parts</em>. Each part has one writer: a replica,
+ * from one of its starts to the next. The writer keeps the total of its own increments there. The
+ * value of the counter is the sum of all parts. Example with replicas A, B and C, where A leads the
+ * first two increments and B leads the third:
+ *
+ * <pre>
+ *                       part of A   part of B   value
+ *   A adds 5                    5                   5
+ *   A adds 2                    7                   7
+ *   B adds 1                    7           1       8
+ * </pre>
+ *
+ * <p>The other replicas receive the new total of the part, and not the amount. So a message that
+ * arrives twice, a hint, or a read repair changes nothing: the total with the greater timestamp
+ * wins.
+ *
+ * <p>Each start of a node, each change of ownership and each truncation of the table begins new
+ * parts. Afterwards the node may have an older total than other replicas or snapshots, because it
+ * has lost or deleted rows. If it continued from there, its next total would replace a greater one.
+ *
+ * <p>{@link CounterQueue} has the steps of an increment. Safe for use from every shard. The state
+ * of a partition belongs to the shard that owns its token.
+ */
+public final class CounterLeader {
+  private final Shards shards;
+  private final Writer writer;
+  private final List<Lane> lanes = new ArrayList<>();
+
+  /**
+   * The services of the node that increments use.
+   *
+   * @param generation grows when this node may have older totals than others
+   */
+  public record Writer(
+      UUID hostId,
+      LongSupplier generation,
+      ClusterClock clock,
+      MetadataRing ring,
+      Replicas replicas) {
+
+    /**
+     * Returns the path of the cells that this node writes now.
+     *
+     * <pre>
+     *   part := host id 16 bytes | generation i64 | epoch i64
+     * </pre>
+     *
+     * @param epoch of the last change of ownership, or of the last truncation if that was later
+     */
+    byte[] part(long epoch) {
+      return ByteBuffer.allocate(32)
+          .putLong(hostId.getMostSignificantBits())
+          .putLong(hostId.getLeastSignificantBits())
+          .putLong(generation.getAsLong())
+          .putLong(epoch)
+          .array();
+    }
+  }
+
+  /**
+   * An increment of counters of one partition.
+   *
+   * @param epoch of the metadata with which the coordinator has planned it
+   * @param answer a failure without effect means that nothing was added, and never will be
+   */
+  public record Increment(
+      CounterUpdate update,
+      ConsistencyLevel level,
+      long epoch,
+      long deadlineNanos,
+      Answer<Done, RequestFailure> answer) {}
+
+  /** The partitions and senders of a shard. */
+  private static final class Lane {
+    final Map<ByteBuffer, CounterQueue> queues = new HashMap<>();
+    final Map<Endpoint, SeenNumbers> senders = new HashMap<>();
+  }
+
+  public CounterLeader(Shards shards, Writer writer) {
+    this.shards = shards;
+    this.writer = writer;
+    shards.all().forEach(shard -> lanes.add(new Lane()));
+  }
+
+  /** Adds to counters for this node itself. The answer arrives on the calling shard. */
+  void add(Increment increment) {
+    Shard caller = shards.currentOrFirst();
+    Answer<Done, RequestFailure> back =
+        Answer.of(
+            done -> caller.execute(() -> increment.answer().succeeded(done)),
+            failure -> caller.execute(() -> increment.answer().failed(failure)));
+    Shard owner = shards.owner(increment.update().mutation().token());
+    owner.execute(() ->
+        add(
+            owner,
+            new Increment(
+                increment.update(),
+                increment.level(),
+                increment.epoch(),
+                increment.deadlineNanos(),
+                back)));
+  }
+
+  /**
+   * Adds to counters for another node. The answer arrives on any shard. A request that arrives
+   * twice is answered once.
+   */
+  public void add(Endpoint from, ForwardedIncrement request, Increment increment) {
+    Shard owner = shards.owner(increment.update().mutation().token());
+    owner.execute(() -> {
+      SeenNumbers seen =
+          lanes.get(owner.index()).senders.computeIfAbsent(from, sender -> new SeenNumbers());
+      if (seen.isFirst(request.generation(), request.number())) {
+        add(owner, increment);
+      }
+    });
+  }
+
+  private void add(Shard owner, Increment increment) {
+    Map<ByteBuffer, CounterQueue> queues = lanes.get(owner.index()).queues;
+    ByteBuffer partition = increment.update().partition();
+    queues
+        .computeIfAbsent(
+            partition,
+            added ->
+                new CounterQueue(
+                    writer,
+                    owner,
+                    increment.update().mutation().tableId(),
+                    () -> queues.remove(partition)))
+        .add(
+            new Increment(
+                increment.update(),
+                increment.level(),
+                increment.epoch(),
+                TimeoutWheel.delegatedDeadline(
+                    increment.deadlineNanos(), writer.replicas().nowNanos()),
+                increment.answer()));
+  }
+}

@@ -1,0 +1,250 @@
+package io.quorate.coordinator.counter;
+
+import io.quorate.coordinator.counter.CounterLeader.Increment;
+import io.quorate.coordinator.counter.CounterLeader.Writer;
+import io.quorate.coordinator.quorum.Replanning;
+import io.quorate.coordinator.quorum.Replicas;
+import io.quorate.coordinator.quorum.RequestQuorum;
+import io.quorate.coordinator.replica.AwaitedUpdates;
+import io.quorate.coordinator.replica.Refusal;
+import io.quorate.coordinator.request.PartitionRead;
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.coordinator.write.WriteCoordination;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Done;
+import io.quorate.environment.Shard;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.TableMetadata;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.QueryParameters;
+import io.quorate.protocol.WriteType;
+import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.row.ReadLimits;
+import io.quorate.sstable.row.ReadResult;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The increments of one partition at its leader. They are written in batches, each in these steps:
+ *
+ * <ol>
+ *   <li>Read the totals of this node's own part.
+ *   <li>Add the amounts of all waiting increments, and write the new totals. Now the next batch can
+ *       begin.
+ *   <li>When the totals are in the commit log, send them to the other replicas, as an ordinary
+ *       write. If they left earlier and the log refused them, this node would continue from the
+ *       totals before, and replace greater ones.
+ *   <li>Answer when the consistency level is reached.
+ * </ol>
+ *
+ * <p>Until step 2 an increment can be refused, and the coordinator may try it elsewhere. From then
+ * on a failure means that the outcome is unknown.
+ *
+ * <p>Owned by the shard of the partition.
+ */
+final class CounterQueue {
+  private final Writer writer;
+  private final Replicas replicas;
+  private final Shard shard;
+  private final UUID tableId;
+  private final Runnable whenEmpty;
+  private final ArrayDeque<Increment> waiting = new ArrayDeque<>();
+  private boolean isBusy;
+
+  /**
+   * @param whenEmpty called when all increments are written, and the queue is not needed any more
+   */
+  CounterQueue(Writer writer, Shard shard, UUID tableId, Runnable whenEmpty) {
+    this.writer = writer;
+    this.replicas = writer.replicas();
+    this.shard = shard;
+    this.tableId = tableId;
+    this.whenEmpty = whenEmpty;
+  }
+
+  void add(Increment increment) {
+    // While the disk is slow, the queue holds only the increments for which a client still waits.
+    while (!waiting.isEmpty() && waiting.getFirst().deadlineNanos() - replicas.nowNanos() <= 0) {
+      refuse(waiting.removeFirst(), "the increment has waited too long for the disk");
+    }
+    waiting.add(increment);
+    if (!isBusy) {
+      isBusy = true;
+      beginNext();
+    }
+  }
+
+  /** Begins with the increments of the same consistency level, so that one write answers all. */
+  private void beginNext() {
+    ClusterMetadata metadata = writer.ring().metadata();
+    TableMetadata table = metadata.table(tableId);
+    if (table == null) {
+      waiting.forEach(increment -> refuse(increment, "table " + tableId + " no longer exists"));
+      waiting.clear();
+    }
+    if (waiting.isEmpty() || table == null) {
+      whenEmpty.run();
+      return;
+    }
+    ConsistencyLevel level = waiting.getFirst().level();
+    Batch batch = new Batch(level, metadata, table);
+    for (Increment increment : waiting) {
+      if (increment.level() == level) {
+        batch.add(increment);
+      }
+    }
+    waiting.removeIf(increment -> increment.level() == level);
+    batch.begin();
+  }
+
+  /** Increments that are written together. */
+  private final class Batch {
+    private final ConsistencyLevel level;
+    private final ClusterMetadata metadata;
+    private final TableMetadata table;
+
+    /** The epoch since which this node has written to its present part. */
+    private final long partEpoch;
+
+    private final byte[] part;
+    private final List<Increment> increments = new ArrayList<>();
+
+    /** The amounts, and later the totals. */
+    private @Nullable CounterUpdate sum;
+
+    Batch(ConsistencyLevel level, ClusterMetadata metadata, TableMetadata table) {
+      this.level = level;
+      this.metadata = metadata;
+      this.table = table;
+      this.partEpoch = Math.max(metadata.ownershipEpoch(), metadata.truncatedAt(table));
+      this.part = writer.part(partEpoch);
+    }
+
+    void add(Increment increment) {
+      if (increment.epoch() < partEpoch) {
+        refuse(increment, "the request was planned with outdated metadata");
+        return;
+      }
+      increments.add(increment);
+      if (sum == null) {
+        sum = increment.update();
+      } else {
+        sum.add(increment.update());
+      }
+    }
+
+    void begin() {
+      if (sum == null) {
+        beginNext();
+      } else {
+        read(sum, sum.rowsToRead());
+      }
+    }
+
+    private void read(CounterUpdate totals, ReadLimits rows) {
+      long token = totals.mutation().token();
+      replicas.readLocally(
+          new PartitionRead(table, token, totals.partitionKey(), rows),
+          AwaitedUpdates.NONE,
+          Answer.of(found -> readSome(totals, found), refusal -> refuseAll(refusal.why())));
+    }
+
+    /** Continues a read that has ended early. */
+    private void readSome(CounterUpdate totals, ReadResult found) {
+      totals.addStored(found, part);
+      byte[] reached = found.reached();
+      ReadLimits rest = reached == null ? null : totals.rowsAfter(reached);
+      if (rest == null) {
+        write(totals);
+      } else {
+        read(totals, rest);
+      }
+    }
+
+    private void write(CounterUpdate sums) {
+      long now = writer.clock().nextMicros();
+      if (now == QueryParameters.NO_TIMESTAMP) {
+        refuseAll(writer.clock().refusal());
+        return;
+      }
+      if (replicas.isStale(metadata.epoch())) {
+        // The rows that were read may be incomplete: nodes delete rows that they do not own.
+        refuseAll(Replicas.STALE.why());
+        return;
+      }
+      Mutation totals = sums.totals(part, Math.max(now, sums.newestMicros() + 1));
+      // Refused if the table was truncated since the read.
+      replicas.applyLocally(
+          totals,
+          metadata.epoch(),
+          Answer.of(done -> replicate(totals), refusal -> failAll(refusal)));
+      // Runs after the write, and reads what it has written.
+      shard.execute(CounterQueue.this::beginNext);
+    }
+
+    private void replicate(Mutation totals) {
+      long deadlineNanos =
+          increments.stream().mapToLong(Increment::deadlineNanos).max().orElseThrow();
+      Replanning.start(
+          writer.ring(),
+          replicas.internode(),
+          deadlineNanos,
+          new ToAll(),
+          (current, planned) -> {
+            TableMetadata now = current.table(tableId);
+            if (now == null || metadata.epoch() < current.truncatedAt(now)) {
+              planned.succeeded(Done.DONE); // the increments came before the truncation
+              return;
+            }
+            WriteCoordination.startFromOwnCopy(
+                replicas,
+                totals,
+                RequestQuorum.ofWrite(
+                    current, now.keyspace(), totals.token(), level, replicas.localDatacenter()),
+                WriteType.COUNTER,
+                deadlineNanos,
+                planned);
+          });
+    }
+
+    private void failAll(Refusal refusal) {
+      if (refusal.isStale()) {
+        increments.forEach(increment -> refuse(increment, refusal.why()));
+      } else {
+        // The disk may have failed after the write. The next total would include these amounts.
+        new ToAll()
+            .failed(RequestFailure.writeFailure(level, 0, 1, 1, WriteType.COUNTER, refusal.why()));
+      }
+    }
+
+    private void refuseAll(String why) {
+      increments.forEach(increment -> refuse(increment, why));
+      shard.execute(CounterQueue.this::beginNext);
+    }
+
+    /** Answers all increments of the batch. */
+    private final class ToAll implements Answer<Done, RequestFailure> {
+      @Override
+      public void succeeded(Done done) {
+        increments.forEach(increment -> increment.answer().succeeded(done));
+      }
+
+      @Override
+      public void failed(RequestFailure failure) {
+        increments.forEach(increment -> increment.answer().failed(failure));
+      }
+    }
+  }
+
+  /** Refuses an increment of which nothing was written. */
+  private void refuse(Increment increment, String why) {
+    long epoch = writer.ring().metadata().epoch();
+    if (increment.epoch() < epoch) {
+      replicas.internode().refusedAsStale(epoch);
+    }
+    increment.answer().failed(RequestFailure.notIncremented(increment.level(), 1, why));
+  }
+}

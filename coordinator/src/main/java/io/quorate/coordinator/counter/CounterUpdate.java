@@ -1,0 +1,188 @@
+package io.quorate.coordinator.counter;
+
+import io.quorate.sstable.row.FragmentReader;
+import io.quorate.sstable.row.FragmentWriter;
+import io.quorate.sstable.row.MalformedException;
+import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.row.ReadLimits;
+import io.quorate.sstable.row.ReadResult;
+import io.quorate.sstable.row.RowKeys;
+import io.quorate.sstable.row.RowReader;
+import io.quorate.sstable.row.Slice;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The amounts to add to counters of one partition. A leader first {@linkplain #add adds} the
+ * amounts of several clients, then {@linkplain #addStored the totals that it has stored}. The
+ * result is a mutation with the new totals.
+ *
+ * <pre>
+ *   two clients add 1 and 2      3
+ *   the leader has stored 40    43, which it writes
+ * </pre>
+ *
+ * <p>Does no I/O. Not thread-safe.
+ */
+public final class CounterUpdate {
+  private final Mutation mutation;
+  private final SortedMap<byte[], SortedMap<Integer, Long>> rows =
+      new TreeMap<>(Arrays::compareUnsigned);
+  private long newestMicros = Long.MIN_VALUE;
+
+  /**
+   * @param mutation has one cell without a path for each counter, with the amount to add as an i64
+   * @throws MalformedException when the mutation has anything else
+   */
+  public CounterUpdate(Mutation mutation) {
+    this.mutation = mutation;
+    FragmentReader fragment =
+        new FragmentReader()
+            .reset(mutation.bytes(), mutation.fragmentOffset(), mutation.fragmentLength());
+    check(fragment.partitionDeletion().isNone(), "a deletion");
+    RowReader row = new RowReader();
+    for (var entry = fragment.next(); entry != FragmentReader.Entry.END; entry = fragment.next()) {
+      check(entry == FragmentReader.Entry.ROW, "a range tombstone");
+      fragment.row(row);
+      check(!row.hasLiveness() && !row.hasDeletion(), "a row marker or a deletion");
+      SortedMap<Integer, Long> amounts = new TreeMap<>();
+      while (row.nextCell()) {
+        boolean isAmount =
+            !row.hasPath()
+                && !row.isTombstone()
+                && !row.isComplexDeletion()
+                && !row.isExpiring()
+                && row.valueLength() == Long.BYTES;
+        check(isAmount, "a cell that is no amount");
+        amounts.put(row.columnId(), value(row));
+      }
+      rows.put(rowKey(fragment), amounts);
+    }
+  }
+
+  private static void check(boolean isValid, String found) {
+    if (!isValid) {
+      throw new MalformedException("an update of counters has " + found);
+    }
+  }
+
+  private static long value(RowReader cell) {
+    return ByteBuffer.wrap(cell.bytes(), cell.valueOffset(), Long.BYTES).getLong();
+  }
+
+  private static byte[] rowKey(FragmentReader row) {
+    return Arrays.copyOfRange(row.bytes(), row.keyOffset(), row.keyOffset() + row.keyLength());
+  }
+
+  public Mutation mutation() {
+    return mutation;
+  }
+
+  /** Returns the table and the partition key, as a key for maps. */
+  ByteBuffer partition() {
+    return ByteBuffer.wrap(mutation.bytes(), 0, mutation.fragmentOffset()).slice();
+  }
+
+  byte[] partitionKey() {
+    return Arrays.copyOfRange(
+        mutation.bytes(), mutation.keyOffset(), mutation.keyOffset() + mutation.keyLength());
+  }
+
+  /** Adds the amounts of another update of the same partition. */
+  void add(CounterUpdate other) {
+    other.rows.forEach((key, amounts) -> {
+      SortedMap<Integer, Long> sums = rows.computeIfAbsent(key, added -> new TreeMap<>());
+      amounts.forEach((column, amount) -> sums.merge(column, amount, Long::sum));
+    });
+  }
+
+  /** Returns the rows to read before the new totals are known. */
+  ReadLimits rowsToRead() {
+    return limits(rows);
+  }
+
+  /** Returns the rows that a read has not reached; null if there are none. */
+  @Nullable ReadLimits rowsAfter(byte[] reached) {
+    SortedMap<byte[], SortedMap<Integer, Long>> rest =
+        rows.tailMap(RowKeys.after(reached, 0, reached.length));
+    return rest.isEmpty() ? null : limits(rest);
+  }
+
+  private static ReadLimits limits(SortedMap<byte[], ?> rows) {
+    List<Slice> slices = new ArrayList<>(rows.size());
+    boolean hasStatic = false;
+    for (byte[] key : rows.keySet()) {
+      if (RowKeys.isStatic(key, 0, key.length)) {
+        hasStatic = true;
+      } else {
+        slices.add(Slice.ofRow(key));
+      }
+    }
+    // Counters never expire, so the time does not matter.
+    return new ReadLimits(slices, hasStatic, false, Integer.MAX_VALUE, 0);
+  }
+
+  /**
+   * Adds the totals that the leader has stored. Each row must be added once.
+   *
+   * @param part the path of the cells that this leader writes
+   */
+  void addStored(ReadResult stored, byte[] part) {
+    byte[] bytes = stored.fragment();
+    newestMicros =
+        Math.max(
+            newestMicros,
+            Mutation.of(mutation.tableId(), mutation.token(), partitionKey(), bytes)
+                .newestMicros());
+    FragmentReader fragment = new FragmentReader().reset(bytes);
+    RowReader row = new RowReader();
+    for (var entry = fragment.next(); entry != FragmentReader.Entry.END; entry = fragment.next()) {
+      SortedMap<Integer, Long> amounts =
+          entry == FragmentReader.Entry.ROW ? rows.get(rowKey(fragment)) : null;
+      if (amounts != null) {
+        fragment.row(row);
+        while (row.nextCell()) {
+          if (row.hasPath() && !row.isTombstone() && isAt(row, part)) {
+            long total = value(row);
+            amounts.computeIfPresent(row.columnId(), (column, amount) -> amount + total);
+          }
+        }
+      }
+    }
+  }
+
+  private static boolean isAt(RowReader cell, byte[] part) {
+    int start = cell.pathOffset();
+    return Arrays.equals(cell.bytes(), start, start + cell.pathLength(), part, 0, part.length);
+  }
+
+  /**
+   * Returns the greatest timestamp of the stored rows, deletions included. A new total needs a
+   * greater one, or it would be ignored.
+   */
+  long newestMicros() {
+    return newestMicros;
+  }
+
+  /** Returns the mutation that stores the totals. */
+  Mutation totals(byte[] part, long timestampMicros) {
+    FragmentWriter writer = new FragmentWriter();
+    writer.begin(mutation.tableId(), mutation.token(), partitionKey());
+    rows.forEach((key, totals) -> {
+      writer.beginRow(key);
+      totals.forEach((column, total) ->
+          writer.cell(
+              column,
+              part,
+              timestampMicros,
+              ByteBuffer.allocate(Long.BYTES).putLong(total).array()));
+      writer.endRow();
+    });
+    return Mutation.of(writer.finish());
+  }
+}

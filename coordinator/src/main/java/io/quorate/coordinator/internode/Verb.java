@@ -1,0 +1,52 @@
+package io.quorate.coordinator.internode;
+
+import org.jspecify.annotations.Nullable;
+
+/** The type of a message between nodes. The code is part of the protocol: never reuse one. */
+public enum Verb {
+  MUTATION(1),
+  READ(2),
+  READ_DIGEST(3),
+  READ_RANGE(4),
+  // 5 was TRUNCATE, before truncation became a metadata change.
+  BATCH_STORE(6),
+  BATCH_REMOVE(7),
+  HINT(8),
+  PAXOS(9),
+  SERIAL_STATEMENT(10),
+  INCREMENT(11),
+  TRACE(12),
+  SUM_RANGE(13),
+  GOSSIP(16),
+  RAFT(17),
+  METADATA_CHANGE(18),
+  RECOVERY(19),
+  ADOPTED(20),
+  CLOCK(21),
+  FIGURES(22),
+  CANARY(23), // an earlier build has used 24
+  SEARCH_INDEX(25);
+
+  private static final @Nullable Verb[] BY_CODE = new Verb[64];
+
+  static {
+    for (Verb verb : values()) {
+      BY_CODE[verb.code] = verb;
+    }
+  }
+
+  private final int code;
+
+  Verb(int code) {
+    this.code = code;
+  }
+
+  int code() {
+    return code;
+  }
+
+  /** Returns the verb with a code; null if this version does not know it. */
+  public static @Nullable Verb of(int code) {
+    return code >= 0 && code < BY_CODE.length ? BY_CODE[code] : null;
+  }
+}

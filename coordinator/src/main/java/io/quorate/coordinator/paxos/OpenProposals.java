@@ -1,0 +1,284 @@
+package io.quorate.coordinator.paxos;
+
+import io.quorate.coordinator.paxos.PaxosRequest.Partition;
+import io.quorate.coordinator.replica.AwaitedRange;
+import io.quorate.coordinator.replica.Refusal;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Clock;
+import io.quorate.environment.Shard;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The partitions of one shard with an open proposal: this replica has accepted it, and does not
+ * know whether it was chosen. Normally it learns that within a millisecond.
+ *
+ * <p><b>Reads wait.</b> A client gets the answer to its update as soon as the update is chosen. The
+ * replicas apply it to the rows a little later. So a read above ONE waits until the proposals that
+ * were open when it arrived have ended. Example: replicas A and B accept {@code n = 2}, and the
+ * client is told "applied". Its next read at QUORUM asks B and C. C has never heard of the update,
+ * and B has not applied it yet. B answers when it has. If B never learns whether the update was
+ * chosen, it refuses the read ({@link SkippedProposals}).
+ *
+ * <p><b>Settling.</b> If the proposer fails, nobody tells this replica whether the proposal was
+ * chosen. After a second, or earlier if a read waits, the partition is settled: its proposer
+ * completes the proposal, or proposes something else.
+ *
+ * <p>Owned by the shard.
+ */
+final class OpenProposals {
+  static final long AGE_NANOS = 1_000_000_000;
+
+  /** The age at which a proposal is settled if a read waits for it. */
+  private static final long WAITED_AGE_NANOS = 20_000_000;
+
+  /** By then, the coordinator of a read has given up. */
+  private static final long MAX_WAIT_NANOS = 10_000_000_000L;
+
+  /** Each costs a few messages. */
+  private static final int MAX_SETTLED_TOGETHER = 100;
+
+  private static final int MAX_READS = 10_000;
+
+  private static final int MAX_OPEN = 100_000;
+
+  private static final Refusal TOO_MANY_READS =
+      new Refusal("too many reads wait for the outcome of conditional updates");
+
+  private static final Refusal SKIPPED =
+      new Refusal("this replica has just missed conditional updates of these rows");
+
+  private final Clock clock;
+  private final Shard shard;
+  private final Consumer<Partition> settle;
+  private final SkippedProposals skipped;
+
+  /** The proposal that was accepted, or was last to be settled, the longest time ago is first. */
+  private final Map<Partition, Open> open = new LinkedHashMap<>();
+
+  private final TreeMap<Long, List<Open>> byToken = new TreeMap<>();
+
+  /** In the order of their arrival. */
+  private final Set<WaitingRead> reads = new LinkedHashSet<>();
+
+  /**
+   * The reads that arrived before the open proposals on the disk were known; null once they are.
+   */
+  private @Nullable List<EarlyRead> early = new ArrayList<>();
+
+  private record EarlyRead(Answer<?, Refusal> answer, Runnable await) {}
+
+  private boolean isPlanned;
+
+  private static final class Open {
+    final Partition partition;
+    final Set<WaitingRead> reads = new LinkedHashSet<>();
+    long sinceNanos;
+
+    Open(Partition partition) {
+      this.partition = partition;
+    }
+  }
+
+  private static final class WaitingRead {
+    final AwaitedRange range;
+    final Answer<?, Refusal> answer;
+    final Runnable read;
+    final long sinceNanos;
+    final List<Open> awaited = new ArrayList<>();
+
+    WaitingRead(AwaitedRange range, Answer<?, Refusal> answer, Runnable read, long sinceNanos) {
+      this.range = range;
+      this.answer = answer;
+      this.read = read;
+      this.sinceNanos = sinceNanos;
+    }
+  }
+
+  /**
+   * @param settle called for each partition that has been open for a second, and once a second
+   *     until it is not any more
+   */
+  OpenProposals(Clock clock, Shard shard, Consumer<Partition> settle) {
+    this.clock = clock;
+    this.shard = shard;
+    this.settle = settle;
+    this.skipped = new SkippedProposals(clock);
+  }
+
+  /** Tells that all open proposals on the disk were noted. Until then, all reads wait. */
+  void allNoted() {
+    List<EarlyRead> waiting = early;
+    early = null;
+    if (waiting != null) {
+      waiting.forEach(read -> read.await().run());
+    }
+  }
+
+  /** Refuses the reads that wait for {@link #allNoted}, because the disk cannot be read. */
+  void refuseEarlyReads(Refusal refusal) {
+    List<EarlyRead> waiting = early;
+    if (waiting != null) {
+      early = new ArrayList<>();
+      waiting.forEach(read -> read.answer().failed(refusal));
+    }
+  }
+
+  /** Returns whether no read has to wait, and none is refused. */
+  boolean isEmpty() {
+    return open.isEmpty() && early == null && skipped.isEmpty();
+  }
+
+  /** Returns whether a partition may have an open proposal. Their number is limited. */
+  boolean hasRoomFor(Partition partition) {
+    return open.size() < MAX_OPEN || open.containsKey(partition);
+  }
+
+  /** Notes that a proposal is skipped. To be called before its register is noted. */
+  void skipped(Partition partition) {
+    skipped.add(partition);
+  }
+
+  /** Notes a register that has changed, or was found on the disk. */
+  void note(Partition partition, PaxosRegister register) {
+    Open known = open.remove(partition);
+    if (register.open() != null) {
+      Open its = known;
+      if (its == null) {
+        its = new Open(partition);
+        byToken.computeIfAbsent(partition.token(), token -> new ArrayList<>(1)).add(its);
+      }
+      its.sinceNanos = clock.nanos();
+      open.put(partition, its);
+      plan();
+    } else if (known != null) {
+      byToken.computeIfPresent(
+          partition.token(),
+          (token, ofToken) -> {
+            ofToken.remove(known);
+            return ofToken.isEmpty() ? null : ofToken;
+          });
+      known.reads.forEach(read -> arrived(read, known));
+    }
+  }
+
+  private void arrived(WaitingRead read, Open closed) {
+    read.awaited.remove(closed);
+    if (read.awaited.isEmpty()) {
+      reads.remove(read);
+      run(read.range, read.answer, read.read);
+    }
+  }
+
+  private void run(AwaitedRange range, Answer<?, Refusal> answer, Runnable read) {
+    if (skipped.concern(range)) {
+      answer.failed(SKIPPED);
+    } else {
+      read.run();
+    }
+  }
+
+  /**
+   * Runs a read of a token range once the proposals that are open there now have ended; at once if
+   * there are none.
+   *
+   * @param answer gets a refusal if that takes too long, or if the rows may lack a proposal
+   */
+  void await(AwaitedRange range, Answer<?, Refusal> answer, Runnable read) {
+    List<EarlyRead> earlier = early;
+    if (earlier != null) {
+      if (earlier.size() < MAX_READS) {
+        Runnable await = () -> await(range, answer, read);
+        earlier.add(new EarlyRead(answer, await));
+      } else {
+        answer.failed(TOO_MANY_READS);
+      }
+      return;
+    }
+    if (open.isEmpty() || range.isEmpty()) {
+      run(range, answer, read);
+      return;
+    }
+    WaitingRead waiting = new WaitingRead(range, answer, read, clock.nanos());
+    for (List<Open> ofToken :
+        byToken.subMap(range.firstToken(), true, range.lastToken(), true).values()) {
+      for (Open each : ofToken) {
+        if (range.includes(each.partition)) {
+          waiting.awaited.add(each);
+        }
+      }
+    }
+    if (waiting.awaited.isEmpty()) {
+      run(range, answer, read);
+    } else if (reads.size() >= MAX_READS) {
+      answer.failed(TOO_MANY_READS);
+    } else {
+      reads.add(waiting);
+      waiting.awaited.forEach(each -> await(each, waiting));
+    }
+  }
+
+  private void await(Open each, WaitingRead read) {
+    if (each.reads.isEmpty()) {
+      shard.schedule(
+          WAITED_AGE_NANOS,
+          () -> {
+            if (open.get(each.partition) == each && !each.reads.isEmpty()) {
+              settle.accept(each.partition);
+            }
+          });
+    }
+    each.reads.add(read);
+  }
+
+  private void plan() {
+    if (!isPlanned) {
+      isPlanned = true;
+      shard.schedule(AGE_NANOS, this::settleOld);
+    }
+  }
+
+  private void settleOld() {
+    isPlanned = false;
+    long now = clock.nanos();
+    refuseOldReads(now);
+    List<Open> old = new ArrayList<>();
+    for (Open each : open.values()) {
+      if (now - each.sinceNanos < AGE_NANOS || old.size() == MAX_SETTLED_TOGETHER) {
+        break;
+      }
+      old.add(each);
+    }
+    for (Open each : old) {
+      open.remove(each.partition);
+      each.sinceNanos = now;
+      open.put(each.partition, each);
+    }
+    old.forEach(each -> settle.accept(each.partition));
+    if (!open.isEmpty()) {
+      plan();
+    }
+  }
+
+  private void refuseOldReads(long now) {
+    List<WaitingRead> old = new ArrayList<>();
+    for (WaitingRead each : reads) {
+      if (now - each.sinceNanos < MAX_WAIT_NANOS) {
+        break;
+      }
+      old.add(each);
+    }
+    for (WaitingRead each : old) {
+      reads.remove(each);
+      each.awaited.forEach(open -> open.reads.remove(each));
+      each.answer.failed(new Refusal("the outcome of a conditional update is not known yet"));
+    }
+  }
+}

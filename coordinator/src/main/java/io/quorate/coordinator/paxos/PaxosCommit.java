@@ -1,0 +1,136 @@
+package io.quorate.coordinator.paxos;
+
+import io.quorate.coordinator.paxos.PaxosRequest.Partition;
+import io.quorate.coordinator.quorum.QuorumTracker;
+import io.quorate.coordinator.quorum.Replicas;
+import io.quorate.coordinator.quorum.RequestQuorum;
+import io.quorate.coordinator.replica.Refusal;
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.environment.Answer;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.WriteType;
+import io.quorate.sstable.row.Mutation;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+
+/**
+ * Tells all replicas that a proposal was chosen. Each statement of the proposal is answered when
+ * ordinary reads see it too, as the statement's consistency level demands:
+ *
+ * <ul>
+ *   <li>Normally this is the case at once. The replicas that have accepted the proposal are enough
+ *       for the level, and reads wait there until it is applied ({@link OpenProposals}).
+ *   <li>If the level needs all replicas, later reads may ask only one, and reads at ONE do not
+ *       wait. So the statement is answered when all replicas have applied the proposal.
+ *   <li>Reads at LOCAL_QUORUM do not wait for proposals of several data centres ({@code
+ *       AwaitedUpdates}). So at this level, too, the replicas have to apply such a proposal first.
+ * </ul>
+ *
+ * <p>Replicas that are down, refuse, or do not answer get a hint.
+ *
+ * <p>Owned by the shard of the proposer.
+ */
+final class PaxosCommit {
+  private final Replicas replicas;
+  private final Partition partition;
+  private final Proposal chosen;
+  private final long epoch;
+  private final List<NodeInfo> accepted;
+  private final List<Waiting> waiting = new ArrayList<>();
+
+  private record Waiting(RequestQuorum quorum, Submission statement) {}
+
+  /**
+   * @param accepted the replicas that are known to have accepted the proposal
+   */
+  PaxosCommit(
+      Replicas replicas,
+      Partition partition,
+      Proposal chosen,
+      long epoch,
+      Collection<NodeInfo> accepted) {
+    this.replicas = replicas;
+    this.partition = partition;
+    this.chosen = chosen;
+    this.epoch = epoch;
+    this.accepted = List.copyOf(accepted);
+  }
+
+  /**
+   * Answers a statement when its level is reached. To be called before {@link #send}. At ANY the
+   * client does not ask that ordinary reads see the update, so it need not wait.
+   */
+  void await(RequestQuorum quorum, Submission statement) {
+    if (quorum.level() == ConsistencyLevel.ANY
+        || quorum.isFoundAt(accepted, !partition.scope().isEmpty())) {
+      statement.succeed();
+    } else {
+      waiting.add(new Waiting(quorum, statement));
+      statement.onTimeout =
+          () -> {
+            QuorumTracker tracker = quorum.unsatisfied();
+            return RequestFailure.writeTimeout(
+                tracker.level(), tracker.received(), tracker.required(), WriteType.CAS);
+          };
+    }
+  }
+
+  void send(PaxosReplica local, List<NodeInfo> targets, long deadlineNanos) {
+    PaxosRequest.Commit commit = new PaxosRequest.Commit(partition, chosen, !waiting.isEmpty());
+    for (NodeInfo replica : targets) {
+      if (replicas.isAlive(replica)) {
+        PaxosRound.send(
+            replicas, local, replica, commit, epoch, deadlineNanos, new Applied(replica));
+      } else {
+        refused(replica, replica.internode() + " is down");
+      }
+    }
+  }
+
+  private void refused(NodeInfo replica, String why) {
+    if (!chosen.isEmpty()) {
+      replicas.hint(replica, Mutation.of(chosen.mutation()), chosen.epoch(), null);
+    }
+    for (Waiting each : waiting) {
+      if (each.quorum().refused(replica)) {
+        QuorumTracker tracker = each.quorum().unsatisfied();
+        each.statement()
+            .fail(
+                RequestFailure.writeFailure(
+                    tracker.level(),
+                    tracker.received(),
+                    tracker.required(),
+                    tracker.failed(),
+                    WriteType.CAS,
+                    why));
+      }
+    }
+  }
+
+  private final class Applied implements Answer<PaxosReply, Refusal> {
+    private final NodeInfo replica;
+
+    Applied(NodeInfo replica) {
+      this.replica = replica;
+    }
+
+    @Override
+    public void succeeded(PaxosReply reply) {
+      for (Waiting each : waiting) {
+        if (each.quorum().answered(replica)) {
+          each.statement().succeed();
+        }
+      }
+    }
+
+    @Override
+    public void failed(Refusal refusal) {
+      if (refusal.isStale()) {
+        replicas.internode().refusedAsStale(refusal.neededEpoch());
+      }
+      refused(replica, refusal.why());
+    }
+  }
+}

@@ -1,0 +1,145 @@
+package io.quorate.coordinator.paxos;
+
+import io.quorate.coordinator.internode.ClusterClock;
+import io.quorate.coordinator.paxos.PaxosRequest.Partition;
+import io.quorate.coordinator.quorum.Replicas;
+import io.quorate.coordinator.request.MetadataRing;
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.coordinator.request.SerialStatement;
+import io.quorate.coordinator.request.SerialStatement.Outcome;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Clock;
+import io.quorate.environment.Randomness;
+import io.quorate.environment.Shard;
+import io.quorate.environment.Shards;
+import io.quorate.protocol.ConsistencyLevel;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+
+/**
+ * This node as the proposer of conditional updates. All coordinators send the statements of a
+ * partition to its first live replica, which keeps a {@link PaxosQueue} for each partition.
+ *
+ * <p>Example: 50 clients increment a number at once. The first turn of the queue has one statement.
+ * The other 49 arrive meanwhile, and are decided together in the second turn.
+ *
+ * <p>Two nodes may propose for the same partition, when they disagree about who is alive. Then the
+ * terms of each end those of the other, which costs time. A statement may also be at both; its
+ * identifier keeps it from being applied twice.
+ *
+ * <p>Safe for use from every shard.
+ */
+final class PaxosProposer {
+  private static final int MAX_QUEUES = 10_000;
+
+  /** A queue that takes more memory is removed as soon as it is empty. */
+  private static final int MAX_IDLE_BYTES = 1_024;
+
+  private static final int MAX_ARRIVED = 1 << 14;
+
+  /** The services of the node that a proposer uses. */
+  record Services(
+      UUID hostId,
+      Clock clock,
+      Randomness random,
+      ClusterClock timestamps,
+      MetadataRing ring,
+      Replicas replicas,
+      PaxosReplica replica) {}
+
+  private final Services node;
+  private final Shards shards;
+
+  /** The queues of each shard, by last use. */
+  private final List<Map<Partition, PaxosQueue>> queues = new ArrayList<>();
+
+  /**
+   * The latest statements of each shard. Messages may arrive twice, and a statement that was not
+   * applied could be applied by its second copy, after the client had its answer.
+   */
+  private final List<Map<UUID, Boolean>> arrived = new ArrayList<>();
+
+  PaxosProposer(Services node, Shards shards) {
+    this.node = node;
+    this.shards = shards;
+    for (int i = 0; i < shards.count(); i++) {
+      queues.add(new LinkedHashMap<>(16, 0.75f, true));
+      arrived.add(new Latest());
+    }
+  }
+
+  private static final class Latest extends LinkedHashMap<UUID, Boolean> {
+    private static final long serialVersionUID = 1;
+
+    @Override
+    protected boolean removeEldestEntry(Map.Entry<UUID, Boolean> eldest) {
+      return size() > MAX_ARRIVED;
+    }
+  }
+
+  /**
+   * Decides a statement. Called on any shard, and answers on it.
+   *
+   * @param id identifies the statement; the same when it is sent again
+   * @param isRepetition whether the statement was sent to another proposer before, or may be sent
+   *     again later. Then its outcome is recorded also if it is not applied
+   * @param serial SERIAL or LOCAL_SERIAL
+   * @param commit the level at which the update must be applied before the answer
+   * @param datacenter the data centre of the coordinator
+   */
+  void submit(
+      UUID id,
+      boolean isRepetition,
+      SerialStatement statement,
+      long token,
+      ConsistencyLevel serial,
+      ConsistencyLevel commit,
+      String datacenter,
+      long deadlineNanos,
+      Answer<Outcome, RequestFailure> answer) {
+    String scope = serial == ConsistencyLevel.LOCAL_SERIAL ? node.replicas().localDatacenter() : "";
+    Partition partition = new Partition(statement.table().id(), token, statement.key(), scope);
+    Shard owner = shards.owner(token);
+    Submission submission =
+        new Submission(
+            id,
+            isRepetition,
+            statement,
+            serial,
+            commit,
+            datacenter,
+            deadlineNanos,
+            shards.currentOrFirst(),
+            answer);
+    if (owner.isCurrent()) {
+      enqueue(owner, partition, submission);
+    } else {
+      owner.execute(() -> enqueue(owner, partition, submission));
+    }
+  }
+
+  private void enqueue(Shard owner, Partition partition, Submission submission) {
+    // The outcome of a repetition is always recorded, so its copies get the same answer.
+    if (arrived.get(owner.index()).put(submission.id, true) != null && !submission.isRepetition) {
+      return;
+    }
+    Map<Partition, PaxosQueue> known = queues.get(owner.index());
+    known
+        .computeIfAbsent(partition, added -> new PaxosQueue(node, owner, added, this::idle))
+        .add(submission);
+    Iterator<PaxosQueue> oldest = known.values().iterator();
+    while (known.size() > MAX_QUEUES && !oldest.next().isBusy()) {
+      oldest.remove();
+    }
+  }
+
+  private void idle(PaxosQueue queue) {
+    if (queue.idleBytes() > MAX_IDLE_BYTES) {
+      queues.get(shards.owner(queue.partition().token()).index()).remove(queue.partition());
+    }
+  }
+}

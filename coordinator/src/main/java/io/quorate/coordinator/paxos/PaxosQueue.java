@@ -1,0 +1,536 @@
+package io.quorate.coordinator.paxos;
+
+import io.quorate.coordinator.internode.TimeoutWheel;
+import io.quorate.coordinator.paxos.PaxosRequest.Evidence;
+import io.quorate.coordinator.paxos.PaxosRequest.Partition;
+import io.quorate.coordinator.quorum.RequestQuorum;
+import io.quorate.coordinator.replica.Reconciliation;
+import io.quorate.coordinator.request.PartitionRead;
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Shard;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.TableMetadata;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.WriteType;
+import io.quorate.sstable.row.ReadResult;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The statements of one partition that wait at this node, and its term as their proposer. Works in
+ * turns:
+ *
+ * <ol>
+ *   <li><b>prepare</b>, if it has no term: a majority of the replicas promises to follow its new
+ *       term. If one of them has an open proposal, that is completed first.
+ *   <li><b>read</b>: this node reads the rows that the waiting statements need.
+ *   <li><b>evaluate</b>: a {@link PaxosTurn} evaluates the statements.
+ *   <li><b>accept</b>: a majority accepts the update that results. From then on it is decided. A
+ *       replica refuses it if it has other rows than this node. If nothing changes, a majority only
+ *       checks that it has the same rows.
+ *   <li><b>commit</b>: all replicas apply it, and the clients are answered. The next turn begins
+ *       meanwhile.
+ * </ol>
+ *
+ * <p>If the rows differ, the next turn reads them from a majority, and repairs those that are
+ * older. The same happens if a majority has more than two replicas: then an update that only some
+ * of them have accepted would not prove that its rows are those of a majority, and the next
+ * proposer could not know whether to complete it.
+ *
+ * <p>Owned by the shard of the partition.
+ */
+final class PaxosQueue {
+  private static final long ROUND_NANOS = 1_000_000_000;
+  private static final long MIN_PAUSE_NANOS = 1_000_000;
+  private static final int MAX_DOUBLINGS = 7;
+  private static final int MAX_WAITING = 4_096;
+
+  /**
+   * The latest proposal is asked for again after this time. The replicas delete it after {@link
+   * RegisterSweep#IDLE_MICROS} without another one. If it were applied again then, it could bring
+   * back rows that were deleted since.
+   */
+  private static final long MAX_CHOSEN_NANOS =
+      TimeUnit.MICROSECONDS.toNanos(RegisterSweep.IDLE_MICROS / 2);
+
+  /** Space in a replica's register for everything but the keys, the update and the outcomes. */
+  private static final int REGISTER_BYTES = 4_096;
+
+  private final PaxosProposer.Services node;
+  private final Shard shard;
+  private final Partition partition;
+  private final Consumer<PaxosQueue> idle;
+  private final ArrayDeque<Submission> queue = new ArrayDeque<>();
+  private boolean busy;
+
+  /** The replicas of the current turn; null if it has failed. */
+  private @Nullable Owners current;
+
+  /** The term in which this node proposes; null if it has none. */
+  private @Nullable Term term;
+
+  private int sequence;
+
+  /** The latest proposal that is known to be chosen; null if there is none. */
+  private @Nullable Proposal chosen;
+
+  /** When a majority has confirmed {@link #chosen}. */
+  private long chosenNanos;
+
+  /**
+   * True once a proposal of this term was chosen. Before, an update that somebody else has begun
+   * may still be unknown to all replicas that answer.
+   */
+  private boolean clean;
+
+  /** Whether the next turn must read the rows from a majority, because they differ. */
+  private boolean differs;
+
+  /** The next turn has no more statements than this. */
+  private int maxStatements = PaxosTurn.MAX_STATEMENTS;
+
+  /** The greatest term that is known. */
+  private Term highest = Term.NONE;
+
+  private int failures;
+
+  /** The most replicas that have granted a request, since a majority has last granted one. */
+  private int grants;
+
+  /** The majority of the last request. */
+  private int required = 1;
+
+  /**
+   * @param idle called when the queue is empty again
+   */
+  PaxosQueue(
+      PaxosProposer.Services node, Shard shard, Partition partition, Consumer<PaxosQueue> idle) {
+    this.node = node;
+    this.shard = shard;
+    this.partition = partition;
+    this.idle = idle;
+  }
+
+  Partition partition() {
+    return partition;
+  }
+
+  boolean isBusy() {
+    return busy;
+  }
+
+  /** Returns the memory that the queue takes while it is empty. */
+  long idleBytes() {
+    return chosen == null ? 0 : chosen.sizeBytes();
+  }
+
+  void add(Submission submission) {
+    if (queue.size() >= MAX_WAITING) {
+      submission.fail(
+          RequestFailure.overloaded("Too many conditional updates are waiting for this partition"));
+      return;
+    }
+    if (submission.isRepetition) {
+      // An earlier copy may still wait here. Its outcome counts for both, so it is recorded too.
+      queue.stream()
+          .filter(each -> each.id.equals(submission.id))
+          .forEach(each -> each.isRepetition = true);
+    }
+    queue.add(submission);
+    submission.onTimeout =
+        () -> RequestFailure.writeTimeout(submission.serial, grants, required, WriteType.CAS);
+    node.replicas()
+        .internode()
+        .timeouts()
+        .enter(
+            submission,
+            TimeoutWheel.delegatedDeadline(submission.deadlineNanos, node.clock().nanos()));
+    if (!busy) {
+      busy = true;
+      grants = 0;
+      turn();
+    }
+  }
+
+  private void turn() {
+    long now = node.clock().nanos();
+    queue.removeIf(each -> {
+      boolean isLate = each.deadlineNanos - now <= 0;
+      if (isLate) {
+        each.fail(each.timeout());
+      }
+      return isLate;
+    });
+    if (queue.isEmpty()) {
+      busy = false;
+      idle.accept(this);
+      return;
+    }
+    ClusterMetadata metadata = node.ring().metadata();
+    TableMetadata table = metadata.table(partition.table());
+    if (table == null) {
+      failAll(RequestFailure.invalid("The table does not exist any more"));
+      return;
+    }
+    Owners owners = new Owners(metadata, table);
+    current = owners;
+    step(owners, () -> begin(owners, now));
+  }
+
+  private void begin(Owners owners, long now) {
+    Optional<RequestFailure> unavailable = owners.deciding().unavailable(node.replicas()::isAlive);
+    if (unavailable.isPresent()) {
+      failAll(unavailable.get());
+    } else if (term == null || now - chosenNanos > MAX_CHOSEN_NANOS) {
+      prepare(owners);
+    } else {
+      read(owners);
+    }
+  }
+
+  /**
+   * Runs a step of a turn. An exception fails all waiting statements and ends the turn and the
+   * term. Otherwise no later statement of the partition would be decided. The exception is then
+   * reported as that of any other task.
+   *
+   * @param owners those of the turn. The step is skipped if the turn has ended
+   */
+  private void step(Owners owners, Runnable step) {
+    if (owners != current) {
+      return;
+    }
+    try {
+      step.run();
+    } catch (RuntimeException e) {
+      current = null;
+      term = null;
+      failAll(PaxosTurn.NOT_EVALUATED);
+      shard.execute(() -> {
+        throw e;
+      });
+    }
+  }
+
+  private void failAll(RequestFailure failure) {
+    List<Submission> failed = List.copyOf(queue);
+    queue.clear();
+    busy = false;
+    // A proposal of an earlier turn may still be completed by another node.
+    failed.forEach(each -> each.fail(each.isRepetition ? each.timeout() : failure));
+  }
+
+  /** The replicas of the partition, as of the metadata with which a turn has begun. */
+  private final class Owners {
+    private final ClusterMetadata metadata;
+    private final TableMetadata table;
+
+    Owners(ClusterMetadata metadata, TableMetadata table) {
+      this.metadata = metadata;
+      this.table = table;
+    }
+
+    /**
+     * @param datacenter counts as the local one
+     */
+    RequestQuorum quorum(ConsistencyLevel level, String datacenter) {
+      return RequestQuorum.ofWrite(
+          metadata, table.keyspace(), partition.token(), level, datacenter);
+    }
+
+    private RequestQuorum quorum(ConsistencyLevel level) {
+      return quorum(level, node.replicas().localDatacenter());
+    }
+
+    /** Returns the majority that decides. */
+    RequestQuorum deciding() {
+      return quorum(
+          partition.scope().isEmpty() ? ConsistencyLevel.SERIAL : ConsistencyLevel.LOCAL_SERIAL);
+    }
+
+    /** Returns whether this node and any other replica are a majority. */
+    boolean areTwoEnough() {
+      RequestQuorum quorum = deciding();
+      return quorum.required() == 2
+          && !quorum.hasTwoSets()
+          && quorum.targets().stream()
+              .anyMatch(each -> node.replicas().isLocal(each) && quorum.weight(each) > 0);
+    }
+  }
+
+  /** Asks all replicas. Continues when a majority has granted the request. */
+  private void ask(
+      Owners owners, PaxosRequest request, Consumer<Map<NodeInfo, PaxosReply>> granted) {
+    RequestQuorum deciding = owners.deciding();
+    required = deciding.required();
+    new PaxosRound(
+            node.replicas(),
+            node.replica(),
+            shard,
+            deciding,
+            request,
+            chosen,
+            node.clock().nanos() + ROUND_NANOS,
+            new PaxosRound.Listener() {
+              @Override
+              public void grantedBy(int count) {
+                grants = Math.max(grants, count);
+              }
+
+              @Override
+              public void granted(Map<NodeInfo, PaxosReply> replies) {
+                failures = 0;
+                grants = 0;
+                step(owners, () -> granted.accept(replies));
+              }
+
+              @Override
+              public void failed(Term higher, boolean rowsDiffer) {
+                differs |= rowsDiffer;
+                step(owners, () -> endTerm(higher));
+              }
+            })
+        .start();
+  }
+
+  /** Begins again with a new term, after a pause in which another proposer may succeed. */
+  private void endTerm(Term higher) {
+    highest = Term.later(highest, higher);
+    term = null;
+    long longest = MIN_PAUSE_NANOS << Math.min(failures++, MAX_DOUBLINGS);
+    shard.schedule(MIN_PAUSE_NANOS + node.random().nextLong(longest), this::turn);
+  }
+
+  private Ballot predecessor() {
+    return chosen == null ? Ballot.NONE : chosen.ballot();
+  }
+
+  private Term term() {
+    Term current = term;
+    if (current == null) {
+      throw new IllegalStateException("a proposer decides in its term");
+    }
+    return current;
+  }
+
+  // ---- prepare
+
+  private void prepare(Owners owners) {
+    Term next = highest.next(node.clock().wallMicros(), node.hostId());
+    highest = next;
+    ask(
+        owners,
+        new PaxosRequest.Prepare(partition, next),
+        replies -> promised(owners, next, replies));
+  }
+
+  private void promised(Owners owners, Term promised, Map<NodeInfo, PaxosReply> replies) {
+    term = promised;
+    sequence = 0;
+    clean = false;
+    Proposal before = chosen;
+    Proposal open = null;
+    chosen = null;
+    chosenNanos = node.clock().nanos();
+    for (PaxosReply reply : replies.values()) {
+      if (reply instanceof PaxosReply.Promised its) {
+        chosen = later(chosen, its.committed());
+        open = later(open, its.open());
+      }
+    }
+    if (before != null && open != null && before.ballot().equals(open.ballot())) {
+      chosen = before; // the replicas do not know yet that it was chosen
+    }
+    if (open != null && open.ballot().compareTo(predecessor()) > 0) {
+      // A majority may have accepted it, so it must be completed as it is.
+      propose(owners, open.under(nextBallot(), predecessor()), List.of(), null);
+    } else {
+      read(owners);
+    }
+  }
+
+  private static @Nullable Proposal later(@Nullable Proposal one, @Nullable Proposal other) {
+    if (one == null || other == null) {
+      return one == null ? other : one;
+    }
+    return one.ballot().compareTo(other.ballot()) >= 0 ? one : other;
+  }
+
+  // ---- read
+
+  private void read(Owners owners) {
+    long now = node.clock().wallSeconds();
+    if (chosen != null) {
+      now = Math.max(now, chosen.nowSeconds());
+    }
+    PaxosTurn turn = PaxosTurn.next(partition, queue, maxStatements, now);
+    if (!turn.fitsIntoMessage()) {
+      turn.refuseAsTooLarge();
+      failRefused(turn);
+      turn();
+      return;
+    }
+    if (differs || !owners.areTwoEnough()) {
+      differs = false;
+      readMajority(owners, turn);
+      return;
+    }
+    node.replica()
+        .readOwn(
+            partition,
+            chosen,
+            turn.rows(),
+            turn.ids(),
+            Answer.of(
+                reply -> {
+                  if (reply instanceof PaxosReply.Rows own) {
+                    step(owners, () -> evaluateOwn(owners, turn, own));
+                  }
+                },
+                refusal -> step(owners, () -> readMajority(owners, turn))));
+  }
+
+  private void evaluateOwn(Owners owners, PaxosTurn turn, PaxosReply.Rows own) {
+    Evidence evidence = new Evidence(turn.rows(), turn.ids(), own.digest());
+    evaluate(owners, turn, own.result(), own.outcomes(), evidence);
+  }
+
+  private void readMajority(Owners owners, PaxosTurn turn) {
+    ask(
+        owners,
+        new PaxosRequest.Read(partition, term(), predecessor(), turn.rows(), turn.ids()),
+        replies -> repair(owners, turn, replies));
+  }
+
+  /** Merges the rows of the replicas, and makes sure that a majority has them. */
+  private void repair(Owners owners, PaxosTurn turn, Map<NodeInfo, PaxosReply> replies) {
+    List<ReadResult> results = new ArrayList<>();
+    List<StatementOutcome> known = new ArrayList<>();
+    for (PaxosReply reply : replies.values()) {
+      if (reply instanceof PaxosReply.Rows rows) {
+        results.add(rows.result());
+        known.addAll(rows.outcomes());
+      }
+    }
+    Reconciliation merged = Reconciliation.of(results, turn.rows());
+    new PaxosRepair(
+            node.replicas(),
+            owners.deciding(),
+            new PartitionRead(owners.table, partition.token(), partition.key(), turn.rows()),
+            node.clock().nanos() + ROUND_NANOS,
+            Answer.of(
+                done -> step(owners, () -> evaluate(owners, turn, merged.result(), known, null)),
+                refusal -> step(owners, () -> endTerm(highest))))
+        .start(merged.everything(), replies);
+  }
+
+  // ---- evaluate
+
+  /**
+   * @param evidence the rows, if only this node has read them; null if a majority has them
+   */
+  private void evaluate(
+      Owners owners,
+      PaxosTurn turn,
+      ReadResult rows,
+      List<StatementOutcome> known,
+      @Nullable Evidence evidence) {
+    if (!turn.isComplete(rows)) {
+      if (turn.canBeSmaller()) {
+        maxStatements = 1;
+        turn();
+        return;
+      }
+      turn.refuseAsTooLarge();
+    } else {
+      maxStatements = PaxosTurn.MAX_STATEMENTS;
+      int maxBytes =
+          node.replica().maxMutationBytes() - REGISTER_BYTES - 2 * partition.key().length;
+      if (!turn.evaluate(rows, known, node.timestamps()::nextMicros, maxBytes)) {
+        failAll(RequestFailure.overloaded(node.timestamps().refusal()));
+        return;
+      }
+    }
+    if (!turn.refused.isEmpty() && evidence != null) {
+      differs = true; // perhaps the rows of this node are too old
+      turn();
+      return;
+    }
+    failRefused(turn);
+    if (!clean || !turn.changesNothing()) {
+      Proposal proposal =
+          new Proposal(
+              nextBallot(),
+              predecessor(),
+              owners.metadata.epoch(),
+              turn.rows().nowSeconds(),
+              turn.outcomes,
+              turn.mutation());
+      propose(owners, proposal, turn.decided, evidence);
+    } else if (evidence == null || turn.decided.isEmpty()) {
+      answer(turn.decided);
+    } else {
+      ask(
+          owners,
+          new PaxosRequest.Check(partition, term(), predecessor(), evidence),
+          replies -> answer(turn.decided));
+    }
+  }
+
+  private void failRefused(PaxosTurn turn) {
+    turn.refused.forEach((statement, failure) -> {
+      queue.remove(statement);
+      statement.fail(failure);
+    });
+  }
+
+  /** Answers statements that have changed nothing, and begins the next turn. */
+  private void answer(List<Submission> decided) {
+    queue.removeAll(decided);
+    decided.forEach(Submission::succeed);
+    turn();
+  }
+
+  // ---- accept and commit
+
+  private Ballot nextBallot() {
+    return new Ballot(term(), ++sequence);
+  }
+
+  private void propose(
+      Owners owners, Proposal proposal, List<Submission> decided, @Nullable Evidence evidence) {
+    // If the round fails, the proposal may be completed all the same.
+    decided.forEach(each -> each.isRepetition = true);
+    ask(
+        owners,
+        new PaxosRequest.Accept(partition, evidence, proposal),
+        replies -> {
+          chosen = proposal;
+          chosenNanos = node.clock().nanos();
+          clean = true;
+          queue.removeAll(decided);
+          commit(owners, proposal, decided, replies.keySet());
+          turn();
+        });
+  }
+
+  private void commit(
+      Owners owners, Proposal proposal, List<Submission> decided, Set<NodeInfo> accepted) {
+    PaxosCommit commit =
+        new PaxosCommit(node.replicas(), partition, proposal, owners.metadata.epoch(), accepted);
+    long deadlineNanos = node.clock().nanos() + ROUND_NANOS;
+    for (Submission each : decided) {
+      deadlineNanos = Math.max(deadlineNanos, each.deadlineNanos);
+      commit.await(owners.quorum(each.commit, each.datacenter), each);
+    }
+    commit.send(node.replica(), owners.quorum(ConsistencyLevel.ALL).targets(), deadlineNanos);
+  }
+}

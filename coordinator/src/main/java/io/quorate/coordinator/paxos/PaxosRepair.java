@@ -1,0 +1,109 @@
+package io.quorate.coordinator.paxos;
+
+import io.quorate.coordinator.quorum.Replicas;
+import io.quorate.coordinator.quorum.RequestQuorum;
+import io.quorate.coordinator.replica.Refusal;
+import io.quorate.coordinator.request.PartitionRead;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Done;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.sstable.row.FragmentDiff;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Makes sure that a majority has the rows on which a proposer evaluates statements. Replicas that
+ * have returned older rows get what they lack. If one of them refuses it, for example because its
+ * disk is full, the replicas that have not answered get all rows.
+ *
+ * <p>Owned by the shard of the proposer.
+ */
+final class PaxosRepair {
+  private final Replicas replicas;
+  private final RequestQuorum quorum;
+  private final PartitionRead read;
+  private final long deadlineNanos;
+  private final Answer<Done, Refusal> answer;
+  private final List<NodeInfo> spare = new ArrayList<>();
+  private boolean ended;
+
+  /**
+   * @param quorum not used before
+   * @param answer called once
+   */
+  PaxosRepair(
+      Replicas replicas,
+      RequestQuorum quorum,
+      PartitionRead read,
+      long deadlineNanos,
+      Answer<Done, Refusal> answer) {
+    this.replicas = replicas;
+    this.quorum = quorum;
+    this.read = read;
+    this.deadlineNanos = deadlineNanos;
+    this.answer = answer;
+  }
+
+  /**
+   * @param rows the merged rows of all replies
+   */
+  void start(byte[] rows, Map<NodeInfo, PaxosReply> replies) {
+    for (NodeInfo replica : quorum.targets()) {
+      if (quorum.weight(replica) == 0) {
+        continue;
+      }
+      if (replies.get(replica) instanceof PaxosReply.Rows its) {
+        byte[] missing = FragmentDiff.missing(rows, its.result().fragment());
+        if (missing == null) {
+          has(replica);
+        } else {
+          send(replica, missing, rows);
+        }
+      } else {
+        spare.add(replica);
+      }
+    }
+  }
+
+  private void send(NodeInfo replica, byte[] missing, byte[] rows) {
+    replicas.repair(
+        replica,
+        read,
+        missing,
+        quorum.epoch(),
+        deadlineNanos,
+        new Answer<>() {
+          @Override
+          public void succeeded(Done done) {
+            has(replica);
+          }
+
+          @Override
+          public void failed(Refusal refusal) {
+            lacks(replica, refusal, rows);
+          }
+        });
+  }
+
+  private void has(NodeInfo replica) {
+    if (quorum.answered(replica) && !ended) {
+      ended = true;
+      answer.succeeded(Done.DONE);
+    }
+  }
+
+  private void lacks(NodeInfo replica, Refusal refusal, byte[] rows) {
+    if (quorum.refused(replica) && !ended) {
+      ended = true;
+      answer.failed(refusal);
+    }
+    List<NodeInfo> others = List.copyOf(spare);
+    spare.clear();
+    for (NodeInfo other : others) {
+      if (!ended) {
+        send(other, rows, rows);
+      }
+    }
+  }
+}

@@ -1,0 +1,732 @@
+package io.quorate.coordinator.paxos;
+
+import io.quorate.coordinator.paxos.PaxosRequest.Evidence;
+import io.quorate.coordinator.paxos.PaxosRequest.Partition;
+import io.quorate.coordinator.replica.AwaitedRange;
+import io.quorate.coordinator.replica.LocalReplica;
+import io.quorate.coordinator.replica.Refusal;
+import io.quorate.coordinator.request.Coordinator.PartitionRows;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Clock;
+import io.quorate.environment.Done;
+import io.quorate.environment.Shard;
+import io.quorate.environment.Shards;
+import io.quorate.sstable.ReadCommand;
+import io.quorate.sstable.StorageEngine;
+import io.quorate.sstable.commitlog.SyncStart;
+import io.quorate.sstable.row.ApplyCallback;
+import io.quorate.sstable.row.ApplyOutcome;
+import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.row.ReadLimits;
+import io.quorate.sstable.row.ReadResult;
+import io.quorate.sstable.row.Slice;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This node as a replica of conditional updates. Answers the requests of proposers from the
+ * partition's {@link PaxosRegister}, and stores what has changed before it answers.
+ *
+ * <ul>
+ *   <li><b>prepare</b>: follows the new term, unless it follows a later one.
+ *   <li><b>read</b>: returns rows, if it follows the term and has the predecessor.
+ *   <li><b>check</b>: compares rows, if it follows the term and has the predecessor.
+ *   <li><b>accept</b>: stores the proposal, if it follows the term, has the predecessor, and has
+ *       the rows that the proposer has used.
+ *   <li><b>commit</b>: applies the proposal to the rows, then notes it in the register.
+ *   <li><b>forget</b>: deletes the register, after all replicas have applied the last proposal.
+ * </ul>
+ *
+ * <p>A replica that has accepted the predecessor, but does not know yet that it was chosen, applies
+ * it first: a proposer names only chosen proposals as predecessors. If a commit ends an open
+ * proposal whose outcome stays unknown, the replica records this ({@link SkippedProposals}).
+ *
+ * <p>Requests arrive on any shard. The shard that owns the partition answers them one after the
+ * other, from the registers in memory ({@link HeldRegisters}).
+ */
+final class PaxosReplica implements LocalReplica.Registers {
+  private static final long RETRY_NANOS = 1_000_000_000;
+
+  private final Clock clock;
+  private final Shards shards;
+  private final StorageEngine engine;
+  private final Predicate<Partition> takesPart;
+  private final List<OfShard> parts = new ArrayList<>();
+  private final RegisterFloor floor;
+  private Consumer<Partition> settle = partition -> {};
+
+  /**
+   * @param takesPart whether this node may decide on a partition. A new owner may not before all
+   *     nodes know of it: they could delete registers without asking it
+   */
+  PaxosReplica(Clock clock, Shards shards, StorageEngine engine, Predicate<Partition> takesPart) {
+    this.takesPart = takesPart;
+    this.clock = clock;
+    this.shards = shards;
+    this.engine = engine;
+    this.floor = new RegisterFloor(clock, shards, engine);
+    shards.all().forEach(shard -> parts.add(new OfShard(shard)));
+  }
+
+  @Override
+  public void fetched(PartitionRows fetched, Answer<Done, Refusal> answer) {
+    long token = fetched.token();
+    if (token == RegisterFloor.PARTITION.token()) {
+      floor.reload(() -> parts.forEach(part -> part.shard.execute(part.registers::forgetAll)));
+    }
+    OfShard owner = parts.get(shards.owner(token).index());
+    owner.registers.forget(token);
+    if (isDamaged(token) || isDamaged(RegisterFloor.PARTITION.token())) {
+      answer.succeeded(Done.DONE); // the registers cannot be read before all are restored
+    } else {
+      owner.look(partitions(fetched), answer);
+    }
+  }
+
+  private boolean isDamaged(long token) {
+    return engine.isDamaged(RegisterRows.TABLE, token);
+  }
+
+  @Override
+  public void forgetAll(Runnable done) {
+    floor.forget(() -> forgetFrom(0, done));
+  }
+
+  private void forgetFrom(int shardIndex, Runnable done) {
+    if (shardIndex == parts.size()) {
+      done.run();
+      return;
+    }
+    OfShard part = parts.get(shardIndex);
+    part.shard.execute(() -> {
+      part.registers.forgetAll();
+      forgetFrom(shardIndex + 1, done);
+    });
+  }
+
+  private static List<Partition> partitions(PartitionRows registers) {
+    List<Partition> partitions = new ArrayList<>();
+    for (RegisterRows.Key key : RegisterRows.registers(registers.fragment()).keySet()) {
+      partitions.add(new Partition(key.table(), registers.token(), registers.key(), key.scope()));
+    }
+    return partitions;
+  }
+
+  @Override
+  public boolean areApplied(long token) {
+    return parts.get(shards.owner(token).index()).open.isEmpty();
+  }
+
+  @Override
+  public void await(AwaitedRange range, Answer<?, Refusal> answer, Runnable read) {
+    parts.get(shards.owner(range.firstToken()).index()).open.await(range, answer, read);
+  }
+
+  /**
+   * Reads rows of this node for its own proposer, as they are after the predecessor. The rows are
+   * perhaps not synced yet, so they must be compared with those of other replicas before anybody
+   * sees them. Called on the shard that owns the partition.
+   *
+   * @param predecessor the latest proposal that is known to be chosen; null if there is none
+   */
+  void readOwn(
+      Partition partition,
+      @Nullable Proposal predecessor,
+      ReadLimits rows,
+      List<UUID> statements,
+      Answer<PaxosReply, Refusal> answer) {
+    parts
+        .get(shards.owner(partition.token()).index())
+        .readOwn(partition, predecessor, rows, statements, answer);
+  }
+
+  /**
+   * Sets what completes the open proposals of a partition. Called for each partition that is open
+   * for some time, on the shard that owns it.
+   */
+  void onOpen(Consumer<Partition> settler) {
+    settle = settler;
+  }
+
+  /**
+   * Looks whether a partition has an open proposal. Called on any shard.
+   *
+   * @param answer told on the shard that owns the partition
+   */
+  void look(Partition partition, Answer<Done, Refusal> answer) {
+    Shard owner = shards.owner(partition.token());
+    owner.execute(() -> parts.get(owner.index()).look(List.of(partition), answer));
+  }
+
+  /** Tells that a partition has skipped a proposal before the restart. Called on any shard. */
+  void skippedBefore(Partition partition) {
+    OfShard owner = parts.get(shards.owner(partition.token()).index());
+    owner.shard.execute(() -> owner.open.skipped(partition));
+  }
+
+  /** Refuses reads that have to wait for {@link #allNoted}. Called on any shard. */
+  void refuseEarlyReads(Refusal refusal) {
+    parts.forEach(part -> part.shard.execute(() -> part.open.refuseEarlyReads(refusal)));
+  }
+
+  /** Tells that all open proposals on the disk were looked at. Called on any shard. */
+  void allNoted() {
+    parts.forEach(part -> part.shard.execute(part.open::allNoted));
+  }
+
+  /** Deletes the register of a table that does not exist any more. Called on any shard. */
+  void drop(Partition partition) {
+    Shard owner = shards.owner(partition.token());
+    owner.execute(() -> parts.get(owner.index()).drop(partition));
+  }
+
+  /** Returns the size in bytes of the largest mutation that this node stores. */
+  int maxMutationBytes() {
+    return engine.maxMutationBytes();
+  }
+
+  /** Answers a request on the calling shard. */
+  void handle(PaxosRequest request, Answer<PaxosReply, Refusal> answer) {
+    if (!(request instanceof PaxosRequest.Commit) && !takesPart.test(request.partition())) {
+      answer.failed(new Refusal("some nodes do not know yet that this node is a replica"));
+      return;
+    }
+    Shard owner = shards.owner(request.partition().token());
+    if (owner.isCurrent()) {
+      parts.get(owner.index()).handle(request, answer);
+      return;
+    }
+    Shard caller = shards.currentOrFirst();
+    owner.execute(() -> parts.get(owner.index()).handle(request, new Back(caller, answer)));
+  }
+
+  private record Back(Shard caller, Answer<PaxosReply, Refusal> answer)
+      implements Answer<PaxosReply, Refusal> {
+    @Override
+    public void succeeded(PaxosReply reply) {
+      caller.execute(() -> answer.succeeded(reply));
+    }
+
+    @Override
+    public void failed(Refusal refusal) {
+      caller.execute(() -> answer.failed(refusal));
+    }
+  }
+
+  /** The partitions of one shard, to which they belong. */
+  private final class OfShard {
+    private final Shard shard;
+    private final HeldRegisters registers = new HeldRegisters(this::load);
+    private final OpenProposals open;
+    private boolean isInDoubt;
+
+    OfShard(Shard shard) {
+      this.shard = shard;
+      this.open = new OpenProposals(clock, shard, this::settle);
+    }
+
+    private void settle(Partition partition) {
+      // The register may have been restored from other replicas since the proposal was noted.
+      look(List.of(partition), Answer.ended(() -> settle.accept(partition)));
+    }
+
+    /** Looks whether partitions have open proposals. */
+    void look(List<Partition> partitions, Answer<Done, Refusal> answer) {
+      if (partitions.isEmpty()) {
+        answer.succeeded(Done.DONE);
+        return;
+      }
+      Partition next = partitions.getFirst();
+      registers.use(
+          next,
+          answer,
+          register -> {
+            open.note(next, register);
+            if (partitions.size() == 1) {
+              answer.succeeded(Done.DONE);
+            } else { // in a new task, because a key may have registers in thousands of tables
+              shard.execute(() -> look(partitions.subList(1, partitions.size()), answer));
+            }
+          });
+    }
+
+    void handle(PaxosRequest request, Answer<PaxosReply, Refusal> answer) {
+      registers.use(
+          request.partition(),
+          answer,
+          register -> {
+            switch (request) {
+              case PaxosRequest.Prepare prepare -> prepare(register, prepare, answer);
+              case PaxosRequest.Read read -> read(register, read, answer);
+              case PaxosRequest.Check check -> check(register, check, answer);
+              case PaxosRequest.Accept accept -> accept(register, accept, answer);
+              case PaxosRequest.Commit commit -> commit(register, commit, answer);
+              case PaxosRequest.Forget forget -> forget(register, forget, answer);
+            }
+          });
+    }
+
+    /** See {@link PaxosReplica#readOwn}. */
+    void readOwn(
+        Partition partition,
+        @Nullable Proposal predecessor,
+        ReadLimits rows,
+        List<UUID> statements,
+        Answer<PaxosReply, Refusal> answer) {
+      registers.use(
+          partition,
+          answer,
+          register -> {
+            if (predecessor == null
+                || !register.isNew(predecessor)
+                || apply(register, partition, predecessor, answer)) {
+              rows(partition, rows, statements, answer, answer::succeeded);
+            }
+          });
+    }
+
+    // ---- the requests
+
+    private void prepare(
+        PaxosRegister register, PaxosRequest.Prepare prepare, Answer<PaxosReply, Refusal> answer) {
+      if (!register.mayPromise(prepare.term())) {
+        answer.succeeded(new PaxosReply.Higher(register.promised()));
+        return;
+      }
+      PaxosReply.Promised promised = new PaxosReply.Promised(register.open(), register.committed());
+      store(prepare.partition(), register, register.withPromised(prepare.term()), answer, promised);
+    }
+
+    private void read(
+        PaxosRegister register, PaxosRequest.Read read, Answer<PaxosReply, Refusal> answer) {
+      if (isReady(register, read.partition(), read.term(), read.predecessor(), answer)) {
+        rows(
+            read.partition(),
+            read.rows(),
+            read.statements(),
+            answer,
+            found -> confirm(read.partition(), read.term(), answer, found));
+      }
+    }
+
+    private void check(
+        PaxosRegister register, PaxosRequest.Check check, Answer<PaxosReply, Refusal> answer) {
+      if (isReady(register, check.partition(), check.term(), check.predecessor(), answer)) {
+        compare(
+            check.partition(),
+            check.evidence(),
+            answer,
+            () -> confirm(check.partition(), check.term(), answer, new PaxosReply.Accepted()));
+      }
+    }
+
+    /**
+     * Sends a reply that rests on the rows of this replica, if it still follows the term: the rows
+     * may have come from the disk, and another term may have begun meanwhile.
+     */
+    private void confirm(
+        Partition partition, Term term, Answer<PaxosReply, Refusal> answer, PaxosReply reply) {
+      registers.use(
+          partition,
+          answer,
+          register -> {
+            if (register.follows(term)) {
+              // Nobody may see rows that a power loss would take back.
+              engine.whenSynced(partition.token(), SyncStart.AT_ONCE, synced(answer, reply));
+            } else {
+              answer.succeeded(new PaxosReply.Higher(register.promised()));
+            }
+          });
+    }
+
+    private void accept(
+        PaxosRegister register, PaxosRequest.Accept accept, Answer<PaxosReply, Refusal> answer) {
+      Partition partition = accept.partition();
+      Ballot ballot = accept.proposal().ballot();
+      if (ballot.equals(register.acceptedBallot())) {
+        open.note(partition, register); // the register may have been restored from another replica
+
+        engine.whenSynced(
+            partition.token(), SyncStart.AT_ONCE, synced(answer, new PaxosReply.Accepted()));
+      } else if (isReady(
+          register, partition, ballot.term(), accept.proposal().predecessor(), answer)) {
+        compare(
+            partition,
+            accept.evidence(),
+            answer,
+            () -> registers.use(partition, answer, now -> store(now, accept, answer)));
+      }
+    }
+
+    private void store(
+        PaxosRegister register, PaxosRequest.Accept accept, Answer<PaxosReply, Refusal> answer) {
+      if (!open.hasRoomFor(accept.partition())) {
+        answer.failed(new Refusal("too many conditional updates have no known outcome"));
+      } else if (register.mayAccept(accept.proposal().ballot())) {
+        store(
+            accept.partition(),
+            register,
+            register.withAccepted(accept.proposal()),
+            answer,
+            new PaxosReply.Accepted());
+      } else {
+        answer.succeeded(new PaxosReply.Higher(register.promised()));
+      }
+    }
+
+    private void commit(
+        PaxosRegister register, PaxosRequest.Commit commit, Answer<PaxosReply, Refusal> answer) {
+      if (apply(register, commit.partition(), commit.proposal(), answer)) {
+        SyncStart start = commit.isAwaited() ? SyncStart.AT_ONCE : SyncStart.SHARED;
+        engine.whenSynced(
+            commit.partition().token(), start, synced(answer, new PaxosReply.Accepted()));
+      }
+    }
+
+    private void forget(
+        PaxosRegister register, PaxosRequest.Forget forget, Answer<PaxosReply, Refusal> answer) {
+      Partition partition = forget.partition();
+      if (!register.endsWith(forget.last())) {
+        answer.succeeded(
+            register.committedBallot().compareTo(forget.last()) < 0
+                ? new PaxosReply.Missing()
+                : new PaxosReply.Higher(register.promised()));
+      } else if (forget.isFinal()) {
+        delete(partition, register, now -> now.endsWith(forget.last()), answer);
+      } else {
+        engine.whenSynced(
+            partition.token(), SyncStart.AT_ONCE, synced(answer, new PaxosReply.Accepted()));
+      }
+    }
+
+    /**
+     * Deletes a register. Its promise is replaced by the floor.
+     *
+     * @param isUnused tells whether the register may still be deleted when the floor is raised
+     */
+    private void delete(
+        Partition partition,
+        PaxosRegister register,
+        Predicate<PaxosRegister> isUnused,
+        Answer<PaxosReply, Refusal> answer) {
+      floor.raise(
+          register.latestTerm(),
+          shard,
+          Answer.of(
+              done ->
+                  registers.use(
+                      partition,
+                      answer,
+                      now -> {
+                        if (isUnused.test(now) && floor.covers(now.latestTerm())) {
+                          delete(partition, now, answer);
+                        } else {
+                          answer.succeeded(new PaxosReply.Higher(now.promised()));
+                        }
+                      }),
+              answer::failed));
+    }
+
+    private void delete(
+        Partition partition, PaxosRegister register, Answer<PaxosReply, Refusal> answer) {
+      Mutation deletion =
+          RegisterRows.deletion(
+              partition.token(),
+              partition.key(),
+              partition.registerKey(),
+              register.latestTerm().micros(),
+              clock.wallSeconds());
+      if (write(deletion, Long.MAX_VALUE, answer)) {
+        registers.forget(partition);
+        open.note(partition, PaxosRegister.EMPTY);
+        answer.succeeded(new PaxosReply.Accepted());
+      }
+    }
+
+    /** See {@link PaxosReplica#drop}. */
+    void drop(Partition partition) {
+      Answer<PaxosReply, Refusal> unawaited = Answer.ended(() -> {}); // the next sweep tries again
+      registers.use(
+          partition, unawaited, register -> delete(partition, register, now -> true, unawaited));
+    }
+
+    // ---- their parts
+
+    /**
+     * Returns whether this replica follows a term and has the predecessor of its next proposal.
+     * Otherwise refuses the request.
+     */
+    private boolean isReady(
+        PaxosRegister register,
+        Partition partition,
+        Term term,
+        Ballot predecessor,
+        Answer<PaxosReply, Refusal> answer) {
+      // The predecessor comes first. After a promise to a proposer that has failed, this replica
+      // refuses all requests of the present term, and would never learn about its open proposal.
+      if (register.committedBallot().compareTo(predecessor) < 0) {
+        Proposal accepted = register.accepted();
+        if (accepted == null || !accepted.ballot().equals(predecessor)) {
+          answer.succeeded(new PaxosReply.Missing());
+          return false;
+        }
+        if (!apply(register, partition, accepted, answer)) {
+          return false;
+        }
+      }
+      if (!register.follows(term)) {
+        answer.succeeded(new PaxosReply.Higher(register.promised()));
+        return false;
+      }
+      return true;
+    }
+
+    /**
+     * Applies a chosen proposal, after the open one if that was chosen before it. Returns false
+     * after it has refused the request, because the rows could not be written.
+     */
+    private boolean apply(
+        PaxosRegister register,
+        Partition partition,
+        Proposal chosen,
+        Answer<PaxosReply, Refusal> answer) {
+      Proposal earlier = register.openUpTo(chosen.predecessor());
+      PaxosRegister between = earlier == null ? register : register.withCommitted(earlier);
+      if ((earlier != null && !write(register, partition, earlier, answer))
+          || !write(between, partition, chosen, answer)) {
+        return false;
+      }
+      if (register.isNew(chosen)) {
+        open.note(partition, between.withCommitted(chosen));
+      }
+      return true;
+    }
+
+    /** Writes a chosen proposal to the rows, and notes it in the register behind them. */
+    private boolean write(
+        PaxosRegister register,
+        Partition partition,
+        Proposal chosen,
+        Answer<PaxosReply, Refusal> answer) {
+      boolean changesRows = !chosen.isEmpty();
+      if (changesRows && !write(Mutation.of(chosen.mutation()), chosen.epoch(), answer)) {
+        return false;
+      }
+      if (!register.isNew(chosen)) {
+        return true;
+      }
+      PaxosRegister after = register.withCommitted(chosen);
+      List<StatementOutcome> outcomes = chosen.outcomes();
+      if (register.isSkippedBy(chosen)) {
+        outcomes = new ArrayList<>(outcomes);
+        outcomes.add(RegisterRows.SKIPPED);
+        open.skipped(partition);
+      }
+      Mutation change = change(partition, register, after, outcomes);
+      if (changesRows ? !writeSecond(change, answer) : !write(change, Long.MAX_VALUE, answer)) {
+        registers.forget(partition); // it is unknown how much of it was written
+        return false;
+      }
+      registers.replace(partition, after);
+      return true;
+    }
+
+    /**
+     * Writes to the storage engine. Returns false after it has refused the request, because nothing
+     * was written. Whoever answers a request waits for the sync with {@link
+     * StorageEngine#whenSynced}.
+     */
+    private boolean write(Mutation mutation, long epoch, Answer<PaxosReply, Refusal> answer) {
+      Written written = new Written();
+      engine.apply(mutation, epoch, SyncStart.SHARED, shard, written);
+      return isWritten(written, answer);
+    }
+
+    /** Writes what belongs to the mutation before it; see {@link StorageEngine#applySecond}. */
+    private boolean writeSecond(Mutation mutation, Answer<PaxosReply, Refusal> answer) {
+      Written written = new Written();
+      engine.applySecond(mutation, SyncStart.SHARED, shard, written);
+      return isWritten(written, answer);
+    }
+
+    private boolean isWritten(Written written, Answer<PaxosReply, Refusal> answer) {
+      written.returned = true;
+      String refusal = written.refusal;
+      if (refusal != null) {
+        answer.failed(new Refusal(refusal));
+        return false;
+      }
+      return true;
+    }
+
+    private void store(
+        Partition partition,
+        PaxosRegister before,
+        PaxosRegister after,
+        Answer<PaxosReply, Refusal> answer,
+        PaxosReply reply) {
+      if (write(change(partition, before, after, List.of()), Long.MAX_VALUE, answer)) {
+        registers.replace(partition, after);
+        open.note(partition, after);
+        engine.whenSynced(partition.token(), SyncStart.AT_ONCE, synced(answer, reply));
+      }
+    }
+
+    private Mutation change(
+        Partition partition,
+        PaxosRegister before,
+        PaxosRegister after,
+        List<StatementOutcome> outcomes) {
+      return RegisterRows.change(
+          partition.token(),
+          partition.key(),
+          partition.registerKey(),
+          before,
+          after,
+          outcomes,
+          clock.wallSeconds());
+    }
+
+    /** Sends a reply once all that it depends on is on disk. */
+    private ApplyCallback synced(Answer<PaxosReply, Refusal> answer, PaxosReply reply) {
+      return outcome -> {
+        if (outcome instanceof ApplyOutcome.Unavailable unavailable) {
+          answer.failed(new Refusal(unavailable.reason()));
+        } else {
+          answer.succeeded(reply);
+        }
+      };
+    }
+
+    /** Compares the rows of this replica with those that a proposer has used. */
+    private void compare(
+        Partition partition,
+        @Nullable Evidence evidence,
+        Answer<PaxosReply, Refusal> answer,
+        Runnable equal) {
+      if (evidence == null) {
+        equal.run();
+        return;
+      }
+      rows(
+          partition,
+          evidence.rows(),
+          evidence.statements(),
+          answer,
+          found -> {
+            if (evidence.digest().equals(found.digest())) {
+              equal.run();
+            } else {
+              answer.succeeded(new PaxosReply.Differs());
+            }
+          });
+    }
+
+    /** Reads rows, and the known outcomes of some statements. */
+    private void rows(
+        Partition partition,
+        ReadLimits limits,
+        List<UUID> statements,
+        Answer<PaxosReply, Refusal> answer,
+        Consumer<PaxosReply.Rows> then) {
+      ReadCommand rows =
+          new ReadCommand(partition.table(), partition.token(), partition.key(), limits);
+      ReadCommand outcomes =
+          registerRead(partition, RegisterRows.outcomes(partition.registerKey(), statements));
+      read(
+          rows,
+          answer,
+          found ->
+              read(
+                  outcomes,
+                  answer,
+                  known ->
+                      then.accept(
+                          new PaxosReply.Rows(RegisterRows.outcomes(known.fragment()), found))));
+    }
+
+    private ReadCommand registerRead(Partition partition, List<Slice> slices) {
+      return new ReadCommand(
+          RegisterRows.TABLE,
+          partition.token(),
+          partition.key(),
+          new ReadLimits(slices, false, false, Integer.MAX_VALUE, clock.wallSeconds()));
+    }
+
+    private void read(ReadCommand command, Answer<?, Refusal> answer, Consumer<ReadResult> then) {
+      engine.read(
+          command, Answer.of(then, failure -> answer.failed(new Refusal(failure.message()))));
+    }
+
+    private void load(Partition partition, Answer<PaxosRegister, Refusal> answer) {
+      if (isDamaged(RegisterFloor.PARTITION.token())) {
+        answer.failed(new Refusal("the registers of conditional updates are damaged"));
+        return;
+      }
+      byte[] registerKey = partition.registerKey();
+      read(
+          registerRead(partition, List.of(Slice.ofRow(registerKey))),
+          answer,
+          rows -> {
+            PaxosRegister found = RegisterRows.register(rows.fragment(), registerKey);
+            floor.read(
+                shard, Answer.of(least -> answer.succeeded(found.above(least)), answer::failed));
+          });
+    }
+
+    /**
+     * Refuses all requests until everything in memory is on disk. Called after the commit log has
+     * failed: the registers in memory may promise what a power loss would take back.
+     */
+    private void doubt() {
+      if (!isInDoubt) {
+        isInDoubt = true;
+        registers.suspend(
+            new Refusal("this node could not write to its disk, and is checking what it has"));
+        flush();
+      }
+    }
+
+    private void flush() {
+      engine.flushAll(
+          Answer.of(
+              done -> shard.execute(this::resume),
+              failure -> shard.execute(() -> shard.schedule(RETRY_NANOS, this::flush))));
+    }
+
+    private void resume() {
+      isInDoubt = false;
+      registers.resume();
+    }
+
+    /**
+     * The outcome of a write as far as it is known when {@link StorageEngine#apply} returns: a
+     * write that is refused is refused by then. Later it may still fail to reach the disk.
+     */
+    private final class Written implements ApplyCallback {
+      private boolean returned;
+      private @Nullable String refusal;
+
+      @Override
+      public void applied(ApplyOutcome outcome) {
+        refusal =
+            switch (outcome) {
+              case ApplyOutcome.Applied applied -> null;
+              // The update was decided before the table was truncated, and has no effect any more.
+              case ApplyOutcome.Truncated truncated -> null;
+              case ApplyOutcome.UnknownTable unknown -> "the table does not exist any more";
+              case ApplyOutcome.TooLarge large -> "the update is too large";
+              case ApplyOutcome.Overloaded overloaded -> overloaded.reason();
+              case ApplyOutcome.Unavailable unavailable -> unavailable.reason();
+            };
+        if (returned && refusal != null) {
+          doubt();
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,120 @@
+package io.quorate.coordinator.paxos;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.quorate.coordinator.replica.ReadCodec;
+import io.quorate.sstable.row.Digest;
+import io.quorate.sstable.row.ReadResult;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The answer of a replica to a {@link PaxosRequest}.
+ *
+ * <pre>
+ *   reply    := kind u8 | body
+ *   promised := 1 | has open u8 | [proposal] | has committed u8 | [proposal]
+ *   rows     := 2 | outcomes | result
+ *   accepted := 3
+ *   higher   := 4 | term
+ *   missing  := 5
+ *   differs  := 6
+ * </pre>
+ */
+sealed interface PaxosReply {
+
+  /**
+   * The replica follows the term from now on.
+   *
+   * @param open a proposal that it has accepted, and that was perhaps chosen
+   * @param committed the latest proposal that it has applied
+   */
+  record Promised(@Nullable Proposal open, @Nullable Proposal committed) implements PaxosReply {}
+
+  /**
+   * The rows that were asked for.
+   *
+   * @param outcomes the known outcomes of the statements that were asked for
+   */
+  record Rows(List<StatementOutcome> outcomes, ReadResult result) implements PaxosReply {
+
+    /** Returns the digest by which a replica compares its rows and outcomes with the proposer's. */
+    Digest digest() {
+      Digest rows = Digest.of(result);
+      if (outcomes.isEmpty()) {
+        return rows;
+      }
+      ByteBuf encoded = Unpooled.buffer();
+      ProposalCodec.writeOutcomes(encoded, outcomes);
+      Digest known = Digest.of(encoded.array(), 0, encoded.writerIndex());
+      return new Digest(
+          rows.high() + Long.rotateLeft(known.high(), 2),
+          rows.low() + Long.rotateLeft(known.low(), 2));
+    }
+  }
+
+  /** The proposal was accepted or applied, or the rows are equal. */
+  record Accepted() implements PaxosReply {}
+
+  /** A refusal: the replica follows a later term. */
+  record Higher(Term term) implements PaxosReply {}
+
+  /** A refusal: the replica does not have the predecessor. The proposer has to send it first. */
+  record Missing() implements PaxosReply {}
+
+  /**
+   * A refusal: the replica has other rows than the proposer. The proposer has to read the rows of a
+   * majority.
+   */
+  record Differs() implements PaxosReply {}
+
+  default int sizeBytes() {
+    return this instanceof Rows rows ? 64 + rows.result().fragment().length : 64;
+  }
+
+  default void write(ByteBuf out) {
+    switch (this) {
+      case Promised promised -> {
+        out.writeByte(1);
+        writeOptional(out, promised.open());
+        writeOptional(out, promised.committed());
+      }
+      case Rows rows -> {
+        out.writeByte(2);
+        ProposalCodec.writeOutcomes(out, rows.outcomes());
+        ReadCodec.writeResult(out, rows.result());
+      }
+      case Accepted accepted -> out.writeByte(3);
+      case Higher higher -> {
+        out.writeByte(4);
+        ProposalCodec.writeTerm(out, higher.term());
+      }
+      case Missing missing -> out.writeByte(5);
+      case Differs differs -> out.writeByte(6);
+    }
+  }
+
+  private static void writeOptional(ByteBuf out, @Nullable Proposal proposal) {
+    out.writeBoolean(proposal != null);
+    if (proposal != null) {
+      ProposalCodec.write(out, proposal);
+    }
+  }
+
+  static PaxosReply read(ByteBuf in) {
+    int kind = in.readByte();
+    return switch (kind) {
+      case 1 -> new Promised(readOptional(in), readOptional(in));
+      case 2 -> new Rows(ProposalCodec.readOutcomes(in), ReadCodec.readResult(in));
+      case 3 -> new Accepted();
+      case 4 -> new Higher(ProposalCodec.readTerm(in));
+      case 5 -> new Missing();
+      case 6 -> new Differs();
+      default -> throw new IllegalArgumentException("unknown kind of reply " + kind);
+    };
+  }
+
+  private static @Nullable Proposal readOptional(ByteBuf in) {
+    return in.readBoolean() ? ProposalCodec.read(in) : null;
+  }
+}

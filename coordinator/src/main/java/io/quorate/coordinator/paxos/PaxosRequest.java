@@ -1,0 +1,308 @@
+package io.quorate.coordinator.paxos;
+
+import io.netty.buffer.ByteBuf;
+import io.quorate.coordinator.replica.ReadCodec;
+import io.quorate.protocol.Murmur3;
+import io.quorate.sstable.row.Digest;
+import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.row.ReadLimits;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A message of a proposer to a replica. {@link PaxosReplica} says how it is answered.
+ *
+ * <pre>
+ *   request   := kind u8 | partition | body
+ *   partition := table 16 bytes | bytes key | bytes scope
+ *   prepare   := 1 | term
+ *   read      := 2 | term | predecessor ballot | limits | statement count u16 | statement 16 bytes*
+ *   accept    := 3 | has evidence u8 | [evidence] | proposal
+ *   commit    := 4 | proposal | is awaited u8
+ *   check     := 5 | term | predecessor ballot | has evidence u8 | [evidence]
+ *   forget    := 6 | last ballot | is final u8
+ *   evidence  := limits | statement count u16 | statement 16 bytes* | digest 16 bytes
+ * </pre>
+ */
+public sealed interface PaxosRequest {
+
+  Partition partition();
+
+  /**
+   * A partition with a register.
+   *
+   * @param scope the data centre whose replicas decide; empty if all decide
+   */
+  @SuppressWarnings("ArrayRecordComponent") // compared by content below
+  record Partition(UUID table, long token, byte[] key, String scope) {
+
+    byte[] registerKey() {
+      return RegisterRows.key(table, scope);
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Partition that
+          && token == that.token
+          && table.equals(that.table)
+          && Arrays.equals(key, that.key)
+          && scope.equals(that.scope);
+    }
+
+    @Override
+    public int hashCode() {
+      return 31 * table.hashCode() + Long.hashCode(token);
+    }
+  }
+
+  /** Asks the replica to follow a new term. */
+  record Prepare(Partition partition, Term term) implements PaxosRequest {}
+
+  /**
+   * Reads rows as they are after the predecessor.
+   *
+   * @param predecessor the latest proposal that the proposer knows to be chosen
+   * @param statements the statements whose outcomes are wanted, if they are known
+   */
+  record Read(
+      Partition partition, Term term, Ballot predecessor, ReadLimits rows, List<UUID> statements)
+      implements PaxosRequest {}
+
+  /**
+   * The rows on which a proposer has evaluated statements without asking other replicas. A replica
+   * that has other rows, or knows other outcomes, refuses the request.
+   *
+   * @param statements the evaluated statements
+   * @param digest of the rows and the known outcomes, see {@link PaxosReply.Rows#digest}
+   */
+  record Evidence(ReadLimits rows, List<UUID> statements, Digest digest) {}
+
+  /**
+   * Asks the replica to accept a proposal.
+   *
+   * @param evidence null if a majority has returned the rows before
+   */
+  record Accept(Partition partition, @Nullable Evidence evidence, Proposal proposal)
+      implements PaxosRequest {}
+
+  /**
+   * Asks whether the replica still follows a term and has the same rows as the proposer, so that
+   * statements which change nothing can be answered.
+   *
+   * @param evidence null if the replica is the proposer itself
+   */
+  record Check(Partition partition, Term term, Ballot predecessor, @Nullable Evidence evidence)
+      implements PaxosRequest {}
+
+  /**
+   * Tells the replica that a proposal was chosen.
+   *
+   * @param isAwaited whether somebody waits for the answer. If not, the replica saves a sync: it
+   *     answers after the next one
+   */
+  record Commit(Partition partition, Proposal proposal, boolean isAwaited)
+      implements PaxosRequest {}
+
+  /**
+   * Asks whether a proposal is the last one of a partition that nobody has updated for long, or
+   * tells the replica to delete its register.
+   *
+   * @param isFinal true after all replicas have confirmed that it is the last one
+   */
+  record Forget(Partition partition, Ballot last, boolean isFinal) implements PaxosRequest {}
+
+  /**
+   * Returns whether the request is refused if the table was truncated since it was planned: its
+   * proposer has not seen that the rows are gone. A chosen proposal is always taken; it came before
+   * the truncation, and has no effect on the rows any more.
+   */
+  default boolean isFenced() {
+    return !(this instanceof Commit);
+  }
+
+  /** Returns whether somebody waits for the answer. */
+  default boolean isAwaited() {
+    return true;
+  }
+
+  /** Returns whether another replica has to grant the request before its proposer may. */
+  default boolean needsWitness() {
+    return this instanceof Accept accept && accept.evidence() != null;
+  }
+
+  /** Returns the request for the proposer's own replica, whose rows are the evidence. */
+  default PaxosRequest withoutEvidence() {
+    return switch (this) {
+      case Accept accept -> new Accept(accept.partition(), null, accept.proposal());
+      case Check check -> new Check(check.partition(), check.term(), check.predecessor(), null);
+      case Prepare prepare -> prepare;
+      case Read read -> read;
+      case Commit commit -> commit;
+      case Forget forget -> forget;
+    };
+  }
+
+  /** Returns the number of slices that a replica reads for this request. */
+  default int slices() {
+    return switch (this) {
+      case Read read -> read.rows().slices().size();
+      case Accept accept -> slices(accept.evidence());
+      case Check check -> slices(check.evidence());
+      case Prepare prepare -> 0;
+      case Commit commit -> 0;
+      case Forget forget -> 0;
+    };
+  }
+
+  private static int slices(@Nullable Evidence evidence) {
+    return evidence == null ? 0 : evidence.rows().slices().size();
+  }
+
+  /** Returns the expected size in bytes. */
+  default int sizeBytes() {
+    return 128
+        + switch (this) {
+          case Accept accept -> accept.proposal().mutation().length;
+          case Commit commit -> commit.proposal().mutation().length;
+          case Prepare prepare -> 0;
+          case Read read -> 16 * read.statements().size();
+          case Check check -> 0;
+          case Forget forget -> 0;
+        };
+  }
+
+  default void write(ByteBuf out) {
+    switch (this) {
+      case Prepare prepare -> {
+        begin(out, 1);
+        ProposalCodec.writeTerm(out, prepare.term());
+      }
+      case Read read -> {
+        begin(out, 2);
+        ProposalCodec.writeTerm(out, read.term());
+        ProposalCodec.writeBallot(out, read.predecessor());
+        ReadCodec.writeLimits(out, read.rows());
+        writeStatements(out, read.statements());
+      }
+      case Accept accept -> {
+        begin(out, 3);
+        writeEvidence(out, accept.evidence());
+        ProposalCodec.write(out, accept.proposal());
+      }
+      case Commit commit -> {
+        begin(out, 4);
+        ProposalCodec.write(out, commit.proposal());
+        out.writeBoolean(commit.isAwaited());
+      }
+      case Check check -> {
+        begin(out, 5);
+        ProposalCodec.writeTerm(out, check.term());
+        ProposalCodec.writeBallot(out, check.predecessor());
+        writeEvidence(out, check.evidence());
+      }
+      case Forget forget -> {
+        begin(out, 6);
+        ProposalCodec.writeBallot(out, forget.last());
+        out.writeBoolean(forget.isFinal());
+      }
+    }
+  }
+
+  private static void writeStatements(ByteBuf out, List<UUID> statements) {
+    out.writeShort(statements.size());
+    statements.forEach(statement -> ReadCodec.writeUuid(out, statement));
+  }
+
+  private static List<UUID> readStatements(ByteBuf in) {
+    int count = in.readUnsignedShort();
+    List<UUID> statements = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      statements.add(ReadCodec.readUuid(in));
+    }
+    return statements;
+  }
+
+  private static void writeEvidence(ByteBuf out, @Nullable Evidence evidence) {
+    out.writeBoolean(evidence != null);
+    if (evidence != null) {
+      ReadCodec.writeLimits(out, evidence.rows());
+      writeStatements(out, evidence.statements());
+      out.writeLong(evidence.digest().high()).writeLong(evidence.digest().low());
+    }
+  }
+
+  private static @Nullable Evidence readEvidence(ByteBuf in) {
+    return in.readBoolean()
+        ? new Evidence(ReadCodec.readLimits(in), readStatements(in), ReadCodec.readDigest(in))
+        : null;
+  }
+
+  private void begin(ByteBuf out, int kind) {
+    out.writeByte(kind);
+    writePartition(out, partition());
+  }
+
+  static void writePartition(ByteBuf out, Partition partition) {
+    ReadCodec.writeUuid(out, partition.table());
+    ReadCodec.writeBytes(out, partition.key());
+    ReadCodec.writeBytes(out, partition.scope().getBytes(StandardCharsets.UTF_8));
+  }
+
+  static Partition readPartition(ByteBuf in) {
+    UUID table = ReadCodec.readUuid(in);
+    byte[] key = ReadCodec.readKey(in);
+    String scope = new String(ReadCodec.readBytes(in), StandardCharsets.UTF_8);
+    return new Partition(table, Murmur3.token(key), key, scope);
+  }
+
+  static PaxosRequest read(ByteBuf in) {
+    int kind = in.readByte();
+    Partition partition = readPartition(in);
+    return switch (kind) {
+      case 1 -> new Prepare(partition, ProposalCodec.readTerm(in));
+      case 2 ->
+          new Read(
+              partition,
+              ProposalCodec.readTerm(in),
+              ProposalCodec.readBallot(in),
+              ReadCodec.readLimits(in),
+              readStatements(in));
+      case 3 -> new Accept(partition, readEvidence(in), readProposal(in, partition));
+      case 4 -> new Commit(partition, readProposal(in, partition), in.readBoolean());
+      case 5 ->
+          new Check(
+              partition,
+              ProposalCodec.readTerm(in),
+              ProposalCodec.readBallot(in),
+              readEvidence(in));
+      case 6 -> new Forget(partition, ProposalCodec.readBallot(in), in.readBoolean());
+      default -> throw new IllegalArgumentException("unknown kind of request " + kind);
+    };
+  }
+
+  /** Decodes a proposal and checks that it changes this partition only. */
+  private static Proposal readProposal(ByteBuf in, Partition partition) {
+    Proposal proposal = ProposalCodec.read(in);
+    if (!proposal.isEmpty()) {
+      Mutation mutation = Mutation.parse(proposal.mutation());
+      boolean isOfPartition =
+          mutation.tableId().equals(partition.table())
+              && mutation.token() == partition.token()
+              && Arrays.equals(
+                  mutation.bytes(),
+                  mutation.keyOffset(),
+                  mutation.keyOffset() + mutation.keyLength(),
+                  partition.key(),
+                  0,
+                  partition.key().length);
+      if (!isOfPartition) {
+        throw new IllegalArgumentException("a proposal that changes another partition");
+      }
+    }
+    return proposal;
+  }
+}

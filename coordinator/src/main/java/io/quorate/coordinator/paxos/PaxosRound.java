@@ -1,0 +1,309 @@
+package io.quorate.coordinator.paxos;
+
+import io.netty.buffer.ByteBuf;
+import io.quorate.coordinator.internode.Internode;
+import io.quorate.coordinator.internode.Internode.MalformedPayload;
+import io.quorate.coordinator.internode.Internode.Status;
+import io.quorate.coordinator.internode.TimeoutWheel;
+import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.quorum.Replicas;
+import io.quorate.coordinator.quorum.RequestQuorum;
+import io.quorate.coordinator.replica.Refusal;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Shard;
+import io.quorate.environment.Timer;
+import io.quorate.metadata.NodeInfo;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One request of a proposer to all live replicas. It ends when enough of them have granted it, when
+ * too many have refused, or after some time. A replica that lacks the predecessor gets it, and is
+ * asked again.
+ *
+ * <p>If a proposal rests on the rows of the proposer alone, the proposer accepts it only after
+ * another replica has confirmed the rows. Otherwise its acceptance would remain after all others
+ * have refused, and the next proposer would complete the proposal.
+ *
+ * <p>Then it gives the third replica as much time as the second one took. Normally that one answers
+ * too, and decides the proposal without a sync of the proposer.
+ *
+ * <p>Owned by the shard of the proposer.
+ */
+public final class PaxosRound extends TimeoutWheel.Entry {
+
+  /** Receives the end of a round: {@link #granted} or {@link #failed} is called, once. */
+  interface Listener {
+    /** So many replicas have granted the request, which are too few. */
+    default void grantedBy(int count) {}
+
+    /**
+     * @param replies the replies of those that have granted the request
+     */
+    void granted(Map<NodeInfo, PaxosReply> replies);
+
+    /**
+     * @param higher the greatest term that a refusing replica follows
+     * @param rowsDiffer whether a replica has refused because it has other rows than the proposer
+     */
+    void failed(Term higher, boolean rowsDiffer);
+  }
+
+  private final Replicas replicas;
+  private final PaxosReplica local;
+  private final Shard shard;
+  private final RequestQuorum quorum;
+  private final PaxosRequest request;
+  private final @Nullable Proposal predecessor;
+  private final long deadlineNanos;
+  private final Listener listener;
+  private final Map<NodeInfo, PaxosReply> granted = new LinkedHashMap<>();
+  private Term higher = Term.NONE;
+  private boolean rowsDiffer;
+
+  /** This node, if it is asked only after another replica has granted the request; else null. */
+  private @Nullable NodeInfo last;
+
+  /** Asks {@link #last}; null if that is not planned. */
+  private @Nullable Timer ownTurn;
+
+  /** The number of replicas that were asked and have neither granted nor refused. */
+  private int unheard;
+
+  private long beganNanos;
+  private boolean ended;
+
+  /**
+   * @param shard the calling one
+   * @param predecessor the latest chosen proposal, for replicas that lack it; null if the request
+   *     needs none
+   */
+  PaxosRound(
+      Replicas replicas,
+      PaxosReplica local,
+      Shard shard,
+      RequestQuorum quorum,
+      PaxosRequest request,
+      @Nullable Proposal predecessor,
+      long deadlineNanos,
+      Listener listener) {
+    this.replicas = replicas;
+    this.local = local;
+    this.shard = shard;
+    this.quorum = quorum;
+    this.request = request;
+    this.predecessor = predecessor;
+    this.deadlineNanos = deadlineNanos;
+    this.listener = listener;
+  }
+
+  void start() {
+    beganNanos = replicas.nowNanos();
+    replicas.internode().timeouts().enter(this, deadlineNanos);
+    for (NodeInfo replica : quorum.targets()) {
+      if (quorum.weight(replica) == 0) {
+        continue;
+      }
+      if (replicas.isLocal(replica) && request.needsWitness()) {
+        last = replica;
+        continue;
+      }
+      unheard++;
+      if (replicas.isAlive(replica)) {
+        ask(replica);
+      } else {
+        refused(replica);
+      }
+    }
+  }
+
+  private void ask(NodeInfo replica) {
+    ask(replica, replicas.isLocal(replica) ? request.withoutEvidence() : request, false);
+  }
+
+  /**
+   * @param prepares whether the replica has to answer this before it can be asked the request
+   */
+  private void ask(NodeInfo replica, PaxosRequest asked, boolean prepares) {
+    send(
+        replicas,
+        local,
+        replica,
+        asked,
+        quorum.epoch(),
+        deadlineNanos,
+        new Reply(replica, prepares));
+  }
+
+  /** Sends a request to a replica, which may be this node. */
+  static void send(
+      Replicas replicas,
+      PaxosReplica local,
+      NodeInfo replica,
+      PaxosRequest request,
+      long epoch,
+      long deadlineNanos,
+      Answer<PaxosReply, Refusal> answer) {
+    if (replicas.isLocal(replica)) {
+      if (replicas.isStale(epoch)
+          || (request.isFenced()
+              && replicas.isTruncatedSince(epoch, request.partition().table()))) {
+        answer.failed(Replicas.STALE);
+      } else {
+        local.handle(request, answer);
+      }
+      return;
+    }
+    Internode internode = replicas.internode();
+    ByteBuf message =
+        internode.request(
+            replica.internode(),
+            Verb.PAXOS,
+            request.sizeBytes(),
+            new Response(answer),
+            deadlineNanos,
+            epoch);
+    request.write(message);
+    internode.send(replica.internode(), message);
+  }
+
+  private static final class Response extends Internode.Pending {
+    private final Answer<PaxosReply, Refusal> answer;
+
+    Response(Answer<PaxosReply, Refusal> answer) {
+      this.answer = answer;
+    }
+
+    @Override
+    public void responded(Status status, ByteBuf payload) throws MalformedPayload {
+      if (status == Status.OK) {
+        answer.succeeded(Internode.decode(payload, PaxosReply::read));
+      } else {
+        answer.failed(new Refusal(Internode.text(payload)));
+      }
+    }
+
+    @Override
+    public void expired() {
+      answer.failed(new Refusal("no answer in time"));
+    }
+  }
+
+  private final class Reply implements Answer<PaxosReply, Refusal> {
+    private final NodeInfo replica;
+    private final boolean prepares;
+
+    Reply(NodeInfo replica, boolean prepares) {
+      this.replica = replica;
+      this.prepares = prepares;
+    }
+
+    @Override
+    public void succeeded(PaxosReply reply) {
+      if (ended) {
+        if (reply instanceof PaxosReply.Missing && predecessor != null) {
+          // It need not wait for the next update to get this one.
+          ask(replica, new PaxosRequest.Commit(request.partition(), predecessor, true), true);
+        }
+        return;
+      }
+      switch (reply) {
+        case PaxosReply.Higher refusal -> {
+          higher = Term.later(higher, refusal.term());
+          refused(replica);
+        }
+        case PaxosReply.Differs differs -> {
+          rowsDiffer = true;
+          refused(replica);
+        }
+        case PaxosReply.Missing missing -> {
+          if (predecessor == null) {
+            refused(replica);
+          } else {
+            ask(replica, new PaxosRequest.Commit(request.partition(), predecessor, true), true);
+          }
+        }
+        case PaxosReply.Promised promised -> granted(reply);
+        case PaxosReply.Rows rows -> granted(reply);
+        case PaxosReply.Accepted accepted -> {
+          if (prepares) {
+            ask(replica); // it has the predecessor now
+          } else {
+            granted(reply);
+          }
+        }
+      }
+    }
+
+    private void granted(PaxosReply reply) {
+      unheard--;
+      granted.put(replica, reply);
+      if (quorum.answered(replica)) {
+        end();
+        listener.granted(granted);
+      } else {
+        listener.grantedBy(granted.size());
+        planOwn();
+      }
+    }
+
+    @Override
+    public void failed(Refusal refusal) {
+      if (refusal.isStale()) {
+        replicas.internode().refusedAsStale(refusal.neededEpoch());
+      }
+      if (!ended) {
+        refused(replica);
+      }
+    }
+  }
+
+  /** Asks this node after another replica has granted the request. */
+  private void planOwn() {
+    if (unheard == 0) {
+      askOwn();
+    } else if (last != null && ownTurn == null) {
+      ownTurn = shard.schedule(replicas.nowNanos() - beganNanos, this::askOwn);
+    }
+  }
+
+  private void askOwn() {
+    NodeInfo own = last;
+    if (own != null && !ended) {
+      last = null;
+      unheard++;
+      ask(own);
+    }
+  }
+
+  private void refused(NodeInfo replica) {
+    unheard--;
+    if (quorum.refused(replica)) {
+      fail();
+    } else if (!granted.isEmpty()) {
+      planOwn();
+    }
+  }
+
+  private void end() {
+    ended = true;
+    leaveWheel();
+    Timer planned = ownTurn;
+    if (planned != null) {
+      planned.cancel();
+    }
+  }
+
+  private void fail() {
+    if (!ended) {
+      end();
+      listener.failed(higher, rowsDiffer);
+    }
+  }
+
+  @Override
+  public void timedOut() {
+    fail();
+  }
+}

@@ -1,0 +1,336 @@
+package io.quorate.coordinator.paxos;
+
+import io.quorate.coordinator.internode.HybridClock;
+import io.quorate.coordinator.paxos.PaxosRequest.Partition;
+import io.quorate.coordinator.replica.Reconciliation;
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.coordinator.request.SerialStatement;
+import io.quorate.coordinator.request.SerialStatement.Outcome;
+import io.quorate.metadata.ColumnMetadata;
+import io.quorate.protocol.types.CqlType;
+import io.quorate.sstable.row.FragmentMerger;
+import io.quorate.sstable.row.FragmentOverlap;
+import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.row.ReadLimits;
+import io.quorate.sstable.row.ReadResult;
+import io.quorate.sstable.row.Slice;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The statements that a proposer decides together: some updates, or reads of the same rows. They
+ * are evaluated in their order, each on the result of the one before. Does no I/O.
+ *
+ * <p>Example: the rows have {@code n = 1}. {@code SET n = 2 IF n = 1} is applied. So {@code SET n =
+ * 3 IF n = 1} is not, although both are in the same turn.
+ */
+final class PaxosTurn {
+  private static final Logger log = LoggerFactory.getLogger(PaxosTurn.class);
+
+  static final RequestFailure NOT_EVALUATED =
+      RequestFailure.notEvaluated(
+          "The conditional update has failed for a reason that is in the log of a replica");
+
+  static final int MAX_STATEMENTS = 256;
+
+  /** More rows are left to the next turn. */
+  private static final int MAX_SLICES = 8_192;
+
+  /** The number of slices that a message can contain. */
+  private static final int MAX_SLICES_OF_MESSAGE = 65_535;
+
+  private static final int OUTCOME_BYTES = 128;
+
+  /**
+   * An outcome is recorded without its rows if they are larger. So the outcomes of a whole turn fit
+   * into one update, and into one read of a replica.
+   */
+  static final int MAX_RECORDED_BYTES = 8 << 10;
+
+  /** Stands for rows that were not recorded. Every fragment has at least one byte. */
+  private static final byte[] NOT_RECORDED = {};
+
+  private final Partition partition;
+  private final List<Submission> statements;
+  private final ReadLimits rows;
+
+  /** The statements that have an outcome, in their order. */
+  final List<Submission> decided = new ArrayList<>();
+
+  /** The statements that cannot be evaluated. */
+  final Map<Submission, RequestFailure> refused = new LinkedHashMap<>();
+
+  /** The outcomes that the replicas have to record. */
+  final List<StatementOutcome> outcomes = new ArrayList<>();
+
+  private final List<byte[]> changes = new ArrayList<>();
+
+  private PaxosTurn(Partition partition, List<Submission> statements, ReadLimits rows) {
+    this.partition = partition;
+    this.statements = statements;
+    this.rows = rows;
+  }
+
+  /**
+   * Returns the next turn. Its first statement is the one that has waited longest.
+   *
+   * @param queue not empty
+   */
+  static PaxosTurn next(
+      Partition partition, Collection<Submission> queue, int maxStatements, long nowSeconds) {
+    Submission first = queue.iterator().next();
+    ReadLimits rows = first.statement.rows(nowSeconds);
+    List<Submission> statements = new ArrayList<>();
+    List<Slice> slices = new ArrayList<>();
+    boolean includeStatic = false;
+    for (Submission each : queue) {
+      if (each.isRead() != first.isRead()) {
+        continue;
+      }
+      ReadLimits its = each.statement.rows(nowSeconds);
+      if (first.isRead()) {
+        if (its.equals(rows)) {
+          statements.add(each);
+        }
+        continue;
+      }
+      boolean isFull =
+          statements.size() == maxStatements || slices.size() + its.slices().size() > MAX_SLICES;
+      if (isFull && !statements.isEmpty()) {
+        break;
+      }
+      statements.add(each);
+      slices.addAll(its.slices());
+      includeStatic |= its.includeStatic();
+    }
+    if (statements.size() > 1 && !first.isRead()) {
+      rows = new ReadLimits(union(slices), includeStatic, false, Integer.MAX_VALUE, nowSeconds);
+    }
+    return new PaxosTurn(partition, statements, rows);
+  }
+
+  private static List<Slice> union(List<Slice> slices) {
+    slices.sort(Comparator.comparing(Slice::start, Arrays::compareUnsigned));
+    List<Slice> union = new ArrayList<>();
+    for (Slice slice : slices) {
+      Slice last = union.isEmpty() ? null : union.getLast();
+      if (last == null || Arrays.compareUnsigned(last.end(), slice.start()) < 0) {
+        union.add(slice);
+      } else if (Arrays.compareUnsigned(last.end(), slice.end()) < 0) {
+        union.set(union.size() - 1, new Slice(last.start(), slice.end()));
+      }
+    }
+    return union;
+  }
+
+  /** Returns the rows that the statements need. */
+  ReadLimits rows() {
+    return rows;
+  }
+
+  List<UUID> ids() {
+    return statements.stream().map(each -> each.id).toList();
+  }
+
+  /**
+   * Returns whether a read has returned all rows that the updates need. A replica ends a large
+   * answer early.
+   */
+  boolean isComplete(ReadResult read) {
+    byte[] reached = read.reached();
+    if (reached == null || statements.getFirst().isRead()) {
+      return true;
+    }
+    byte[] behind = Arrays.copyOf(reached, reached.length + 1);
+    return Arrays.compareUnsigned(rows.slices().getLast().end(), behind) <= 0;
+  }
+
+  /** Returns whether replicas can be asked for the rows. If not, there is only one statement. */
+  boolean fitsIntoMessage() {
+    return rows.slices().size() <= MAX_SLICES_OF_MESSAGE;
+  }
+
+  /** Returns whether fewer statements would need fewer rows. */
+  boolean canBeSmaller() {
+    return statements.size() > 1;
+  }
+
+  /** Refuses the only statement, because it needs more rows than a replica can return. */
+  void refuseAsTooLarge() {
+    refused.put(
+        statements.getFirst(),
+        RequestFailure.invalid("The rows of the conditional update are too large together"));
+  }
+
+  /**
+   * Evaluates the statements. Stops when the update becomes large; the next turn decides the
+   * others.
+   *
+   * @param known the outcomes of statements that were decided before
+   * @param nextMicros the clock for timestamps; {@link HybridClock#NONE} if it gives none
+   * @param maxBytes size limit of the update with its outcomes
+   * @return false if the clock gives no timestamps
+   */
+  boolean evaluate(
+      ReadResult read, List<StatementOutcome> known, LongSupplier nextMicros, long maxBytes) {
+    Map<UUID, Outcome> before = new HashMap<>();
+    known.forEach(each -> before.put(each.statement(), outcome(each.applied(), each.rows())));
+    byte[] found = read.fragment();
+    long bytes = 0;
+    for (Submission each : statements) {
+      if (bytes > maxBytes / 8) {
+        break;
+      }
+      Outcome first = before.get(each.id);
+      if (first != null) {
+        each.outcome =
+            first.rows().fragment().length == 0
+                ? outcome(
+                    false, Reconciliation.limit(found, each.statement.rows(rows.nowSeconds())))
+                : first;
+        decided.add(each);
+        continue;
+      }
+      if (each.isRead()) {
+        each.outcome = new Outcome(false, read);
+        decided.add(each);
+        continue;
+      }
+      long next = nextMicros.getAsLong();
+      if (next == HybridClock.NONE) {
+        return false;
+      }
+      switch (evaluate(each.statement, found, next)) {
+        case SerialStatement.Applied applied when applied.mutation().length > maxBytes / 8 * 7 ->
+            refused.put(
+                each,
+                RequestFailure.invalid(
+                    "The update has "
+                        + applied.mutation().length
+                        + " bytes; the limit for conditional updates is "
+                        + maxBytes / 8 * 7));
+        case SerialStatement.Applied applied -> {
+          bytes += applied.mutation().length + OUTCOME_BYTES;
+          if (applied.mutation().length > 0) {
+            byte[] change = fragment(applied.mutation());
+            changes.add(change);
+            found = new FragmentMerger().begin().add(found).add(change).merge();
+          }
+          decide(each, true, new byte[] {0}, true, before);
+        }
+        case SerialStatement.NotApplied notApplied -> {
+          byte[] seen = Reconciliation.limit(found, each.statement.rows(rows.nowSeconds()));
+          if (each.isRepetition) {
+            bytes += 2L * recorded(seen).length + OUTCOME_BYTES; // in the proposal, and as a row
+          }
+          decide(each, false, seen, each.isRepetition, before);
+        }
+        case SerialStatement.Refused refusal -> refused.put(each, refusal.failure());
+      }
+    }
+    return true;
+  }
+
+  /**
+   * Evaluates a statement with the time of the clock. If its update has to replace data that is not
+   * older, evaluates it again with a timestamp above that data. Other values may have wrong
+   * timestamps far in the future, which the update must not take over.
+   */
+  private SerialStatement.Evaluation evaluate(
+      SerialStatement statement, byte[] found, long clockMicros) {
+    SerialStatement.Evaluation first = evaluateAt(statement, found, clockMicros);
+    if (!(first instanceof SerialStatement.Applied applied)
+        || applied.mutation().length == 0
+        || newestMicros(found) < clockMicros) {
+      return first;
+    }
+    Set<Integer> lists =
+        statement.table().columns().stream()
+            .filter(column -> column.type() instanceof CqlType.ListType)
+            .map(ColumnMetadata::id)
+            .collect(Collectors.toSet());
+    long replaced =
+        FragmentOverlap.newestMicros(found, fragment(applied.mutation()), lists::contains);
+    if (replaced == Long.MAX_VALUE) {
+      return new SerialStatement.Refused(
+          RequestFailure.invalid(
+              "A value has the greatest possible timestamp, so no update can replace it"));
+    }
+    return replaced < clockMicros ? first : evaluateAt(statement, found, replaced + 1);
+  }
+
+  private static byte[] fragment(byte[] encoded) {
+    Mutation mutation = Mutation.of(encoded);
+    return Arrays.copyOfRange(mutation.bytes(), mutation.fragmentOffset(), mutation.sizeBytes());
+  }
+
+  /** An exception refuses only its statement. If it left the turn, all waiting ones would fail. */
+  private SerialStatement.Evaluation evaluateAt(
+      SerialStatement statement, byte[] found, long micros) {
+    try {
+      return statement.evaluate(found, micros, rows.nowSeconds());
+    } catch (RuntimeException e) {
+      log.error("cannot evaluate a conditional update of table {}", statement.table().name(), e);
+      return new SerialStatement.Refused(NOT_EVALUATED);
+    }
+  }
+
+  private void decide(
+      Submission statement,
+      boolean applied,
+      byte[] seen,
+      boolean isRecorded,
+      Map<UUID, Outcome> before) {
+    Outcome outcome = outcome(applied, seen);
+    statement.outcome = outcome;
+    decided.add(statement);
+    before.put(statement.id, outcome); // the statement may be in the queue twice
+    if (isRecorded) {
+      outcomes.add(new StatementOutcome(statement.id, applied, recorded(seen)));
+    }
+  }
+
+  private static byte[] recorded(byte[] seen) {
+    return seen.length > MAX_RECORDED_BYTES ? NOT_RECORDED : seen;
+  }
+
+  private static Outcome outcome(boolean applied, byte[] rows) {
+    return new Outcome(applied, new ReadResult(rows, 0, null));
+  }
+
+  private long newestMicros(byte[] fragment) {
+    return Mutation.of(partition.table(), partition.token(), partition.key(), fragment)
+        .newestMicros();
+  }
+
+  /** Returns whether the replicas have nothing to store. */
+  boolean changesNothing() {
+    return changes.isEmpty() && outcomes.isEmpty();
+  }
+
+  /** Returns the update that results, as an encoded mutation; empty if no row changes. */
+  byte[] mutation() {
+    if (changes.isEmpty()) {
+      return new byte[0];
+    }
+    byte[] fragment = changes.getFirst();
+    if (changes.size() > 1) {
+      FragmentMerger merger = new FragmentMerger().begin();
+      changes.forEach(merger::add);
+      fragment = merger.merge();
+    }
+    return Mutation.of(partition.table(), partition.token(), partition.key(), fragment).bytes();
+  }
+}

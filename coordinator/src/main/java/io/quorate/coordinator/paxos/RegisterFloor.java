@@ -1,0 +1,162 @@
+package io.quorate.coordinator.paxos;
+
+import io.quorate.coordinator.paxos.PaxosRequest.Partition;
+import io.quorate.coordinator.replica.Refusal;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Clock;
+import io.quorate.environment.Done;
+import io.quorate.environment.Shard;
+import io.quorate.environment.Shards;
+import io.quorate.protocol.Murmur3;
+import io.quorate.sstable.ReadCommand;
+import io.quorate.sstable.StorageEngine;
+import io.quorate.sstable.row.ApplyOutcome;
+import io.quorate.sstable.row.ReadLimits;
+import io.quorate.sstable.row.Slice;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The promise of this node for all partitions whose registers were deleted: it follows only terms
+ * above the floor.
+ *
+ * <p>Example: a replica has promised term 7 of a partition, and its register is deleted later. The
+ * floor is 7 or more from then on. So a message of term 6 that arrives late is refused, as if the
+ * register were still there.
+ *
+ * <p>The floor is stored as the promise of a register of its own, so that new owners fetch it like
+ * other registers. Safe for use from every shard.
+ */
+public final class RegisterFloor {
+  private static final byte[] KEY = {0};
+
+  /** The register that stores the floor. */
+  public static final Partition PARTITION =
+      new Partition(RegisterRows.FLOOR_TABLE, Murmur3.token(KEY), KEY, "");
+
+  /**
+   * The floor is raised to the term that began this long ago at least. So one write is enough for
+   * many registers.
+   */
+  private static final long AGE_MICROS = TimeUnit.MINUTES.toMicros(9);
+
+  private static final UUID GREATEST = new UUID(-1, -1);
+
+  private final Clock clock;
+  private final Shard owner;
+  private final StorageEngine engine;
+
+  /** Changed by the owner only; null before it was read. */
+  private volatile @Nullable Term floor;
+
+  RegisterFloor(Clock clock, Shards shards, StorageEngine engine) {
+    this.clock = clock;
+    this.owner = shards.owner(PARTITION.token());
+    this.engine = engine;
+  }
+
+  /** Returns whether the floor is at least a term. */
+  boolean covers(Term term) {
+    Term known = floor;
+    return known != null && known.compareTo(term) >= 0;
+  }
+
+  /** Gives the floor to the calling shard, at once if it is in memory. */
+  void read(Shard caller, Answer<Term, Refusal> answer) {
+    Term known = floor;
+    if (known != null) {
+      answer.succeeded(known);
+      return;
+    }
+    owner.execute(() ->
+        load(
+            Answer.of(
+                found -> caller.execute(() -> answer.succeeded(found)),
+                refusal -> caller.execute(() -> answer.failed(refusal)))));
+  }
+
+  /** Reads the floor from the storage engine. Called on the owner. */
+  private void load(Answer<Term, Refusal> answer) {
+    byte[] registerKey = PARTITION.registerKey();
+    engine.read(
+        new ReadCommand(
+            RegisterRows.TABLE,
+            PARTITION.token(),
+            PARTITION.key(),
+            new ReadLimits(
+                List.of(Slice.ofRow(registerKey)),
+                false,
+                false,
+                Integer.MAX_VALUE,
+                clock.wallSeconds())),
+        Answer.of(
+            rows ->
+                answer.succeeded(
+                    raised(RegisterRows.register(rows.fragment(), registerKey).promised())),
+            failure -> answer.failed(new Refusal(failure.message()))));
+  }
+
+  private Term raised(Term to) {
+    Term known = floor;
+    Term next = known == null ? to : Term.later(known, to);
+    floor = next;
+    return next;
+  }
+
+  /**
+   * Takes over a floor that was fetched from another node.
+   *
+   * @param done called on the owner
+   */
+  void reload(Runnable done) {
+    owner.execute(() -> load(Answer.ended(done)));
+  }
+
+  /**
+   * Reads the floor from the storage engine next time.
+   *
+   * @param done called on the owner
+   */
+  void forget(Runnable done) {
+    owner.execute(() -> {
+      floor = null;
+      done.run();
+    });
+  }
+
+  /** Raises the floor to a term or above it. Answers the calling shard when that is on disk. */
+  void raise(Term to, Shard caller, Answer<Done, Refusal> answer) {
+    if (covers(to)) {
+      answer.succeeded(Done.DONE);
+    } else {
+      owner.execute(() -> store(to, caller, answer));
+    }
+  }
+
+  private void store(Term to, Shard caller, Answer<Done, Refusal> answer) {
+    // Above all terms of that microsecond: the deletion of a register also hides later cells with
+    // this timestamp.
+    long micros = Math.max(to.micros(), clock.wallMicros() - AGE_MICROS);
+    Term next = new Term(micros, GREATEST);
+    engine.apply(
+        RegisterRows.change(
+            PARTITION.token(),
+            PARTITION.key(),
+            PARTITION.registerKey(),
+            PaxosRegister.EMPTY,
+            PaxosRegister.EMPTY.withPromised(next),
+            List.of(),
+            clock.wallSeconds()),
+        owner,
+        outcome -> {
+          if (outcome instanceof ApplyOutcome.Applied) {
+            raised(next);
+            caller.execute(() -> answer.succeeded(Done.DONE));
+          } else {
+            caller.execute(() -> answer.failed(new Refusal("the floor cannot be stored")));
+          }
+        });
+  }
+}

@@ -1,0 +1,252 @@
+package io.quorate.coordinator.paxos;
+
+import io.quorate.coordinator.paxos.PaxosRequest.Forget;
+import io.quorate.coordinator.paxos.PaxosRequest.Partition;
+import io.quorate.coordinator.quorum.Replicas;
+import io.quorate.coordinator.quorum.RequestQuorum;
+import io.quorate.coordinator.replica.LocalReplica;
+import io.quorate.coordinator.replica.Refusal;
+import io.quorate.coordinator.request.Coordinator.PartitionRows;
+import io.quorate.coordinator.request.Coordinator.RangeRows;
+import io.quorate.coordinator.request.MetadataRing;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Clock;
+import io.quorate.environment.Shard;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.TableMetadata;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.sstable.RangeCommand;
+import io.quorate.sstable.row.RangePosition;
+import io.quorate.sstable.row.ReadLimits;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Goes through the registers of this node. At the start it only looks for open proposals, because
+ * reads have to wait for them ({@link OpenProposals}). Soon after, and then every few minutes:
+ *
+ * <ul>
+ *   <li>A proposal that is still open is settled.
+ *   <li>A register that nobody has used for ten minutes is deleted at all replicas. First they have
+ *       to confirm that they have applied its last proposal, and that none is open.
+ *   <li>The registers of dropped tables are deleted.
+ * </ul>
+ *
+ * <p>Owned by one shard.
+ */
+final class RegisterSweep {
+  private static final Logger log = LoggerFactory.getLogger(RegisterSweep.class);
+
+  private static final long FIRST_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long PERIOD_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+  /** Limits the work to 1,000 registers a second. */
+  private static final int PAGE_ROWS = 100;
+
+  private static final int MAX_PAGE_ROWS = 1_000;
+  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  /** The outcomes of the last statements have expired by then. */
+  static final long IDLE_MICROS = TimeUnit.SECONDS.toMicros(RegisterRows.OUTCOME_SECONDS);
+
+  private final Clock clock;
+  private final Shard shard;
+  private final MetadataRing ring;
+  private final LocalReplica local;
+  private final Replicas replicas;
+  private final PaxosReplica replica;
+
+  RegisterSweep(
+      Clock clock,
+      Shard shard,
+      MetadataRing ring,
+      LocalReplica local,
+      Replicas replicas,
+      PaxosReplica replica) {
+    this.clock = clock;
+    this.shard = shard;
+    this.ring = ring;
+    this.local = local;
+    this.replicas = replicas;
+    this.replica = replica;
+  }
+
+  void start() {
+    noteOpen(RangePosition.startOf(Long.MIN_VALUE));
+    shard.schedule(FIRST_NANOS, this::repeat);
+  }
+
+  /** Notes all proposals that were open or just skipped when this node was stopped. */
+  private void noteOpen(RangePosition from) {
+    local.readRange(
+        registers(from, MAX_PAGE_ROWS),
+        Answer.of(
+            page -> {
+              List<Partition> open = new ArrayList<>();
+              for (PartitionRows rows : page.partitions()) {
+                RegisterRows.registers(rows.fragment())
+                    .forEach((key, register) -> {
+                      if (register.open() != null) {
+                        open.add(partition(rows, key));
+                      }
+                    });
+                RegisterRows.skipped(rows.fragment())
+                    .forEach(key -> replica.skippedBefore(partition(rows, key)));
+              }
+              noteOpen(open, from, page.next());
+            },
+            refusal -> noteLater(from, refusal)));
+  }
+
+  private void noteOpen(List<Partition> open, RangePosition from, @Nullable RangePosition next) {
+    if (!open.isEmpty()) {
+      List<Partition> others = open.subList(1, open.size());
+      replica.look(
+          open.getFirst(),
+          Answer.of(
+              done -> shard.execute(() -> noteOpen(others, from, next)),
+              refusal -> shard.execute(() -> noteLater(from, refusal))));
+    } else if (next != null) {
+      noteOpen(next);
+    } else {
+      replica.allNoted();
+    }
+  }
+
+  private void noteLater(RangePosition from, Refusal refusal) {
+    log.warn("cannot read the open conditional updates: {}", refusal.why());
+    replica.refuseEarlyReads(refusal);
+    shard.schedule(RETRY_NANOS, () -> noteOpen(from));
+  }
+
+  private void repeat() {
+    sweep(IDLE_MICROS, () -> shard.schedule(PERIOD_NANOS, this::repeat));
+  }
+
+  /**
+   * Goes through all registers once.
+   *
+   * @param idleMicros the age from which an unused register is deleted
+   * @param done called at the end, also if the registers cannot be read
+   */
+  void sweep(long idleMicros, Runnable done) {
+    read(RangePosition.startOf(Long.MIN_VALUE), idleMicros, done);
+  }
+
+  private void read(RangePosition from, long idleMicros, Runnable done) {
+    local.readRange(
+        registers(from, PAGE_ROWS),
+        Answer.of(page -> visit(page, idleMicros, done), refusal -> done.run()));
+  }
+
+  private RangeCommand registers(RangePosition from, int rows) {
+    return LocalReplica.rangeCommand(
+        RegisterRows.TABLE, from, Long.MAX_VALUE, ReadLimits.all(clock.wallSeconds()), rows);
+  }
+
+  private static Partition partition(PartitionRows rows, RegisterRows.Key key) {
+    return new Partition(key.table(), rows.token(), rows.key(), key.scope());
+  }
+
+  private void visit(RangeRows page, long idleMicros, Runnable done) {
+    for (PartitionRows rows : page.partitions()) {
+      RegisterRows.registers(rows.fragment())
+          .forEach((key, register) -> visit(partition(rows, key), register, idleMicros));
+    }
+    RangePosition next = page.next();
+    if (next == null) {
+      done.run();
+    } else {
+      shard.schedule(PAUSE_NANOS, () -> read(next, idleMicros, done));
+    }
+  }
+
+  private void visit(Partition partition, PaxosRegister register, long idleMicros) {
+    if (partition.equals(RegisterFloor.PARTITION)) {
+      return;
+    }
+    ClusterMetadata metadata = ring.metadata();
+    TableMetadata table = metadata.table(partition.table());
+    if (table == null) {
+      // This node may just not know the table yet, after a restart.
+      if (register.epoch() <= metadata.epoch()) {
+        replica.drop(partition);
+      }
+    } else if (register.open() != null) {
+      replica.look(partition, Answer.ended(() -> {})); // if it fails, the next sweep looks again
+    } else {
+      long ageMicros = clock.wallMicros() - usedMicros(register);
+      if (ageMicros > idleMicros) {
+        // The first replica does it. The others help if it has no register any more.
+        forget(metadata, table, partition, register, ageMicros > 2 * idleMicros);
+      }
+    }
+  }
+
+  private static long usedMicros(PaxosRegister register) {
+    Proposal last = register.committed();
+    long lastMicros = last == null ? 0 : TimeUnit.SECONDS.toMicros(last.nowSeconds());
+    return Math.max(register.promised().micros(), lastMicros);
+  }
+
+  private void forget(
+      ClusterMetadata metadata,
+      TableMetadata table,
+      Partition partition,
+      PaxosRegister register,
+      boolean isVeryOld) {
+    RequestQuorum all =
+        RequestQuorum.ofWrite(
+            metadata,
+            table.keyspace(),
+            partition.token(),
+            ConsistencyLevel.ALL,
+            replicas.localDatacenter());
+    List<NodeInfo> owners = all.targets();
+    if (owners.isEmpty()
+        || all.hasTwoSets()
+        || !owners.stream().allMatch(replicas::isAlive)
+        || !(replicas.isLocal(owners.getFirst()) || isVeryOld)) {
+      return;
+    }
+    long deadlineNanos = clock.nanos() + ROUND_NANOS;
+    new PaxosRound(
+            replicas,
+            replica,
+            shard,
+            all,
+            new Forget(partition, register.committedBallot(), false),
+            register.committed(),
+            deadlineNanos,
+            new PaxosRound.Listener() {
+              @Override
+              public void granted(Map<NodeInfo, PaxosReply> replies) {
+                Forget last = new Forget(partition, register.committedBallot(), true);
+                for (NodeInfo owner : owners) {
+                  PaxosRound.send(
+                      replicas,
+                      replica,
+                      owner,
+                      last,
+                      metadata.epoch(),
+                      deadlineNanos,
+                      Answer.ended(() -> {})); // the next sweep tries again
+                }
+              }
+
+              @Override
+              public void failed(Term higher, boolean rowsDiffer) {
+                // Somebody has used the partition, or a node is down. The next sweep tries again.
+              }
+            })
+        .start();
+  }
+}

@@ -1,0 +1,229 @@
+package io.quorate.coordinator.paxos;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.quorate.coordinator.replica.ReadCodec;
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.coordinator.request.SerialStatement;
+import io.quorate.coordinator.request.SerialStatement.Outcome;
+import io.quorate.environment.Answer;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.ErrorDetails;
+import io.quorate.protocol.Murmur3;
+import io.quorate.protocol.WriteType;
+import io.quorate.sstable.row.ReadLimits;
+import io.quorate.sstable.row.ReadResult;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encoding of conditional updates and SERIAL reads between nodes.
+ *
+ * <pre>
+ *   request := statement id 16 bytes | is repetition u8 | serial level u16 | commit level u16
+ *            | table 16 bytes | bytes key | kind u8 | body
+ *   body    := limits                     kind 1, a read
+ *            | statement to the end       kind 2, an update, encoded by the query language
+ *   reply   := 0 | result                 not applied, or read
+ *            | 1                          applied
+ *            | 2 | message                the statement is invalid
+ *            | 3 | message                overloaded, nothing was done
+ *            | 4 | level u16 | required u32 | alive u32      unavailable
+ *            | 5 | level u16 | received u32 | required u32   the outcome is not known
+ *            | 6 | message                server error, nothing was done
+ *            | 7 | count u16 | name keyspace | name function | name argument type* | message
+ *                                         a function has failed
+ *   name    := length u32 | text
+ * </pre>
+ */
+final class SerialCodec {
+  private static final int READ = 1;
+  private static final int UPDATE = 2;
+
+  private SerialCodec() {}
+
+  /**
+   * A request as it arrives.
+   *
+   * @param read limits of a read; null for an update
+   * @param update the encoded statement; empty for a read
+   */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  record Request(
+      UUID id,
+      boolean isRepetition,
+      ConsistencyLevel serial,
+      ConsistencyLevel commit,
+      UUID table,
+      long token,
+      byte[] key,
+      @Nullable ReadLimits read,
+      byte[] update) {
+
+    int slices() {
+      return read == null ? 0 : read.slices().size();
+    }
+  }
+
+  static void writeRequest(
+      ByteBuf out,
+      UUID id,
+      boolean isRepetition,
+      SerialStatement statement,
+      ConsistencyLevel serial,
+      ConsistencyLevel commit) {
+    ReadCodec.writeUuid(out, id);
+    out.writeBoolean(isRepetition);
+    out.writeShort(serial.code());
+    out.writeShort(commit.code());
+    ReadCodec.writeUuid(out, statement.table().id());
+    ReadCodec.writeBytes(out, statement.key());
+    if (statement instanceof SerialRead read) {
+      out.writeByte(READ);
+      ReadCodec.writeLimits(out, read.read().limits());
+    } else {
+      out.writeByte(UPDATE);
+      out.writeBytes(statement.encoded());
+    }
+  }
+
+  static Request readRequest(ByteBuf in) {
+    UUID id = ReadCodec.readUuid(in);
+    boolean isRepetition = in.readBoolean();
+    ConsistencyLevel serial = ConsistencyLevel.ofCode(in.readUnsignedShort());
+    ConsistencyLevel commit = ConsistencyLevel.ofCode(in.readUnsignedShort());
+    if (!serial.isSerial() || (commit.isSerial() && commit != serial)) {
+      throw new IllegalArgumentException("levels " + serial + " and " + commit);
+    }
+    UUID table = ReadCodec.readUuid(in);
+    byte[] key = ReadCodec.readKey(in);
+    int kind = in.readByte();
+    if (kind != READ && kind != UPDATE) {
+      throw new IllegalArgumentException("unknown kind of statement " + kind);
+    }
+    return new Request(
+        id,
+        isRepetition,
+        serial,
+        commit,
+        table,
+        Murmur3.token(key),
+        key,
+        kind == READ ? ReadCodec.readLimits(in) : null,
+        kind == READ ? new byte[0] : ByteBufUtil.getBytes(in));
+  }
+
+  static int sizeBytes(Outcome outcome) {
+    return 16 + outcome.rows().fragment().length;
+  }
+
+  static void writeOutcome(ByteBuf out, Outcome outcome) {
+    out.writeBoolean(outcome.applied());
+    if (!outcome.applied()) {
+      ReadCodec.writeResult(out, outcome.rows());
+    }
+  }
+
+  static void writeFailure(ByteBuf out, RequestFailure failure) {
+    switch (failure.details()) {
+      case ErrorDetails.Unavailable it ->
+          out.writeByte(4)
+              .writeShort(it.consistency().code())
+              .writeInt(it.required())
+              .writeInt(it.alive());
+      case ErrorDetails.FunctionFailure it -> {
+        out.writeByte(7).writeShort(it.argumentTypes().size());
+        writeName(out, it.keyspace());
+        writeName(out, it.function());
+        it.argumentTypes().forEach(type -> writeName(out, type));
+        writeText(out, failure.message());
+      }
+      case ErrorDetails.WriteTimeout it ->
+          writeUnknown(out, it.consistency(), it.received(), it.required());
+      case ErrorDetails.WriteFailure it ->
+          writeUnknown(out, it.consistency(), it.received(), it.required());
+      default -> {
+        if (!failure.hasNoEffect()) {
+          writeUnknown(out, ConsistencyLevel.SERIAL, 0, 1);
+        } else {
+          int kind =
+              switch (failure.code()) {
+                case OVERLOADED -> 3;
+                case SERVER_ERROR -> 6;
+                default -> 2;
+              };
+          out.writeByte(kind);
+          writeText(out, failure.message());
+        }
+      }
+    }
+  }
+
+  private static void writeUnknown(
+      ByteBuf out, ConsistencyLevel level, int received, int required) {
+    out.writeByte(5).writeShort(level.code()).writeInt(received).writeInt(required);
+  }
+
+  private static void writeText(ByteBuf out, String text) {
+    out.writeBytes(text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static void writeName(ByteBuf out, String name) {
+    byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
+    out.writeInt(bytes.length).writeBytes(bytes);
+  }
+
+  private static String readName(ByteBuf in) {
+    return in.readSlice(in.readInt()).toString(StandardCharsets.UTF_8);
+  }
+
+  /** A reply as it arrives. */
+  interface Reply {
+    void tell(Answer<Outcome, RequestFailure> answer);
+  }
+
+  static Reply readReply(ByteBuf in) {
+    int kind = in.readByte();
+    return switch (kind) {
+      case 0 -> succeeded(new Outcome(false, ReadCodec.readResult(in)));
+      case 1 -> succeeded(new Outcome(true, new ReadResult(new byte[] {0}, 0, null)));
+      case 2 -> failed(RequestFailure.invalid(in.toString(StandardCharsets.UTF_8)));
+      case 3 -> failed(RequestFailure.overloaded(in.toString(StandardCharsets.UTF_8)));
+      case 4 ->
+          failed(
+              RequestFailure.unavailable(
+                  ConsistencyLevel.ofCode(in.readUnsignedShort()), in.readInt(), in.readInt()));
+      case 5 ->
+          failed(
+              RequestFailure.writeTimeout(
+                  ConsistencyLevel.ofCode(in.readUnsignedShort()),
+                  in.readInt(),
+                  in.readInt(),
+                  WriteType.CAS));
+      case 6 -> failed(RequestFailure.notEvaluated(in.toString(StandardCharsets.UTF_8)));
+      case 7 -> failed(readFunctionFailure(in));
+      default -> throw new IllegalArgumentException("unknown kind of reply " + kind);
+    };
+  }
+
+  private static RequestFailure readFunctionFailure(ByteBuf in) {
+    int count = in.readUnsignedShort();
+    String keyspace = readName(in);
+    String function = readName(in);
+    List<String> types = Stream.generate(() -> readName(in)).limit(count).toList();
+    return RequestFailure.ofFunction(
+        in.toString(StandardCharsets.UTF_8),
+        new ErrorDetails.FunctionFailure(keyspace, function, types));
+  }
+
+  private static Reply succeeded(Outcome outcome) {
+    return answer -> answer.succeeded(outcome);
+  }
+
+  private static Reply failed(RequestFailure failure) {
+    return answer -> answer.failed(failure);
+  }
+}

@@ -1,0 +1,41 @@
+package io.quorate.coordinator.paxos;
+
+import io.quorate.coordinator.request.PartitionRead;
+import io.quorate.coordinator.request.SerialStatement;
+import io.quorate.metadata.TableMetadata;
+import io.quorate.sstable.row.ReadLimits;
+
+/** A read at SERIAL or LOCAL_SERIAL: a conditional update that never changes anything. */
+record SerialRead(PartitionRead read) implements SerialStatement {
+  @Override
+  public TableMetadata table() {
+    return read.table();
+  }
+
+  @Override
+  public byte[] key() {
+    return read.key();
+  }
+
+  /** A read has an encoding of its own, {@link SerialCodec}. */
+  @Override
+  public byte[] encoded() {
+    return new byte[0];
+  }
+
+  /**
+   * Returns the rows as of the proposer's clock. With the clocks of the coordinators, an expired
+   * value could come back in a later read by way of another node.
+   */
+  @Override
+  public ReadLimits rows(long nowSeconds) {
+    ReadLimits asked = read.limits();
+    return new ReadLimits(
+        asked.slices(), asked.includeStatic(), asked.reversed(), asked.liveRows(), nowSeconds);
+  }
+
+  @Override
+  public Evaluation evaluate(byte[] fragment, long timestampMicros, long nowSeconds) {
+    return new NotApplied();
+  }
+}

@@ -1,0 +1,112 @@
+package io.quorate.coordinator.paxos;
+
+import io.quorate.coordinator.internode.TimeoutWheel;
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.coordinator.request.SerialStatement;
+import io.quorate.coordinator.request.SerialStatement.Outcome;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Shard;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.WriteType;
+import java.util.UUID;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A conditional update or SERIAL read that waits at its proposer for its outcome.
+ *
+ * <p>Owned by the shard of the partition; the answer arrives on the shard that has submitted it.
+ */
+public final class Submission extends TimeoutWheel.Entry {
+  final UUID id;
+  final SerialStatement statement;
+
+  /** The level at which an update must be applied before the answer. */
+  final ConsistencyLevel commit;
+
+  /** The data centre of the coordinator, which is the local one for {@link #commit}. */
+  final String datacenter;
+
+  final long deadlineNanos;
+
+  /**
+   * True if the statement may have been decided already, here or at another proposer, or may be
+   * sent again later. Then its outcome is recorded also if it is not applied.
+   */
+  boolean isRepetition;
+
+  /** The decision; null until there is one. */
+  @Nullable Outcome outcome;
+
+  /** Describes a timeout at the present step: the replicas that are needed and have answered. */
+  Supplier<RequestFailure> onTimeout;
+
+  final ConsistencyLevel serial;
+  private final Shard caller;
+  private @Nullable Answer<Outcome, RequestFailure> answer;
+
+  Submission(
+      UUID id,
+      boolean isRepetition,
+      SerialStatement statement,
+      ConsistencyLevel serial,
+      ConsistencyLevel commit,
+      String datacenter,
+      long deadlineNanos,
+      Shard caller,
+      Answer<Outcome, RequestFailure> answer) {
+    this.id = id;
+    this.isRepetition = isRepetition;
+    this.statement = statement;
+    this.serial = serial;
+    this.onTimeout = () -> RequestFailure.writeTimeout(serial, 0, 1, WriteType.CAS);
+    this.commit = commit;
+    this.datacenter = datacenter;
+    this.deadlineNanos = deadlineNanos;
+    this.caller = caller;
+    this.answer = answer;
+  }
+
+  boolean isRead() {
+    return statement instanceof SerialRead;
+  }
+
+  /** Answers with the outcome that was decided. Does nothing if the client has an answer. */
+  void succeed() {
+    Answer<Outcome, RequestFailure> waiting = answer;
+    Outcome decided = outcome;
+    if (waiting == null || decided == null) {
+      return;
+    }
+    answer = null;
+    leaveWheel();
+    if (caller.isCurrent()) {
+      waiting.succeeded(decided);
+    } else {
+      caller.execute(() -> waiting.succeeded(decided));
+    }
+  }
+
+  /** Returns the failure of a statement whose outcome is not known. */
+  RequestFailure timeout() {
+    return onTimeout.get();
+  }
+
+  @Override
+  public void timedOut() {
+    fail(timeout());
+  }
+
+  void fail(RequestFailure failure) {
+    Answer<Outcome, RequestFailure> waiting = answer;
+    if (waiting != null) {
+      answer = null;
+      leaveWheel();
+      if (caller.isCurrent()) {
+        waiting.failed(failure);
+      } else {
+        caller.execute(() -> waiting.failed(failure));
+      }
+    }
+  }
+}

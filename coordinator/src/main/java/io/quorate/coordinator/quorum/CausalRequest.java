@@ -1,0 +1,154 @@
+package io.quorate.coordinator.quorum;
+
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.environment.Answer;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.TableMetadata;
+import io.quorate.protocol.CausalContext;
+import io.quorate.protocol.ConsistencyLevel;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request of a client with a {@link CausalContext}. A read returns nothing older than the client
+ * has seen. After the request, the context contains the replicas that have its result. Example with
+ * the replicas A, B and C, and all requests at ONE:
+ *
+ * <pre>
+ *   request             coordinator   result                                      context
+ *   write x = 1         C             A acknowledges first                        x: {A}
+ *   read x              B             B asks A, because B may lack x = 1          x: {A}
+ *   read x, A is down   B             UNAVAILABLE, because B and C may lack it    x: {A}
+ * </pre>
+ *
+ * <p>Owned by one shard at a time.
+ */
+public final class CausalRequest {
+  private final String datacenter;
+  private final Predicate<NodeInfo> alive;
+  private final Consumer<CausalContext> changed;
+  private CausalContext context;
+
+  /**
+   * @param datacenter data centre of this node
+   * @param changed receives the context after each change
+   */
+  public CausalRequest(
+      String datacenter,
+      Predicate<NodeInfo> alive,
+      CausalContext context,
+      Consumer<CausalContext> changed) {
+    this.datacenter = datacenter;
+    this.alive = alive;
+    this.context = context;
+    this.changed = changed;
+  }
+
+  /** Identifies a partition in a context. The token is a hash of its key already. */
+  static long partition(TableMetadata table, long token) {
+    UUID id = table.id();
+    return token
+        ^ id.getMostSignificantBits()
+        ^ Long.rotateLeft(id.getLeastSignificantBits(), Integer.SIZE);
+  }
+
+  /** Marks the context as full if it has no room for a number of further partitions. */
+  public void reserve(int partitions) {
+    if (!context.isFull() && !context.hasRoomFor(partitions)) {
+      change(context.filled());
+    }
+  }
+
+  private void change(CausalContext next) {
+    context = next;
+    changed.accept(next);
+  }
+
+  private List<SortedSet<UUID>> groups(TableMetadata table, long token) {
+    List<SortedSet<UUID>> groups = context.groups(partition(table, token));
+    if (groups.isEmpty()) {
+      reserve(1);
+    }
+    return groups;
+  }
+
+  /** Returns the level of a request; at least QUORUM if the context is full. */
+  private ConsistencyLevel level(ConsistencyLevel asked) {
+    if (!context.isFull()) {
+      return asked;
+    }
+    return switch (asked) {
+      case ANY, ONE, TWO, LOCAL_ONE, LOCAL_QUORUM -> ConsistencyLevel.QUORUM;
+      case THREE -> ConsistencyLevel.ALL; // QUORUM can be less
+      case QUORUM, ALL, EACH_QUORUM, SERIAL, LOCAL_SERIAL -> asked;
+    };
+  }
+
+  /**
+   * Returns the answers that a read needs. Later reads rely on the replicas that have answered. So
+   * while ownership changes, the read needs answers of old and new owners, like a write.
+   */
+  public RequestQuorum ofRead(
+      ClusterMetadata metadata, TableMetadata table, long token, ConsistencyLevel asked) {
+    List<SortedSet<UUID>> groups = groups(table, token);
+    RequestQuorum quorum = quorum(metadata, table, token, asked);
+    List<NodeInfo> replicas = metadata.replicas(table.keyspace(), token);
+    return quorum.with(SeenReplicas.ofRead(groups, replicas, quorum.targets()));
+  }
+
+  /** Returns the answers that a write needs. */
+  public RequestQuorum ofWrite(
+      ClusterMetadata metadata, TableMetadata table, long token, ConsistencyLevel asked) {
+    List<SortedSet<UUID>> groups = groups(table, token);
+    RequestQuorum quorum = quorum(metadata, table, token, asked);
+    // If the context is full, later reads run at QUORUM, and find the write without the groups.
+    return quorum.with(
+        SeenReplicas.ofWrite(context.isFull() ? List.of() : groups, quorum.targets(), alive));
+  }
+
+  private RequestQuorum quorum(
+      ClusterMetadata metadata, TableMetadata table, long token, ConsistencyLevel asked) {
+    return RequestQuorum.ofWrite(metadata, table.keyspace(), token, level(asked), datacenter);
+  }
+
+  /**
+   * Returns a receiver for the result of a request to one partition. The receiver updates the
+   * context, and then passes the result to {@code answer}.
+   */
+  public <T> Answer<T, RequestFailure> noting(
+      TableMetadata table, long token, RequestQuorum quorum, Answer<T, RequestFailure> answer) {
+    return new Noting<>(context.isFull() ? null : partition(table, token), quorum, answer);
+  }
+
+  private final class Noting<T> implements Answer<T, RequestFailure> {
+    /** Null if the context is full. Then the result is not recorded. */
+    private final @Nullable Long partition;
+
+    private final RequestQuorum quorum;
+    private final Answer<T, RequestFailure> answer;
+
+    Noting(@Nullable Long partition, RequestQuorum quorum, Answer<T, RequestFailure> answer) {
+      this.partition = partition;
+      this.quorum = quorum;
+      this.answer = answer;
+    }
+
+    @Override
+    public void succeeded(T value) {
+      if (partition != null) {
+        change(context.with(partition, quorum.holders()));
+      }
+      answer.succeeded(value);
+    }
+
+    @Override
+    public void failed(RequestFailure failure) {
+      answer.failed(quorum.explained(failure));
+    }
+  }
+}

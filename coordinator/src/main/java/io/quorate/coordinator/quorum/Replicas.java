@@ -1,0 +1,290 @@
+package io.quorate.coordinator.quorum;
+
+import io.netty.buffer.ByteBuf;
+import io.quorate.coordinator.internode.Internode;
+import io.quorate.coordinator.internode.Internode.Status;
+import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.replica.AwaitedUpdates;
+import io.quorate.coordinator.replica.IndexRequest;
+import io.quorate.coordinator.replica.LocalReplica;
+import io.quorate.coordinator.replica.Refusal;
+import io.quorate.coordinator.request.Coordinator.RangeRows;
+import io.quorate.coordinator.request.MetadataRing;
+import io.quorate.coordinator.request.PartitionRead;
+import io.quorate.coordinator.request.RangeRead;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Clock;
+import io.quorate.environment.Done;
+import io.quorate.environment.MemoryBudget;
+import io.quorate.metadata.CanaryTable;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.TableMetadata;
+import io.quorate.sstable.ReadCommand;
+import io.quorate.sstable.index.Candidates;
+import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.row.ReadResult;
+import java.util.UUID;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replicas as this node reaches them: its own copy without a message, other nodes by messages,
+ * and nodes that are down by hints. {@code WriteCoordination}, {@code ReadCoordination} and {@code
+ * RangeCoordination} decide which replicas they need, and ask them through this class.
+ *
+ * <p>Safe for use from every shard. All requests share one object, except those that are traced:
+ * each of these has an object with its trace.
+ */
+public final class Replicas {
+  /** The reason for which this node refuses its own part of a request that it coordinates. */
+  public static final Refusal STALE =
+      new Refusal("ownership has changed since the request was planned");
+
+  /**
+   * The least time after which another replica is asked without a permit. When all replicas are
+   * busy, their usual response time is longer: further requests would only add to the load.
+   */
+  public static final long MIN_OVERDUE_NANOS = 50_000_000;
+
+  private static final long MAX_OVERDUE_NANOS = 500_000_000;
+
+  private final UUID hostId;
+  private final String datacenter;
+  private final Clock clock;
+  private final MetadataRing ring;
+  private final Internode internode;
+  private final LocalReplica local;
+  private final Hints hints;
+  private final Predicate<UUID> liveness;
+  private final MemoryBudget.Account memory;
+  private final LongAdder mismatches;
+  private final LongAdder repairs;
+  private final CoordinationTrace trace;
+
+  /**
+   * @param hostId the id of this node
+   * @param datacenter the data centre of this node
+   * @param liveness whether another node is believed to be alive; asked for each replica of each
+   *     request
+   * @param memory for the rows that reads under way have from replicas
+   */
+  public Replicas(
+      UUID hostId,
+      String datacenter,
+      Clock clock,
+      MetadataRing ring,
+      Internode internode,
+      LocalReplica local,
+      Hints hints,
+      Predicate<UUID> liveness,
+      MemoryBudget.Account memory) {
+    this.hostId = hostId;
+    this.datacenter = datacenter;
+    this.clock = clock;
+    this.ring = ring;
+    this.internode = internode;
+    this.local = local;
+    this.hints = hints;
+    this.liveness = liveness;
+    this.memory = memory;
+    this.mismatches = new LongAdder();
+    this.repairs = new LongAdder();
+    this.trace = CoordinationTrace.NONE;
+  }
+
+  private Replicas(Replicas untraced, CoordinationTrace trace) {
+    this.hostId = untraced.hostId;
+    this.datacenter = untraced.datacenter;
+    this.clock = untraced.clock;
+    this.ring = untraced.ring;
+    this.internode = untraced.internode;
+    this.local = untraced.local;
+    this.hints = untraced.hints;
+    this.liveness = untraced.liveness;
+    this.memory = untraced.memory;
+    this.mismatches = untraced.mismatches;
+    this.repairs = untraced.repairs;
+    this.trace = trace;
+  }
+
+  /** Returns the same replicas for a request that is traced. */
+  public Replicas traced(CoordinationTrace ofRequest) {
+    return new Replicas(this, ofRequest);
+  }
+
+  /** The trace of the request that uses this object. Almost always an empty one. */
+  public CoordinationTrace trace() {
+    return trace;
+  }
+
+  public String localDatacenter() {
+    return datacenter;
+  }
+
+  public boolean isLocal(NodeInfo replica) {
+    return replica.hostId().equals(hostId);
+  }
+
+  /** Returns whether a replica is this node, or is believed to be alive. */
+  public boolean isAlive(NodeInfo replica) {
+    return isLocal(replica) || liveness.test(replica.hostId());
+  }
+
+  public Internode internode() {
+    return internode;
+  }
+
+  public long nowNanos() {
+    return clock.nanos();
+  }
+
+  /**
+   * Returns the time after which an answer is overdue, because 95 % of the recent ones took less.
+   *
+   * @param minNanos the result is not less than this
+   */
+  public long overdueAfterNanos(long minNanos) {
+    return Math.clamp(internode.readTimes().percentile95Nanos(), minNanos, MAX_OVERDUE_NANOS);
+  }
+
+  public void applyLocally(Mutation mutation, long epoch, Answer<Done, Refusal> answer) {
+    local.apply(mutation, epoch, answer);
+  }
+
+  /**
+   * Keeps a mutation for a replica. Canaries are not kept: the replica gets the next one when it is
+   * back.
+   *
+   * @param epoch of the metadata under which the write was planned
+   * @param stored called on this shard once the hint is durable; null when nobody waits for it
+   */
+  public void hint(NodeInfo replica, Mutation mutation, long epoch, @Nullable Runnable stored) {
+    if (mutation.tableId().equals(CanaryTable.ID)) {
+      return;
+    }
+    trace.keepsHint(replica);
+    HintedMutation hint = new HintedMutation(epoch, mutation);
+    hints.keep(replica.hostId(), hint.encode(ring.metadata()), stored);
+  }
+
+  /** Returns whether this node refuses requests that were planned with the metadata of an epoch. */
+  public boolean isStale(long epoch) {
+    return epoch < ring.metadata().fence();
+  }
+
+  /** Returns whether a table was truncated since the metadata of an epoch. */
+  public boolean isTruncatedSince(long epoch, UUID table) {
+    ClusterMetadata metadata = ring.metadata();
+    TableMetadata known = metadata.table(table);
+    return known != null && epoch < metadata.truncatedAt(known);
+  }
+
+  public void readLocally(
+      PartitionRead read, AwaitedUpdates updates, Answer<ReadResult, Refusal> answer) {
+    local.read(
+        new ReadCommand(
+            read.table().id(), read.token(), read.key(), read.limits(), trace.readObserver()),
+        updates,
+        answer);
+  }
+
+  public void readRangeLocally(
+      RangeRead read, AwaitedUpdates updates, Answer<RangeRows, Refusal> answer) {
+    local.readRange(
+        LocalReplica.rangeCommand(
+            read.table().id(),
+            read.from(),
+            read.lastToken(),
+            read.limits(),
+            read.rowLimit(),
+            read.sinceMicros()),
+        updates,
+        answer);
+  }
+
+  public void searchLocally(IndexRequest request, Answer<Candidates, Refusal> answer) {
+    local.search(request, answer);
+  }
+
+  /**
+   * Sends a replica the rows that it lacks. The answer comes when the replica has them, or refuses
+   * them.
+   *
+   * @param epoch of the metadata under which the read was planned
+   */
+  public void repair(
+      NodeInfo replica,
+      PartitionRead read,
+      byte[] missing,
+      long epoch,
+      long deadlineNanos,
+      Answer<Done, Refusal> answer) {
+    repairs.increment();
+    trace.repairs(replica, missing);
+    Mutation mutation = Mutation.of(read.table().id(), read.token(), read.key(), missing);
+    if (isLocal(replica)) {
+      if (isStale(epoch)) {
+        answer.failed(STALE);
+      } else {
+        local.apply(mutation, epoch, answer);
+      }
+      return;
+    }
+    byte[] bytes = mutation.bytes();
+    internode.send(
+        replica.internode(),
+        internode
+            .request(
+                replica.internode(),
+                Verb.MUTATION,
+                bytes.length,
+                new RepairResponse(answer),
+                deadlineNanos,
+                epoch)
+            .writeBytes(bytes));
+  }
+
+  /** Returns the number of reads whose replicas differed, since the start. */
+  public long mismatches() {
+    return mismatches.sum();
+  }
+
+  /** Returns the number of mutations sent to replicas that lacked something, since the start. */
+  public long repairs() {
+    return repairs.sum();
+  }
+
+  private static final class RepairResponse extends Internode.Pending {
+    private final Answer<Done, Refusal> answer;
+
+    RepairResponse(Answer<Done, Refusal> answer) {
+      this.answer = answer;
+    }
+
+    @Override
+    public void responded(Status status, ByteBuf payload) {
+      if (status == Status.OK) {
+        answer.succeeded(Done.DONE);
+      } else {
+        answer.failed(new Refusal(Internode.text(payload)));
+      }
+    }
+
+    @Override
+    public void expired() {
+      answer.failed(new Refusal("no answer in time"));
+    }
+  }
+
+  /** The memory for the rows that reads under way have from replicas. */
+  public MemoryBudget.Account memory() {
+    return memory;
+  }
+
+  /** Counts a read whose replicas differed. */
+  public void countMismatch() {
+    mismatches.increment();
+  }
+}

@@ -1,0 +1,285 @@
+package io.quorate.coordinator.read;
+
+import io.netty.buffer.ByteBuf;
+import io.quorate.coordinator.internode.Internode;
+import io.quorate.coordinator.internode.TimeoutWheel;
+import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.quorum.ReplicaOrder;
+import io.quorate.coordinator.quorum.ReplicaResponse;
+import io.quorate.coordinator.quorum.Replicas;
+import io.quorate.coordinator.quorum.RequestQuorum;
+import io.quorate.coordinator.replica.AwaitedUpdates;
+import io.quorate.coordinator.replica.IndexRequest;
+import io.quorate.coordinator.replica.Refusal;
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.environment.Answer;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.sstable.IndexCommand;
+import io.quorate.sstable.index.Candidates;
+import io.quorate.sstable.row.RangePosition;
+import io.quorate.sstable.row.TokenRange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the candidates for one condition in the indexes of the replicas. The range is split into
+ * pieces that have the same replicas, and each piece needs as many answers as the level says. A
+ * node gets one request for all pieces, so a search of the whole ring takes one round trip.
+ *
+ * <p>The result is the union of the answers. A replica may have missed the write that made a row
+ * match. With R + W > N, another replica that was asked has it.
+ *
+ * <p>Owned by the calling shard.
+ */
+public final class IndexLookup extends TimeoutWheel.Entry {
+  /** Limits the work of planning in a large cluster. The next lookup continues after them. */
+  private static final int MAX_PIECES = 256;
+
+  private final Replicas replicas;
+  private final ClusterMetadata metadata;
+  private final ConsistencyLevel level;
+  private final long deadlineNanos;
+  private final long timeoutNanos;
+  private final Answer<Candidates, RequestFailure> answer;
+  private final List<Piece> pieces = new ArrayList<>();
+  private final SortedSet<RangePosition> found = new TreeSet<>();
+  private IndexCommand command;
+
+  /** The position up to which all answers are complete; null for the end of the range. */
+  private @Nullable RangePosition reached;
+
+  private final TimeoutWheel.Entry speculation =
+      new TimeoutWheel.Entry() {
+        @Override
+        public void timedOut() {
+          areSlow = true;
+          ask();
+        }
+      };
+  private boolean areSlow;
+  private int refusals;
+  private boolean done;
+
+  /**
+   * Tokens with the same replicas.
+   *
+   * @param spare live replicas that were not asked for this piece, by preference
+   * @param asked replicas that were asked and have not refused
+   */
+  private record Piece(
+      TokenRange tokens,
+      RequestQuorum quorum,
+      List<NodeInfo> spare,
+      List<NodeInfo> asked,
+      List<NodeInfo> answered) {}
+
+  /** The request to one node, and the pieces for which its answer counts. */
+  private record Request(NodeInfo node, List<Piece> pieces) {}
+
+  private IndexLookup(
+      Replicas replicas,
+      ClusterMetadata metadata,
+      IndexCommand command,
+      ConsistencyLevel level,
+      long deadlineNanos,
+      Answer<Candidates, RequestFailure> answer) {
+    this.replicas = replicas;
+    this.metadata = metadata;
+    this.command = command;
+    this.level = level;
+    this.deadlineNanos = deadlineNanos;
+    this.timeoutNanos = deadlineNanos - replicas.nowNanos();
+    this.answer = answer;
+  }
+
+  public static void start(
+      Replicas replicas,
+      ClusterMetadata metadata,
+      String keyspace,
+      IndexCommand command,
+      ConsistencyLevel level,
+      long deadlineNanos,
+      Answer<Candidates, RequestFailure> answer) {
+    IndexLookup lookup = new IndexLookup(replicas, metadata, command, level, deadlineNanos, answer);
+    Optional<RequestFailure> unavailable = lookup.split(keyspace);
+    if (lookup.pieces.isEmpty()) {
+      answer.failed(unavailable.orElseThrow());
+    } else {
+      lookup.begin();
+    }
+  }
+
+  /**
+   * Splits the range into pieces. Stops at a piece with too few live replicas, since the client may
+   * want no rows from there on.
+   *
+   * @return the failure for that piece
+   */
+  private Optional<RequestFailure> split(String keyspace) {
+    long first = command.from().token();
+    while (true) {
+      RequestQuorum quorum =
+          RequestQuorum.ofRead(metadata, keyspace, first, level, replicas.localDatacenter());
+      Optional<RequestFailure> unavailable = quorum.unavailable(replicas::isAlive);
+      if (unavailable.isPresent() || pieces.size() == MAX_PIECES) {
+        reached = RangePosition.startOf(first);
+        command = command.within(command.from(), first - 1, command.limit());
+        return unavailable;
+      }
+      long last =
+          RangeCoordination.lastWithSameReplicas(metadata, keyspace, first, command.lastToken());
+      List<NodeInfo> spare = ReplicaOrder.forRead(replicas, quorum);
+      pieces.add(
+          new Piece(
+              new TokenRange(first, last), quorum, spare, new ArrayList<>(), new ArrayList<>()));
+      if (last == command.lastToken()) {
+        return unavailable;
+      }
+      first = last + 1;
+    }
+  }
+
+  private void begin() {
+    TimeoutWheel timeouts = replicas.internode().timeouts();
+    timeouts.enter(this, deadlineNanos);
+    ask();
+    if (!done && pieces.stream().anyMatch(piece -> !piece.spare.isEmpty())) {
+      long overdueNanos = 4 * replicas.overdueAfterNanos(Replicas.MIN_OVERDUE_NANOS);
+      timeouts.enter(speculation, replicas.nowNanos() + overdueNanos);
+    }
+  }
+
+  /** Asks further replicas until each piece can reach the level by those that should answer. */
+  private void ask() {
+    List<Request> requests = new ArrayList<>();
+    for (Piece piece : pieces) {
+      List<NodeInfo> counted = new ArrayList<>(areSlow ? piece.answered : piece.asked);
+      for (NodeInfo next = piece.quorum.next(counted, piece.spare);
+          next != null;
+          next = piece.quorum.next(counted, piece.spare)) {
+        counted.add(next);
+        piece.asked.add(next);
+        requestTo(next, requests).pieces.add(piece);
+      }
+    }
+    for (Request request : requests) {
+      if (!done) {
+        send(request);
+      }
+    }
+  }
+
+  private static Request requestTo(NodeInfo node, List<Request> requests) {
+    for (Request request : requests) {
+      if (request.node.hostId().equals(node.hostId())) {
+        return request;
+      }
+    }
+    requests.add(new Request(node, new ArrayList<>()));
+    return requests.getLast();
+  }
+
+  private void send(Request request) {
+    NodeInfo node = request.node;
+    List<TokenRange> tokens = request.pieces.stream().map(Piece::tokens).toList();
+    // The node also searches the tokens between its pieces. Further candidates do no harm.
+    long first = tokens.getFirst().first();
+    RangePosition from =
+        first == command.from().token() ? command.from() : RangePosition.startOf(first);
+    IndexRequest search =
+        new IndexRequest(
+            command.within(from, tokens.getLast().last(), command.limit()),
+            tokens,
+            request.pieces.stream()
+                .map(piece -> piece.quorum.awaitedUpdates(timeoutNanos))
+                .reduce(AwaitedUpdates.NONE, AwaitedUpdates::or));
+    Answer<Candidates, Refusal> taker =
+        Answer.of(
+            candidates -> addAnswer(request, candidates),
+            refusal -> handleRefusal(request, refusal.why()));
+    replicas.trace().asksIndex(node, search.command());
+    if (!replicas.isLocal(node)) {
+      Internode internode = replicas.internode();
+      ByteBuf message =
+          internode.request(
+              node.internode(),
+              Verb.SEARCH_INDEX,
+              256,
+              new ReplicaResponse<>(node, replicas.trace(), IndexRequest::readCandidates, taker),
+              deadlineNanos,
+              metadata.epoch());
+      search.write(message);
+      internode.send(node.internode(), message);
+    } else if (replicas.isStale(metadata.epoch())) {
+      taker.failed(Replicas.STALE);
+    } else {
+      replicas.searchLocally(search, taker);
+    }
+  }
+
+  private void addAnswer(Request request, Candidates candidates) {
+    replicas.trace().sentCandidates(request.node, candidates);
+    if (done) {
+      return;
+    }
+    found.addAll(candidates.positions());
+    RangePosition end = candidates.reached();
+    if (end != null && (reached == null || end.compareTo(reached) < 0)) {
+      reached = end;
+    }
+    request.pieces.forEach(piece -> piece.answered.add(request.node));
+    if (firstOpen() == null) {
+      finish();
+      Candidates all = new Candidates(List.of(), reached);
+      answer.succeeded(new Candidates(found.stream().takeWhile(all::covers).toList(), reached));
+    }
+  }
+
+  /** Returns the first piece that needs more answers; null if there is none. */
+  private @Nullable Piece firstOpen() {
+    for (Piece piece : pieces) {
+      boolean isNeeded = reached == null || piece.tokens.first() <= reached.token();
+      if (isNeeded && !piece.quorum.isReachedBy(piece.answered)) {
+        return piece;
+      }
+    }
+    return null;
+  }
+
+  private void handleRefusal(Request request, String why) {
+    replicas.trace().refused(request.node, why);
+    refusals++;
+    request.pieces.forEach(piece -> piece.asked.remove(request.node));
+    ask();
+    for (Piece piece : request.pieces) {
+      if (!done && !piece.quorum.isReachedBy(piece.asked)) {
+        finish();
+        int received = piece.answered.size();
+        answer.failed(
+            RequestFailure.readFailure(
+                level, received, piece.quorum.required(), refusals, received > 0, why));
+      }
+    }
+  }
+
+  @Override
+  public void timedOut() {
+    Piece open = firstOpen();
+    Piece late = open == null ? pieces.getFirst() : open;
+    finish();
+    answer.failed(
+        RequestFailure.readTimeout(level, late.answered.size(), late.quorum.required(), false));
+  }
+
+  private void finish() {
+    done = true;
+    leaveWheel();
+    speculation.leaveWheel();
+  }
+}

@@ -1,0 +1,293 @@
+package io.quorate.coordinator.read;
+
+import io.quorate.coordinator.index.IndexCondition;
+import io.quorate.coordinator.request.Coordinator.PartitionRows;
+import io.quorate.coordinator.request.Coordinator.RangeRows;
+import io.quorate.coordinator.request.PartitionRead;
+import io.quorate.coordinator.request.RangeRead;
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.environment.Answer;
+import io.quorate.environment.MemoryBudget;
+import io.quorate.sstable.IndexCommand;
+import io.quorate.sstable.index.Candidates;
+import io.quorate.sstable.row.RangePosition;
+import io.quorate.sstable.row.ReadLimits;
+import io.quorate.sstable.row.ReadResult;
+import io.quorate.sstable.row.RowKeys;
+import io.quorate.sstable.row.Slice;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One read of rows through secondary indexes. It has two steps:
+ *
+ * <ol>
+ *   <li>An {@link IndexLookup} for each condition finds candidates, and {@link CandidateLists}
+ *       keeps those that all conditions allow.
+ *   <li>The candidates are read like any other rows, at the level of the request and with repair.
+ * </ol>
+ *
+ * <p>The caller checks the rows against the conditions. So an outdated index entry cannot lead to
+ * an outdated row. Example: row 1 was changed from red to blue while C was down. A client wants red
+ * rows at QUORUM, and B and C are asked.
+ *
+ * <pre>
+ *   step                  B       C
+ *   search for red        -       row 1
+ *   read row 1            blue    red      blue is newer, and C is repaired
+ *   the caller's check                     row 1 is not returned
+ * </pre>
+ *
+ * <p>Owned by the calling shard.
+ */
+public final class IndexedRead {
+  /** The least number of candidates that a lookup asks for. */
+  private static final int LEAST_LIMIT = 128;
+
+  /** With so few candidates, it is cheaper to read them than to search another index. */
+  private static final int FEW_CANDIDATES = 8;
+
+  /** The greatest number of reads that have begun and whose rows are not in the result yet. */
+  private static final int WINDOW = 32;
+
+  /**
+   * Limits the number of candidates times the number of slices. Each slice is compared with each
+   * candidate, or read in each partition, and that work runs on the shard.
+   */
+  private static final int MAX_SLICES = 1 << 16;
+
+  /** The result ends with the partition that reaches this size. */
+  private static final int RESULT_BYTES = 1 << 20;
+
+  /** The requests that the two steps make, at the level and with the deadline of the read. */
+  public interface Requests {
+    void lookUp(IndexCommand command, Answer<Candidates, RequestFailure> answer);
+
+    void read(PartitionRead read, Answer<ReadResult, RequestFailure> answer);
+  }
+
+  private final Requests requests;
+  private final MemoryBudget.Account memory;
+  private final RangeRead range;
+  private final List<IndexCondition> conditions;
+  private final Answer<RangeRows, RequestFailure> answer;
+  private final CandidateLists lists = new CandidateLists();
+
+  /** The candidates whose reads have not begun. */
+  private final ArrayDeque<RangePosition> unread = new ArrayDeque<>();
+
+  private final ArrayDeque<Read> reads = new ArrayDeque<>();
+  private final List<PartitionRows> rows = new ArrayList<>();
+
+  /** The position up to which all candidates are known; null for the end of the range. */
+  private @Nullable RangePosition reached;
+
+  private int rowsLeft;
+  private long resultBytes;
+
+  /** The size of all rows that this read holds in memory. */
+  private long heldBytes;
+
+  /** Grows while the rows are small, so that 32 large partitions are seldom read at once. */
+  private int window = 4;
+
+  private boolean isAdvancing;
+  private boolean done;
+
+  /** The read of the candidates in one partition. */
+  private final class Read implements Answer<ReadResult, RequestFailure> {
+    final RangePosition lastCandidate;
+    @Nullable ReadResult result;
+
+    Read(RangePosition lastCandidate) {
+      this.lastCandidate = lastCandidate;
+    }
+
+    @Override
+    public void succeeded(ReadResult value) {
+      if (!done && hold(value.sizeBytes())) {
+        result = value;
+        advance();
+      }
+    }
+
+    @Override
+    public void failed(RequestFailure failure) {
+      fail(failure);
+    }
+  }
+
+  /**
+   * @param conditions at least one; those that probably match few rows come first
+   */
+  public IndexedRead(
+      Requests requests,
+      MemoryBudget.Account memory,
+      RangeRead range,
+      List<IndexCondition> conditions,
+      Answer<RangeRows, RequestFailure> answer) {
+    this.requests = requests;
+    this.memory = memory;
+    this.range = range;
+    this.conditions = conditions;
+    this.answer = answer;
+    this.rowsLeft = range.rowLimit();
+  }
+
+  public void start() {
+    lookUp(0);
+  }
+
+  private void lookUp(int number) {
+    IndexCondition condition = conditions.get(number);
+    IndexCommand command =
+        new IndexCommand(
+            range.table().id(),
+            condition.index().signature(),
+            condition.terms(),
+            range.from(),
+            range.lastToken(),
+            Math.clamp(range.rowLimit(), LEAST_LIMIT, IndexCommand.MAX_LIMIT));
+    requests.lookUp(
+        command,
+        Answer.of(
+            candidates -> {
+              lists.add(candidates, condition.index().isOfPartitions());
+              boolean areFew =
+                  candidates.reached() == null && candidates.positions().size() <= FEW_CANDIDATES;
+              if (areFew || number + 1 == conditions.size()) {
+                readCandidates(lists.intersection());
+              } else {
+                lookUp(number + 1);
+              }
+            },
+            this::fail));
+  }
+
+  private void readCandidates(Candidates candidates) {
+    List<RangePosition> positions = candidates.positions();
+    int most = Math.max(1, MAX_SLICES / Math.max(1, range.limits().slices().size()));
+    boolean areTooMany = positions.size() > most;
+    reached = areTooMany ? positions.get(most - 1) : candidates.reached();
+    for (RangePosition candidate : areTooMany ? positions.subList(0, most) : positions) {
+      if (!candidate.isInsidePartition() || isInSlices(candidate.afterRow())) {
+        unread.add(candidate);
+      }
+    }
+    advance();
+  }
+
+  private boolean isInSlices(byte[] row) {
+    return range.limits().slices().stream().anyMatch(slice -> slice.contains(row, 0, row.length));
+  }
+
+  /** Adds finished reads to the result, and begins further ones. A read may finish at once. */
+  private void advance() {
+    if (isAdvancing) {
+      return;
+    }
+    isAdvancing = true;
+    while (!done) {
+      Read first = reads.peekFirst();
+      if (first != null && first.result != null) {
+        add(reads.removeFirst().lastCandidate, first.result);
+      } else if (!unread.isEmpty() && reads.size() < Math.min(window, rowsLeft)) {
+        beginRead();
+      } else if (first == null) {
+        succeed(reached);
+      } else {
+        break;
+      }
+    }
+    isAdvancing = false;
+  }
+
+  private void beginRead() {
+    RangePosition last = unread.removeFirst();
+    List<Slice> slices = new ArrayList<>();
+    if (last.isInsidePartition()) {
+      slices.add(Slice.ofRow(last.afterRow()));
+      while (!unread.isEmpty()
+          && unread.getFirst().isInsidePartition()
+          && Arrays.equals(unread.getFirst().key(), last.key())) {
+        last = unread.removeFirst();
+        slices.add(Slice.ofRow(last.afterRow()));
+      }
+    } else {
+      slices = remainingSlices(last.key());
+    }
+    ReadLimits wanted = range.limits();
+    ReadLimits limits =
+        new ReadLimits(slices, wanted.includeStatic(), false, rowsLeft, wanted.nowSeconds());
+    Read read = new Read(last);
+    reads.add(read);
+    requests.read(new PartitionRead(range.table(), last.token(), last.key(), limits), read);
+  }
+
+  /** Returns the wanted slices of a partition, without the rows before the start of the range. */
+  private List<Slice> remainingSlices(byte[] key) {
+    RangePosition from = range.from();
+    if (!from.isInsidePartition() || !Arrays.equals(from.key(), key)) {
+      return range.limits().slices();
+    }
+    byte[] start = RowKeys.after(from.afterRow(), 0, from.afterRow().length);
+    List<Slice> slices = new ArrayList<>();
+    for (Slice slice : range.limits().slices()) {
+      if (Arrays.compareUnsigned(slice.start(), start) >= 0) {
+        slices.add(slice);
+      } else if (Arrays.compareUnsigned(slice.end(), start) > 0) {
+        slices.add(new Slice(start, slice.end()));
+      }
+    }
+    return slices;
+  }
+
+  private boolean hold(long bytes) {
+    if (bytes < ReadCoordination.LARGE_BYTES) {
+      window = Math.min(2 * window, WINDOW);
+      memory.change(bytes);
+    } else if (memory.take(bytes)) {
+      window = 1;
+    } else {
+      fail(RequestFailure.noMemory());
+      return false;
+    }
+    heldBytes += bytes;
+    return true;
+  }
+
+  private void add(RangePosition lastCandidate, ReadResult result) {
+    long token = lastCandidate.token();
+    byte[] key = lastCandidate.key();
+    rows.add(new PartitionRows(token, key, result.fragment()));
+    rowsLeft -= result.liveRows();
+    resultBytes += result.sizeBytes();
+    byte[] cut = result.reached();
+    boolean isLast = reads.isEmpty() && unread.isEmpty();
+    if (cut != null && !Arrays.equals(cut, lastCandidate.afterRow())) {
+      succeed(new RangePosition(token, key, cut));
+    } else if (!isLast && (rowsLeft <= 0 || resultBytes >= RESULT_BYTES)) {
+      succeed(lastCandidate);
+    }
+  }
+
+  private void succeed(@Nullable RangePosition next) {
+    finish();
+    answer.succeeded(new RangeRows(rows, next));
+  }
+
+  private void fail(RequestFailure failure) {
+    if (!done) {
+      finish();
+      answer.failed(failure);
+    }
+  }
+
+  private void finish() {
+    done = true;
+    memory.change(-heldBytes);
+  }
+}

@@ -1,0 +1,541 @@
+package io.quorate.coordinator.read;
+
+import io.netty.buffer.ByteBuf;
+import io.quorate.coordinator.internode.Internode;
+import io.quorate.coordinator.internode.TimeoutWheel;
+import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.quorum.ReplicaOrder;
+import io.quorate.coordinator.quorum.ReplicaResponse;
+import io.quorate.coordinator.quorum.Replicas;
+import io.quorate.coordinator.quorum.RequestQuorum;
+import io.quorate.coordinator.replica.AwaitedUpdates;
+import io.quorate.coordinator.replica.ReadCodec;
+import io.quorate.coordinator.replica.Reconciliation;
+import io.quorate.coordinator.replica.Refusal;
+import io.quorate.coordinator.request.Coordinator.PartitionRows;
+import io.quorate.coordinator.request.Coordinator.RangeRows;
+import io.quorate.coordinator.request.PartitionRead;
+import io.quorate.coordinator.request.RangeRead;
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.environment.Answer;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.sstable.row.FragmentDiff;
+import io.quorate.sstable.row.RangePosition;
+import io.quorate.sstable.row.ReadResult;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One read of partitions in token order. The range is split into pieces that have the same
+ * replicas. For each piece, as many replicas as the level needs return their rows. These are
+ * reconciled partition by partition, and replicas that lack rows are repaired before the client
+ * gets the answer.
+ *
+ * <p>As in {@link Reconciliation}, answers are used only up to the end of the shortest truncated
+ * one. The next piece starts there.
+ *
+ * <p>With a limit of rows per partition, an answer is also truncated within partitions. Example
+ * with the limit 1, the rows 1 to 3, and two replicas that have missed different deletions:
+ *
+ * <pre>
+ *   A returns     row 1                        nothing is known about its rows 2 and 3
+ *   B returns     the deletion of row 1, row 2
+ *   merged        the deletion of row 1        answers are used up to row 1
+ *   next piece    starts after row 1, where A returns the deletion of row 2, and row 3
+ * </pre>
+ *
+ * <p>Owned by the calling shard.
+ */
+public final class RangeCoordination extends TimeoutWheel.Entry {
+  /**
+   * Limit of truncated pieces. Where most rows are deleted, the read returns few rows instead of
+   * timing out.
+   */
+  private static final int MAX_TRUNCATED_PIECES = 4;
+
+  private final Replicas replicas;
+  private final ClusterMetadata metadata;
+  private final RangeRead read;
+  private final ConsistencyLevel level;
+
+  /** Replicas that a repair leaves out. */
+  private final Set<UUID> without;
+
+  /** True if replicas get the rows that they lack. */
+  private final boolean sendsRepairs;
+
+  private final long deadlineNanos;
+  private final Answer<RangeRows, RequestFailure> answer;
+  private final List<PartitionRows> rows = new ArrayList<>();
+  private int rowsLeft;
+  private int truncatedPieces;
+  private @Nullable Piece current;
+  private boolean done;
+
+  /** Size of the replicas' rows that this read holds in memory. */
+  private long heldBytes;
+
+  private RangeCoordination(
+      Replicas replicas,
+      ClusterMetadata metadata,
+      RangeRead read,
+      ConsistencyLevel level,
+      Set<UUID> without,
+      boolean sendsRepairs,
+      long deadlineNanos,
+      Answer<RangeRows, RequestFailure> answer) {
+    this.without = without;
+    this.sendsRepairs = sendsRepairs;
+    this.replicas = replicas;
+    this.metadata = metadata;
+    this.read = read;
+    this.level = level;
+    this.deadlineNanos = deadlineNanos;
+    this.answer = answer;
+    this.rowsLeft = read.rowLimit();
+  }
+
+  public static void start(
+      Replicas replicas,
+      ClusterMetadata metadata,
+      RangeRead read,
+      ConsistencyLevel level,
+      long deadlineNanos,
+      Answer<RangeRows, RequestFailure> answer) {
+    boolean sendsRepairs = read.table().options().repairsOnRead();
+    new RangeCoordination(
+            replicas, metadata, read, level, Set.of(), sendsRepairs, deadlineNanos, answer)
+        .start();
+  }
+
+  /**
+   * Reads rows from all replicas, which repairs them.
+   *
+   * @param without replicas that are left out because they are down
+   */
+  public static void startRepair(
+      Replicas replicas,
+      ClusterMetadata metadata,
+      RangeRead read,
+      Set<UUID> without,
+      long deadlineNanos,
+      Answer<RangeRows, RequestFailure> answer) {
+    new RangeCoordination(
+            replicas, metadata, read, ConsistencyLevel.ALL, without, true, deadlineNanos, answer)
+        .start();
+  }
+
+  private void start() {
+    replicas.internode().timeouts().enter(this, deadlineNanos);
+    readPiece(read.from());
+  }
+
+  /** Reads from {@code from} to the end of the tokens that have the same replicas. */
+  private void readPiece(RangePosition from) {
+    RequestQuorum quorum = quorum(from.token());
+    Optional<RequestFailure> unavailable = quorum.unavailable(replicas::isAlive);
+    if (unavailable.isPresent()) {
+      fail(unavailable.get());
+      return;
+    }
+    long last =
+        lastWithSameReplicas(metadata, read.table().keyspace(), from.token(), read.lastToken());
+    RangeRead piece =
+        new RangeRead(read.table(), from, last, read.limits(), rowsLeft, read.sinceMicros());
+    current = new Piece(piece, quorum);
+    current.begin();
+  }
+
+  /** Returns the last token of a range up to which all rows have the replicas of the first. */
+  public static long lastWithSameReplicas(
+      ClusterMetadata metadata, String keyspace, long first, long last) {
+    List<NodeInfo> owners = metadata.replicas(keyspace, first);
+    List<NodeInfo> others = metadata.otherReplicas(keyspace, first);
+    long end = metadata.lastTokenOfRange(first);
+    while (end < last
+        && end != Long.MAX_VALUE
+        && areSame(owners, metadata.replicas(keyspace, end + 1))
+        && areSame(others, metadata.otherReplicas(keyspace, end + 1))) {
+      end = metadata.lastTokenOfRange(end + 1);
+    }
+    return Math.min(end, last);
+  }
+
+  private static boolean areSame(List<NodeInfo> some, List<NodeInfo> others) {
+    return some.size() == others.size() && some.containsAll(others);
+  }
+
+  private RequestQuorum quorum(long token) {
+    if (!without.isEmpty()) {
+      return RequestQuorum.ofRepair(
+          metadata, read.table().keyspace(), token, without, replicas.localDatacenter());
+    }
+    return RequestQuorum.ofRead(
+        metadata, read.table().keyspace(), token, level, replicas.localDatacenter());
+  }
+
+  private void pieceRead(RangeRead piece, List<PartitionRows> found, @Nullable RangePosition next) {
+    rows.addAll(found);
+    for (PartitionRows partition : found) {
+      rowsLeft -= Reconciliation.countedRows(partition.fragment(), read.limits());
+    }
+    RangePosition following = next;
+    if (following == null) {
+      following =
+          piece.lastToken() == Long.MAX_VALUE ? null : RangePosition.startOf(piece.lastToken() + 1);
+    }
+    if (following == null || following.token() > read.lastToken()) {
+      succeed(null);
+    } else if (rowsLeft <= 0 || (next != null && ++truncatedPieces == MAX_TRUNCATED_PIECES)) {
+      succeed(following);
+    } else {
+      readPiece(following);
+    }
+  }
+
+  private void succeed(@Nullable RangePosition next) {
+    if (!done) {
+      finish();
+      answer.succeeded(new RangeRows(rows, next));
+    }
+  }
+
+  private void fail(RequestFailure failure) {
+    if (!done) {
+      finish();
+      answer.failed(failure);
+    }
+  }
+
+  private void finish() {
+    done = true;
+    leaveWheel();
+    replicas.memory().change(-heldBytes);
+  }
+
+  @Override
+  public void timedOut() {
+    Piece piece = Objects.requireNonNull(current);
+    int received = piece.answered.size();
+    fail(RequestFailure.readTimeout(level, received, piece.quorum.required(), received > 0));
+  }
+
+  /** A range of tokens that have the same replicas. */
+  private final class Piece {
+    private final RangeRead piece;
+    private final RequestQuorum quorum;
+    private final AwaitedUpdates updates;
+
+    /** Live replicas that have not been asked, by preference. */
+    private final List<NodeInfo> spare;
+
+    /** Replicas that were asked and have not refused. */
+    private final List<NodeInfo> asked = new ArrayList<>();
+
+    /** Replicas whose answers have arrived, in the order of {@link #answers}. */
+    private final List<NodeInfo> answered = new ArrayList<>();
+
+    private final List<RangeRows> answers = new ArrayList<>();
+    private final TimeoutWheel.Entry speculation =
+        new TimeoutWheel.Entry() {
+          @Override
+          public void timedOut() {
+            areSlow = true;
+            asked.stream()
+                .filter(replica -> !answered.contains(replica))
+                .forEach(replicas.trace()::isLate);
+            ask();
+          }
+        };
+    private boolean areSlow;
+    private int refusals;
+    private boolean merged;
+
+    Piece(RangeRead piece, RequestQuorum quorum) {
+      this.piece = piece;
+      this.quorum = quorum;
+      this.updates = quorum.awaitedUpdates(deadlineNanos - replicas.nowNanos());
+      this.spare = ReplicaOrder.forRead(replicas, quorum);
+    }
+
+    void begin() {
+      ask();
+      if (!spare.isEmpty() && !done && !merged) {
+        replicas
+            .internode()
+            .timeouts()
+            .enter(
+                speculation,
+                replicas.nowNanos() + 4 * replicas.overdueAfterNanos(Replicas.MIN_OVERDUE_NANOS));
+      }
+    }
+
+    /**
+     * Asks further replicas until the level can be reached by those that are expected to answer.
+     */
+    private void ask() {
+      List<NodeInfo> counted = new ArrayList<>(areSlow ? answered : asked);
+      while (!done && !merged) {
+        NodeInfo next = quorum.next(counted, spare);
+        if (next == null) {
+          return;
+        }
+        counted.add(next);
+        asked.add(next);
+        contact(next);
+      }
+    }
+
+    private void contact(NodeInfo replica) {
+      replicas.trace().asksForRange(replica, piece);
+      Answer<RangeRows, Refusal> taker =
+          new Answer<>() {
+            @Override
+            public void succeeded(RangeRows value) {
+              addAnswer(replica, value);
+            }
+
+            @Override
+            public void failed(Refusal refusal) {
+              handleRefusal(replica, refusal.why());
+            }
+          };
+      if (replicas.isLocal(replica)) {
+        if (replicas.isStale(metadata.epoch())) {
+          taker.failed(Replicas.STALE);
+        } else {
+          replicas.readRangeLocally(piece, updates, taker);
+        }
+        return;
+      }
+      Internode internode = replicas.internode();
+      ByteBuf request =
+          internode.request(
+              replica.internode(),
+              Verb.READ_RANGE,
+              128,
+              new ReplicaResponse<>(replica, replicas.trace(), ReadCodec::readRows, taker),
+              deadlineNanos,
+              metadata.epoch());
+      ReadCodec.writeRange(request, piece, updates);
+      internode.send(replica.internode(), request);
+    }
+
+    /** Handles the refusal of a replica. */
+    private void handleRefusal(NodeInfo replica, String why) {
+      replicas.trace().refused(replica, why);
+      refusals++;
+      asked.remove(replica);
+      ask();
+      if (!done && !quorum.isReachedBy(asked)) {
+        speculation.leaveWheel();
+        fail(
+            RequestFailure.readFailure(
+                level, answers.size(), quorum.required(), refusals, !answers.isEmpty(), why));
+      }
+    }
+
+    private void addAnswer(NodeInfo replica, RangeRows value) {
+      replicas.trace().sentRange(replica, value);
+      if (done) {
+        return;
+      }
+      long bytes = value.sizeBytes();
+      if (heldBytes > 0 || bytes < ReadCoordination.LARGE_BYTES) {
+        replicas.memory().change(bytes); // as in ReadCoordination.hold
+      } else if (!replicas.memory().take(bytes)) {
+        fail(RequestFailure.noMemory());
+        return;
+      }
+      heldBytes += bytes;
+      answered.add(replica);
+      answers.add(value);
+      mergeIfEnough();
+    }
+
+    private void mergeIfEnough() {
+      if (!merged && quorum.isReachedBy(answered)) {
+        merged = true;
+        speculation.leaveWheel();
+        replicas.trace().reached(quorum);
+        merge();
+      }
+    }
+
+    private void merge() {
+      RangePosition end = earliestNext();
+      TreeMap<Position, List<@Nullable PartitionRows>> byPosition = new TreeMap<>();
+      for (int i = 0; i < answers.size(); i++) {
+        for (PartitionRows partition : answers.get(i).partitions()) {
+          Position position = new Position(partition.token(), partition.key());
+          if (end == null || position.isNotBehind(end)) {
+            List<@Nullable PartitionRows> versions =
+                byPosition.computeIfAbsent(position, p -> none(answers.size()));
+            versions.set(i, partition);
+          }
+        }
+      }
+      Merged merged = new Merged(end);
+      Repairs<NodeInfo> repairs =
+          new Repairs<>(Answer.of(done -> repaired(merged), this::replaceRefusing));
+      // Partitions behind a cut are read again. They are repaired now, so that this happens once.
+      for (var entry : byPosition.entrySet()) {
+        mergePartition(entry.getKey(), entry.getValue(), merged, repairs);
+      }
+      repairs.allSent();
+    }
+
+    private void repaired(Merged merged) {
+      if (!done) {
+        pieceRead(piece, merged.found, merged.next);
+      }
+    }
+
+    private static List<@Nullable PartitionRows> none(int count) {
+      List<@Nullable PartitionRows> none = new ArrayList<>(count);
+      for (int i = 0; i < count; i++) {
+        none.add(null);
+      }
+      return none;
+    }
+
+    /** Merges the versions of one partition, and sends repairs to replicas that lack rows. */
+    private void mergePartition(
+        Position position,
+        List<@Nullable PartitionRows> versions,
+        Merged merged,
+        Repairs<NodeInfo> repairs) {
+      RangePosition end = merged.end;
+      byte[] boundary =
+          end != null && position.isAt(end.token(), end.key()) ? end.afterRow() : null;
+      List<byte[]> fragments = new ArrayList<>();
+      for (PartitionRows version : versions) {
+        fragments.add(version == null ? EMPTY : version.fragment());
+      }
+      byte[] cut = answers.size() > 1 ? Reconciliation.cut(fragments, read.limits()) : null;
+      if (cut != null && boundary != null && Arrays.compareUnsigned(boundary, cut) <= 0) {
+        cut = null;
+      }
+      byte[] everything =
+          Reconciliation.mergeUpTo(fragments, read.limits(), cut == null ? boundary : cut);
+      ReadResult wanted = Reconciliation.limited(everything, read.limits());
+      for (int i = 0; sendsRepairs && answers.size() > 1 && i < versions.size(); i++) {
+        byte[] missing = FragmentDiff.missing(everything, fragments.get(i));
+        if (missing != null) {
+          PartitionRead repaired =
+              new PartitionRead(read.table(), position.token, position.key, read.limits());
+          replicas.repair(
+              answered.get(i),
+              repaired,
+              missing,
+              metadata.epoch(),
+              deadlineNanos,
+              repairs.of(answered.get(i)));
+        }
+      }
+      boolean hasEnough = wanted.liveRows() >= read.limits().liveRows();
+      merged.add(
+          new PartitionRows(position.token, position.key, wanted.fragment()),
+          cut == null || hasEnough ? null : new RangePosition(position.token, position.key, cut));
+    }
+
+    private @Nullable RangePosition earliestNext() {
+      RangePosition earliest = null;
+      for (RangeRows rows : answers) {
+        if (rows.next() != null && (earliest == null || rows.next().compareTo(earliest) < 0)) {
+          earliest = rows.next();
+        }
+      }
+      return earliest;
+    }
+
+    /** Uses another replica instead of one that refused its repair. */
+    private void replaceRefusing(Repairs.Refused<NodeInfo> refused) {
+      if (done) {
+        return;
+      }
+      NodeInfo replica = refused.replica();
+      int position = answered.indexOf(replica);
+      answered.remove(position);
+      answers.remove(position);
+      merged = false;
+      mergeIfEnough();
+      if (!merged) {
+        handleRefusal(replica, refused.why());
+      }
+    }
+  }
+
+  private static final byte[] EMPTY = {0};
+
+  /** The merged partitions of a piece. */
+  private static final class Merged {
+    /** The position up to which all replicas have answered; null for the end of the piece. */
+    final @Nullable RangePosition end;
+
+    final List<PartitionRows> found = new ArrayList<>();
+
+    /** The start of the next piece. */
+    @Nullable RangePosition next;
+
+    private boolean isCut;
+
+    Merged(@Nullable RangePosition end) {
+      this.end = end;
+      this.next = end;
+    }
+
+    /**
+     * Adds the next partition, unless the piece ends before it.
+     *
+     * @param cut the position in this partition at which the piece ends; null if it goes on
+     */
+    void add(PartitionRows partition, @Nullable RangePosition cut) {
+      if (isCut) {
+        return;
+      }
+      found.add(partition);
+      if (cut != null) {
+        isCut = true;
+        next = cut;
+      }
+    }
+  }
+
+  /** The position of a partition on the ring. */
+  private record Position(long token, byte[] key) implements Comparable<Position> {
+    @Override
+    public int compareTo(Position other) {
+      return RangePosition.comparePartitions(token, key, other.token, other.key);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Position position && compareTo(position) == 0;
+    }
+
+    @Override
+    public int hashCode() {
+      return Long.hashCode(token);
+    }
+
+    boolean isAt(long otherToken, byte[] otherKey) {
+      return token == otherToken && Arrays.equals(key, otherKey);
+    }
+
+    /** Returns whether this partition, or a part of it, comes before {@code next}. */
+    boolean isNotBehind(RangePosition next) {
+      int order = RangePosition.comparePartitions(token, key, next.token(), next.key());
+      return order < 0 || (order == 0 && next.afterRow().length > 0);
+    }
+  }
+}

@@ -1,0 +1,436 @@
+package io.quorate.coordinator.repair;
+
+import io.netty.buffer.ByteBuf;
+import io.quorate.coordinator.internode.Internode;
+import io.quorate.coordinator.internode.Internode.MalformedPayload;
+import io.quorate.coordinator.internode.Internode.Status;
+import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.paxos.RegisterFloor;
+import io.quorate.coordinator.paxos.RegisterRows;
+import io.quorate.coordinator.replica.AwaitedUpdates;
+import io.quorate.coordinator.replica.LocalReplica;
+import io.quorate.coordinator.replica.ReadCodec;
+import io.quorate.coordinator.replica.Reconciliation;
+import io.quorate.coordinator.replica.Refusal;
+import io.quorate.coordinator.request.Coordinator.PartitionRows;
+import io.quorate.coordinator.request.Coordinator.RangeRows;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Clock;
+import io.quorate.environment.Done;
+import io.quorate.environment.Shard;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.sstable.ReadCommand;
+import io.quorate.sstable.row.FragmentDiff;
+import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.row.RangePosition;
+import io.quorate.sstable.row.ReadLimits;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies a token range of one table from another node to this one. Reads pages of rows and
+ * tombstones by range reads and applies them as writes. The next page is requested only when the
+ * previous one has been applied, which bounds memory, and within the rate limit. Applying a page
+ * twice has no effect, so a fetch can restart at any position that was reported. A node that has
+ * most of the rows can write only those that it lacks, which saves disk space. Partitions for which
+ * the memtables have no room are applied again after a pause, without the rest of their page.
+ *
+ * <p>Owned by the shard on which it was started.
+ */
+public final class RangeFetch {
+  private static final long PAGE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long FULL_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final int FIRST_ROW_LIMIT = 1_024;
+
+  /** At least the bytes that a mutation has beside its key and its rows. */
+  private static final int MUTATION_HEAD_BYTES = 64;
+
+  /** The token under which a node stores its promise for all deleted registers. */
+  public static final long FLOOR_TOKEN = RegisterFloor.PARTITION.token();
+
+  /** Receives the progress. Called on the shard. */
+  public interface Listener {
+    /**
+     * Everything before a position has been copied.
+     *
+     * @param bytes copied since the last call
+     */
+    void reached(RangePosition position, long bytes);
+
+    void done();
+
+    /** A fetch of registers has received those of a token. */
+    default void receivedRegisters(long token) {}
+
+    /**
+     * The fetch has failed and does not retry.
+     *
+     * @param why one line
+     */
+    void failed(String why);
+
+    /**
+     * As {@link #failed}: the source has refused, for example because its rows are damaged.
+     *
+     * @param why one line
+     */
+    default void refused(String why) {
+      failed(why);
+    }
+  }
+
+  private final Clock clock;
+  private final Shard shard;
+  private final Internode internode;
+  private final LocalReplica local;
+  private final NodeInfo source;
+  private final UUID table;
+  private final boolean ofRegisters;
+  private final boolean onlyMissing;
+  private final long lastToken;
+  private final long bytesPerSecond;
+  private final Listener listener;
+  private List<UUID> registerTables;
+  private boolean acceptsDamage;
+  private boolean stopped;
+
+  /** The limit of rows in a page. It is lowered if a partition is too large for one write. */
+  private int pageRows = Integer.MAX_VALUE;
+
+  /** Whether this node has the promise of the source for the registers that were deleted. */
+  private boolean hasFloor;
+
+  /**
+   * @param ofRegisters whether the registers of the table's conditional updates are fetched, in
+   *     place of its rows
+   * @param onlyMissing whether rows are compared with those of this node, and not written if it has
+   *     them
+   * @param bytesPerSecond rate limit of this fetch; 0 for none
+   */
+  public RangeFetch(
+      Clock clock,
+      Shard shard,
+      Internode internode,
+      LocalReplica local,
+      NodeInfo source,
+      UUID table,
+      boolean ofRegisters,
+      boolean onlyMissing,
+      long lastToken,
+      long bytesPerSecond,
+      Listener listener) {
+    this.clock = clock;
+    this.shard = shard;
+    this.internode = internode;
+    this.local = local;
+    this.source = source;
+    this.table = table;
+    this.registerTables = List.of(table);
+    this.ofRegisters = ofRegisters;
+    this.onlyMissing = onlyMissing;
+    this.lastToken = lastToken;
+    this.bytesPerSecond = bytesPerSecond;
+    this.listener = listener;
+  }
+
+  /** Also fetches tokens whose data is damaged at the source, as far as it is readable. */
+  public RangeFetch acceptingDamage() {
+    acceptsDamage = true;
+    return this;
+  }
+
+  /** Makes a fetch of registers take those of several tables of one keyspace. */
+  public RangeFetch withRegistersOf(List<UUID> tables) {
+    registerTables = tables;
+    return this;
+  }
+
+  /** Starts at a position that was reported before, or at the beginning of the range. */
+  public void start(RangePosition from) {
+    if (stopped) {
+      return;
+    }
+    long epoch = internode.epoch();
+    if (!ofRegisters) {
+      read(
+          table,
+          from,
+          lastToken,
+          ReadLimits.all(clock.wallSeconds()),
+          epoch,
+          new Page(from, epoch));
+    } else if (hasFloor) {
+      read(
+          RegisterRows.TABLE,
+          from,
+          lastToken,
+          registersOf(registerTables),
+          epoch,
+          new Page(from, epoch));
+    } else {
+      read(
+          RegisterRows.TABLE,
+          RangePosition.startOf(FLOOR_TOKEN),
+          FLOOR_TOKEN,
+          registersOf(List.of(RegisterRows.FLOOR_TABLE)),
+          epoch,
+          new Floor(from));
+    }
+  }
+
+  private ReadLimits registersOf(List<UUID> tables) {
+    return new ReadLimits(
+        RegisterRows.ofTables(tables), false, false, Integer.MAX_VALUE, clock.wallSeconds());
+  }
+
+  private void read(
+      UUID from,
+      RangePosition first,
+      long last,
+      ReadLimits limits,
+      long epoch,
+      Internode.Pending response) {
+    ByteBuf request =
+        internode.request(
+            source.internode(),
+            Verb.READ_RANGE,
+            128,
+            response,
+            clock.nanos() + PAGE_TIMEOUT_NANOS,
+            epoch);
+    ReadCodec.writeUuid(request, from);
+    ReadCodec.writePosition(request, first);
+    request.writeLong(last);
+    request.writeInt(pageRows);
+    ReadCodec.writeUpdates(request, AwaitedUpdates.NONE);
+    ReadCodec.writeLimits(request, limits);
+    if (acceptsDamage) { // only nodes that know repair rounds get it
+      request.writeLong(Long.MIN_VALUE).writeByte(1);
+    }
+    internode.send(source.internode(), request);
+  }
+
+  /** Stops requesting pages and calling the listener. */
+  public void stop() {
+    stopped = true;
+  }
+
+  private void refused(Status status, ByteBuf payload) {
+    if (status == Status.FAILED && !stopped) {
+      stopped = true;
+      listener.refused(source.internode() + ": " + Internode.text(payload));
+    } else {
+      fail(Internode.text(payload));
+    }
+  }
+
+  private void fail(String why) {
+    if (!stopped) {
+      stopped = true;
+      listener.failed(source.internode() + ": " + why);
+    }
+  }
+
+  /** With small segments of the commit log, a write cannot have as many bytes as a page. */
+  private boolean isTooLarge(PartitionRows partition) {
+    return partition.fragment().length + partition.key().length + MUTATION_HEAD_BYTES
+        > local.maxMutationBytes();
+  }
+
+  /** Applies the rows of one page. */
+  private final class Application {
+    private final RangeRows rows;
+    private final long epoch;
+    private final long bytes;
+    private final long begunNanos = clock.nanos();
+
+    /** The time at which a partition was applied last. */
+    private long progressNanos = begunNanos;
+
+    /** Number of partitions that are being applied, plus one. */
+    private int open;
+
+    private List<PartitionRows> withoutRoom = new ArrayList<>();
+    private @Nullable String failure;
+
+    /**
+     * @param epoch of this node when it requested the page; the source had applied it before it
+     *     answered
+     */
+    Application(RangeRows rows, long epoch, long bytes) {
+      this.rows = rows;
+      this.epoch = epoch;
+      this.bytes = bytes;
+    }
+
+    void apply(List<PartitionRows> partitions) {
+      if (stopped) {
+        return;
+      }
+      open = partitions.size() + 1;
+      withoutRoom = new ArrayList<>();
+      for (PartitionRows partition : partitions) {
+        Answer<Done, Refusal> answer =
+            Answer.of(done -> applied(), refusal -> refused(partition, refusal));
+        if (ofRegisters) {
+          local.applyRegisters(partition, answer);
+        } else if (onlyMissing) {
+          applyMissing(partition, epoch, answer);
+        } else {
+          local.apply(
+              Mutation.of(table, partition.token(), partition.key(), partition.fragment()),
+              epoch,
+              answer);
+        }
+      }
+      answered();
+    }
+
+    private void applied() {
+      progressNanos = clock.nanos();
+      answered();
+    }
+
+    private void refused(PartitionRows partition, Refusal refusal) {
+      if (refusal.isOverload() && clock.nanos() - progressNanos < PAGE_TIMEOUT_NANOS) {
+        withoutRoom.add(partition);
+      } else {
+        failure = refusal.why();
+      }
+      answered();
+    }
+
+    private void answered() {
+      if (--open > 0 || stopped) {
+        return;
+      }
+      if (failure != null) {
+        fail("cannot apply a page of rows: " + failure);
+      } else if (withoutRoom.isEmpty()) {
+        pageApplied(rows, bytes, begunNanos);
+      } else {
+        shard.schedule(FULL_PAUSE_NANOS, () -> apply(withoutRoom));
+      }
+    }
+  }
+
+  private void applyMissing(PartitionRows partition, long epoch, Answer<Done, Refusal> applied) {
+    ReadLimits all = ReadLimits.all(clock.wallSeconds());
+    local.read(
+        new ReadCommand(table, partition.token(), partition.key(), all),
+        Answer.of(
+            own -> {
+              byte[] fetched = partition.fragment();
+              // A read of a large partition ends early, and then says nothing about the rest.
+              byte[] missing =
+                  own.reached() != null
+                      ? fetched
+                      : FragmentDiff.missing(
+                          Reconciliation.mergeUpTo(List.of(fetched, own.fragment()), all, null),
+                          own.fragment());
+              if (missing == null) {
+                applied.succeeded(Done.DONE);
+              } else {
+                local.apply(
+                    Mutation.of(table, partition.token(), partition.key(), missing),
+                    epoch,
+                    applied);
+              }
+            },
+            applied::failed));
+  }
+
+  private void pageApplied(RangeRows rows, long bytes, long begunNanos) {
+    RangePosition next = rows.next();
+    if (next == null) {
+      stopped = true;
+      listener.reached(RangePosition.startOf(lastToken), bytes);
+      listener.done();
+      return;
+    }
+    listener.reached(next, bytes);
+    long pause =
+        bytesPerSecond == 0
+            ? 0
+            : begunNanos + TimeUnit.SECONDS.toNanos(1) * bytes / bytesPerSecond - clock.nanos();
+    if (pause > 0) {
+      shard.schedule(pause, () -> start(next));
+    } else {
+      start(next);
+    }
+  }
+
+  /** The floor of the source: see {@link RegisterFloor}. The registers are fetched afterwards. */
+  private final class Floor extends Internode.Pending {
+    private final RangePosition next;
+
+    Floor(RangePosition next) {
+      this.next = next;
+    }
+
+    @Override
+    public void responded(Status status, ByteBuf payload) throws MalformedPayload {
+      if (status != Status.OK) {
+        refused(status, payload);
+        return;
+      }
+      List<PartitionRows> found = Internode.decode(payload, ReadCodec::readRows).partitions();
+      if (found.isEmpty()) {
+        fetched();
+        return;
+      }
+      local.applyRegisters(
+          found.getFirst(), Answer.of(done -> fetched(), refusal -> fail(refusal.why())));
+    }
+
+    private void fetched() {
+      hasFloor = true;
+      start(next);
+    }
+
+    @Override
+    public void expired() {
+      fail("timed out");
+    }
+  }
+
+  private final class Page extends Internode.Pending {
+    private final RangePosition from;
+    private final long epoch;
+
+    Page(RangePosition from, long epoch) {
+      this.from = from;
+      this.epoch = epoch;
+    }
+
+    @Override
+    public void responded(Status status, ByteBuf payload) throws MalformedPayload {
+      if (stopped) {
+        return;
+      }
+      if (status != Status.OK) {
+        refused(status, payload);
+        return;
+      }
+      long bytes = payload.readableBytes();
+      RangeRows rows = Internode.decode(payload, ReadCodec::readRows);
+      if (pageRows > 1 && rows.partitions().stream().anyMatch(RangeFetch.this::isTooLarge)) {
+        pageRows = Math.min(pageRows / 4 + 1, FIRST_ROW_LIMIT);
+        start(from);
+        return;
+      }
+      if (ofRegisters) {
+        rows.partitions().forEach(partition -> listener.receivedRegisters(partition.token()));
+      }
+      new Application(rows, epoch, bytes).apply(rows.partitions());
+    }
+
+    @Override
+    public void expired() {
+      fail("timed out");
+    }
+  }
+}

@@ -1,0 +1,209 @@
+package io.quorate.coordinator.repair;
+
+import io.netty.buffer.ByteBuf;
+import io.quorate.coordinator.replica.LocalReplica;
+import io.quorate.coordinator.replica.ReadCodec;
+import io.quorate.coordinator.replica.Refusal;
+import io.quorate.coordinator.request.Coordinator.PartitionRows;
+import io.quorate.coordinator.request.Coordinator.RangeRows;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Clock;
+import io.quorate.environment.Shard;
+import io.quorate.sstable.RangeCommand;
+import io.quorate.sstable.row.Digest;
+import io.quorate.sstable.row.Purge;
+import io.quorate.sstable.row.RangePosition;
+import io.quorate.sstable.row.RangeSums;
+import io.quorate.sstable.row.ReadLimits;
+import io.quorate.sstable.row.TokenRange;
+import java.util.Arrays;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Reads the rows of this node in a token range, and computes their checksums. Reads page by page,
+ * within a rate limit, so that it does not slow down the requests of clients.
+ *
+ * <p>Owned by the shard on which it was started.
+ */
+final class RangeSummation implements Answer<RangeRows, Refusal> {
+  private static final int PAGE_BYTES = 256 << 10;
+
+  /**
+   * A request for checksums.
+   *
+   * @param nowSeconds wall time for all replicas: a value that has expired by then counts as
+   *     deleted
+   * @param leftOut tombstones that some replicas may have purged, and data that is known to be the
+   *     same on all replicas
+   * @param bytesPerSecond rate limit of each replica; 0 for none
+   */
+  record Request(
+      UUID table, TokenRange range, long nowSeconds, Purge leftOut, long bytesPerSecond) {
+    static final int SIZE_BYTES = 72;
+
+    Request {
+      if (nowSeconds < 0 || leftOut.beforeSeconds() < 0 || bytesPerSecond < 0) {
+        throw new IllegalArgumentException("a negative time or rate");
+      }
+    }
+
+    void write(ByteBuf out) {
+      ReadCodec.writeUuid(out, table);
+      out.writeLong(range.first());
+      out.writeLong(range.last());
+      out.writeLong(nowSeconds);
+      out.writeLong(leftOut.beforeSeconds());
+      out.writeLong(bytesPerSecond);
+      out.writeLong(leftOut.belowTimestampMicros());
+      out.writeLong(leftOut.sinceMicros());
+    }
+
+    static Request read(ByteBuf in) {
+      UUID table = ReadCodec.readUuid(in);
+      TokenRange range = new TokenRange(in.readLong(), in.readLong());
+      long nowSeconds = in.readLong();
+      long purgedSeconds = in.readLong();
+      long bytesPerSecond = in.readLong();
+      Purge leftOut =
+          in.isReadable()
+              ? new Purge(purgedSeconds, in.readLong(), in.readLong())
+              : new Purge(purgedSeconds, Long.MAX_VALUE); // from an earlier build
+      return new Request(table, range, nowSeconds, leftOut, bytesPerSecond);
+    }
+  }
+
+  /**
+   * The checksums of a replica.
+   *
+   * @param bytes size of the rows
+   * @param parts a checksum for each part of the range; see {@link RangeSums}
+   */
+  record Result(long bytes, Digest[] parts) {
+    static final int SIZE_BYTES = 8 + RangeSums.PARTS * Digest.SIZE_BYTES;
+
+    void write(ByteBuf out) {
+      out.writeLong(bytes);
+      for (Digest part : parts) {
+        out.writeLong(part.high()).writeLong(part.low());
+      }
+    }
+
+    static Result read(ByteBuf in) {
+      long bytes = in.readLong();
+      Digest[] parts = new Digest[RangeSums.PARTS];
+      for (int i = 0; i < parts.length; i++) {
+        parts[i] = ReadCodec.readDigest(in);
+      }
+      return new Result(Math.max(0, bytes), parts);
+    }
+  }
+
+  private final Clock clock;
+  private final Shard shard;
+  private final LocalReplica local;
+  private final Request request;
+  private final long deadlineNanos;
+  private final Answer<Result, SumRefusal> answer;
+  private final RangeSums sums;
+  private final long begunNanos;
+  private RangePosition from;
+  private long bytes;
+
+  private RangeSummation(
+      Clock clock,
+      Shard shard,
+      LocalReplica local,
+      Request request,
+      long deadlineNanos,
+      Answer<Result, SumRefusal> answer) {
+    this.clock = clock;
+    this.shard = shard;
+    this.local = local;
+    this.request = request;
+    this.deadlineNanos = deadlineNanos;
+    this.answer = answer;
+    this.sums = new RangeSums(request.range, request.leftOut);
+    this.begunNanos = clock.nanos();
+    this.from = RangePosition.startOf(request.range.first());
+  }
+
+  /**
+   * Begins on the current shard, which also gets the answer.
+   *
+   * @param deadlineNanos after this time nobody waits for the answer
+   */
+  static void start(
+      Clock clock,
+      Shard shard,
+      LocalReplica local,
+      Request request,
+      long deadlineNanos,
+      Answer<Result, SumRefusal> answer) {
+    new RangeSummation(clock, shard, local, request, deadlineNanos, answer).readPage();
+  }
+
+  private void readPage() {
+    local.readRange(
+        new RangeCommand(
+            request.table,
+            from,
+            request.range.last(),
+            ReadLimits.all(request.nowSeconds),
+            Integer.MAX_VALUE,
+            PAGE_BYTES,
+            request.leftOut),
+        this);
+  }
+
+  @Override
+  public void succeeded(RangeRows rows) {
+    for (PartitionRows partition : rows.partitions()) {
+      boolean isContinued =
+          from.isInsidePartition()
+              && partition.token() == from.token()
+              && Arrays.equals(partition.key(), from.key());
+      sums.add(partition.token(), partition.key(), partition.fragment(), isContinued);
+      bytes += partition.fragment().length;
+    }
+    RangePosition next = rows.next();
+    if (next == null) {
+      answer.succeeded(result());
+      return;
+    }
+    from = next;
+    long pause = pauseNanos();
+    if (clock.nanos() + pause - deadlineNanos >= 0) {
+      answer.failed(new SumRefusal(SumRefusal.Kind.LATE, "its rows could not be read in time"));
+    } else if (pause > 0) {
+      shard.schedule(pause, this::readPage);
+    } else {
+      readPage();
+    }
+  }
+
+  /**
+   * Returns the pause before the next page, which keeps the rate limit. It ends at the deadline.
+   */
+  private long pauseNanos() {
+    if (request.bytesPerSecond == 0) {
+      return 0;
+    }
+    double wanted = (double) TimeUnit.SECONDS.toNanos(1) * bytes / request.bytesPerSecond;
+    long least = (long) Math.min(wanted, (double) (deadlineNanos - begunNanos));
+    return Math.max(0, begunNanos + least - clock.nanos());
+  }
+
+  private Result result() {
+    Digest[] parts = new Digest[RangeSums.PARTS];
+    for (int i = 0; i < parts.length; i++) {
+      parts[i] = sums.sum(i);
+    }
+    return new Result(bytes, parts);
+  }
+
+  @Override
+  public void failed(Refusal refusal) {
+    answer.failed(new SumRefusal(SumRefusal.Kind.REFUSED, refusal.why()));
+  }
+}

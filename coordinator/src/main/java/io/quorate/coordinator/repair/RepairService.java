@@ -1,0 +1,126 @@
+package io.quorate.coordinator.repair;
+
+import io.netty.buffer.ByteBuf;
+import io.quorate.coordinator.internode.Internode;
+import io.quorate.coordinator.internode.Internode.Reply;
+import io.quorate.coordinator.internode.Internode.Status;
+import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.quorum.Replicas;
+import io.quorate.coordinator.repair.RangeSummation.Request;
+import io.quorate.coordinator.repair.RangeSummation.Result;
+import io.quorate.coordinator.replica.LocalReplica;
+import io.quorate.coordinator.replica.ReplicaService;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Clock;
+import io.quorate.environment.Shards;
+import io.quorate.metadata.NodeInfo;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Asks replicas for the checksums of their rows in a token range, and answers such requests of
+ * other nodes. {@link TableRepair} compares the checksums. Safe for use from every shard.
+ */
+public final class RepairService {
+  /** The number of requests that are answered at the same time. Each of them reads the disk. */
+  private static final int MAX_SUMMATIONS = 4;
+
+  private final Clock clock;
+  private final Shards shards;
+  private final Replicas replicas;
+  private final LocalReplica local;
+  private final AtomicInteger running = new AtomicInteger();
+
+  /** Registers a message handler, so it must be created before the messaging starts. */
+  public RepairService(
+      Clock clock, Shards shards, Replicas replicas, LocalReplica local, ReplicaService requests) {
+    this.clock = clock;
+    this.shards = shards;
+    this.replicas = replicas;
+    this.local = local;
+    requests.onRangeRequest(
+        Verb.SUM_RANGE, Request::read, Request::table, Request::range, this::answer);
+  }
+
+  private void answer(Request request, long deadlineNanos, Reply reply) {
+    if (running.incrementAndGet() > MAX_SUMMATIONS) {
+      running.decrementAndGet();
+      reply.refused(
+          Status.OVERLOADED, "it already reads rows for " + MAX_SUMMATIONS + " other repairs");
+      return;
+    }
+    sum(
+        request,
+        deadlineNanos,
+        Answer.of(
+            result -> {
+              running.decrementAndGet();
+              ByteBuf response = reply.begin(Status.OK, Result.SIZE_BYTES);
+              result.write(response);
+              reply.send(response);
+            },
+            refusal -> {
+              running.decrementAndGet();
+              // A late answer is no refusal. The other node notices the timeout by itself.
+              if (refusal.kind() != SumRefusal.Kind.LATE) {
+                reply.failed(refusal.why());
+              }
+            }));
+  }
+
+  private void sum(Request request, long deadlineNanos, Answer<Result, SumRefusal> answer) {
+    RangeSummation.start(clock, shards.currentOrFirst(), local, request, deadlineNanos, answer);
+  }
+
+  /**
+   * Asks a replica for its checksums.
+   *
+   * @param epoch epoch of the metadata in which the node is a replica
+   */
+  void ask(
+      NodeInfo replica,
+      Request request,
+      long epoch,
+      long deadlineNanos,
+      Answer<Result, SumRefusal> answer) {
+    if (replicas.isLocal(replica)) {
+      sum(request, deadlineNanos, answer);
+      return;
+    }
+    Internode internode = replicas.internode();
+    ByteBuf message =
+        internode.request(
+            replica.internode(),
+            Verb.SUM_RANGE,
+            Request.SIZE_BYTES,
+            new SumResponse(answer),
+            deadlineNanos,
+            epoch);
+    request.write(message);
+    internode.send(replica.internode(), message);
+  }
+
+  private static final class SumResponse extends Internode.Pending {
+    private final Answer<Result, SumRefusal> answer;
+
+    SumResponse(Answer<Result, SumRefusal> answer) {
+      this.answer = answer;
+    }
+
+    @Override
+    public void responded(Status status, ByteBuf payload) throws Internode.MalformedPayload {
+      if (status == Status.OK) {
+        answer.succeeded(Internode.decode(payload, Result::read));
+      } else {
+        boolean isBusy = status == Status.OVERLOADED;
+        answer.failed(
+            new SumRefusal(
+                isBusy ? SumRefusal.Kind.BUSY : SumRefusal.Kind.REFUSED, Internode.text(payload)));
+      }
+    }
+
+    @Override
+    public void expired() {
+      answer.failed(new SumRefusal(SumRefusal.Kind.LATE, "no answer in time"));
+    }
+  }
+}

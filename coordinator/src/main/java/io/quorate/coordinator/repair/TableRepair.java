@@ -1,0 +1,528 @@
+package io.quorate.coordinator.repair;
+
+import io.quorate.coordinator.RingCoordinator;
+import io.quorate.coordinator.read.RangeCoordination;
+import io.quorate.coordinator.repair.RangeSummation.Request;
+import io.quorate.coordinator.repair.RangeSummation.Result;
+import io.quorate.coordinator.replica.PurgeHorizon;
+import io.quorate.coordinator.request.Coordinator.RangeRows;
+import io.quorate.coordinator.request.MetadataRing;
+import io.quorate.coordinator.request.RangeRead;
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Clock;
+import io.quorate.environment.Randomness;
+import io.quorate.environment.Shard;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.Feature;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.RepairRounds;
+import io.quorate.metadata.TableMetadata;
+import io.quorate.sstable.row.Digest;
+import io.quorate.sstable.row.Purge;
+import io.quorate.sstable.row.RangePosition;
+import io.quorate.sstable.row.RangeSums;
+import io.quorate.sstable.row.ReadLimits;
+import io.quorate.sstable.row.TokenRange;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Repairs one table: compares the rows that this node stores with their other replicas, and sends
+ * each replica the rows that it lacks.
+ *
+ * <p>The token ring is divided into pieces. All replicas of a piece return checksums of its 256
+ * parts ({@link RangeSums}). If the checksums of a part differ, the rows of this part are read at
+ * ALL. This read repairs the replicas.
+ *
+ * <p>Example with the replicas A, B and C, where C has missed one write:
+ *
+ * <pre>
+ *   A, B and C return the checksums of a piece of 64 MiB    255 of 256 parts are equal
+ *   the other part is read at ALL                           C gets the missing row
+ * </pre>
+ *
+ * <p>A write in progress can make a part differ, so the checksums are computed again after a
+ * second. If a replica is down, the others are compared, and the report names it.
+ *
+ * <p>A difference is <em>old</em> if the replicas have the same recent data in that part. Otherwise
+ * a replica may just have been down, and its hints or the next repair round would bring the rows.
+ *
+ * <p>Owned by the shard on which it was started.
+ */
+public final class TableRepair {
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
+
+  /** The largest size that a piece should have on one replica. */
+  private static final long PIECE_BYTES = 64 << 20;
+
+  /** The longest time that reading a piece should take. It is well below the timeout. */
+  private static final long PIECE_SECONDS = 20;
+
+  /** The number of tokens in the first piece. The next one is larger if this one has few rows. */
+  private static final double FIRST_WIDTH = 0x1p50;
+
+  /** The greatest factor between the widths of two pieces. */
+  private static final double GROWTH = 256;
+
+  private static final int MAX_ATTEMPTS = 4;
+  private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** The number of attempts while a replica is busy with the repairs of other nodes. */
+  private static final int MAX_BUSY = 1_000;
+
+  private static final int PAGE_ROWS = 10_000;
+  private static final int MAX_REASONS = 20;
+
+  /** Receives the progress. Called on the shard. */
+  public interface Listener {
+    /** Returns whether the repair was cancelled. Called before each piece and each page of rows. */
+    boolean isCancelled();
+
+    /**
+     * Called after a piece was compared or skipped.
+     *
+     * @param bytes size of its rows on one replica
+     * @param share the part of the ring that is done, from 0 to 1
+     */
+    void compared(long bytes, double share);
+
+    /** Called after a piece with rows, if all tokens up to its last one have been repaired. */
+    default void repairedThrough(long token) {}
+
+    void ended(Report report);
+  }
+
+  /**
+   * The result.
+   *
+   * @param differences number of parts whose rows differed
+   * @param oldDifferences number of these parts whose recent data was the same
+   * @param comparedBytes size of the compared rows on one replica
+   * @param problems the reasons why rows were not compared or not repaired, one line each
+   * @param skipped the tokens that have not been repaired, in order
+   */
+  public record Report(
+      long differences,
+      long oldDifferences,
+      long comparedBytes,
+      List<String> problems,
+      List<TokenRange> skipped) {}
+
+  /**
+   * The rows to repair, and the rate limit.
+   *
+   * @param tokens the ranges to repair, in order
+   * @param onlyFirstReplica whether to repair only the rows whose first replica is this node
+   * @param onlyLacking whether to compare only the data that a replica may lack according to {@link
+   *     RepairRounds}
+   * @param absent replicas that are left out, as if they were none
+   * @param bytesPerSecond rate at which each replica reads; 0 for no limit
+   */
+  public record Scope(
+      UUID table,
+      List<TokenRange> tokens,
+      boolean onlyFirstReplica,
+      boolean onlyLacking,
+      Set<UUID> absent,
+      long bytesPerSecond) {
+
+    /** A repair of all data. */
+    public static Scope ofAll(UUID table, boolean onlyFirstReplica, long bytesPerSecond) {
+      return new Scope(
+          table, List.of(TokenRange.ALL), onlyFirstReplica, false, Set.of(), bytesPerSecond);
+    }
+  }
+
+  private final Clock clock;
+  private final Randomness random;
+  private final Shard shard;
+  private final MetadataRing ring;
+  private final RepairService service;
+  private final RingCoordinator coordinator;
+  private final Scope scope;
+  private final Listener listener;
+  private final Set<String> problems = new LinkedHashSet<>();
+  private final List<TokenRange> skipped = new ArrayList<>();
+  private double width = FIRST_WIDTH;
+  private long differences;
+  private long oldDifferences;
+  private long comparedBytes;
+  private int attempts;
+  private int timesBusy;
+
+  public TableRepair(
+      Clock clock,
+      Randomness random,
+      Shard shard,
+      MetadataRing ring,
+      RepairService service,
+      RingCoordinator coordinator,
+      Scope scope,
+      Listener listener) {
+    this.clock = clock;
+    this.random = random;
+    this.shard = shard;
+    this.ring = ring;
+    this.service = service;
+    this.coordinator = coordinator;
+    this.scope = scope;
+    this.listener = listener;
+  }
+
+  public void start() {
+    if (ring.metadata().isKnownToAll(Feature.REPAIRS)) {
+      compareFrom(Long.MIN_VALUE);
+    } else {
+      problem("some nodes have an older version, which cannot compare rows");
+      stopAt(Long.MIN_VALUE);
+    }
+  }
+
+  private void end() {
+    listener.ended(
+        new Report(
+            differences,
+            oldDifferences,
+            comparedBytes,
+            List.copyOf(problems),
+            List.copyOf(skipped)));
+  }
+
+  /** Ends the repair before a token. */
+  private void stopAt(long token) {
+    for (TokenRange range : scope.tokens) {
+      if (range.last() >= token) {
+        skipped.add(new TokenRange(Math.max(token, range.first()), range.last()));
+      }
+    }
+    end();
+  }
+
+  private void compareFrom(long token) {
+    ClusterMetadata metadata = ring.metadata();
+    TableMetadata table = metadata.table(scope.table);
+    TokenRange range =
+        scope.tokens.stream().filter(each -> each.last() >= token).findFirst().orElse(null);
+    if (table == null || range == null) {
+      end();
+      return;
+    }
+    long first = Math.max(token, range.first());
+    if (listener.isCancelled()) {
+      stopAt(first);
+      return;
+    }
+    String keyspace = table.keyspace();
+    List<NodeInfo> replicas = new ArrayList<>(metadata.replicas(keyspace, first));
+    replicas.removeIf(replica -> scope.absent.contains(replica.hostId()));
+    List<NodeInfo> mustBeHere =
+        scope.onlyFirstReplica ? replicas.stream().limit(1).toList() : replicas;
+    metadata.otherReplicas(keyspace, first).stream()
+        .filter(replica -> !replicas.contains(replica) && !scope.absent.contains(replica.hostId()))
+        .forEach(replicas::add);
+    boolean isWanted =
+        mustBeHere.stream().anyMatch(replica -> replica.hostId().equals(coordinator.localHostId()));
+    // The first replica can change where the set of replicas does not.
+    long last =
+        scope.onlyFirstReplica
+            ? Math.min(metadata.lastTokenOfRange(first), range.last())
+            : RangeCoordination.lastWithSameReplicas(metadata, keyspace, first, range.last());
+    long sinceMicros =
+        scope.onlyLacking ? metadata.repairRounds().compareSince(replicas) : Long.MIN_VALUE;
+    if (!isWanted || replicas.size() < 2 || sinceMicros == Long.MAX_VALUE) {
+      done(new TokenRange(first, last), 0);
+      return;
+    }
+    List<NodeInfo> live = new ArrayList<>();
+    for (NodeInfo replica : replicas) {
+      if (coordinator.isAlive(replica.hostId())) {
+        live.add(replica);
+      } else {
+        problem(replica.internode() + " is down");
+      }
+    }
+    if (live.size() < 2) {
+      skip(new TokenRange(first, last));
+      done(new TokenRange(first, last), 0);
+      return;
+    }
+    TokenRange piece = new TokenRange(first, lastOfPiece(first, last));
+    if (live.size() < replicas.size()) {
+      skip(piece);
+    }
+    new Piece(metadata, table, live, piece, last, sinceMicros).sum();
+  }
+
+  /** Records tokens that have not been repaired at all replicas. */
+  private void skip(TokenRange range) {
+    TokenRange before = skipped.isEmpty() ? null : skipped.getLast();
+    if (before != null && before.last() + 1 >= range.first() && before.last() != Long.MAX_VALUE) {
+      long last = Math.max(before.last(), range.last());
+      skipped.set(skipped.size() - 1, new TokenRange(before.first(), last));
+    } else if (before == null || before.last() != Long.MAX_VALUE) {
+      skipped.add(range);
+    }
+  }
+
+  private long lastOfPiece(long first, long lastOfRange) {
+    long tokens = (long) Math.clamp(width, 1, 0x1p62);
+    long last = first + tokens - 1;
+    return last < first ? lastOfRange : Math.min(last, lastOfRange);
+  }
+
+  private void problem(String what) {
+    if (problems.size() < MAX_REASONS) {
+      problems.add(what);
+    }
+  }
+
+  private void done(TokenRange piece, long bytes) {
+    attempts = 0;
+    timesBusy = 0;
+    comparedBytes += bytes;
+    listener.compared(bytes, 0.5 + piece.last() / 0x1p64);
+    if (bytes > 0 && skipped.isEmpty()) {
+      listener.repairedThrough(piece.last());
+    }
+    if (piece.last() == Long.MAX_VALUE) {
+      end();
+    } else {
+      shard.execute(() -> compareFrom(piece.last() + 1));
+    }
+  }
+
+  /** A range of tokens with the same replicas. */
+  private final class Piece {
+    private final ClusterMetadata metadata;
+    private final TableMetadata table;
+    private final List<NodeInfo> replicas;
+    private final TokenRange tokens;
+
+    /** The last token with the same replicas. */
+    private final long lastOfRange;
+
+    /** Least timestamp of the data that is compared. */
+    private final long sinceMicros;
+
+    private final List<Result> results = new ArrayList<>();
+
+    /** The parts that differ; null before the first answers. */
+    private @Nullable BitSet differing;
+
+    /** The parts whose recent data differs; null before it was compared. */
+    private @Nullable BitSet recent;
+
+    private int open;
+
+    /** The worst refusal; null if there is none. */
+    private @Nullable SumRefusal refusal;
+
+    Piece(
+        ClusterMetadata metadata,
+        TableMetadata table,
+        List<NodeInfo> replicas,
+        TokenRange tokens,
+        long lastOfRange,
+        long sinceMicros) {
+      this.metadata = metadata;
+      this.table = table;
+      this.replicas = replicas;
+      this.tokens = tokens;
+      this.lastOfRange = lastOfRange;
+      this.sinceMicros = sinceMicros;
+    }
+
+    /** Returns whether the recent data is compared now, between the two complete comparisons. */
+    private boolean comparesRecent() {
+      return differing != null && recent == null;
+    }
+
+    void sum() {
+      long now = clock.wallSeconds();
+      long since = comparesRecent() ? metadata.repairRounds().recentMicros() : sinceMicros;
+      Purge purged = PurgeHorizon.purged(metadata, table, replicas, now);
+      Purge leftOut = new Purge(purged.beforeSeconds(), purged.belowTimestampMicros(), since);
+      Request request = new Request(scope.table, tokens, now, leftOut, scope.bytesPerSecond);
+      long deadline = clock.nanos() + TIMEOUT_NANOS;
+      open = replicas.size();
+      for (NodeInfo replica : replicas) {
+        service.ask(
+            replica,
+            request,
+            metadata.epoch(),
+            deadline,
+            Answer.of(
+                result -> {
+                  results.add(result);
+                  answered();
+                },
+                why -> {
+                  refused(new SumRefusal(why.kind(), replica.internode() + ": " + why.why()));
+                  answered();
+                }));
+      }
+    }
+
+    private void refused(SumRefusal next) {
+      if (refusal == null || next.kind().compareTo(refusal.kind()) > 0) {
+        refusal = next;
+      }
+    }
+
+    private void answered() {
+      if (--open > 0) {
+        return;
+      }
+      if (refusal == null && comparesRecent()) {
+        recent = differingParts();
+        results.clear();
+        sum();
+      } else if (refusal == null) {
+        long bytes = results.stream().mapToLong(Result::bytes).max().orElse(0);
+        double wanted = width * pieceBytes() / Math.max(1, bytes);
+        width = Math.clamp(wanted, width / GROWTH, width * GROWTH);
+        compare(bytes);
+      } else {
+        tryAgain(refusal);
+      }
+    }
+
+    private BitSet differingParts() {
+      BitSet found = new BitSet(RangeSums.PARTS);
+      Digest[] first = results.getFirst().parts();
+      for (Result other : results) {
+        for (int part = 0; part < RangeSums.PARTS; part++) {
+          if (!other.parts()[part].equals(first[part])) {
+            found.set(part);
+          }
+        }
+      }
+      return found;
+    }
+
+    private void compare(long bytes) {
+      BitSet found = differingParts();
+      if (differing != null && recent != null) {
+        found.and(differing);
+        BitSet old = (BitSet) found.clone();
+        old.andNot(recent);
+        oldDifferences += old.cardinality();
+      } else if (!found.isEmpty() && !scope.onlyLacking) {
+        differing = found;
+        results.clear();
+        shard.schedule(PAUSE_NANOS, this::sum);
+        return;
+      }
+      differences += found.cardinality();
+      repair(found, 0, bytes);
+    }
+
+    private long pieceBytes() {
+      return scope.bytesPerSecond == 0
+          ? PIECE_BYTES
+          : Math.min(PIECE_BYTES, PIECE_SECONDS * scope.bytesPerSecond);
+    }
+
+    private void tryAgain(SumRefusal why) {
+      long pause = PAUSE_NANOS + random.nextLong(PAUSE_NANOS);
+      boolean isBusy = why.kind() == SumRefusal.Kind.BUSY;
+      if (isBusy ? ++timesBusy < MAX_BUSY : ++attempts < MAX_ATTEMPTS) {
+        if (why.kind() == SumRefusal.Kind.LATE) {
+          double tokensHere = tokens.last() - (double) tokens.first();
+          width = Math.max(1, Math.min(width, tokensHere) / GROWTH);
+        }
+        shard.schedule(pause, () -> compareFrom(tokens.first()));
+      } else if (why.kind() == SumRefusal.Kind.LATE) {
+        // One partition can have too many rows for one checksum. A read gets them page by page.
+        read(RangePosition.startOf(tokens.first()), tokens.last(), () -> done(tokens, 0));
+      } else {
+        leaveOut(why.why());
+      }
+    }
+
+    /** Skips the remaining tokens that have the same replicas. */
+    private void leaveOut(String why) {
+      problem(why);
+      TokenRange rest = new TokenRange(tokens.first(), lastOfRange);
+      skip(rest);
+      done(rest, 0);
+    }
+
+    /**
+     * Reads the parts that differ. Adjacent parts are read together.
+     *
+     * @param from the first part to look at
+     */
+    private void repair(BitSet parts, int from, long bytes) {
+      int part = parts.nextSetBit(from);
+      if (part < 0) {
+        done(tokens, bytes);
+        return;
+      }
+      int end = parts.nextClearBit(part);
+      RangeSums division = new RangeSums(tokens, Purge.NONE);
+      read(
+          RangePosition.startOf(division.tokens(part).first()),
+          division.tokens(end - 1).last(),
+          () -> repair(parts, end, bytes));
+    }
+
+    /**
+     * Reads rows from all live replicas, which repairs them. If the read fails, the remaining
+     * tokens that have the same replicas are skipped.
+     */
+    private void read(RangePosition from, long last, Runnable then) {
+      if (listener.isCancelled()) {
+        stopAt(tokens.first());
+        return;
+      }
+      long begunNanos = clock.nanos();
+      ReadLimits all = ReadLimits.all(clock.wallSeconds());
+      coordinator.repairRange(
+          new RangeRead(table, from, last, all, PAGE_ROWS, sinceMicros),
+          without(),
+          begunNanos + TIMEOUT_NANOS,
+          new Answer<RangeRows, RequestFailure>() {
+            @Override
+            public void succeeded(RangeRows rows) {
+              RangePosition next = rows.next();
+              Runnable following = next == null ? then : () -> read(next, last, then);
+              shard.schedule(pauseNanos(rows.sizeBytes(), begunNanos), following);
+            }
+
+            @Override
+            public void failed(RequestFailure failure) {
+              leaveOut(refusal == null ? failure.message() : refusal.why());
+            }
+          });
+    }
+
+    /** Returns the replicas that are down or absent. */
+    private Set<UUID> without() {
+      Set<UUID> without = new TreeSet<>();
+      for (NodeInfo node : metadata.nodes()) {
+        if (!replicas.contains(node)) {
+          without.add(node.hostId());
+        }
+      }
+      return without;
+    }
+
+    /** Returns the pause after a page of rows, which keeps the rate limit. */
+    private long pauseNanos(long bytes, long begunNanos) {
+      if (scope.bytesPerSecond == 0) {
+        return 0;
+      }
+      double least = (double) TimeUnit.SECONDS.toNanos(1) * bytes / scope.bytesPerSecond;
+      return Math.max(0, begunNanos + (long) least - clock.nanos());
+    }
+  }
+}

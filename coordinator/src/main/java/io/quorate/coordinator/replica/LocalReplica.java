@@ -1,0 +1,440 @@
+package io.quorate.coordinator.replica;
+
+import io.quorate.coordinator.paxos.RegisterRows;
+import io.quorate.coordinator.read.ReadCoordination;
+import io.quorate.coordinator.request.Coordinator.PartitionRows;
+import io.quorate.coordinator.request.Coordinator.RangeRows;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Done;
+import io.quorate.environment.MemoryBudget;
+import io.quorate.environment.Shard;
+import io.quorate.environment.Shards;
+import io.quorate.sstable.IndexCommand;
+import io.quorate.sstable.RangeCommand;
+import io.quorate.sstable.RangePage;
+import io.quorate.sstable.ReadCommand;
+import io.quorate.sstable.StorageEngine;
+import io.quorate.sstable.index.Candidates;
+import io.quorate.sstable.row.ApplyOutcome;
+import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.row.Purge;
+import io.quorate.sstable.row.RangePosition;
+import io.quorate.sstable.row.ReadLimits;
+import io.quorate.sstable.row.ReadResult;
+import io.quorate.sstable.table.ReadFailure;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.ToLongFunction;
+
+/**
+ * Access to the data of this node from any shard. A request is forwarded to the shard that owns its
+ * token, and the answer returns to the calling shard. {@link #read} answers before it returns if
+ * the calling shard owns the token and the rows are available at once, even if earlier writes are
+ * still queued.
+ */
+public final class LocalReplica {
+  private static final int PAGE_BYTES = 1 << 20;
+  private static final long RETRY_NANOS = 1_000_000;
+
+  private final Shards shards;
+  private final StorageEngine engine;
+  private final MemoryBudget.Account memory;
+
+  private Registers registers = new NoRegisters();
+
+  /** The registers of conditional updates, as far as other requests depend on them. */
+  public interface Registers {
+    /**
+     * This node has fetched registers, because it is a new owner. Called on the shard that owns
+     * them.
+     *
+     * @param answer told when they are in use
+     */
+    void fetched(PartitionRows registers, Answer<Done, Refusal> answer);
+
+    /** See {@link LocalReplica#forgetRegisters}. */
+    void forgetAll(Runnable done);
+
+    /**
+     * Returns whether the rows of a token have all conditional updates that were accepted there.
+     * Called on the shard that owns the token, for each read.
+     */
+    boolean areApplied(long token);
+
+    /**
+     * Runs a read of a token range once the conditional updates that were accepted there are in the
+     * rows. Called on the shard that owns the range.
+     *
+     * @param answer gets a refusal if that takes too long
+     */
+    void await(AwaitedRange range, Answer<?, Refusal> answer, Runnable read);
+  }
+
+  private static final class NoRegisters implements Registers {
+    @Override
+    public void forgetAll(Runnable done) {
+      done.run();
+    }
+
+    @Override
+    public void fetched(PartitionRows registers, Answer<Done, Refusal> answer) {
+      answer.succeeded(Done.DONE);
+    }
+
+    @Override
+    public boolean areApplied(long token) {
+      return true;
+    }
+
+    @Override
+    public void await(AwaitedRange range, Answer<?, Refusal> answer, Runnable read) {
+      read.run();
+    }
+  }
+
+  /**
+   * @param memory accounts for rows that are in transit from the owning shard to the calling one
+   */
+  public LocalReplica(Shards shards, StorageEngine engine, MemoryBudget.Account memory) {
+    this.shards = shards;
+    this.engine = engine;
+    this.memory = memory;
+  }
+
+  /** Sets the registers. To be called before the messaging starts. */
+  public void use(Registers known) {
+    registers = known;
+  }
+
+  /** Applies registers of conditional updates that another owner has sent. */
+  public void applyRegisters(PartitionRows fetched, Answer<Done, Refusal> answer) {
+    Shard caller = shards.currentOrFirst();
+    Answer<Done, Refusal> back =
+        Answer.of(
+            done -> caller.execute(() -> answer.succeeded(done)),
+            refusal -> caller.execute(() -> answer.failed(refusal)));
+    apply(
+        Mutation.of(RegisterRows.TABLE, fetched.token(), fetched.key(), fetched.fragment()),
+        Answer.of(
+            done -> shards.owner(fetched.token()).execute(() -> registers.fetched(fetched, back)),
+            answer::failed));
+  }
+
+  /**
+   * Removes the registers of conditional updates from memory, as a restart does. Afterwards,
+   * requests for damaged registers are refused.
+   *
+   * @param done called on any shard
+   */
+  public void forgetRegisters(Runnable done) {
+    registers.forgetAll(done);
+  }
+
+  public StorageEngine engine() {
+    return engine;
+  }
+
+  /** Returns the size limit of a mutation on this node, in bytes. */
+  public int maxMutationBytes() {
+    return engine.maxMutationBytes();
+  }
+
+  /** Applies a mutation to a table that only this node has. */
+  public void apply(Mutation mutation, Answer<Done, Refusal> answer) {
+    apply(mutation, Long.MAX_VALUE, answer);
+  }
+
+  /**
+   * @param epoch of the metadata with which the mutation was planned; if the table was truncated
+   *     since, the mutation is refused
+   */
+  public void apply(Mutation mutation, long epoch, Answer<Done, Refusal> answer) {
+    // Queued even if this is the calling shard: requests to other nodes are sent first.
+    Shard owner = shards.owner(mutation.token());
+    Shard caller = shards.currentOrFirst();
+    owner.execute(() -> engine.apply(mutation, epoch, caller, outcome -> applied(outcome, answer)));
+  }
+
+  private static void applied(ApplyOutcome outcome, Answer<Done, Refusal> answer) {
+    switch (outcome) {
+      case ApplyOutcome.Applied applied -> answer.succeeded(Done.DONE);
+      case ApplyOutcome.UnknownTable unknown ->
+          answer.failed(new Refusal("table " + unknown.tableId() + " is unknown"));
+      case ApplyOutcome.Truncated truncated ->
+          answer.failed(
+              new Refusal(
+                  "the table was truncated at epoch " + truncated.truncatedAt(),
+                  truncated.truncatedAt()));
+      case ApplyOutcome.TooLarge large ->
+          answer.failed(
+              new Refusal(
+                  "a mutation of "
+                      + large.sizeBytes()
+                      + " bytes is larger than "
+                      + large.limitBytes()));
+      case ApplyOutcome.Overloaded overloaded ->
+          answer.failed(new Refusal(overloaded.reason(), 0, true));
+      case ApplyOutcome.Unavailable unavailable -> answer.failed(new Refusal(unavailable.reason()));
+    }
+  }
+
+  /** Reads the rows as they are now. */
+  public void read(ReadCommand command, Answer<ReadResult, Refusal> answer) {
+    read(command, AwaitedUpdates.NONE, answer);
+  }
+
+  /** Reads the rows once they have the conditional updates that this node has accepted. */
+  public void read(
+      ReadCommand command, AwaitedUpdates updates, Answer<ReadResult, Refusal> answer) {
+    Shard owner = shards.owner(command.token());
+    if (owner.isCurrent()) {
+      readHere(command, updates, answer);
+      return;
+    }
+    Shard caller = shards.currentOrFirst();
+    Answer<ReadResult, Refusal> back = new Back<>(caller, answer, ReadResult::sizeBytes);
+    owner.execute(() -> runWithinBudget(owner, () -> readHere(command, updates, back)));
+  }
+
+  private void readHere(
+      ReadCommand command, AwaitedUpdates updates, Answer<ReadResult, Refusal> answer) {
+    if (updates.isNone() || registers.areApplied(command.token())) {
+      engine.read(command, new EngineAnswer(answer));
+    } else {
+      registers.await(
+          new AwaitedRange(updates, command.tableId(), command.token(), command.token()),
+          answer,
+          () -> engine.read(command, new EngineAnswer(answer)));
+    }
+  }
+
+  private record EngineAnswer(Answer<ReadResult, Refusal> answer)
+      implements Answer<ReadResult, ReadFailure> {
+    @Override
+    public void succeeded(ReadResult result) {
+      answer.succeeded(result);
+    }
+
+    @Override
+    public void failed(ReadFailure failure) {
+      boolean isOverload = failure.reason() == ReadFailure.Reason.OVERLOADED;
+      answer.failed(new Refusal(failure.message(), 0, isOverload));
+    }
+  }
+
+  /**
+   * Runs a read on the shard that owns its rows. A shard may execute hundreds of reads before the
+   * calling shards process their results, so reads are delayed while too many bytes are in transit.
+   */
+  private void runWithinBudget(Shard owner, Runnable read) {
+    if (memory.isFull()) {
+      owner.schedule(RETRY_NANOS, () -> runWithinBudget(owner, read));
+    } else {
+      read.run();
+    }
+  }
+
+  /** Returns rows to the calling shard, and accounts for large ones while they are in transit. */
+  private final class Back<T> implements Answer<T, Refusal> {
+    private final Shard caller;
+    private final Answer<T, Refusal> answer;
+    private final ToLongFunction<T> sizeBytes;
+
+    Back(Shard caller, Answer<T, Refusal> answer, ToLongFunction<T> sizeBytes) {
+      this.caller = caller;
+      this.answer = answer;
+      this.sizeBytes = sizeBytes;
+    }
+
+    @Override
+    public void succeeded(T rows) {
+      long bytes = sizeBytes.applyAsLong(rows);
+      if (bytes < ReadCoordination.LARGE_BYTES) {
+        caller.execute(() -> answer.succeeded(rows));
+        return;
+      }
+      memory.change(bytes);
+      caller.execute(() -> {
+        memory.change(-bytes);
+        answer.succeeded(rows);
+      });
+    }
+
+    @Override
+    public void failed(Refusal refusal) {
+      caller.execute(() -> answer.failed(refusal));
+    }
+  }
+
+  /**
+   * Creates the command for a range read.
+   *
+   * @param limits for each partition
+   * @param rowLimit for all partitions together
+   */
+  public static RangeCommand rangeCommand(
+      UUID table, RangePosition from, long lastToken, ReadLimits limits, int rowLimit) {
+    return rangeCommand(table, from, lastToken, limits, rowLimit, Long.MIN_VALUE);
+  }
+
+  /**
+   * @param sinceMicros least timestamp of the wanted data
+   */
+  public static RangeCommand rangeCommand(
+      UUID table,
+      RangePosition from,
+      long lastToken,
+      ReadLimits limits,
+      int rowLimit,
+      long sinceMicros) {
+    return new RangeCommand(
+        table,
+        from,
+        lastToken,
+        Reconciliation.withLiveRows(limits, rowLimit),
+        limits.liveRows(),
+        PAGE_BYTES,
+        Purge.olderThan(sinceMicros));
+  }
+
+  /** Reads partitions of any part of the ring as they are now. */
+  public void readRange(RangeCommand command, Answer<RangeRows, Refusal> answer) {
+    readRange(command, AwaitedUpdates.NONE, answer);
+  }
+
+  /**
+   * Reads partitions of any part of the ring, shard by shard, once they have the conditional
+   * updates that this node has accepted.
+   */
+  public void readRange(
+      RangeCommand command, AwaitedUpdates updates, Answer<RangeRows, Refusal> answer) {
+    Answer<RangeRows, Refusal> back =
+        new Back<>(shards.currentOrFirst(), answer, RangeRows::sizeBytes);
+    new RangeWalk(command, updates, back).read();
+  }
+
+  /**
+   * Searches a secondary index in any part of the ring, shard by shard, once the rows have the
+   * conditional updates that this node has accepted.
+   */
+  public void search(IndexRequest request, Answer<Candidates, Refusal> answer) {
+    Answer<Candidates, Refusal> back = new Back<>(shards.currentOrFirst(), answer, found -> 0);
+    new IndexWalk(request, back).search();
+  }
+
+  private final class IndexWalk implements Answer<Candidates, ReadFailure> {
+    private final AwaitedUpdates updates;
+    private final Answer<Candidates, Refusal> answer;
+    private final List<RangePosition> found = new ArrayList<>();
+    private IndexCommand rest;
+
+    IndexWalk(IndexRequest request, Answer<Candidates, Refusal> answer) {
+      this.updates = request.updates();
+      this.answer = answer;
+      this.rest = request.command();
+    }
+
+    void search() {
+      Runnable search = () -> engine.search(rest, this);
+      long first = rest.from().token();
+      AwaitedRange awaited = new AwaitedRange(updates, rest.tableId(), first, lastTokenOfShard());
+      shards
+          .owner(first)
+          .execute(updates.isNone() ? search : () -> registers.await(awaited, answer, search));
+    }
+
+    private long lastTokenOfShard() {
+      Shard owner = shards.owner(rest.from().token());
+      return Math.min(rest.lastToken(), engine.lastToken(owner.index()));
+    }
+
+    @Override
+    public void succeeded(Candidates ofShard) {
+      found.addAll(ofShard.positions());
+      long last = lastTokenOfShard();
+      int left = rest.limit() - ofShard.positions().size();
+      if (ofShard.reached() != null || last == rest.lastToken()) {
+        answer.succeeded(new Candidates(found, ofShard.reached()));
+      } else if (left == 0) {
+        answer.succeeded(new Candidates(found, RangePosition.startOf(last + 1)));
+      } else {
+        rest = rest.within(RangePosition.startOf(last + 1), rest.lastToken(), left);
+        search();
+      }
+    }
+
+    @Override
+    public void failed(ReadFailure failure) {
+      answer.failed(new Refusal(failure.message()));
+    }
+  }
+
+  private final class RangeWalk implements Answer<RangePage, ReadFailure> {
+    private final RangeCommand whole;
+    private final AwaitedUpdates updates;
+    private final Answer<RangeRows, Refusal> answer;
+    private final List<PartitionRows> found = new ArrayList<>();
+    private int rowsLeft;
+    private RangePosition from;
+
+    RangeWalk(RangeCommand whole, AwaitedUpdates updates, Answer<RangeRows, Refusal> answer) {
+      this.whole = whole;
+      this.updates = updates;
+      this.rowsLeft = whole.limits().liveRows();
+      this.answer = answer;
+      this.from = whole.from();
+    }
+
+    void read() {
+      Shard owner = shards.owner(from.token());
+      if (!updates.isNone()) {
+        long last = Math.min(whole.endToken(), engine.lastToken(owner.index()));
+        Runnable page = () -> runWithinBudget(owner, this::readPage);
+        AwaitedRange awaited = new AwaitedRange(updates, whole.tableId(), from.token(), last);
+        owner.execute(() -> registers.await(awaited, answer, page));
+      } else {
+        owner.execute(() -> runWithinBudget(owner, this::readPage));
+      }
+    }
+
+    private void readPage() {
+      ReadLimits limits = Reconciliation.withLiveRows(whole.limits(), rowsLeft);
+      engine.readRange(whole.within(from, whole.endToken(), limits), this);
+    }
+
+    @Override
+    public void failed(ReadFailure failure) {
+      answer.failed(new Refusal(failure.message()));
+    }
+
+    @Override
+    public void succeeded(RangePage page) {
+      ByteBuffer in = ByteBuffer.wrap(page.partitions());
+      while (in.hasRemaining()) {
+        long token = in.getLong();
+        byte[] key = new byte[in.getShort() & 0xFFFF];
+        in.get(key);
+        byte[] fragment = new byte[in.getInt()];
+        in.get(fragment);
+        found.add(new PartitionRows(token, key, fragment));
+      }
+      rowsLeft -= page.liveRows();
+      RangePosition resume = page.resume();
+      if (resume != null) {
+        answer.succeeded(new RangeRows(found, resume));
+        return;
+      }
+      long end = engine.lastToken(shards.owner(from.token()).index());
+      if (end >= whole.endToken()) {
+        answer.succeeded(new RangeRows(found, null));
+      } else if (rowsLeft <= 0 || found.size() >= whole.rowsPerPartition()) {
+        answer.succeeded(new RangeRows(found, RangePosition.startOf(end + 1)));
+      } else {
+        from = RangePosition.startOf(end + 1);
+        read();
+      }
+    }
+  }
+}

@@ -1,0 +1,211 @@
+package io.quorate.coordinator.replica;
+
+import io.quorate.coordinator.write.BatchLog;
+import io.quorate.environment.Shards;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.RepairRounds;
+import io.quorate.metadata.TableMetadata;
+import io.quorate.sstable.compaction.CompactionSettings;
+import io.quorate.sstable.maintenance.SnapshotManifest;
+import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.row.Purge;
+import io.quorate.sstable.table.PurgeRule;
+import io.quorate.sstable.table.TableSettings;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Lets compaction purge the tombstones that all replicas have according to the {@link
+ * RepairRounds}. Both the time of the deletion and the timestamp of the tombstone must be old
+ * enough. So a tombstone with a timestamp in the future is kept until older writes have reached all
+ * replicas.
+ *
+ * <p>Internal tables, and tables with {@code only_purge_repaired_tombstones = false}, purge
+ * tombstones by their age instead.
+ *
+ * <p>Safe for concurrent use.
+ */
+public final class PurgeHorizon implements PurgeRule {
+  private final UUID hostId;
+  private final Shards shards;
+  private final BooleanSupplier isRestored;
+  private volatile State state = new State(ClusterMetadata.EMPTY, new ConcurrentHashMap<>());
+
+  /**
+   * @param neighbours the nodes that share rows with this node, by keyspace. Computed when needed
+   */
+  private record State(ClusterMetadata metadata, Map<String, Set<UUID>> neighbours) {}
+
+  /**
+   * @param hostId the id of this node
+   * @param isRestored returns whether the tables of this node were restored to a point in time, and
+   *     the cluster does not know this yet. Then nothing is purged
+   */
+  public PurgeHorizon(UUID hostId, Shards shards, BooleanSupplier isRestored) {
+    this.hostId = hostId;
+    this.shards = shards;
+    this.isRestored = isRestored;
+  }
+
+  /**
+   * Uses newer metadata, with which more tombstones may be purged. A write that this node accepted
+   * under the older metadata may still wait in the queue of a shard. So this method first waits
+   * until all shards have completed their queues. Then the write is in a memtable, where
+   * compactions find it.
+   */
+  public void metadataChanged(ClusterMetadata newer) {
+    passShards(0, () -> passShards(0, () -> use(newer)));
+  }
+
+  private void passShards(int index, Runnable then) {
+    if (index == shards.count()) {
+      then.run();
+    } else {
+      shards.get(index).execute(() -> passShards(index + 1, then));
+    }
+  }
+
+  private synchronized void use(ClusterMetadata newer) {
+    if (newer.epoch() > state.metadata.epoch()) {
+      state = new State(newer, new ConcurrentHashMap<>());
+    }
+  }
+
+  /**
+   * Returns the tombstones of a row that one of its replicas may have purged.
+   *
+   * @param replicas the replicas of the row
+   */
+  public static Purge purged(
+      ClusterMetadata metadata, TableMetadata table, List<NodeInfo> replicas, long nowSeconds) {
+    return CompactionSettings.purgesByAge(table.options().compaction())
+        ? new Purge(Math.max(0, nowSeconds - table.options().gcGraceSeconds()), Long.MAX_VALUE)
+        : before(metadata.repairRounds().purgeableBeforeSeconds(hostIds(replicas)));
+  }
+
+  /**
+   * Returns the epoch with which a stored hint or batch is sent. Normally this is the present
+   * epoch. If a repair round was closed after the write was planned, this is the lowest epoch that
+   * replicas accept now. So they refuse the message if it arrives after the next round was closed.
+   */
+  public static long epochOfReplay(ClusterMetadata metadata, long plannedEpoch) {
+    return isLate(metadata, plannedEpoch) ? metadata.fence() : metadata.epoch();
+  }
+
+  /** Returns whether a repair round was closed after a write had been planned. */
+  public static boolean isLate(ClusterMetadata metadata, long plannedEpoch) {
+    return plannedEpoch < metadata.repairRounds().fence();
+  }
+
+  /** Returns the wall time before which tombstones of a table may have been purged. */
+  public static long purgedBeforeSeconds(
+      ClusterMetadata metadata, TableMetadata table, long nowSeconds) {
+    return CompactionSettings.purgesByAge(table.options().compaction())
+        ? Math.max(0, nowSeconds - table.options().gcGraceSeconds())
+        : metadata.repairRounds().purgedBeforeSeconds();
+  }
+
+  /**
+   * Returns whether a late mutation may bring deleted rows back, because it is older than
+   * tombstones that may have been purged.
+   */
+  public static boolean mayUndoDeletions(
+      ClusterMetadata metadata, TableMetadata table, Mutation mutation, long nowSeconds) {
+    long purgedSeconds = purgedBeforeSeconds(metadata, table, nowSeconds);
+    return mutation.oldestMicros() < TimeUnit.SECONDS.toMicros(purgedSeconds);
+  }
+
+  /**
+   * Returns a timestamp above the tombstones that a snapshot may lack, and that may be purged
+   * before another repair round has been compared; {@link Long#MIN_VALUE} if there are none.
+   *
+   * <p>Tombstones are purged only if all replicas had them at the start of the newest round. So a
+   * later snapshot has them too, unless it lacks damaged files.
+   *
+   * @param isEmpty whether this node had no SSTables of the table when the import began
+   */
+  public static long purgedSinceSnapshot(
+      ClusterMetadata metadata,
+      TableMetadata table,
+      SnapshotManifest.Origin origin,
+      SnapshotManifest.TableFiles files,
+      boolean isEmpty,
+      long nowSeconds) {
+    boolean isSameTable = files.id().equals(table.id());
+    if (isEmpty && (!isSameTable || metadata.truncatedAt(table) > origin.epoch())) {
+      return Long.MIN_VALUE; // the table was created or truncated for the import
+    }
+    if (CompactionSettings.purgesByAge(table.options().compaction())) {
+      return TimeUnit.SECONDS.toMicros(purgedBeforeSeconds(metadata, table, nowSeconds));
+    }
+    RepairRounds rounds = metadata.repairRounds();
+    boolean hasAll =
+        isSameTable
+            && origin.epoch() >= Math.max(rounds.newest().number(), metadata.fence())
+            && rounds.horizonSeconds() >= rounds.purgedBeforeSeconds()
+            && files.files().stream().noneMatch(SnapshotManifest.DataFile::missing);
+    long seconds =
+        Math.max(
+            rounds.purgedBeforeSeconds(), rounds.equalSeconds() - rounds.newest().marginSeconds());
+    return hasAll || seconds == 0 ? Long.MIN_VALUE : TimeUnit.SECONDS.toMicros(seconds);
+  }
+
+  private static List<UUID> hostIds(List<NodeInfo> nodes) {
+    return nodes.stream().map(NodeInfo::hostId).toList();
+  }
+
+  private static List<UUID> replicas(ClusterMetadata metadata, String keyspace, long token) {
+    List<NodeInfo> replicas = new ArrayList<>(metadata.replicas(keyspace, token));
+    replicas.addAll(metadata.otherReplicas(keyspace, token));
+    return hostIds(replicas);
+  }
+
+  @Override
+  public Horizon horizon(UUID tableId, TableSettings settings, long nowSeconds) {
+    State current = state;
+    ClusterMetadata now = current.metadata;
+    TableMetadata table = now.table(tableId);
+    if (isInternal(tableId) || settings.compaction().purgesByAge()) {
+      return AFTER_GRACE.horizon(tableId, settings, nowSeconds);
+    }
+    // A node that is starting does not know the tables yet.
+    if (table == null || isRestored.getAsBoolean()) {
+      return Horizon.of(Purge.NONE);
+    }
+    RepairRounds rounds = now.repairRounds();
+    if (rounds.absences().isEmpty()) {
+      return Horizon.of(before(rounds.purgeableBeforeSeconds(List.of())));
+    }
+    Set<UUID> neighbours =
+        current.neighbours.computeIfAbsent(
+            table.keyspace(), keyspace -> now.sharingRowsWith(Set.of(hostId), keyspace));
+    Purge everywhere = before(rounds.purgeableBeforeSeconds(neighbours));
+    return new Horizon() {
+      @Override
+      public Purge at(long token) {
+        return before(rounds.purgeableBeforeSeconds(replicas(now, table.keyspace(), token)));
+      }
+
+      @Override
+      public Purge everywhere() {
+        return everywhere;
+      }
+    };
+  }
+
+  /** Returns whether a table belongs to the nodes themselves, and is not in the schema. */
+  public static boolean isInternal(UUID tableId) {
+    return tableId.getMostSignificantBits() == BatchLog.TABLE.getMostSignificantBits();
+  }
+
+  private static Purge before(long seconds) {
+    return new Purge(seconds, TimeUnit.SECONDS.toMicros(seconds));
+  }
+}

@@ -1,0 +1,120 @@
+package io.quorate.coordinator.replica;
+
+import io.quorate.sstable.row.FragmentMerger;
+import io.quorate.sstable.row.ReadLimits;
+import io.quorate.sstable.row.ReadResult;
+import io.quorate.sstable.row.Slice;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The combined answer of several replicas to one read.
+ *
+ * <p>A truncated answer says nothing about the rows after the last one that it reached. Answers are
+ * therefore used only up to the end of the shortest truncated one. If fewer live rows than
+ * requested remain, because many rows were deleted, the result tells how far it got, and the caller
+ * continues from there.
+ *
+ * @param everything all rows and tombstones up to that position, which every replica should have
+ * @param result the requested rows
+ */
+public record Reconciliation(byte[] everything, ReadResult result) {
+
+  public static Reconciliation of(List<ReadResult> answers, ReadLimits limits) {
+    byte[] boundary = null;
+    FragmentMerger merger = new FragmentMerger().begin();
+    for (ReadResult answer : answers) {
+      merger.add(answer.fragment());
+      byte[] reached = answer.reached();
+      if (reached != null) {
+        boundary = boundary == null ? reached : nearer(boundary, reached, limits.reversed());
+      }
+    }
+    ReadLimits believed = boundary == null ? limits : within(limits, boundary);
+    byte[] everything = merger.merge(withLiveRows(believed, Integer.MAX_VALUE)).fragment();
+    ReadResult result = new FragmentMerger().begin().add(everything).merge(believed);
+    byte[] reached = result.reached() != null ? result.reached() : boundary;
+    return new Reconciliation(
+        everything, new ReadResult(result.fragment(), result.liveRows(), reached));
+  }
+
+  /** Returns the rows of a fragment that are within {@code limits}. */
+  public static byte[] limit(byte[] fragment, ReadLimits limits) {
+    return limited(fragment, limits).fragment();
+  }
+
+  public static ReadResult limited(byte[] fragment, ReadLimits limits) {
+    return new FragmentMerger().begin().add(fragment).merge(limits);
+  }
+
+  /**
+   * Returns the first row at which one of several answers ended because it had enough live rows. An
+   * answer says nothing about the rows after it. Returns null if no answer ended like this.
+   */
+  public static byte @Nullable [] cut(List<byte[]> fragments, ReadLimits limits) {
+    byte[] cut = null;
+    for (int i = 0; limits.liveRows() < Integer.MAX_VALUE && i < fragments.size(); i++) {
+      byte[] reached = limited(fragments.get(i), limits).reached();
+      if (reached != null) {
+        cut = cut == null ? reached : nearer(cut, reached, limits.reversed());
+      }
+    }
+    return cut;
+  }
+
+  /**
+   * Merges fragments of one partition within the slices of {@code limits}, up to and including row
+   * {@code boundary} if there is one. Ignores the limit of live rows.
+   */
+  public static byte[] mergeUpTo(
+      List<byte[]> fragments, ReadLimits limits, byte @Nullable [] boundary) {
+    FragmentMerger merger = new FragmentMerger().begin();
+    fragments.forEach(merger::add);
+    ReadLimits believed = boundary == null ? limits : within(limits, boundary);
+    return merger.merge(withLiveRows(believed, Integer.MAX_VALUE)).fragment();
+  }
+
+  /**
+   * Returns the number of rows that a partition counts towards a row limit: its live rows, or one
+   * for a static row alone.
+   */
+  public static int countedRows(byte[] fragment, ReadLimits limits) {
+    int live = limited(fragment, limits).liveRows();
+    return live > 0 ? live : fragment.length > 1 && limits.includeStatic() ? 1 : 0;
+  }
+
+  static ReadLimits withLiveRows(ReadLimits limits, int liveRows) {
+    return new ReadLimits(
+        limits.slices(),
+        limits.includeStatic(),
+        limits.reversed(),
+        Math.max(1, liveRows),
+        limits.nowSeconds());
+  }
+
+  private static byte[] nearer(byte[] one, byte[] other, boolean reversed) {
+    boolean oneFirst = Arrays.compareUnsigned(one, other) <= 0;
+    return oneFirst != reversed ? one : other;
+  }
+
+  private static ReadLimits within(ReadLimits limits, byte[] boundary) {
+    byte[] behind = Arrays.copyOf(boundary, boundary.length + 1);
+    List<Slice> slices = new ArrayList<>();
+    for (Slice slice : limits.slices()) {
+      byte[] start = slice.start();
+      byte[] end = slice.end();
+      if (limits.reversed()) {
+        start = Arrays.compareUnsigned(start, boundary) < 0 ? boundary : start;
+      } else {
+        end = Arrays.compareUnsigned(end, behind) > 0 ? behind : end;
+      }
+      if (Arrays.compareUnsigned(start, end) < 0) {
+        slices.add(new Slice(start, end));
+      }
+    }
+    return new ReadLimits(
+        slices, limits.includeStatic(), limits.reversed(), limits.liveRows(), limits.nowSeconds());
+  }
+}

@@ -1,0 +1,23 @@
+package io.quorate.coordinator.replica;
+
+/**
+ * The reason why a replica refused a request, or did not answer it.
+ *
+ * @param why one line, which becomes part of the error message to the client
+ * @param neededEpoch if the request was planned with outdated metadata: the epoch from which on it
+ *     may succeed; otherwise 0
+ * @param isOverload whether this node's storage has no room for a request at the moment
+ */
+public record Refusal(String why, long neededEpoch, boolean isOverload) {
+  public Refusal(String why, long neededEpoch) {
+    this(why, neededEpoch, false);
+  }
+
+  public Refusal(String why) {
+    this(why, 0);
+  }
+
+  public boolean isStale() {
+    return neededEpoch > 0;
+  }
+}

@@ -1,0 +1,7 @@
+package io.quorate.coordinator.request;
+
+import io.quorate.metadata.TableMetadata;
+import io.quorate.sstable.row.ReadLimits;
+
+/** A read of one partition. */
+public record PartitionRead(TableMetadata table, long token, byte[] key, ReadLimits limits) {}

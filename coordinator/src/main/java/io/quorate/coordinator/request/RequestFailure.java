@@ -1,0 +1,166 @@
+package io.quorate.coordinator.request;
+
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.ErrorCode;
+import io.quorate.protocol.ErrorDetails;
+import io.quorate.protocol.Response;
+import io.quorate.protocol.WriteType;
+import java.util.Map;
+
+/**
+ * The reason why a request failed, as an error of the native protocol, with the message that
+ * Cassandra gives.
+ *
+ * @param details the level and the number of answers, if replicas were asked
+ * @param hasNoEffect true if nothing was sent or changed. Otherwise the request may have taken
+ *     effect, or may do so later
+ */
+public record RequestFailure(
+    ErrorCode code, String message, ErrorDetails details, boolean hasNoEffect) {
+
+  /** Too few replicas are alive. Nothing was sent. */
+  public static RequestFailure unavailable(ConsistencyLevel level, int required, int alive) {
+    return new RequestFailure(
+        ErrorCode.UNAVAILABLE,
+        "Cannot achieve consistency level " + level,
+        new ErrorDetails.Unavailable(level, required, alive),
+        true);
+  }
+
+  /** Too few replicas have answered in time. The write may still take effect. */
+  public static RequestFailure writeTimeout(
+      ConsistencyLevel level, int received, int required, WriteType type) {
+    return new RequestFailure(
+        ErrorCode.WRITE_TIMEOUT,
+        timedOut(received),
+        new ErrorDetails.WriteTimeout(level, received, required, type),
+        false);
+  }
+
+  /** Too few replicas have answered in time. */
+  public static RequestFailure readTimeout(
+      ConsistencyLevel level, int received, int required, boolean dataPresent) {
+    return new RequestFailure(
+        ErrorCode.READ_TIMEOUT,
+        timedOut(received),
+        new ErrorDetails.ReadTimeout(level, received, required, dataPresent),
+        false);
+  }
+
+  /**
+   * Too many replicas have refused the write to reach the level.
+   *
+   * @param why reason of the last refusal
+   */
+  public static RequestFailure writeFailure(
+      ConsistencyLevel level, int received, int required, int failed, WriteType type, String why) {
+    return new RequestFailure(
+        ErrorCode.WRITE_FAILURE,
+        refused(received, failed, why),
+        new ErrorDetails.WriteFailure(level, received, required, failed, Map.of(), type),
+        false);
+  }
+
+  /**
+   * Leaders have refused an increment of counters. Nothing was added.
+   *
+   * @param why reason of the last refusal
+   */
+  public static RequestFailure notIncremented(ConsistencyLevel level, int failed, String why) {
+    return new RequestFailure(
+        ErrorCode.WRITE_FAILURE,
+        refused(0, failed, why),
+        new ErrorDetails.WriteFailure(level, 0, 1, failed, Map.of(), WriteType.COUNTER),
+        true);
+  }
+
+  /**
+   * Too many replicas have refused the read to reach the level.
+   *
+   * @param why reason of the last refusal
+   */
+  public static RequestFailure readFailure(
+      ConsistencyLevel level,
+      int received,
+      int required,
+      int failed,
+      boolean dataPresent,
+      String why) {
+    return new RequestFailure(
+        ErrorCode.READ_FAILURE,
+        refused(received, failed, why),
+        new ErrorDetails.ReadFailure(level, received, required, failed, Map.of(), dataPresent),
+        false);
+  }
+
+  /** This node is overloaded, or its disk refuses writes. Nothing was sent. */
+  public static RequestFailure overloaded(String message) {
+    return new RequestFailure(ErrorCode.OVERLOADED, message, new ErrorDetails.None(), true);
+  }
+
+  /** The memory budget has no room for the rows of a read. */
+  public static RequestFailure noMemory() {
+    return overloaded(
+        "This node has no memory for the rows of this answer now: ask for smaller pages, or later");
+  }
+
+  public static RequestFailure invalid(String message) {
+    return new RequestFailure(ErrorCode.INVALID, message, new ErrorDetails.None(), true);
+  }
+
+  /** A function in a conditional update has failed. Nothing was changed. */
+  public static RequestFailure ofFunction(String message, ErrorDetails.FunctionFailure function) {
+    return new RequestFailure(ErrorCode.FUNCTION_FAILURE, message, function, true);
+  }
+
+  /** The evaluation of a conditional update has failed because of a bug. Nothing was changed. */
+  public static RequestFailure notEvaluated(String message) {
+    return new RequestFailure(ErrorCode.SERVER_ERROR, message, new ErrorDetails.None(), true);
+  }
+
+  /** A truncation did not reach every node. */
+  public static RequestFailure truncateFailed(String message) {
+    return new RequestFailure(ErrorCode.TRUNCATE_ERROR, message, new ErrorDetails.None(), false);
+  }
+
+  /**
+   * A metadata change was refused because this node cannot reach a majority of the metadata ring.
+   * Nothing was changed.
+   */
+  public static RequestFailure metadataUnavailable(String message) {
+    return new RequestFailure(ErrorCode.SERVER_ERROR, message, new ErrorDetails.None(), true);
+  }
+
+  /** The outcome of a metadata change is unknown; it may still take effect. */
+  public static RequestFailure metadataUnknown(String message) {
+    return new RequestFailure(ErrorCode.SERVER_ERROR, message, new ErrorDetails.None(), false);
+  }
+
+  /**
+   * Returns the error for a write of which only one part has failed like this. Other parts may have
+   * taken effect, so the client must not get an error that means "nothing was done".
+   */
+  public RequestFailure ofOnePart(WriteType type) {
+    return details instanceof ErrorDetails.Unavailable late
+        ? writeTimeout(late.consistency(), 0, late.required(), type)
+        : new RequestFailure(code, message, details, false);
+  }
+
+  private static String timedOut(int received) {
+    return "Operation timed out - received only " + received + " responses.";
+  }
+
+  private static String refused(int received, int failed, String why) {
+    return "Operation failed - received "
+        + received
+        + " responses and "
+        + failed
+        + " failures: "
+        + why;
+  }
+
+  /** Returns the error message that the client gets. */
+  public Response.Failure response() {
+    return new Response.Failure(code, message, details);
+  }
+}

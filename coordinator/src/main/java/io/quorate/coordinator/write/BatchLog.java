@@ -1,0 +1,465 @@
+package io.quorate.coordinator.write;
+
+import io.quorate.coordinator.internode.Internode;
+import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.replica.LocalReplica;
+import io.quorate.coordinator.replica.PurgeHorizon;
+import io.quorate.coordinator.replica.Refusal;
+import io.quorate.coordinator.request.Coordinator.PartitionRows;
+import io.quorate.coordinator.request.Coordinator.RangeRows;
+import io.quorate.coordinator.request.MetadataRing;
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.coordinator.write.BatchEntry.Removal;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Done;
+import io.quorate.environment.Environment;
+import io.quorate.environment.LogLimit;
+import io.quorate.environment.Shard;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.Feature;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.TableMetadata;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.ErrorCode;
+import io.quorate.protocol.ErrorDetails;
+import io.quorate.sstable.compaction.CompactionSettings;
+import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.row.RangePosition;
+import io.quorate.sstable.row.ReadLimits;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The log of logged batches. Two nodes store a batch on their disks before any of its mutations is
+ * sent: its coordinator, and another node of the same data centre, in another rack if possible.
+ * They remove it when all mutations have reached their consistency level.
+ *
+ * <p>Entries that are found later, after a crash or a timeout, are replayed. Mutations are
+ * idempotent, since they carry their timestamps, so it does no harm if both nodes replay a batch.
+ * Normally only the coordinator does: the other node waits longer while the coordinator is alive.
+ * Mutations that may bring deleted rows back are not replayed.
+ *
+ * <p>Safe for use from every shard; replay runs on the shard that started it.
+ */
+public final class BatchLog {
+  private static final Logger log = LoggerFactory.getLogger(BatchLog.class);
+
+  /** The internal table that holds the log. */
+  public static final UUID TABLE = new UUID(0x51_55_4F_52_41_54_40_00L, 1);
+
+  private static final long REPLAY_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long FINISH_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final int REPLAY_PAGE_ENTRIES = 128;
+
+  /** Gives a coordinator that is alive the time to replay its batches itself. */
+  private static final int COPY_PATIENCE = 3;
+
+  private final UUID hostId;
+  private final Environment environment;
+  private final MetadataRing ring;
+  private final Internode internode;
+  private final LocalReplica local;
+  private final Predicate<UUID> alive;
+  private final long replayAfterMicros;
+  private final LogLimit logLimit;
+
+  /**
+   * Registers message handlers, so it must be created before the messaging starts.
+   *
+   * @param hostId ID of this node
+   * @param alive returns whether another node is considered alive
+   * @param replayAfterNanos age from which an entry is replayed; must be longer than any batch
+   *     takes
+   */
+  public BatchLog(
+      UUID hostId,
+      Environment environment,
+      MetadataRing ring,
+      Internode internode,
+      LocalReplica local,
+      Predicate<UUID> alive,
+      long replayAfterNanos) {
+    this.hostId = hostId;
+    this.environment = environment;
+    this.ring = ring;
+    this.internode = internode;
+    this.local = local;
+    this.alive = alive;
+    this.replayAfterMicros = replayAfterNanos / 1_000;
+    this.logLimit = new LogLimit(environment.clock());
+    internode.onRequest(
+        Verb.BATCH_STORE,
+        BatchEntry::readCopy,
+        (from, epoch, deadline, entry, reply) ->
+            store(
+                entry.keptSince(environment.clock().wallMicros()),
+                Answer.of(done -> reply.ok(), refusal -> reply.failed(refusal.why()))));
+    internode.onOneWay(Verb.BATCH_REMOVE, Removal::read, (from, removal) -> removeHere(removal));
+  }
+
+  UUID hostId() {
+    return hostId;
+  }
+
+  long nowNanos() {
+    return environment.clock().nanos();
+  }
+
+  /**
+   * Logs a batch, sends it, and removes it from the log when it has succeeded.
+   *
+   * @param epoch of the metadata with which the batch was planned
+   */
+  public void write(
+      List<byte[]> mutations,
+      long epoch,
+      ConsistencyLevel level,
+      long deadlineNanos,
+      Answer<Done, RequestFailure> answer,
+      Consumer<Answer<Done, RequestFailure>> send) {
+    byte[] encoded = BatchEntry.encode(mutations);
+    int limit = local.maxMutationBytes() - BatchEntry.OVERHEAD_BYTES;
+    if (encoded.length > limit) {
+      answer.failed(
+          RequestFailure.invalid(
+              "Batch too large: it has " + encoded.length + " bytes; the limit is " + limit));
+      return;
+    }
+    ClusterMetadata metadata = ring.metadata();
+    NodeInfo self = metadata.node(hostId);
+    List<NodeInfo> others =
+        self == null || !metadata.features().contains(Feature.BATCH_LOG_COPIES)
+            ? List.of()
+            : others(metadata, self);
+    List<NodeInfo> candidates = self == null ? List.of() : candidates(others, self.rack());
+    if (candidates.isEmpty() && !others.isEmpty() && level != ConsistencyLevel.ANY) {
+      answer.failed(noOtherNode());
+      return;
+    }
+    long micros = environment.clock().wallMicros();
+    UUID partner = candidates.isEmpty() ? null : candidates.getFirst().hostId();
+    BatchEntry entry =
+        new BatchEntry(
+            environment.random().nextUuid(), micros, epoch, encoded, false, partner, micros);
+    new LoggedBatch(this, internode, entry, candidates, deadlineNanos, answer, send).start();
+  }
+
+  /** Returns the other nodes of this data centre, except those that are leaving. */
+  private static List<NodeInfo> others(ClusterMetadata metadata, NodeInfo self) {
+    SortedSet<UUID> leaving = new TreeSet<>();
+    metadata.transitions().forEach(transition -> leaving.addAll(transition.leaving()));
+    return metadata.nodes().stream()
+        .filter(node -> node.datacenter().equals(self.datacenter()))
+        .filter(node -> !node.hostId().equals(self.hostId()) && !leaving.contains(node.hostId()))
+        .toList();
+  }
+
+  /**
+   * Returns the live nodes that can store a copy: first the nodes of other racks, then those of
+   * this rack. The order within each group is random, but slow nodes come last.
+   */
+  private List<NodeInfo> candidates(List<NodeInfo> others, String ownRack) {
+    List<NodeInfo> elsewhere = new ArrayList<>();
+    List<NodeInfo> sameRack = new ArrayList<>();
+    long now = environment.clock().nanos();
+    for (NodeInfo node : others) {
+      if (alive.test(node.hostId())) {
+        (node.rack().equals(ownRack) ? sameRack : elsewhere).add(node);
+      }
+    }
+    for (List<NodeInfo> some : List.of(elsewhere, sameRack)) {
+      Collections.rotate(some, some.isEmpty() ? 0 : environment.random().nextInt(some.size()));
+      some.sort(Comparator.comparing(node -> internode.slowReplicas().contains(node, now)));
+    }
+    elsewhere.addAll(sameRack);
+    return elsewhere;
+  }
+
+  /** The error that Cassandra gives, except that this node counts as an available one. */
+  private static RequestFailure noOtherNode() {
+    return new RequestFailure(
+        ErrorCode.UNAVAILABLE,
+        "Cannot achieve consistency level TWO for batchlog in local DC, required:2, available:1",
+        new ErrorDetails.Unavailable(ConsistencyLevel.TWO, 2, 1),
+        true);
+  }
+
+  /** Stores an entry on this node. */
+  void store(BatchEntry entry, Answer<Done, Refusal> answer) {
+    local.apply(entry.mutation(), answer);
+  }
+
+  /** Removes a completed batch from the logs of this node and of others. */
+  void remove(Removal removal, List<NodeInfo> others) {
+    removeHere(removal);
+    if (!others.isEmpty()) {
+      byte[] message = removal.encode();
+      others.forEach(node -> internode.sendOneWay(node.internode(), Verb.BATCH_REMOVE, message));
+    }
+  }
+
+  private void removeHere(Removal removal) {
+    local.apply(
+        removal.mutation(environment.clock().wallSeconds()),
+        Answer.of(
+            done -> {},
+            refusal -> {
+              if (logLimit.permits()) {
+                log.warn(
+                    "cannot remove a completed batch from the batch log; it will be replayed"
+                        + " without effect: {}",
+                    refusal.why());
+              }
+            }));
+  }
+
+  /** Sends a mutation of a replayed batch. */
+  public interface MutationWriter {
+    /**
+     * @param epoch of the metadata with which the batch was planned; 0 if unknown
+     */
+    void write(byte[] mutation, long epoch, Answer<Done, RequestFailure> answer);
+  }
+
+  /**
+   * Replays old entries now and then periodically.
+   *
+   * @param write sends one mutation to its replicas, with hints for those that are down
+   */
+  public void startReplay(Shard shard, MutationWriter write) {
+    new Replay(
+            write,
+            this::isDue,
+            Long.MAX_VALUE,
+            found -> shard.schedule(REPLAY_INTERVAL_NANOS, () -> startReplay(shard, write)))
+        .start();
+  }
+
+  /**
+   * Returns whether rows that a mutation writes may have been deleted since, and the tombstones may
+   * have been purged. The mutation would bring such rows back.
+   */
+  private boolean mayUndoDeletions(byte[] bytes, BatchEntry entry) {
+    Mutation mutation = Mutation.of(bytes);
+    ClusterMetadata metadata = ring.metadata();
+    TableMetadata table = metadata.table(mutation.tableId());
+    return table != null
+        && (PurgeHorizon.isLate(metadata, entry.epoch())
+            || CompactionSettings.purgesByAge(table.options().compaction()))
+        && PurgeHorizon.mayUndoDeletions(
+            metadata, table, mutation, environment.clock().wallSeconds());
+  }
+
+  /**
+   * Gives whether this node has batches that were planned before an epoch.
+   *
+   * @param answer called on the current shard; true also if the log cannot be read
+   */
+  public void hasBefore(long epoch, Consumer<Boolean> answer) {
+    hasBefore(epoch, RangePosition.startOf(Long.MIN_VALUE), answer);
+  }
+
+  private void hasBefore(long epoch, RangePosition from, Consumer<Boolean> answer) {
+    local.readRange(
+        LocalReplica.rangeCommand(
+            TABLE,
+            from,
+            Long.MAX_VALUE,
+            ReadLimits.all(environment.clock().wallSeconds()),
+            REPLAY_PAGE_ENTRIES),
+        Answer.of(
+            rows -> {
+              RangePosition next = rows.next();
+              boolean isFound =
+                  rows.partitions().stream()
+                      .map(BatchEntry::of)
+                      .anyMatch(entry -> entry != null && entry.epoch() < epoch);
+              if (isFound || next == null) {
+                answer.accept(isFound);
+              } else {
+                hasBefore(epoch, next, answer);
+              }
+            },
+            refusal -> answer.accept(true)));
+  }
+
+  private boolean isDue(BatchEntry entry) {
+    long ageMicros = environment.clock().wallMicros() - entry.keptSinceMicros();
+    boolean coordinatorMayReplay =
+        entry.isCopy() && entry.partner() != null && alive.test(entry.partner());
+    // After the clock was set back, the age is unknown.
+    return ageMicros < 0
+        || ageMicros >= replayAfterMicros * (coordinatorMayReplay ? COPY_PATIENCE : 1);
+  }
+
+  /**
+   * Replays all entries regardless of their age, because this node leaves the cluster. Mutations
+   * that were sent before are applied twice, which has no effect.
+   *
+   * @param deadlineNanos on the monotonic clock; entries that are left then are abandoned
+   * @param done called on the shard when the log is empty, or at the deadline
+   */
+  public void finish(Shard shard, MutationWriter write, long deadlineNanos, Runnable done) {
+    new Replay(
+            write,
+            entry -> true,
+            deadlineNanos,
+            found ->
+                shard.execute(() -> {
+                  if (found == 0 || nowNanos() >= deadlineNanos) {
+                    done.run();
+                  } else {
+                    shard.schedule(
+                        FINISH_PAUSE_NANOS, () -> finish(shard, write, deadlineNanos, done));
+                  }
+                }))
+        .start();
+  }
+
+  /**
+   * One pass over the log, page by page. The next page is read when all batches of the last one
+   * have been answered, so a long log needs little memory, and adds little load.
+   *
+   * <p>Owned by the calling shard.
+   */
+  private final class Replay implements Answer<RangeRows, Refusal> {
+    private final MutationWriter write;
+    private final Predicate<BatchEntry> isDue;
+    private final long deadlineNanos;
+    private final IntConsumer ended;
+    private @Nullable RangePosition next = RangePosition.startOf(Long.MIN_VALUE);
+    private int found;
+    private int completed;
+    private int open;
+
+    /**
+     * @param ended receives the number of batches that were due
+     */
+    Replay(
+        MutationWriter write, Predicate<BatchEntry> isDue, long deadlineNanos, IntConsumer ended) {
+      this.write = write;
+      this.isDue = isDue;
+      this.deadlineNanos = deadlineNanos;
+      this.ended = ended;
+    }
+
+    void start() {
+      readPage();
+    }
+
+    private void readPage() {
+      RangePosition from = next;
+      if (from == null || nowNanos() >= deadlineNanos) {
+        if (found > 0) {
+          log.info("replayed {} incomplete batches; {} are complete now", found, completed);
+        }
+        ended.accept(found);
+        return;
+      }
+      local.readRange(
+          LocalReplica.rangeCommand(
+              TABLE,
+              from,
+              Long.MAX_VALUE,
+              ReadLimits.all(environment.clock().wallSeconds()),
+              REPLAY_PAGE_ENTRIES),
+          this);
+    }
+
+    @Override
+    public void succeeded(RangeRows rows) {
+      next = rows.next();
+      open = 1;
+      for (PartitionRows partition : rows.partitions()) {
+        BatchEntry entry = BatchEntry.of(partition);
+        if (entry != null && isDue.test(entry)) {
+          found++;
+          open++;
+          replay(entry);
+        }
+      }
+      batchEnded();
+    }
+
+    @Override
+    public void failed(Refusal refusal) {
+      log.warn("cannot read the batch log; its replay is retried later: {}", refusal.why());
+      ended.accept(found + 1); // there may be more
+    }
+
+    private void replay(BatchEntry entry) {
+      List<byte[]> mutations = entry.decoded();
+      Replayed replayed = new Replayed(this, entry, mutations.size());
+      for (byte[] mutation : mutations) {
+        if (mayUndoDeletions(mutation, entry)) {
+          if (logLimit.permits()) {
+            log.warn(
+                "a part of an incomplete batch is not replayed: its rows may have been deleted"
+                    + " since");
+          }
+          replayed.succeeded(Done.DONE);
+        } else {
+          write.write(mutation, entry.epoch(), replayed);
+        }
+      }
+    }
+
+    void completed(BatchEntry entry) {
+      completed++;
+      NodeInfo partner = entry.partner() == null ? null : ring.metadata().member(entry.partner());
+      remove(entry.removal(), partner == null ? List.of() : List.of(partner));
+    }
+
+    void batchEnded() {
+      if (--open == 0) {
+        readPage();
+      }
+    }
+  }
+
+  /** The answers to the mutations of one replayed batch. */
+  private static final class Replayed implements Answer<Done, RequestFailure> {
+    private final Replay replay;
+    private final BatchEntry entry;
+    private int open;
+    private boolean hasFailed;
+
+    Replayed(Replay replay, BatchEntry entry, int open) {
+      this.replay = replay;
+      this.entry = entry;
+      this.open = open;
+    }
+
+    @Override
+    public void succeeded(Done done) {
+      answered();
+    }
+
+    @Override
+    public void failed(RequestFailure failure) {
+      hasFailed = true; // the entry stays, and the next replay retries it
+      answered();
+    }
+
+    private void answered() {
+      if (--open == 0) {
+        if (!hasFailed) {
+          replay.completed(entry);
+        }
+        replay.batchEnded();
+      }
+    }
+  }
+}

@@ -1,0 +1,303 @@
+package io.quorate.coordinator.write;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.quorate.coordinator.internode.Internode;
+import io.quorate.coordinator.internode.Internode.Status;
+import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.quorum.HintedMutation;
+import io.quorate.coordinator.quorum.Hints;
+import io.quorate.coordinator.replica.LocalReplica;
+import io.quorate.coordinator.replica.PurgeHorizon;
+import io.quorate.coordinator.replica.ReadCodec;
+import io.quorate.coordinator.replica.Refusal;
+import io.quorate.coordinator.request.MetadataRing;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Clock;
+import io.quorate.environment.Done;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.Feature;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.TableMetadata;
+import io.quorate.sstable.row.Mutation;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * Delivers hints: sends each mutation to the node that missed it, as an ordinary write. Called on a
+ * shard. Special cases:
+ *
+ * <ul>
+ *   <li>While the target is giving up the range, the mutation also goes to the new owners, which
+ *       may have fetched the range already.
+ *   <li>If the target no longer owns the range or has left the cluster, the mutation goes to all
+ *       current owners. A write at ANY may exist only as a hint.
+ *   <li>When this node leaves the cluster, it hands the hints for nodes that are down over to
+ *       another replica, which stores them from then on.
+ * </ul>
+ *
+ * <pre>
+ *   HINT := host id of the target, 16 bytes | hint, see {@link HintedMutation}
+ * </pre>
+ */
+public final class HintDelivery {
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private final UUID hostId;
+  private final Clock clock;
+  private final MetadataRing ring;
+  private final Internode internode;
+  private final LocalReplica local;
+  private final Predicate<UUID> alive;
+
+  /** True while this node leaves the cluster. Owned by the shard that delivers. */
+  private boolean isLeaving;
+
+  /**
+   * Targets that have not taken a hint since then, and are not tried again. Owned by that shard.
+   */
+  private final Set<UUID> silent = new TreeSet<>();
+
+  /**
+   * @param alive returns whether a node is considered alive
+   */
+  public HintDelivery(
+      UUID hostId,
+      Clock clock,
+      MetadataRing ring,
+      Internode internode,
+      LocalReplica local,
+      Predicate<UUID> alive) {
+    this.alive = alive;
+    this.hostId = hostId;
+    this.clock = clock;
+    this.ring = ring;
+    this.internode = internode;
+    this.local = local;
+  }
+
+  /**
+   * Registers the handler that stores the hints of leaving nodes. To be called before the messaging
+   * starts.
+   */
+  public static void registerHandler(Internode internode, Hints hints) {
+    internode.onRequest(
+        Verb.HINT,
+        HandedOverHint::decode,
+        (from, epoch, deadline, handed, reply) ->
+            hints.keep(handed.target(), handed.hint(), reply::ok));
+  }
+
+  /** A hint that another node has handed over. */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  private record HandedOverHint(UUID target, byte[] hint) {
+    static HandedOverHint decode(ByteBuf payload) {
+      UUID target = ReadCodec.readUuid(payload);
+      byte[] hint = ByteBufUtil.getBytes(payload);
+      HintedMutation.check(hint);
+      return new HandedOverHint(target, hint);
+    }
+  }
+
+  /**
+   * Starts to hand over hints that cannot be delivered to another replica, because this node leaves
+   * the cluster.
+   */
+  public void handOver() {
+    isLeaving = true;
+  }
+
+  /**
+   * @param acknowledged receives true when the hint can be deleted
+   */
+  public void send(UUID target, byte[] bytes, Consumer<Boolean> acknowledged) {
+    ClusterMetadata metadata = ring.metadata();
+    HintedMutation hint = HintedMutation.decode(bytes);
+    Mutation mutation = hint.mutation();
+    TableMetadata table = metadata.table(mutation.tableId());
+    if (table == null) {
+      whenCaughtUp(() -> ring.metadata().table(mutation.tableId()) == null, acknowledged);
+      return;
+    }
+    if (hint.epoch() < metadata.truncatedAt(table)) {
+      acknowledged.accept(true);
+      return;
+    }
+    if (PurgeHorizon.isLate(metadata, hint.epoch())
+        && PurgeHorizon.mayUndoDeletions(metadata, table, mutation, clock.wallSeconds())) {
+      acknowledged.accept(true); // the target has it, or got it when the replicas were compared
+      return;
+    }
+    long epoch = PurgeHorizon.epochOfReplay(metadata, hint.epoch());
+    boolean isMember = metadata.member(target) != null;
+    if (isLeaving && isMember && (silent.contains(target) || !alive.test(target))) {
+      handOver(metadata, table, target, hint, acknowledged);
+      return;
+    }
+    List<NodeInfo> recipients = recipients(metadata, target, table.keyspace(), mutation.token());
+    AllOf all =
+        new AllOf(
+            recipients.size(),
+            isTaken -> {
+              if (!isTaken && isLeaving && isMember) {
+                silent.add(target);
+                handOver(metadata, table, target, hint, acknowledged);
+              } else {
+                acknowledged.accept(isTaken);
+              }
+            });
+    for (NodeInfo recipient : recipients) {
+      if (recipient.hostId().equals(hostId)) {
+        local.apply(mutation, epoch, all);
+      } else {
+        ByteBuf request = request(recipient, Verb.MUTATION, mutation.sizeBytes(), all, epoch);
+        internode.send(recipient.internode(), request.writeBytes(mutation.bytes()));
+      }
+    }
+  }
+
+  private ByteBuf request(NodeInfo to, Verb verb, int sizeBytes, AllOf all, long epoch) {
+    return internode.request(
+        to.internode(), verb, sizeBytes, new Delivered(all), clock.nanos() + TIMEOUT_NANOS, epoch);
+  }
+
+  /**
+   * Decides after catching up with the metadata: a node that has just started may not know the
+   * table yet.
+   */
+  private void whenCaughtUp(BooleanSupplier isDropped, Consumer<Boolean> acknowledged) {
+    ring.catchUp(
+        clock.nanos() + TIMEOUT_NANOS,
+        () -> acknowledged.accept(isDropped.getAsBoolean()),
+        failure -> acknowledged.accept(false));
+  }
+
+  /**
+   * Returns the nodes that a hint has to be sent to; none while the target is unknown to this node.
+   */
+  private static List<NodeInfo> recipients(
+      ClusterMetadata metadata, UUID target, String keyspace, long token) {
+    if (metadata.member(target) == null && !metadata.isRemoved(target)) {
+      return List.of();
+    }
+    Map<UUID, NodeInfo> reading = byId(metadata.replicas(keyspace, token));
+    Map<UUID, NodeInfo> others = byId(metadata.otherReplicas(keyspace, token));
+    Map<UUID, NodeInfo> all = new TreeMap<>(reading);
+    all.putAll(others);
+    NodeInfo owner = all.get(target);
+    if (owner == null) {
+      return List.copyOf(all.values());
+    }
+    boolean stays = others.isEmpty() || (reading.containsKey(target) && others.containsKey(target));
+    if (stays) {
+      return List.of(owner);
+    }
+    return all.values().stream()
+        .filter(node -> !reading.containsKey(node.hostId()) || !others.containsKey(node.hostId()))
+        .toList();
+  }
+
+  private static Map<UUID, NodeInfo> byId(List<NodeInfo> nodes) {
+    Map<UUID, NodeInfo> byId = new TreeMap<>();
+    nodes.forEach(node -> byId.put(node.hostId(), node));
+    return byId;
+  }
+
+  /**
+   * Hands a hint over to another replica. While the cluster does not support that, sends it the
+   * mutation instead.
+   */
+  private void handOver(
+      ClusterMetadata metadata,
+      TableMetadata table,
+      UUID target,
+      HintedMutation hint,
+      Consumer<Boolean> acknowledged) {
+    long token = hint.mutation().token();
+    Map<UUID, NodeInfo> owners = byId(metadata.replicas(table.keyspace(), token));
+    owners.putAll(byId(metadata.otherReplicas(table.keyspace(), token)));
+    NodeInfo keeper =
+        owners.values().stream()
+            .filter(owner -> !owner.hostId().equals(hostId))
+            .filter(owner -> !owner.hostId().equals(target) && alive.test(owner.hostId()))
+            .findFirst()
+            .orElse(null);
+    if (keeper == null) {
+      acknowledged.accept(false);
+      return;
+    }
+    boolean keepsHints = metadata.features().contains(Feature.HINT_HANDOVER);
+    byte[] bytes = keepsHints ? hint.encode(metadata) : hint.mutation().bytes();
+    ByteBuf request =
+        request(
+            keeper,
+            keepsHints ? Verb.HINT : Verb.MUTATION,
+            16 + bytes.length,
+            new AllOf(1, acknowledged),
+            metadata.epoch());
+    if (keepsHints) {
+      request.writeLong(target.getMostSignificantBits());
+      request.writeLong(target.getLeastSignificantBits());
+    }
+    internode.send(keeper.internode(), request.writeBytes(bytes));
+  }
+
+  /** Acknowledges when all nodes have acknowledged. */
+  private static final class AllOf implements Answer<Done, Refusal> {
+    private final Consumer<Boolean> acknowledged;
+    private int open;
+
+    AllOf(int count, Consumer<Boolean> acknowledged) {
+      this.open = count;
+      this.acknowledged = acknowledged;
+      if (count == 0) {
+        acknowledged.accept(false);
+      }
+    }
+
+    @Override
+    public void succeeded(Done done) {
+      if (--open == 0) {
+        acknowledged.accept(true);
+      }
+    }
+
+    @Override
+    public void failed(Refusal refusal) {
+      if (open > 0) {
+        open = -1;
+        acknowledged.accept(false);
+      }
+    }
+  }
+
+  private static final class Delivered extends Internode.Pending {
+    private final AllOf all;
+
+    Delivered(AllOf all) {
+      this.all = all;
+    }
+
+    @Override
+    public void responded(Status status, ByteBuf payload) {
+      if (status == Status.OK) {
+        all.succeeded(Done.DONE);
+      } else {
+        all.failed(new Refusal(Internode.text(payload)));
+      }
+    }
+
+    @Override
+    public void expired() {
+      all.failed(new Refusal("no answer in time"));
+    }
+  }
+}

@@ -1,0 +1,185 @@
+package io.quorate.coordinator.write;
+
+import io.netty.buffer.ByteBuf;
+import io.quorate.coordinator.internode.Internode;
+import io.quorate.coordinator.internode.Internode.Status;
+import io.quorate.coordinator.internode.TimeoutWheel;
+import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Done;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.WriteType;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * One logged batch at its coordinator. Example with the nodes A, B and C, of which A coordinates:
+ *
+ * <pre>
+ *   A stores the batch in its own log, and asks B to store it too
+ *   B refuses or is silent      A asks C
+ *   two nodes have the batch    A sends the mutations to their replicas
+ *   all have been acknowledged  A answers the client, and the log entries are removed
+ * </pre>
+ *
+ * <p>If A fails on the way, B replays the batch ({@link BatchLog}).
+ *
+ * <p>Owned by the calling shard.
+ */
+public final class LoggedBatch extends TimeoutWheel.Entry {
+  /** If a node has not answered after this time, the next one is asked too. */
+  private static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  private final BatchLog log;
+  private final Internode internode;
+  private final BatchEntry entry;
+  private final long deadlineNanos;
+  private final Answer<Done, RequestFailure> answer;
+  private final Consumer<Answer<Done, RequestFailure>> send;
+
+  /** Nodes that can be asked for a copy, the best one first. */
+  private final Deque<NodeInfo> candidates;
+
+  private final List<NodeInfo> asked = new ArrayList<>();
+
+  /** The number of nodes that must have the batch before it is sent. */
+  private final int required;
+
+  private boolean isLogging = true;
+  private int stored;
+  private int refused;
+
+  /**
+   * @param candidates nodes that can store a copy; empty if the log of this node has to be enough
+   * @param send sends the mutations when the batch is logged
+   */
+  LoggedBatch(
+      BatchLog log,
+      Internode internode,
+      BatchEntry entry,
+      List<NodeInfo> candidates,
+      long deadlineNanos,
+      Answer<Done, RequestFailure> answer,
+      Consumer<Answer<Done, RequestFailure>> send) {
+    this.log = log;
+    this.internode = internode;
+    this.entry = entry;
+    this.candidates = new ArrayDeque<>(candidates);
+    this.required = candidates.isEmpty() ? 1 : 2;
+    this.deadlineNanos = deadlineNanos;
+    this.answer = answer;
+    this.send = send;
+  }
+
+  void start() {
+    log.store(entry, Answer.of(done -> stored(), refusal -> refused(refusal.why())));
+    askAnother();
+    waitForAnswers();
+  }
+
+  private void waitForAnswers() {
+    long next = candidates.isEmpty() ? deadlineNanos : log.nowNanos() + SILENCE_NANOS;
+    internode.timeouts().enter(this, Math.min(next, deadlineNanos));
+  }
+
+  /** Asks one more node for a copy, if there is one. */
+  private void askAnother() {
+    NodeInfo node = candidates.poll();
+    if (node != null) {
+      asked.add(node);
+      ByteBuf request =
+          internode.request(
+              node.internode(),
+              Verb.BATCH_STORE,
+              BatchEntry.OVERHEAD_BYTES + entry.mutations().length,
+              new Copy(),
+              deadlineNanos);
+      entry.writeCopy(request, log.hostId());
+      internode.send(node.internode(), request);
+    }
+  }
+
+  private void stored() {
+    stored++;
+    if (isLogging && stored == required) {
+      isLogging = false;
+      leaveWheel();
+      if (log.nowNanos() >= deadlineNanos) {
+        answer.failed(timeout()); // this node was paused: another one may be replaying the batch
+      } else {
+        send.accept(new Sent());
+      }
+    }
+  }
+
+  private void refused(String why) {
+    refused++;
+    if (!isLogging) {
+      return;
+    }
+    if (!candidates.isEmpty()) {
+      askAnother();
+    } else if (1 + asked.size() - refused < required) {
+      isLogging = false;
+      leaveWheel();
+      answer.failed(
+          stored == 0 && refused == 1 + asked.size()
+              ? RequestFailure.overloaded("the batch could not be logged: " + why)
+              : RequestFailure.writeFailure(
+                  level(), stored, required, refused, WriteType.BATCH_LOG, why));
+    }
+  }
+
+  private ConsistencyLevel level() {
+    return required == 1 ? ConsistencyLevel.ONE : ConsistencyLevel.TWO;
+  }
+
+  private RequestFailure timeout() {
+    return RequestFailure.writeTimeout(level(), stored, required, WriteType.BATCH_LOG);
+  }
+
+  @Override
+  public void timedOut() {
+    if (log.nowNanos() >= deadlineNanos) {
+      isLogging = false;
+      answer.failed(timeout());
+    } else {
+      askAnother();
+      waitForAnswers();
+    }
+  }
+
+  /** The answer of another node that was asked to store the batch. */
+  private final class Copy extends Internode.Pending {
+    @Override
+    public void responded(Status status, ByteBuf payload) {
+      if (status == Status.OK) {
+        stored();
+      } else {
+        refused(Internode.text(payload));
+      }
+    }
+
+    @Override
+    public void expired() {} // the batch as a whole ends at the same deadline
+  }
+
+  private final class Sent implements Answer<Done, RequestFailure> {
+    @Override
+    public void succeeded(Done done) {
+      log.remove(entry.removal(), asked);
+      answer.succeeded(Done.DONE);
+    }
+
+    @Override
+    public void failed(RequestFailure failure) {
+      answer.failed(failure); // a replay will complete the batch
+    }
+  }
+}

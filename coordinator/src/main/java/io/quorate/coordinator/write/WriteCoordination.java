@@ -1,0 +1,254 @@
+package io.quorate.coordinator.write;
+
+import io.netty.buffer.ByteBuf;
+import io.quorate.coordinator.internode.Internode;
+import io.quorate.coordinator.internode.Internode.Status;
+import io.quorate.coordinator.internode.TimeoutWheel;
+import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.quorum.QuorumTracker;
+import io.quorate.coordinator.quorum.Replicas;
+import io.quorate.coordinator.quorum.RequestQuorum;
+import io.quorate.coordinator.replica.Refusal;
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Done;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.WriteType;
+import io.quorate.sstable.row.Mutation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One write. Goes to all replicas of its row at once, and is answered when the level is reached. A
+ * replica that is down, refuses, or does not answer gets a hint; this includes this node's own
+ * replica. A write is never rolled back: after a timeout its outcome is unknown.
+ *
+ * <p>A write that all replicas refuse exists nowhere, and leaves no hint. The hints for refusing
+ * replicas are therefore delayed until another replica has the write, or may have it. Example with
+ * replicas A, B and C, and B out of memory:
+ *
+ * <pre>
+ *   B refuses          A and C have not answered: the hint for B is delayed
+ *   A acknowledges     the write exists: the hint for B is stored
+ *   C does not answer  C may lack the write: the hint for C is stored at the deadline
+ * </pre>
+ *
+ * <p>Owned by the calling shard.
+ */
+public final class WriteCoordination extends TimeoutWheel.Entry {
+  private final Replicas replicas;
+  private final Mutation mutation;
+  private final RequestQuorum quorum;
+  private final WriteType kind;
+  private final long deadlineNanos;
+
+  /**
+   * Replicas that refused while no other replica was known to have the write. Allocated when
+   * needed.
+   */
+  private List<NodeInfo> refusing = List.of();
+
+  /** True once a replica has the write, may have it, or will get it by a hint. */
+  private boolean exists;
+
+  private @Nullable Answer<Done, RequestFailure> waiting;
+
+  private WriteCoordination(
+      Replicas replicas,
+      Mutation mutation,
+      RequestQuorum quorum,
+      WriteType kind,
+      long deadlineNanos,
+      Answer<Done, RequestFailure> answer) {
+    this.replicas = replicas;
+    this.mutation = mutation;
+    this.quorum = quorum;
+    this.kind = kind;
+    this.deadlineNanos = deadlineNanos;
+    this.waiting = answer;
+  }
+
+  public static void start(
+      Replicas replicas,
+      Mutation mutation,
+      RequestQuorum quorum,
+      WriteType kind,
+      long deadlineNanos,
+      Answer<Done, RequestFailure> answer) {
+    Optional<RequestFailure> unavailable = unavailable(replicas, quorum);
+    if (unavailable.isPresent()) {
+      answer.failed(unavailable.get());
+      return;
+    }
+    new WriteCoordination(replicas, mutation, quorum, kind, deadlineNanos, answer).send(false);
+  }
+
+  /**
+   * Starts a write that this node's own replica has in its commit log already. So the write exists,
+   * even if too few other replicas are alive.
+   */
+  public static void startFromOwnCopy(
+      Replicas replicas,
+      Mutation mutation,
+      RequestQuorum quorum,
+      WriteType kind,
+      long deadlineNanos,
+      Answer<Done, RequestFailure> answer) {
+    new WriteCoordination(replicas, mutation, quorum, kind, deadlineNanos, answer).send(true);
+  }
+
+  /** Returns the reason why a write would not be tried; empty if enough replicas are alive. */
+  public static Optional<RequestFailure> unavailable(Replicas replicas, RequestQuorum quorum) {
+    boolean hintSuffices = quorum.level() == ConsistencyLevel.ANY;
+    return quorum.unavailable(replica -> hintSuffices || replicas.isAlive(replica));
+  }
+
+  private void send(boolean hasOwnCopy) {
+    replicas.internode().timeouts().enter(this, deadlineNanos);
+    for (NodeInfo replica : quorum.targets()) {
+      if (replicas.isLocal(replica) && hasOwnCopy) {
+        acknowledged(replica);
+      } else if (replicas.isLocal(replica)) {
+        replicas.trace().asksToStore(replica, mutation.sizeBytes());
+        replicas.applyLocally(mutation, quorum.epoch(), new OwnCopy(replica));
+      } else if (replicas.isAlive(replica)) {
+        Internode internode = replicas.internode();
+        byte[] bytes = mutation.bytes();
+        replicas.trace().asksToStore(replica, bytes.length);
+        internode.send(
+            replica.internode(),
+            internode
+                .request(
+                    replica.internode(),
+                    Verb.MUTATION,
+                    bytes.length,
+                    new RemoteCopy(replica),
+                    deadlineNanos,
+                    quorum.epoch())
+                .writeBytes(bytes));
+      } else {
+        keepHint(replica);
+      }
+    }
+  }
+
+  private void keepHint(NodeInfo replica) {
+    exists();
+    boolean counts = quorum.level() == ConsistencyLevel.ANY && waiting != null;
+    replicas.hint(replica, mutation, quorum.epoch(), counts ? () -> acknowledged(replica) : null);
+  }
+
+  /** Records that the write exists: replicas that refuse, now or later, get a hint. */
+  private void exists() {
+    if (!exists) {
+      exists = true;
+      refusing.forEach(this::keepHint);
+      refusing = List.of();
+    }
+  }
+
+  private void acknowledged(NodeInfo replica) {
+    exists();
+    if (quorum.answered(replica) && waiting != null) {
+      replicas.trace().reached(quorum);
+      leaveWheel();
+      Answer<Done, RequestFailure> answer = waiting;
+      waiting = null;
+      answer.succeeded(Done.DONE);
+    }
+  }
+
+  private void refused(NodeInfo replica, String why) {
+    replicas.trace().refused(replica, why);
+    if (quorum.level() == ConsistencyLevel.ANY) {
+      keepHint(replica); // counts as an answer of the replica
+      return;
+    }
+    if (exists) {
+      keepHint(replica);
+    } else {
+      if (refusing.isEmpty()) {
+        refusing = new ArrayList<>();
+      }
+      refusing.add(replica);
+    }
+    if (quorum.refused(replica)) {
+      QuorumTracker tracker = quorum.unsatisfied();
+      fail(
+          RequestFailure.writeFailure(
+              tracker.level(),
+              tracker.received(),
+              tracker.required(),
+              tracker.failed(),
+              kind,
+              why));
+    }
+  }
+
+  private void fail(RequestFailure failure) {
+    Answer<Done, RequestFailure> answer = waiting;
+    if (answer != null) {
+      leaveWheel();
+      waiting = null;
+      answer.failed(failure);
+    }
+  }
+
+  @Override
+  public void timedOut() {
+    QuorumTracker tracker = quorum.unsatisfied();
+    fail(
+        RequestFailure.writeTimeout(tracker.level(), tracker.received(), tracker.required(), kind));
+  }
+
+  private final class OwnCopy implements Answer<Done, Refusal> {
+    private final NodeInfo replica;
+
+    OwnCopy(NodeInfo replica) {
+      this.replica = replica;
+    }
+
+    @Override
+    public void succeeded(Done done) {
+      replicas.trace().stored(replica);
+      acknowledged(replica);
+    }
+
+    @Override
+    public void failed(Refusal refusal) {
+      if (refusal.isStale()) {
+        replicas.internode().refusedAsStale(refusal.neededEpoch());
+      }
+      refused(replica, refusal.why());
+    }
+  }
+
+  private final class RemoteCopy extends Internode.Pending {
+    private final NodeInfo replica;
+
+    RemoteCopy(NodeInfo replica) {
+      this.replica = replica;
+    }
+
+    @Override
+    public void responded(Status status, ByteBuf payload) {
+      if (status == Status.OK) {
+        replicas.trace().stored(replica);
+        acknowledged(replica);
+      } else {
+        // Applies also if the replica no longer owns the row: the hint is sent to the current
+        // owners.
+        refused(replica, Internode.text(payload));
+      }
+    }
+
+    @Override
+    public void expired() {
+      replicas.trace().isSilent(replica);
+      keepHint(replica);
+    }
+  }
+}

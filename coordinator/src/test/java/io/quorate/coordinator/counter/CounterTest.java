@@ -1,0 +1,237 @@
+package io.quorate.coordinator.counter;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.coordinator.SimulatedReplicas;
+import io.quorate.coordinator.SimulatedReplicas.Peer;
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.environment.Done;
+import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.metadata.Feature;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.Replication;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.ErrorDetails;
+import io.quorate.protocol.WriteType;
+import io.quorate.sstable.commitlog.SyncMode;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** If this breaks, counters lose increments or count them twice. */
+class CounterTest {
+  private static final int KEY = 7;
+  private static final long MOMENT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  private static SimulatedReplicas threeReplicas() throws IOException {
+    return new SimulatedReplicas(3, new Replication.Simple(3));
+  }
+
+  @Test
+  void incrementsAtAllNodesAddUp() throws IOException {
+    SimulatedReplicas nodes = threeReplicas();
+    List<RecordedAnswer<Done, RequestFailure>> answers = new ArrayList<>();
+    for (Peer peer : nodes.peers) {
+      for (int i = 0; i < 10; i++) {
+        answers.add(
+            peer.increment(KEY, 2, i % 2 == 0 ? ConsistencyLevel.ONE : ConsistencyLevel.QUORUM));
+      }
+      answers.add(peer.increment(KEY, -5, ConsistencyLevel.ALL));
+    }
+    nodes.run(MOMENT_NANOS);
+    answers.forEach(RecordedAnswer::value);
+    for (Peer peer : nodes.peers) {
+      assertThat(peer.counter(KEY, ConsistencyLevel.ONE)).isEqualTo(3 * (20 - 5));
+    }
+  }
+
+  @Test
+  void aNodeWithoutTheRowForwardsTheIncrement() throws IOException {
+    SimulatedReplicas nodes = new SimulatedReplicas(3, new Replication.Simple(1));
+    List<RecordedAnswer<Done, RequestFailure>> answers = new ArrayList<>();
+    nodes.peers.forEach(peer -> answers.add(peer.increment(KEY, 1, ConsistencyLevel.ONE)));
+    nodes.run(MOMENT_NANOS);
+    answers.forEach(RecordedAnswer::value);
+    assertThat(nodes.peer(1).counter(KEY, ConsistencyLevel.ONE)).isEqualTo(3);
+  }
+
+  /** A node can lose rows when an old copy of its disk is restored, or a file is damaged. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aNodeThatHasLostItsRowsBeginsANewPart(boolean keepsGeneration) throws IOException {
+    SimulatedReplicas nodes = threeReplicas();
+    nodes.keepsGeneration = keepsGeneration;
+    RecordedAnswer<Done, RequestFailure> before =
+        nodes.peer(1).increment(KEY, 100, ConsistencyLevel.ALL);
+    nodes.run(MOMENT_NANOS);
+    before.value();
+    nodes.peer(1).loseTable();
+    Peer restarted = nodes.peer(1).crashAndStart();
+    RecordedAnswer<Done, RequestFailure> after = restarted.increment(KEY, 1, ConsistencyLevel.ALL);
+    nodes.run(MOMENT_NANOS);
+    after.value();
+    assertThat(restarted.counter(KEY, ConsistencyLevel.ALL)).isEqualTo(keepsGeneration ? 1 : 101);
+  }
+
+  /** A node deletes the rows that it does not own any more. */
+  @Test
+  void aNodeThatOwnsTheRowAgainBeginsANewPart() throws IOException {
+    SimulatedReplicas nodes = threeReplicas();
+    nodes.keepsGeneration = true;
+    nodes.peer(1).increment(KEY, 100, ConsistencyLevel.ALL);
+    nodes.run(MOMENT_NANOS);
+    for (int factor : List.of(2, 3)) {
+      nodes.change(
+          new MetadataChange.AlterKeyspace(
+              "ks", new Replication.Simple(factor), true, SyncMode.DEFAULT));
+    }
+    nodes.peer(1).loseTable();
+    nodes.peer(1).crashAndStart();
+    nodes.peers.forEach(peer -> peer.ring.adopt(nodes.metadata()));
+    RecordedAnswer<Done, RequestFailure> after =
+        nodes.peer(1).increment(KEY, 1, ConsistencyLevel.ALL);
+    nodes.run(MOMENT_NANOS);
+    after.value();
+    assertThat(nodes.peer(2).counter(KEY, ConsistencyLevel.ALL)).isEqualTo(101);
+  }
+
+  @Test
+  void afterATimeoutTheClientLearnsThatItWasACounter() throws IOException {
+    SimulatedReplicas nodes = new SimulatedReplicas(2, new Replication.Simple(1));
+    int key = nodes.keyOf(nodes.peer(2), 0);
+    nodes.peer(2).host.pause(2 * SimulatedReplicas.TIMEOUT_NANOS);
+    RecordedAnswer<Done, RequestFailure> answer =
+        nodes.peer(1).increment(key, 1, ConsistencyLevel.ONE);
+    nodes.run(SimulatedReplicas.TIMEOUT_NANOS + MOMENT_NANOS);
+    assertThat(answer.failure().details())
+        .isEqualTo(new ErrorDetails.WriteTimeout(ConsistencyLevel.ONE, 0, 1, WriteType.COUNTER));
+  }
+
+  /** Drivers repeat a request that was "unavailable", and would add to the first counter again. */
+  @Test
+  void aBatchThatIsAppliedInPartIsNotUnavailable() throws IOException {
+    SimulatedReplicas nodes = new SimulatedReplicas(3, new Replication.Simple(1));
+    int ofFirst = nodes.keyOf(nodes.peer(1), 0);
+    int ofThird = nodes.keyOf(nodes.peer(3), 0);
+    nodes.change(
+        new MetadataChange.AlterKeyspace("ks", new Replication.Simple(2), true, SyncMode.DEFAULT));
+    nodes.peer(3).ring.adopt(nodes.metadata());
+    RecordedAnswer<Done, RequestFailure> answer =
+        nodes.peer(2).incrementAll(1, ConsistencyLevel.ONE, ofFirst, ofThird);
+    nodes.run(MOMENT_NANOS);
+    assertThat(answer.isOpen()).as("node 3 has refused, and node 2 waits for metadata").isTrue();
+    List.of(1, 3).forEach(down -> nodes.dead.add(nodes.peer(down).info.hostId()));
+    nodes.peer(2).ring.adopt(nodes.metadata());
+    nodes.run(MOMENT_NANOS);
+    assertThat(answer.failure())
+        .isEqualTo(RequestFailure.writeTimeout(ConsistencyLevel.ONE, 0, 1, WriteType.COUNTER));
+    nodes.dead.clear();
+    assertThat(nodes.peer(1).counter(ofFirst, ConsistencyLevel.ONE)).isOne();
+  }
+
+  /** The leader has truncated the table, and the coordinator does not know it yet. */
+  @Test
+  void anIncrementThatWasPlannedBeforeATruncationBeginsAtZero() throws IOException {
+    SimulatedReplicas nodes = new SimulatedReplicas(2, new Replication.Simple(1));
+    nodes.change(new MetadataChange.EnableFeature(Feature.TRUNCATIONS));
+    nodes.peers.forEach(peer -> peer.ring.adopt(nodes.metadata()));
+    int key = nodes.keyOf(nodes.peer(2), 0);
+    nodes.peer(1).increment(key, 10, ConsistencyLevel.ONE);
+    nodes.run(MOMENT_NANOS);
+    nodes.change(new MetadataChange.TruncateTable(SimulatedReplicas.TABLE_ID));
+    nodes.peer(2).adoptTruncation();
+    RecordedAnswer<Done, RequestFailure> answer =
+        nodes.peer(1).increment(key, 1, ConsistencyLevel.ONE);
+    nodes.run(MOMENT_NANOS);
+    nodes.peer(1).adoptTruncation();
+    nodes.run(MOMENT_NANOS);
+    answer.value();
+    assertThat(nodes.peer(1).counter(key, ConsistencyLevel.ONE)).isEqualTo(1);
+  }
+
+  /** The increments of a simulation, and the value of the counter at its end. */
+  private record Count(long acknowledged, long unknown, long value) {
+    boolean isExact() {
+      return acknowledged <= value && value <= acknowledged + unknown;
+    }
+  }
+
+  /**
+   * Three replicas lose messages, get them twice or out of order, and lose their power.
+   *
+   * @param repeats a bug on purpose: increments are repeated after a timeout
+   */
+  private static Count simulate(long seed, boolean repeats) throws IOException {
+    SimulatedReplicas nodes = new SimulatedReplicas(seed, 3, new Replication.Simple(3));
+    Random random = new Random(seed);
+    nodes.world.links().unreliable(0.05, 0.1, 0.05);
+    List<RecordedAnswer<Done, RequestFailure>> answers = new ArrayList<>();
+    long acknowledged = 0;
+    long unknown = 0;
+    for (int round = 0; round < 8; round++) {
+      answers.clear();
+      for (int i = 0; i < 10; i++) {
+        ConsistencyLevel level =
+            random.nextBoolean() ? ConsistencyLevel.ONE : ConsistencyLevel.QUORUM;
+        answers.add(nodes.peer(1 + random.nextInt(3)).increment(KEY, 1, level));
+        nodes.run(random.nextLong(MOMENT_NANOS / 100));
+      }
+      if (random.nextInt(3) == 0) {
+        Peer victim = nodes.peer(1 + random.nextInt(3));
+        victim.host.crash();
+        nodes.run(MOMENT_NANOS); // a start takes longer than a message
+        victim.crashAndStart();
+      }
+      nodes.run(SimulatedReplicas.TIMEOUT_NANOS + MOMENT_NANOS);
+      for (RecordedAnswer<Done, RequestFailure> answer : answers) {
+        if (!answer.isOpen() && !answer.hasFailed()) {
+          acknowledged++;
+        } else if (answer.isOpen() || !answer.failure().hasNoEffect()) {
+          unknown++;
+          if (repeats) {
+            nodes.peer(1).increment(KEY, 1, ConsistencyLevel.ONE);
+          }
+        }
+      }
+    }
+    nodes.world.links().unreliable(0, 0, 0);
+    nodes.run(SimulatedReplicas.TIMEOUT_NANOS + MOMENT_NANOS);
+    return new Count(acknowledged, unknown, nodes.peer(1).counter(KEY, ConsistencyLevel.ALL));
+  }
+
+  @Test
+  void noIncrementIsLostOrCountedTwiceUnderFaults() throws IOException {
+    long unknown = 0;
+    for (long seed = 1; seed <= 100; seed++) {
+      Count count = simulate(seed, false);
+      assertThat(count.isExact()).as("seed %s: %s", seed, count).isTrue();
+      unknown += count.unknown();
+    }
+    assertThat(unknown).as("faults that mattered").isPositive();
+  }
+
+  @Test
+  void theCheckNoticesIncrementsThatAreCountedTwice() throws IOException {
+    boolean noticed = false;
+    for (long seed = 1; seed <= 100 && !noticed; seed++) {
+      noticed = !simulate(seed, true).isExact();
+    }
+    assertThat(noticed).isTrue();
+  }
+
+  @Test
+  void aTimeoutSaysHowManyReplicasHaveAnswered() throws IOException {
+    SimulatedReplicas nodes = threeReplicas();
+    nodes.peer(3).host.pause(10 * SimulatedReplicas.TIMEOUT_NANOS);
+    RecordedAnswer<Done, RequestFailure> answer =
+        nodes.peer(1).increment(KEY, 1, ConsistencyLevel.ALL);
+    nodes.run(SimulatedReplicas.TIMEOUT_NANOS + MOMENT_NANOS);
+    assertThat(answer.failure().details())
+        .isEqualTo(new ErrorDetails.WriteTimeout(ConsistencyLevel.ALL, 2, 3, WriteType.COUNTER));
+  }
+}

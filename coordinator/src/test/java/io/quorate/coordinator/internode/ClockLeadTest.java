@@ -1,0 +1,185 @@
+package io.quorate.coordinator.internode;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.environment.Endpoint;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * If this breaks, an acknowledged write can lose against an older one when the clocks of the nodes
+ * differ. A client updates a value through a different node each time, as soon as the previous
+ * write is acknowledged. The timestamps must increase.
+ */
+class ClockLeadTest {
+  private static final long SECOND = 1_000_000;
+  private static final long EPOCH = 1_800_000_000 * SECOND;
+  private static final int NODES = 3;
+
+  private static Endpoint node(int index) {
+    return new Endpoint("n" + index, 7000);
+  }
+
+  /** Three nodes whose clocks differ and drift; times are in microseconds. */
+  private static final class Run {
+    final Random random;
+    final boolean exchanges;
+    final long[] error = new long[NODES];
+    final double[] drift = new double[NODES];
+    final ClockLead[] leads = new ClockLead[NODES];
+    final long[] last = new long[NODES];
+    final long[][] arrivesAt = new long[NODES][NODES];
+    final long[][] reading = new long[NODES][NODES];
+    final long[][] wall = new long[NODES][NODES];
+    long nextExchange;
+
+    /** The time of the first exchange of clocks. */
+    long countsFrom = SECOND;
+
+    long before = Long.MIN_VALUE;
+    int writes;
+    int lost;
+
+    Run(long seed, long greatestError, boolean exchanges) {
+      this.random = new Random(seed);
+      this.exchanges = exchanges;
+      for (int i = 0; i < NODES; i++) {
+        error[i] = random.nextLong(greatestError);
+        drift[i] = (random.nextDouble() - 0.5) * 1e-4;
+        leads[i] = new ClockLead(monotonic(i, 0), wall(i, 0));
+      }
+    }
+
+    long monotonic(int node, long at) {
+      return (long) (at * (1 + drift[node])) + node * 1_000L * SECOND;
+    }
+
+    long wall(int node, long at) {
+      return EPOCH + (long) (at * (1 + drift[node])) + error[node];
+    }
+
+    long delay() {
+      return 80L + random.nextInt(60) + (random.nextInt(10) == 0 ? random.nextInt(5_000) : 0);
+    }
+
+    void exchange(long at) {
+      for (int to = 0; to < NODES; to++) {
+        for (int from = 0; from < NODES; from++) {
+          if (arrivesAt[to][from] != 0 && at >= arrivesAt[to][from]) {
+            long arrived = monotonic(to, arrivesAt[to][from]);
+            leads[to].record(node(from), reading[to][from], wall[to][from], arrived);
+            arrivesAt[to][from] = 0;
+          }
+        }
+      }
+      if (at < nextExchange) {
+        return;
+      }
+      nextExchange = at + SECOND / 5;
+      for (int from = 0; from < NODES; from++) {
+        leads[from].tick(monotonic(from, at), wall(from, at));
+        for (int to = 0; to < NODES; to++) {
+          if (to != from && exchanges) {
+            arrivesAt[to][from] = at + delay();
+            reading[to][from] = monotonic(from, at) + leads[from].lead();
+            wall[to][from] = wall(from, at);
+          }
+        }
+      }
+    }
+
+    Run write(long from, long until) {
+      for (long at = from; at < until; at += 4 * delay() + random.nextInt(100)) {
+        exchange(at);
+        int node = random.nextInt(NODES);
+        last[node] = Math.max(last[node] + 1, monotonic(node, at) + leads[node].lead());
+        if (at > countsFrom) {
+          writes++;
+          lost += last[node] <= before ? 1 : 0;
+        }
+        before = Math.max(before, last[node]);
+      }
+      return this;
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {2_000, 100_000, 5 * SECOND})
+  void acknowledgedWritesGetIncreasingTimestamps(long greatestError) {
+    for (int seed = 1; seed <= 10; seed++) {
+      Run run = new Run(seed, greatestError, true).write(0, 60 * SECOND);
+      assertThat(run.writes).isGreaterThan(10_000);
+      assertThat(run.lost).as("seed %d", seed).isZero();
+    }
+  }
+
+  @Test
+  void withoutTheClockExchangeWritesAreLost() {
+    Run run = new Run(1, 2_000, false).write(0, 60 * SECOND);
+    assertThat(run.lost).isGreaterThan(run.writes / 20);
+  }
+
+  @Test
+  void aClockThatIsSetBackHasNoEffect() {
+    Run run = new Run(3, 4 * SECOND, true).write(0, 20 * SECOND);
+    for (int node = 0; node < NODES; node++) {
+      run.error[node] = 0;
+      run.write((20 + 20 * node) * SECOND, (40 + 20 * node) * SECOND);
+    }
+    assertThat(run.lost).isZero();
+  }
+
+  /** The limit falls with the median, but timestamps still increase. */
+  @Test
+  void mostClocksSetBackTogetherHaveNoEffect() {
+    Run run = new Run(6, 1_000, true);
+    run.error[1] = 7 * SECOND;
+    run.error[2] = 7 * SECOND;
+    run.write(0, 20 * SECOND);
+    assertThat(run.lost).isZero();
+    run.error[1] = 0;
+    run.error[2] = 0;
+    run.write(20 * SECOND, 40 * SECOND);
+    assertThat(run.lost).isZero();
+  }
+
+  /** The other nodes follow after one exchange. */
+  @Test
+  void aClockThatIsSetForwardIsFollowedSoon() {
+    Run run = new Run(4, 2_000, true).write(0, 20 * SECOND);
+    run.error[1] = 4 * SECOND;
+    run.countsFrom = 21 * SECOND;
+    run.write(20 * SECOND, 40 * SECOND);
+    assertThat(run.lost).isZero();
+  }
+
+  @Test
+  void aClockThatIsFarAheadIsIgnored() {
+    Run run = new Run(5, 1_000, true);
+    run.error[2] = 93 * SECOND;
+    run.leads[2] = new ClockLead(run.monotonic(2, 0), run.wall(2, 0));
+    assertThat(run.leads[2].isWrong()).as("before it hears of others").isFalse();
+    run.write(0, 10 * SECOND);
+    assertThat(run.leads[2].isWrong()).isTrue();
+    assertThat(run.leads[2].offsetMicros()).isBetween(92 * SECOND, 94 * SECOND);
+    for (int node = 0; node < NODES; node++) {
+      long clock = run.monotonic(node, 10 * SECOND) + run.leads[node].lead();
+      assertThat(clock).isBetween(EPOCH + 10 * SECOND - 5_000, EPOCH + 10 * SECOND + 5_000);
+    }
+    run.error[2] = 0;
+    run.exchange(11 * SECOND);
+    assertThat(run.leads[2].isWrong()).as("corrected").isFalse();
+  }
+
+  /** Otherwise a clock that was wrong for a moment would keep the cluster clock ahead forever. */
+  @Test
+  void theLeadDecreasesByATenthOfAMillisecondPerSecond() {
+    ClockLead lead = new ClockLead(0, EPOCH + SECOND);
+    lead.tick(10 * SECOND, EPOCH + 10 * SECOND);
+    assertThat(lead.lead()).isEqualTo(EPOCH + SECOND - 1_000);
+    lead.tick(100_000 * SECOND, EPOCH + 100_000 * SECOND);
+    assertThat(lead.lead()).as("not below the wall clock").isEqualTo(EPOCH);
+  }
+}

@@ -1,0 +1,221 @@
+package io.quorate.coordinator.paxos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.coordinator.SimulatedReplicas;
+import io.quorate.coordinator.SimulatedReplicas.Peer;
+import io.quorate.coordinator.paxos.PaxosRequest.Accept;
+import io.quorate.coordinator.paxos.PaxosRequest.Partition;
+import io.quorate.coordinator.repair.RangeFetch;
+import io.quorate.coordinator.replica.Refusal;
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.coordinator.request.SerialStatement;
+import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.Replication;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.sstable.row.RangePosition;
+import java.io.IOException;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** A partition that was updated once must not take space for ever at each of its replicas. */
+class ForgottenRegistersTest {
+  private static final RegisterRows.Key KEY = new RegisterRows.Key(SimulatedReplicas.TABLE_ID, "");
+  private static final Partition PARTITION =
+      new Partition(
+          SimulatedReplicas.TABLE_ID, SimulatedReplicas.token(1), SimulatedReplicas.key(1), "");
+
+  private final SimulatedReplicas nodes = new SimulatedReplicas(3, new Replication.Simple(3));
+
+  ForgottenRegistersTest() throws IOException {}
+
+  private boolean swap(Peer peer, long expected, long next) {
+    RecordedAnswer<SerialStatement.Outcome, RequestFailure> outcome = new RecordedAnswer<>();
+    peer.onShard(() ->
+        peer.coordinator.decide(
+            new UUID(next, expected),
+            false,
+            new SwapStatement(1, expected, next),
+            ConsistencyLevel.SERIAL,
+            ConsistencyLevel.QUORUM,
+            peer.deadline(),
+            outcome));
+    nodes.run(SimulatedReplicas.TIMEOUT_NANOS);
+    return outcome.value().applied();
+  }
+
+  private PaxosRegister register(Peer peer) {
+    PaxosRegister register = peer.registers().get(KEY);
+    assertThat(register).as("the register at " + peer.host.name()).isNotNull();
+    return register;
+  }
+
+  /** Sends an old proposal to a replica. */
+  private PaxosReply acceptLate(Peer peer, Term term) {
+    Proposal old = new Proposal(new Ballot(term, 1), Ballot.NONE, 0, 0, List.of(), new byte[0]);
+    RecordedAnswer<PaxosReply, Refusal> reply = new RecordedAnswer<>();
+    peer.onShard(
+        () -> peer.coordinator.serial().replica().handle(new Accept(PARTITION, null, old), reply));
+    nodes.run(SimulatedReplicas.TIMEOUT_NANOS);
+    return reply.value();
+  }
+
+  @Test
+  void registersThatNobodyUsesAreDeleted() throws IOException {
+    assertThat(swap(nodes.peer(1), 0, 1)).isTrue();
+    Term term = register(nodes.peer(2)).promised();
+    nodes.run(TimeUnit.MINUTES.toNanos(30));
+    for (Peer peer : nodes.peers) {
+      assertThat(peer.registers()).doesNotContainKey(KEY);
+    }
+    Peer restarted = nodes.peer(3).crashAndStart();
+    for (Peer peer : List.of(nodes.peer(2), restarted)) {
+      assertThat(acceptLate(peer, term)).isInstanceOf(PaxosReply.Higher.class);
+    }
+    assertThat(swap(nodes.peer(2), 0, 2)).isFalse();
+    assertThat(swap(nodes.peer(2), 1, 3)).isTrue();
+  }
+
+  /**
+   * The proposer of the last update still knows it. Applied again, it could bring back rows that
+   * were deleted since.
+   */
+  @Test
+  void anUpdateIsNotAppliedAgainAfterItsRegisterWasDeleted() {
+    for (Peer proposer : nodes.peers) {
+      long value = proposer.host.name().hashCode();
+      assertThat(swap(proposer, 0, value)).isTrue();
+      Ballot last = register(proposer).committedBallot();
+      nodes.run(TimeUnit.MINUTES.toNanos(30));
+      assertThat(proposer.registers()).doesNotContainKey(KEY);
+      assertThat(swap(proposer, -1, 1)).isFalse();
+      for (Peer peer : nodes.peers) {
+        assertThat(register(peer).committedBallot()).isNotEqualTo(last);
+      }
+      assertThat(swap(proposer, value, 0)).isTrue();
+    }
+  }
+
+  /** The replica that missed the last update could bring an older one back. */
+  @Test
+  void registersStayWhileAReplicaIsDown() {
+    nodes.dead.add(nodes.peer(3).info.hostId());
+    assertThat(swap(nodes.peer(1), 0, 1)).isTrue();
+    nodes.run(TimeUnit.MINUTES.toNanos(30));
+    register(nodes.peer(1));
+    register(nodes.peer(2));
+    nodes.dead.clear();
+    nodes.run(TimeUnit.MINUTES.toNanos(30));
+    for (Peer peer : nodes.peers) {
+      assertThat(peer.registers()).doesNotContainKey(KEY);
+    }
+    assertThat(swap(nodes.peer(3), 1, 2)).isTrue();
+  }
+
+  @Test
+  void registersOfDroppedTablesAreDeleted() {
+    assertThat(swap(nodes.peer(1), 0, 1)).isTrue();
+    nodes.change(new MetadataChange.DropTable("ks", "t", false));
+    nodes.peers.forEach(peer -> peer.ring.adopt(nodes.metadata()));
+    nodes.run(TimeUnit.MINUTES.toNanos(6));
+    for (Peer peer : nodes.peers) {
+      assertThat(peer.registers()).doesNotContainKey(KEY);
+    }
+  }
+
+  /** Otherwise it would accept what the old owner has promised to refuse. */
+  @Test
+  void aNewOwnerTakesOverThePromisesOfDeletedRegisters() {
+    assertThat(swap(nodes.peer(1), 0, 1)).isTrue();
+    Term term = register(nodes.peer(1)).promised();
+    Peer old = nodes.peer(1);
+    RecordedAnswer<PaxosReply, Refusal> forgotten = new RecordedAnswer<>();
+    Ballot last = register(old).committedBallot();
+    old.onShard(() ->
+        old.coordinator
+            .serial()
+            .replica()
+            .handle(new PaxosRequest.Forget(PARTITION, last, true), forgotten));
+    nodes.run(SimulatedReplicas.TIMEOUT_NANOS);
+    assertThat(forgotten.value()).isInstanceOf(PaxosReply.Accepted.class);
+
+    Peer next = nodes.peer(2);
+    fetchRegisters(next, old, List.of(new UUID(9, 9)));
+    Partition other =
+        new Partition(PARTITION.table(), SimulatedReplicas.token(2), SimulatedReplicas.key(2), "");
+    RecordedAnswer<PaxosReply, Refusal> reply = new RecordedAnswer<>();
+    next.onShard(() ->
+        next.coordinator.serial().replica().handle(new PaxosRequest.Prepare(other, term), reply));
+    nodes.run(SimulatedReplicas.TIMEOUT_NANOS);
+    assertThat(reply.value()).isInstanceOf(PaxosReply.Higher.class);
+  }
+
+  @Test
+  void oneFetchBringsTheRegistersOfAllWantedTablesAndNoOthers() {
+    Peer next = nodes.peer(3);
+    nodes.dead.add(next.info.hostId());
+    assertThat(swap(nodes.peer(1), 0, 1)).isTrue();
+    UUID least = new UUID(0, 1);
+    UUID greatest = new UUID(-1, -1);
+    fetchRegisters(next, nodes.peer(1), List.of(greatest, least));
+    assertThat(next.registers()).doesNotContainKey(KEY);
+    fetchRegisters(next, nodes.peer(1), List.of(greatest, PARTITION.table(), least));
+    assertThat(register(next).committedBallot())
+        .isEqualTo(register(nodes.peer(1)).committedBallot());
+  }
+
+  /** Each register of a partition key once took a dozen frames of the stack. */
+  @Test
+  void aKeyMayHaveRegistersInThousandsOfTables() {
+    Term term = Term.NONE.next(1, new UUID(1, 1));
+    List<UUID> tables = IntStream.range(1, 3_000).mapToObj(id -> new UUID(7, id)).toList();
+    Peer old = nodes.peer(1);
+    for (UUID table : tables) {
+      PaxosRequest prepare =
+          new PaxosRequest.Prepare(
+              new Partition(table, PARTITION.token(), PARTITION.key(), ""), term);
+      old.onShard(() -> old.coordinator.serial().replica().handle(prepare, new RecordedAnswer<>()));
+    }
+    nodes.run(SimulatedReplicas.TIMEOUT_NANOS / 2);
+    fetchRegisters(nodes.peer(2), old, tables);
+    assertThat(nodes.peer(2).registers()).as("the first page of them").hasSize(1_000);
+  }
+
+  private void fetchRegisters(Peer next, Peer old, List<UUID> tables) {
+    RecordedAnswer<String, String> fetched = new RecordedAnswer<>();
+    next.onShard(() ->
+        new RangeFetch(
+                next.environment.clock(),
+                next.firstShard(),
+                next.internode,
+                next.local,
+                old.info,
+                tables.getFirst(),
+                true,
+                false,
+                Long.MAX_VALUE,
+                0,
+                new RangeFetch.Listener() {
+                  @Override
+                  public void reached(RangePosition position, long bytes) {}
+
+                  @Override
+                  public void done() {
+                    fetched.succeeded("done");
+                  }
+
+                  @Override
+                  public void failed(String why) {
+                    fetched.failed(why);
+                  }
+                })
+            .withRegistersOf(tables)
+            .start(RangePosition.startOf(Long.MIN_VALUE)));
+    nodes.run(SimulatedReplicas.TIMEOUT_NANOS);
+    assertThat(fetched.value()).isEqualTo("done");
+  }
+}

@@ -1,0 +1,68 @@
+package io.quorate.coordinator.paxos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.coordinator.paxos.PaxosRequest.Partition;
+import io.quorate.coordinator.replica.Refusal;
+import io.quorate.environment.Answer;
+import io.quorate.environment.simulated.RecordedAnswer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+class HeldRegistersTest {
+  private static final Partition PARTITION = new Partition(new UUID(1, 2), 7, new byte[] {1}, "");
+
+  private final List<Answer<PaxosRegister, Refusal>> reads = new ArrayList<>();
+  private final HeldRegisters registers =
+      new HeldRegisters((partition, answer) -> reads.add(answer));
+  private final List<PaxosRegister> used = new ArrayList<>();
+  private final RecordedAnswer<Object, Refusal> refused = new RecordedAnswer<>();
+
+  private static PaxosRegister promised(long micros) {
+    return PaxosRegister.EMPTY.withPromised(new Term(micros, new UUID(0, 1)));
+  }
+
+  /** A new owner would forget a promise that it has just fetched. */
+  @Test
+  void aRegisterThatChangesWhileItIsReadIsReadAgain() {
+    registers.use(PARTITION, refused, used::add);
+    registers.forget(PARTITION.token());
+    reads.get(0).succeeded(promised(1));
+    assertThat(used).isEmpty();
+    reads.get(1).succeeded(promised(2));
+    assertThat(used).containsExactly(promised(2));
+    registers.use(PARTITION, refused, used::add);
+    assertThat(used).containsExactly(promised(2), promised(2));
+  }
+
+  /** A new owner looks at each register that it fetches. */
+  @Test
+  void registersThatAreOnlyReadAreEvictedToo() {
+    HeldRegisters held =
+        new HeldRegisters((partition, answer) -> answer.succeeded(promised(partition.token())));
+    int registers = 30_000;
+    for (int token = 0; token < registers; token++) {
+      held.use(new Partition(new UUID(1, 2), token, new byte[] {1}, ""), refused, used::add);
+    }
+    assertThat(used).hasSize(registers);
+    assertThat(held.sizeBytes()).isBetween(1L << 20, 3L << 20);
+  }
+
+  /** Registers would be evicted too early, or never. */
+  @Test
+  void theirSizeIsThatOfTheRegistersInMemory() {
+    registers.use(PARTITION, refused, used::add);
+    registers.suspend(new Refusal("no disk"));
+    reads.get(0).succeeded(promised(1));
+    assertThat(refused.failure().why()).isEqualTo("no disk");
+    assertThat(registers.sizeBytes()).isZero();
+    registers.resume();
+    registers.use(PARTITION, new RecordedAnswer<>(), used::add);
+    reads.get(1).succeeded(promised(1));
+    assertThat(registers.sizeBytes()).isPositive();
+    registers.forget(PARTITION.token());
+    assertThat(registers.sizeBytes()).isZero();
+  }
+}

@@ -1,0 +1,237 @@
+package io.quorate.coordinator.paxos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.coordinator.SimulatedReplicas;
+import io.quorate.coordinator.SimulatedReplicas.Peer;
+import io.quorate.coordinator.paxos.PaxosRequest.Accept;
+import io.quorate.coordinator.paxos.PaxosRequest.Check;
+import io.quorate.coordinator.paxos.PaxosRequest.Commit;
+import io.quorate.coordinator.paxos.PaxosRequest.Forget;
+import io.quorate.coordinator.paxos.PaxosRequest.Partition;
+import io.quorate.coordinator.request.PartitionRead;
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.coordinator.request.SerialStatement;
+import io.quorate.environment.Answer;
+import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.metadata.Replication;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.sstable.row.ReadLimits;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Rules of the protocol whose violation random faults rarely show. Each test plays a sequence of
+ * faults twice: with the rule, and without it as the negative control. {@link SerialSimulation} has
+ * the other rules.
+ */
+class PaxosRulesTest {
+  private static final int X = 0;
+  private static final int Y = 1;
+  private static final long LONG_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+  private final SimulatedReplicas nodes = new SimulatedReplicas(3, new Replication.Simple(3));
+  private final Peer a = nodes.peer(1);
+  private final Peer b = nodes.peer(2);
+  private final Peer c = nodes.peer(3);
+  private int statements;
+
+  PaxosRulesTest() throws IOException {}
+
+  private SerialStatement.Outcome decide(
+      Peer proposer, UUID id, boolean isRepetition, SerialStatement statement) {
+    RecordedAnswer<SerialStatement.Outcome, RequestFailure> outcome = new RecordedAnswer<>();
+    submit(proposer, id, isRepetition, statement, LONG_NANOS, outcome);
+    nodes.world.runUntil(() -> !outcome.isOpen(), LONG_NANOS);
+    nodes.run(LONG_NANOS / 100); // the others apply it, but nobody settles the partition
+    return outcome.value();
+  }
+
+  private void submit(
+      Peer proposer,
+      UUID id,
+      boolean isRepetition,
+      SerialStatement statement,
+      long timeoutNanos,
+      Answer<SerialStatement.Outcome, RequestFailure> answer) {
+    proposer.onShard(() ->
+        proposer
+            .coordinator
+            .serial()
+            .proposer()
+            .submit(
+                id,
+                isRepetition,
+                statement,
+                SimulatedReplicas.token(1),
+                ConsistencyLevel.SERIAL,
+                ConsistencyLevel.ANY,
+                "dc1",
+                nodes.world.nowNanos() + timeoutNanos,
+                answer));
+  }
+
+  /** Decides {@code SET row = next IF row = expected} at a proposer. */
+  private boolean swap(Peer proposer, int row, long expected, long next) {
+    SwapStatement statement = new SwapStatement(1, row, expected, next, 0);
+    return decide(proposer, new UUID(1, ++statements), false, statement).applied();
+  }
+
+  private long read(Peer proposer, int row) {
+    PartitionRead all =
+        new PartitionRead(
+            SimulatedReplicas.TABLE,
+            SimulatedReplicas.token(1),
+            SimulatedReplicas.key(1),
+            ReadLimits.all(0));
+    SerialRead statement = new SerialRead(all);
+    SerialStatement.Outcome outcome = decide(proposer, new UUID(1, ++statements), false, statement);
+    return SwapStatement.value(outcome.rows().fragment(), row);
+  }
+
+  private void isolate(Peer peer) {
+    for (Peer other : nodes.peers) {
+      if (other != peer) {
+        nodes.world.links().cut(peer.host.name(), other.host.name());
+      }
+    }
+  }
+
+  private static void tell(Peer peer, PaxosRequest request) {
+    peer.onShard(() -> peer.coordinator.serial().replica().handle(request, Answer.ended(() -> {})));
+  }
+
+  /** Proposes {@code y = 1} at A. Only C accepts it, and the client gets a time-out. */
+  private void proposeToOneReplica() {
+    nodes.alteration =
+        (from, to, request) -> {
+          if (!(request instanceof Accept)) {
+            return request;
+          }
+          if (to == c) {
+            nodes.world.links().cutOneWay(c.host.name(), a.host.name());
+            return request;
+          }
+          return null;
+        };
+    RecordedAnswer<SerialStatement.Outcome, RequestFailure> outcome = new RecordedAnswer<>();
+    SwapStatement statement = new SwapStatement(1, Y, 0, 1, 0);
+    submit(a, new UUID(1, ++statements), false, statement, LONG_NANOS / 10, outcome);
+    nodes.run(LONG_NANOS / 10);
+    isolate(c);
+    nodes.run(LONG_NANOS);
+    assertThat(outcome.failure().hasNoEffect()).isFalse();
+    nodes.alteration = (from, to, request) -> request;
+  }
+
+  /**
+   * B has missed {@code y = 1}. It proposes {@code y = 2 IF y = 0} on its own row, and C refuses.
+   * If B had accepted its proposal already, its next term would have to complete it.
+   */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aProposerAcceptsItsProposalAfterAnotherReplica(boolean rule) {
+    isolate(b);
+    assertThat(swap(a, Y, 0, 1)).isTrue();
+    assertThat(swap(a, X, 0, 3)).isTrue();
+    nodes.world.links().heal();
+    isolate(a);
+    if (!rule) {
+      nodes.alteration =
+          (from, to, request) -> {
+            if (request.needsWitness()) {
+              tell(from, request.withoutEvidence());
+            }
+            return request;
+          };
+    }
+    assertThat(swap(b, Y, 0, 2)).isEqualTo(!rule);
+  }
+
+  /** Otherwise the next update replaces one that was decided, and that nobody has applied yet. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aReplicaAppliesTheUpdateBefore(boolean rule) {
+    nodes.alteration =
+        (from, to, request) ->
+            switch (request) {
+              case Commit commit -> null;
+              case Accept accept when !rule -> SerialSimulation.withoutPredecessor(accept);
+              default -> request;
+            };
+    assertThat(swap(a, X, 0, 1)).isTrue();
+    assertThat(swap(a, Y, 0, 1)).isTrue();
+    nodes.alteration = (from, to, request) -> request;
+    isolate(a);
+    assertThat(read(b, X)).isEqualTo(rule ? 1 : 0);
+  }
+
+  /** A read that returns the old row must end an update that may still be completed. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aNewTermBeginsWithAProposal(boolean rule) {
+    proposeToOneReplica();
+    if (!rule) {
+      nodes.alteration =
+          (from, to, request) ->
+              switch (request) {
+                case Accept accept when accept.proposal().isEmpty() ->
+                    new Check(
+                        accept.partition(),
+                        accept.proposal().ballot().term(),
+                        accept.proposal().predecessor(),
+                        accept.evidence());
+                case Commit commit when commit.proposal().isEmpty() -> null;
+                default -> request;
+              };
+    }
+    assertThat(read(a, Y)).isZero();
+    nodes.alteration = (from, to, request) -> request;
+    nodes.world.links().heal();
+    isolate(a);
+    assertThat(read(b, Y)).isEqualTo(rule ? 0 : 1);
+  }
+
+  /** The third replica may have accepted an older update, which would come back. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void registersAreDeletedWhenAllReplicasHaveTheLastUpdate(boolean rule) {
+    proposeToOneReplica();
+    assertThat(read(a, Y)).isZero();
+    Partition partition =
+        new Partition(
+            SimulatedReplicas.TABLE_ID, SimulatedReplicas.token(1), SimulatedReplicas.key(1), "");
+    if (rule) {
+      a.onShard(() -> a.coordinator.serial().sweep().sweep(0, () -> {}));
+    } else {
+      Ballot last =
+          Objects.requireNonNull(
+                  a.registers().get(new RegisterRows.Key(SimulatedReplicas.TABLE_ID, "")))
+              .committedBallot();
+      tell(a, new Forget(partition, last, true));
+      tell(b, new Forget(partition, last, true));
+    }
+    nodes.run(LONG_NANOS);
+    nodes.world.links().heal();
+    isolate(a);
+    assertThat(read(b, Y)).isEqualTo(rule ? 0 : 1);
+  }
+
+  /**
+   * A statement waits at A, so its coordinator sends it to B as well. B answers that it is not
+   * applied. Then A must not apply it.
+   */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void theOutcomeOfARepeatedStatementIsRecorded(boolean rule) {
+    UUID id = new UUID(7, 7);
+    SwapStatement statement = new SwapStatement(1, Y, 5, 6, 0);
+    assertThat(decide(b, id, rule, statement).applied()).isFalse();
+    assertThat(swap(b, Y, 0, 5)).isTrue();
+    assertThat(decide(a, id, false, statement).applied()).isEqualTo(!rule);
+  }
+}

@@ -1,0 +1,180 @@
+package io.quorate.coordinator.paxos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.coordinator.SimulatedReplicas;
+import io.quorate.coordinator.paxos.PaxosRequest.Partition;
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.coordinator.request.SerialStatement;
+import io.quorate.coordinator.request.SerialStatement.Outcome;
+import io.quorate.environment.Shard;
+import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.metadata.TableMetadata;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.sstable.ReadEffort;
+import io.quorate.sstable.row.FragmentWriter;
+import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.row.ReadLimits;
+import io.quorate.sstable.row.ReadResult;
+import io.quorate.sstable.row.Slice;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+class PaxosTurnTest {
+  private static final Partition PARTITION =
+      new Partition(
+          SimulatedReplicas.TABLE_ID, SimulatedReplicas.token(1), SimulatedReplicas.key(1), "");
+  private static final int MAX_BYTES = 1 << 20;
+
+  private final Shard shard = new SimulatedWorld(1).addHost("n1", 1).boot().shards().get(0);
+
+  private Submission submission(SerialStatement statement) {
+    return new Submission(
+        UUID.nameUUIDFromBytes(statement.encoded()),
+        false,
+        statement,
+        ConsistencyLevel.SERIAL,
+        ConsistencyLevel.QUORUM,
+        "dc1",
+        0,
+        shard,
+        new RecordedAnswer<>());
+  }
+
+  /** {@code UPDATE t SET v = next WHERE k = 1 AND c IN (…) IF …}. */
+  record ManyRows(int rows) implements SerialStatement {
+    @Override
+    public TableMetadata table() {
+      return SimulatedReplicas.TABLE;
+    }
+
+    @Override
+    public byte[] key() {
+      return PARTITION.key();
+    }
+
+    @Override
+    public byte[] encoded() {
+      return new byte[0];
+    }
+
+    @Override
+    public ReadLimits rows(long nowSeconds) {
+      List<Slice> slices = new ArrayList<>();
+      for (int i = 0; i < rows; i++) {
+        slices.add(Slice.ofRow(ByteBuffer.allocate(5).put((byte) 0x40).putInt(i).array()));
+      }
+      return new ReadLimits(slices, true, false, Integer.MAX_VALUE, nowSeconds);
+    }
+
+    @Override
+    public Evaluation evaluate(byte[] fragment, long timestampMicros, long nowSeconds) {
+      return new NotApplied();
+    }
+  }
+
+  /** A message has room for 65,535 slices. With more, no replica could read it. */
+  @Test
+  void aTurnReadsALimitedNumberOfRows() {
+    List<Submission> queue = new ArrayList<>();
+    for (int i = 0; i < 200; i++) {
+      queue.add(submission(new ManyRows(1_000)));
+    }
+    PaxosTurn turn = PaxosTurn.next(PARTITION, queue, PaxosTurn.MAX_STATEMENTS, 0);
+    assertThat(turn.ids()).hasSizeBetween(2, 20);
+  }
+
+  /** Otherwise rows after the end of the answer would count as missing. */
+  @Test
+  void updatesNeedAllTheirRows() {
+    ManyRows three = new ManyRows(3);
+    PaxosTurn turn = PaxosTurn.next(PARTITION, List.of(submission(three)), 1, 0);
+    List<Slice> rows = three.rows(0).slices();
+    byte[] none = {0};
+    assertThat(turn.isComplete(new ReadResult(none, 3, null))).isTrue();
+    assertThat(turn.isComplete(new ReadResult(none, 2, rows.get(1).start()))).isFalse();
+    assertThat(turn.isComplete(new ReadResult(none, 3, rows.get(2).start()))).isTrue();
+  }
+
+  private static byte[] row(long value, long micros) {
+    return row(value, micros, 0);
+  }
+
+  private static byte[] row(long value, long micros, int padding) {
+    Mutation mutation =
+        Mutation.of(
+            new FragmentWriter()
+                .begin(PARTITION.table(), PARTITION.token(), PARTITION.key())
+                .beginRow(SimulatedReplicas.ROW_KEY)
+                .cell(1, null, micros, ByteBuffer.allocate(8 + padding).putLong(value).array())
+                .endRow()
+                .finish());
+    return Arrays.copyOfRange(mutation.bytes(), mutation.fragmentOffset(), mutation.sizeBytes());
+  }
+
+  private PaxosTurn evaluate(byte[] rows, SwapStatement... statements) {
+    List<Submission> queue = Arrays.stream(statements).map(this::submission).toList();
+    PaxosTurn turn = PaxosTurn.next(PARTITION, queue, PaxosTurn.MAX_STATEMENTS, 0);
+    assertThat(turn.evaluate(new ReadResult(rows, 1, null), List.of(), () -> 1_000, MAX_BYTES))
+        .isTrue();
+    return turn;
+  }
+
+  private static List<Boolean> applied(PaxosTurn turn) {
+    return turn.decided.stream().map(each -> each.outcome).map(Outcome::applied).toList();
+  }
+
+  @Test
+  void eachStatementSeesTheResultOfTheOneBefore() {
+    PaxosTurn turn =
+        evaluate(
+            row(1, 500),
+            new SwapStatement(1, 1, 2),
+            new SwapStatement(1, 1, 3),
+            new SwapStatement(1, 2, 4));
+    assertThat(applied(turn)).containsExactly(true, false, true);
+    assertThat(SwapStatement.value(fragment(turn))).isEqualTo(4);
+  }
+
+  private static byte[] fragment(PaxosTurn turn) {
+    Mutation mutation = Mutation.of(turn.mutation());
+    return Arrays.copyOfRange(mutation.bytes(), mutation.fragmentOffset(), mutation.sizeBytes());
+  }
+
+  @Test
+  void anUpdateIsNewerThanTheValueThatItReplaces() {
+    PaxosTurn turn = evaluate(row(1, 5_000), new SwapStatement(1, 1, 2));
+    assertThat(Mutation.of(turn.mutation()).newestMicros()).isEqualTo(5_001);
+  }
+
+  /** A replica returns 4 MiB at most. An outcome behind them would count as unknown. */
+  @Test
+  void theOutcomesOfATurnFitIntoOneRead() {
+    byte[] rows = row(1, 500, PaxosTurn.MAX_RECORDED_BYTES - 100);
+    List<Submission> queue = new ArrayList<>();
+    for (int i = 0; i < PaxosTurn.MAX_STATEMENTS; i++) {
+      Submission each = submission(new SwapStatement(1, 7, i));
+      each.isRepetition = true;
+      queue.add(each);
+    }
+    PaxosTurn turn = PaxosTurn.next(PARTITION, queue, PaxosTurn.MAX_STATEMENTS, 0);
+    turn.evaluate(new ReadResult(rows, 1, null), List.of(), () -> 1_000, 64 << 20);
+    assertThat(turn.outcomes).hasSize(PaxosTurn.MAX_STATEMENTS);
+    assertThat(turn.outcomes.stream().mapToLong(each -> each.rows().length + 100).sum())
+        .isBetween(2L << 20, (long) ReadEffort.DEFAULT.bytes());
+  }
+
+  /** The client would be told that it was applied, and nobody would ever see it. */
+  @Test
+  void anUpdateOfAValueWithTheGreatestTimestampIsRefused() {
+    PaxosTurn turn = evaluate(row(1, Long.MAX_VALUE), new SwapStatement(1, 1, 2));
+    assertThat(turn.decided).isEmpty();
+    assertThat(turn.refused.values()).singleElement().matches(RequestFailure::hasNoEffect);
+    assertThat(turn.mutation()).isEmpty();
+  }
+}

@@ -1,0 +1,28 @@
+package io.quorate.coordinator.paxos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.environment.Answer;
+import io.quorate.protocol.ErrorDetails;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** If this breaks, the error of a conditional update depends on the node that the client asks. */
+class SerialCodecTest {
+  @Test
+  void theFailureOfAFunctionArrivesWithItsSignature() {
+    RequestFailure failure =
+        RequestFailure.ofFunction(
+            "/ by zero",
+            new ErrorDetails.FunctionFailure("system", "_divide", List.of("int", "bigint")));
+    ByteBuf message = Unpooled.buffer();
+    SerialCodec.writeFailure(message, failure);
+    List<Object> told = new ArrayList<>();
+    SerialCodec.readReply(message).tell(Answer.of(told::add, told::add));
+    assertThat(told).containsExactly(failure);
+  }
+}

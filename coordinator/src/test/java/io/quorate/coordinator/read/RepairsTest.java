@@ -1,0 +1,51 @@
+package io.quorate.coordinator.read;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.coordinator.replica.Refusal;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Done;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/**
+ * If this breaks, a read is answered twice, or before its replicas are repaired, or it excludes the
+ * wrong replica.
+ */
+class RepairsTest {
+  private final List<String> told = new ArrayList<>();
+  private final Repairs<String> repairs =
+      new Repairs<>(
+          Answer.of(
+              done -> told.add("done"),
+              refused -> told.add(refused.replica() + ": " + refused.why())));
+
+  @Test
+  void anEarlyRefusalDoesNotEndOtherRepairs() {
+    repairs.of("first").failed(new Refusal("its disk is full"));
+    Answer<Done, Refusal> second = repairs.of("second");
+    repairs.allSent();
+    assertThat(told).as("the second has not answered").isEmpty();
+    second.succeeded(Done.DONE);
+    assertThat(told).containsExactly("first: its disk is full");
+  }
+
+  @Test
+  void severalRefusalsAreReportedOnce() {
+    Answer<Done, Refusal> first = repairs.of("first");
+    Answer<Done, Refusal> second = repairs.of("second");
+    repairs.allSent();
+    first.failed(new Refusal("it is busy"));
+    assertThat(told).isEmpty();
+    second.failed(new Refusal("its disk is full"));
+    assertThat(told).containsExactly("second: its disk is full");
+  }
+
+  @Test
+  void withoutRepairsTheAnswerIsImmediate() {
+    assertThat(told).isEmpty();
+    repairs.allSent();
+    assertThat(told).containsExactly("done");
+  }
+}

@@ -1,0 +1,266 @@
+package io.quorate.coordinator.repair;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.coordinator.SimulatedReplicas;
+import io.quorate.coordinator.SimulatedReplicas.Peer;
+import io.quorate.environment.Answer;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.Feature;
+import io.quorate.metadata.MetadataChange.BeginRound;
+import io.quorate.metadata.MetadataChange.CloseRound;
+import io.quorate.metadata.MetadataChange.EnableFeature;
+import io.quorate.metadata.MetadataChange.EndComparison;
+import io.quorate.metadata.Replication;
+import io.quorate.sstable.row.FragmentWriter;
+import io.quorate.sstable.row.Purge;
+import io.quorate.sstable.row.RowKeys;
+import io.quorate.sstable.row.TokenRange;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/** If this breaks, {@code nodetool repair} leaves replicas different, or reads far too much. */
+class TableRepairTest {
+  private static final long LIMIT_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+  private final SimulatedReplicas nodes = new SimulatedReplicas(3, new Replication.Simple(3));
+  private final Peer first = nodes.peer(1);
+  private final Peer second = nodes.peer(2);
+  private final Peer third = nodes.peer(3);
+
+  TableRepairTest() throws IOException {}
+
+  /** Records the progress, and the report in the end. */
+  private static final class Progress implements TableRepair.Listener {
+    final List<Double> shares = new ArrayList<>();
+    final List<TableRepair.Report> reports = new ArrayList<>();
+    boolean isCancelled;
+
+    @Override
+    public boolean isCancelled() {
+      return isCancelled;
+    }
+
+    @Override
+    public void compared(long bytes, double share) {
+      shares.add(share);
+    }
+
+    @Override
+    public void ended(TableRepair.Report report) {
+      reports.add(report);
+    }
+  }
+
+  private TableRepair.Scope scope(TokenRange... tokens) {
+    return new TableRepair.Scope(
+        SimulatedReplicas.TABLE_ID, List.of(tokens), false, false, Set.of(), 0);
+  }
+
+  private TableRepair.Report repair(Peer at) {
+    Progress progress = new Progress();
+    at.onShard(() -> at.coordinator.repair(scope(TokenRange.ALL), progress));
+    assertThat(nodes.world.runUntil(() -> !progress.reports.isEmpty(), LIMIT_NANOS)).isTrue();
+    assertThat(progress.shares).isSorted().endsWith(1.0);
+    return progress.reports.getFirst();
+  }
+
+  @Test
+  void eachReplicaGetsTheRowsThatItLacks() {
+    for (int key = 0; key < 300; key++) {
+      switch (key % 100) {
+        case 7 -> nodes.put(key, first, second);
+        case 8 -> nodes.put(key, third);
+        default -> nodes.put(key, first, second, third);
+      }
+    }
+    assertThat(third.has(107)).isFalse();
+
+    assertThat(repair(second).problems()).isEmpty();
+
+    for (int key = 0; key < 300; key++) {
+      assertThat(first.has(key) && second.has(key) && third.has(key)).as("key " + key).isTrue();
+    }
+    assertThat(repair(second).differences()).isZero();
+  }
+
+  /** One replica has everything in memory, another one in files, so their pages end elsewhere. */
+  @Test
+  void pagesDoNotMakeEqualPartitionsDifferent() throws IOException {
+    byte[] key = SimulatedReplicas.key(5);
+    long token = SimulatedReplicas.token(5);
+    for (int chunk = 0; chunk < 20; chunk++) {
+      FragmentWriter rows = new FragmentWriter().begin(SimulatedReplicas.TABLE_ID, token, key);
+      for (int row = 0; row < 100; row++) {
+        byte[] rowKey = ByteBuffer.allocate(5).put((byte) 0x40).putInt(100 * chunk + row).array();
+        rows.beginRow(rowKey).rowLiveness(10).cell(1, null, 10, new byte[700]).endRow();
+      }
+      nodes.apply(rows.finish(), first, second, third);
+    }
+    byte[] begin = ByteBuffer.allocate(5).put((byte) 0x40).putInt(50).array();
+    byte[] deletions =
+        new FragmentWriter()
+            .begin(SimulatedReplicas.TABLE_ID, token, key)
+            .partitionDeletion(5, 1_900_000_000L)
+            .rangeTombstone(begin, RowKeys.highest(), 8, 1_900_000_000L)
+            .finish();
+    nodes.apply(deletions, first);
+    Peer flushed = first.flushAndStart();
+    nodes.apply(deletions, second, third);
+
+    TableRepair.Report report = repair(flushed);
+
+    assertThat(report.differences()).isZero();
+    assertThat(flushed.coordinator.readRepairs()).isZero();
+  }
+
+  /** Compaction purges old tombstones at each replica in its own time. */
+  @Test
+  void tombstonesThatAReplicaMayHavePurgedAreNoDifference() {
+    completeRound(10_000);
+    completeRound(20_000);
+    nodes.put(5, first, second, third);
+    byte[] begin = ByteBuffer.allocate(5).put((byte) 0x50).putInt(50).array();
+    nodes.apply(
+        new FragmentWriter()
+            .begin(SimulatedReplicas.TABLE_ID, SimulatedReplicas.token(5), SimulatedReplicas.key(5))
+            .partitionDeletion(5, 1_000)
+            .rangeTombstone(begin, RowKeys.highest(), 8, 1_000)
+            .finish(),
+        second);
+
+    assertThat(repair(first).differences()).isZero();
+  }
+
+  /** Closes a repair round in which all nodes report that they lack nothing. */
+  private void completeRound(long wallSeconds) {
+    if (nodes.metadata().repairRounds().newest().number() == 0) {
+      nodes.change(new EnableFeature(Feature.REPAIR_ROUNDS));
+    }
+    ClusterMetadata begun =
+        nodes.change(new BeginRound(BeginRound.AFTER_ANY, wallSeconds, 0, new TreeSet<>()));
+    long round = begun.repairRounds().newest().number();
+    for (Peer peer : List.of(first, second, third)) {
+      nodes.change(
+          new CloseRound(round, peer.info.hostId(), wallSeconds, Long.MAX_VALUE, new TreeSet<>()));
+    }
+    long step = nodes.metadata().repairRounds().newest().stepEpoch();
+    for (Peer peer : List.of(first, second, third)) {
+      nodes.change(new EndComparison(step, peer.info.hostId()));
+    }
+    for (Peer peer : List.of(first, second, third)) {
+      peer.ring.adopt(nodes.metadata());
+    }
+  }
+
+  /** After a repair round, only the rows are read that a replica may lack. */
+  @Test
+  void onlyDataThatAReplicaMayLackIsCompared() {
+    completeRound(10_000);
+    nodes.put(1, first, second);
+    nodes.put(2, first, second);
+    ClusterMetadata begun =
+        nodes.change(new BeginRound(BeginRound.AFTER_ANY, 20_000, 0, new TreeSet<>()));
+    long round = begun.repairRounds().newest().number();
+    for (Peer peer : List.of(first, second, third)) {
+      nodes.change(
+          new CloseRound(
+              round,
+              peer.info.hostId(),
+              20_000,
+              Long.MIN_VALUE,
+              new TreeSet<>(List.of(third.info.hostId()))));
+    }
+    Progress progress = new Progress();
+    TableRepair.Scope lacking =
+        new TableRepair.Scope(
+            SimulatedReplicas.TABLE_ID, List.of(TokenRange.ALL), false, true, Set.of(), 0);
+    first.onShard(() -> first.coordinator.repair(lacking, progress));
+    nodes.run(TimeUnit.SECONDS.toNanos(10));
+    assertThat(progress.reports.getFirst().comparedBytes()).as("no replica lacks any").isZero();
+
+    first.ring.adopt(nodes.metadata());
+    second.ring.adopt(nodes.metadata());
+    third.ring.adopt(nodes.metadata());
+    first.onShard(() -> first.coordinator.repair(lacking, progress));
+    nodes.run(TimeUnit.SECONDS.toNanos(10));
+    assertThat(progress.reports.getLast().differences()).isPositive();
+    assertThat(third.has(1) && third.has(2)).isTrue();
+  }
+
+  @Test
+  void replicasAreComparedWhileAnotherOneIsDown() {
+    nodes.put(1, first);
+    nodes.dead.add(third.info.hostId());
+
+    TableRepair.Report report = repair(first);
+
+    assertThat(report.problems()).containsExactly(third.info.internode() + " is down");
+    assertThat(report.skipped()).containsExactly(TokenRange.ALL);
+    assertThat(second.has(1)).isTrue();
+  }
+
+  @Test
+  void onlyTheGivenRangesAreRepaired() {
+    nodes.put(1, first, second);
+    nodes.put(2, first, second);
+    long token = SimulatedReplicas.token(1);
+    Progress progress = new Progress();
+    first.onShard(() -> first.coordinator.repair(scope(new TokenRange(token, token)), progress));
+    nodes.run(TimeUnit.SECONDS.toNanos(5));
+
+    assertThat(progress.reports.getFirst().skipped()).isEmpty();
+    assertThat(third.has(1)).isTrue();
+    assertThat(third.has(2)).isFalse();
+  }
+
+  @Test
+  void aReplicaThatDoesNotAnswerIsNamed() {
+    nodes.put(1, first, second);
+    third.host.pause(LIMIT_NANOS);
+
+    assertThat(repair(first).problems()).contains(third.info.internode() + ": no answer in time");
+  }
+
+  /** A replica that waits for a rate limit beyond the deadline keeps no place for other nodes. */
+  @Test
+  void aSumThatCannotEndInTimeIsGivenUpAtOnce() {
+    nodes.valueBytes = 60_000;
+    for (int key = 0; key < 10; key++) {
+      nodes.put(key, first);
+    }
+    List<SumRefusal> refusals = new ArrayList<>();
+    RangeSummation.Request slow =
+        new RangeSummation.Request(
+            SimulatedReplicas.TABLE_ID, TokenRange.ALL, 1_800_000_000L, Purge.NONE, 1);
+    first.onShard(() ->
+        RangeSummation.start(
+            first.environment.clock(),
+            first.firstShard(),
+            first.local,
+            slow,
+            first.environment.clock().nanos() + TimeUnit.MINUTES.toNanos(1),
+            Answer.of(result -> {}, refusals::add)));
+    nodes.run(TimeUnit.SECONDS.toNanos(1));
+
+    assertThat(refusals).extracting(SumRefusal::kind).containsExactly(SumRefusal.Kind.LATE);
+  }
+
+  @Test
+  void itCanBeCancelled() {
+    nodes.put(1, first, second);
+    Progress progress = new Progress();
+    progress.isCancelled = true;
+    first.onShard(() -> first.coordinator.repair(scope(TokenRange.ALL), progress));
+    nodes.run(TimeUnit.SECONDS.toNanos(1));
+
+    assertThat(progress.reports).hasSize(1);
+    assertThat(third.has(1)).isFalse();
+  }
+}

@@ -1,0 +1,267 @@
+package io.quorate.coordinator.write;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.coordinator.SimulatedReplicas;
+import io.quorate.coordinator.SimulatedReplicas.Peer;
+import io.quorate.coordinator.quorum.HintedMutation;
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.environment.Done;
+import io.quorate.environment.Randomness;
+import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.metadata.Feature;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.Replication;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.ErrorCode;
+import io.quorate.protocol.ErrorDetails;
+import io.quorate.protocol.WriteType;
+import io.quorate.sstable.row.ReadResult;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+/**
+ * If this breaks, a logged batch stays applied in part when its coordinator dies and loses its
+ * disk.
+ */
+class BatchLogCopiesTest {
+  private static final long MOMENT_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
+  private static final int SEEDS = 60;
+
+  /** Node 1 coordinates. Each row has one replica. */
+  private final SimulatedReplicas nodes = cluster(1, 3, true);
+
+  private final Peer first = nodes.peer(1);
+  private final int second = nodes.keyOf(nodes.peer(2), 0);
+  private final int third = nodes.keyOf(nodes.peer(3), 0);
+
+  BatchLogCopiesTest() throws IOException {}
+
+  /**
+   * @param hasCopies false for a negative control: the coordinator alone has the log
+   */
+  private static SimulatedReplicas cluster(long seed, int count, boolean hasCopies)
+      throws IOException {
+    SimulatedReplicas cluster =
+        new SimulatedReplicas(seed, count, new Replication.Simple(1), node -> "dc");
+    enable(cluster, Feature.TRUNCATIONS);
+    if (hasCopies) {
+      enable(cluster, Feature.BATCH_LOG_COPIES);
+    }
+    return cluster;
+  }
+
+  private static void enable(SimulatedReplicas cluster, String feature) {
+    cluster.change(new MetadataChange.EnableFeature(feature));
+    cluster.peers.forEach(peer -> peer.ring.adopt(cluster.metadata()));
+  }
+
+  private RecordedAnswer<Done, RequestFailure> write(ConsistencyLevel level) {
+    return first.writeBatch(level, second, third);
+  }
+
+  /** A node dies and never returns. */
+  private static void loseForGood(SimulatedReplicas cluster, Peer peer) {
+    peer.host.crash();
+    cluster.dead.add(peer.info.hostId());
+  }
+
+  private int copies() {
+    return nodes.peer(2).loggedBatches() + nodes.peer(3).loggedBatches();
+  }
+
+  @Test
+  void anotherNodeCompletesABatchWhoseCoordinatorIsLost() {
+    nodes.world.links().cutOneWay("n1", "n3");
+    write(ConsistencyLevel.ONE);
+    assertThat(
+            nodes.world.runUntil(() -> nodes.peer(2).has(second), SimulatedReplicas.TIMEOUT_NANOS))
+        .as("it is applied in part")
+        .isTrue();
+    loseForGood(nodes, first);
+    assertThat(nodes.peer(3).has(third)).isFalse();
+
+    AtomicInteger sent = BatchLogTest.startReplay(nodes.peer(2));
+    nodes.run(3 * SimulatedReplicas.BATCH_AGE_NANOS);
+    assertThat(nodes.peer(3).has(third)).isTrue();
+    assertThat(copies()).isZero();
+    assertThat(sent).hasValue(2);
+  }
+
+  /** Each run writes batches through a node that dies, while others lose power. */
+  @Test
+  void noBatchIsAppliedInPartForLong() throws IOException {
+    for (int seed = 1; seed <= SEEDS; seed++) {
+      assertThat(appliedInPart(seed, true)).as("seed " + seed).isZero();
+    }
+  }
+
+  @Test
+  void withoutACopyBatchesAreAppliedInPart() throws IOException {
+    int inPart = 0;
+    for (int seed = 1; seed <= SEEDS && inPart == 0; seed++) {
+      inPart = appliedInPart(seed, false);
+    }
+    assertThat(inPart).isPositive();
+  }
+
+  private static int appliedInPart(int seed, boolean hasCopies) throws IOException {
+    SimulatedReplicas cluster = cluster(seed, 4, hasCopies);
+    Randomness random = cluster.world.random();
+    List<int[]> batches = new ArrayList<>();
+    List<RecordedAnswer<Done, RequestFailure>> answers = new ArrayList<>();
+    int last = 0;
+    for (int i = 0; i < 6; i++) {
+      if (random.nextInt(3) == 0) {
+        cluster.world.links().cutOneWay("n1", "n" + (2 + random.nextInt(3)));
+      }
+      int[] keys = new int[3];
+      for (int j = 0; j < keys.length; j++) {
+        last = cluster.keyOf(cluster.peer(2 + j), last);
+        keys[j] = last;
+      }
+      batches.add(keys);
+      answers.add(cluster.peer(1).writeBatch(ConsistencyLevel.ONE, keys));
+      cluster.run(random.nextLong(MOMENT_NANOS));
+    }
+    loseForGood(cluster, cluster.peer(1));
+    cluster.world.links().heal();
+    cluster.peer(2 + random.nextInt(3)).crashAndStart();
+    cluster.peers.subList(1, 4).forEach(BatchLogTest::startReplay);
+    cluster.run(4 * SimulatedReplicas.BATCH_AGE_NANOS);
+
+    int inPart = 0;
+    for (int i = 0; i < batches.size(); i++) {
+      int applied = 0;
+      for (int j = 0; j < 3; j++) {
+        applied += cluster.peer(2 + j).has(batches.get(i)[j]) ? 1 : 0;
+      }
+      inPart += applied % 3 == 0 ? 0 : 1;
+      boolean isAcknowledged = !answers.get(i).isOpen() && !answers.get(i).hasFailed();
+      assertThat(isAcknowledged && applied < 3).as("an acknowledged batch is lost").isFalse();
+    }
+    return inPart;
+  }
+
+  /** The cost of a logged batch is documented in docs/performance.md. */
+  @Test
+  void aCompletedBatchIsInNoLogAndCostsThreeMoreMessages() {
+    write(ConsistencyLevel.ONE);
+    nodes.run(MOMENT_NANOS);
+    long messages = nodes.messages;
+    assertThat(messages).as("two writes, one copy, and its removal").isEqualTo(2 * 2 + 2 + 1);
+    assertThat(copies() + first.loggedBatches()).isZero();
+    List<AtomicInteger> sent = nodes.peers.stream().map(BatchLogTest::startReplay).toList();
+    nodes.run(4 * SimulatedReplicas.BATCH_AGE_NANOS);
+    assertThat(sent).allMatch(count -> count.get() == 0);
+  }
+
+  @Test
+  void aNodeThatCannotStoreTheBatchIsSkipped() {
+    nodes.peer(2).loseTable(BatchLog.TABLE);
+    for (int i = 0; i < 5; i++) { // the first node to be asked is chosen at random
+      RecordedAnswer<Done, RequestFailure> batch = write(ConsistencyLevel.ONE);
+      nodes.run(MOMENT_NANOS);
+      batch.value();
+    }
+    nodes.peer(3).loseTable(BatchLog.TABLE);
+    RecordedAnswer<Done, RequestFailure> batch = write(ConsistencyLevel.ONE);
+    nodes.run(MOMENT_NANOS);
+    assertThat(batch.failure().details())
+        .isInstanceOfSatisfying(
+            ErrorDetails.WriteFailure.class,
+            failure -> assertThat(failure.writeType()).isEqualTo(WriteType.BATCH_LOG));
+  }
+
+  /** A full disk of the coordinator does not stop logged batches. */
+  @Test
+  void twoOtherNodesAreEnough() {
+    first.loseTable(BatchLog.TABLE);
+    RecordedAnswer<Done, RequestFailure> batch = write(ConsistencyLevel.ONE);
+    nodes.run(MOMENT_NANOS);
+    batch.value();
+  }
+
+  @Test
+  void aBatchThatNoOtherNodeStoresTimesOutAndIsNotSent() {
+    nodes.world.links().cutOneWay("n2", "n1");
+    nodes.world.links().cutOneWay("n3", "n1");
+    RecordedAnswer<Done, RequestFailure> batch = write(ConsistencyLevel.ONE);
+    nodes.run(2 * SimulatedReplicas.TIMEOUT_NANOS);
+    assertThat(batch.failure().details())
+        .isEqualTo(new ErrorDetails.WriteTimeout(ConsistencyLevel.TWO, 1, 2, WriteType.BATCH_LOG));
+    assertThat(nodes.peer(2).has(second)).isFalse();
+    assertThat(copies()).as("it may still be applied").isEqualTo(2);
+  }
+
+  @Test
+  void aBatchIsRefusedWhenNoOtherNodeIsAlive() {
+    int own = nodes.keyOf(first, 0);
+    int next = nodes.keyOf(first, own);
+    nodes.dead.add(nodes.peer(2).info.hostId());
+    nodes.dead.add(nodes.peer(3).info.hostId());
+    RecordedAnswer<Done, RequestFailure> batch = first.writeBatch(ConsistencyLevel.ONE, own, next);
+    nodes.run(MOMENT_NANOS);
+    assertThat(batch.failure().code()).isEqualTo(ErrorCode.UNAVAILABLE);
+    assertThat(first.has(own)).isFalse();
+    RecordedAnswer<Done, RequestFailure> any = first.writeBatch(ConsistencyLevel.ANY, own, next);
+    nodes.run(MOMENT_NANOS);
+    any.value();
+  }
+
+  /** The other node replays the batch meanwhile, and the coordinator replays it again. */
+  @Test
+  void aPausedCoordinatorDoesNotUndoLaterWrites() {
+    nodes.world.links().cutOneWay("n1", "n3");
+    write(ConsistencyLevel.ONE);
+    nodes.run(2 * MOMENT_NANOS);
+    first.host.pause(TimeUnit.SECONDS.toNanos(30));
+    nodes.dead.add(first.info.hostId());
+    nodes.world.links().heal();
+    BatchLogTest.startReplay(nodes.peer(2));
+    nodes.run(3 * SimulatedReplicas.BATCH_AGE_NANOS);
+    assertThat(nodes.peer(3).has(third)).isTrue();
+
+    nodes.valueBytes = 100;
+    nodes.peer(3).write(third, ConsistencyLevel.ONE);
+    nodes.dead.clear();
+    nodes.run(TimeUnit.SECONDS.toNanos(30));
+    BatchLogTest.startReplay(first);
+    nodes.run(3 * SimulatedReplicas.BATCH_AGE_NANOS);
+    RecordedAnswer<ReadResult, RequestFailure> row =
+        nodes.peer(3).read(third, ConsistencyLevel.ONE);
+    nodes.run(MOMENT_NANOS);
+    assertThat(row.value().fragment()).hasSizeGreaterThan(100);
+    assertThat(copies() + first.loggedBatches()).isZero();
+  }
+
+  @Test
+  void aCopyOlderThanATruncationIsNotReplayed() {
+    nodes.world.links().cutOneWay("n1", "n3");
+    write(ConsistencyLevel.ONE);
+    nodes.run(2 * MOMENT_NANOS);
+    loseForGood(nodes, first);
+    nodes.change(new MetadataChange.TruncateTable(SimulatedReplicas.TABLE_ID));
+    List.of(nodes.peer(2), nodes.peer(3)).forEach(Peer::adoptTruncation);
+    BatchLogTest.startReplay(nodes.peer(2));
+    nodes.run(3 * SimulatedReplicas.BATCH_AGE_NANOS);
+    assertThat(copies()).isZero();
+    assertThat(nodes.peer(2).has(second)).isFalse();
+    assertThat(nodes.peer(3).has(third)).isFalse();
+  }
+
+  /** The node would take the table for a dropped one. */
+  @Test
+  void aNodeWithOlderMetadataDoesNotReplayABatch() {
+    RecordedAnswer<Done, RequestFailure> replayed = new RecordedAnswer<>();
+    byte[] mutation = HintedMutation.decode(first.hint(second)).mutation().bytes();
+    long later = nodes.metadata().epoch() + 1;
+    first.onShard(() -> first.coordinator.replay(mutation, later, first.deadline(), replayed));
+    nodes.run(MOMENT_NANOS);
+    assertThat(replayed.failure().hasNoEffect()).isTrue();
+  }
+}

@@ -1,0 +1,208 @@
+package io.quorate.coordinator.write;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.coordinator.SimulatedReplicas;
+import io.quorate.coordinator.SimulatedReplicas.Peer;
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.environment.Done;
+import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.Replication;
+import io.quorate.metadata.TableOptions;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.ErrorDetails;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+/** If this breaks, only a part of a logged batch is applied. */
+public class BatchLogTest {
+  private static final long MOMENT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  /** Node 1 coordinates. One part of the batch belongs to node 2, the other to node 3. */
+  private final SimulatedReplicas nodes = new SimulatedReplicas(3, new Replication.Simple(1));
+
+  private final int second = nodes.keyOf(nodes.peer(2), 0);
+  private final int third = nodes.keyOf(nodes.peer(3), 0);
+
+  BatchLogTest() throws IOException {}
+
+  private RecordedAnswer<Done, RequestFailure> write(Peer coordinator) {
+    return coordinator.writeBatch(ConsistencyLevel.ONE, second, third);
+  }
+
+  /** Replays the batch log as a node does, and counts the mutations that are sent again. */
+  public static AtomicInteger startReplay(Peer peer) {
+    AtomicInteger sent = new AtomicInteger();
+    peer.onShard(() ->
+        peer.batchLog.startReplay(
+            peer.firstShard(),
+            (mutation, epoch, answer) -> {
+              sent.incrementAndGet();
+              peer.coordinator.replay(mutation, epoch, peer.deadline(), answer);
+            }));
+    return sent;
+  }
+
+  @Test
+  void anInterruptedBatchIsCompletedAfterARestart() throws IOException {
+    nodes.world.links().cutOneWay("n1", "n3");
+    RecordedAnswer<Done, RequestFailure> batch = write(nodes.peer(1));
+    nodes.world.runUntil(() -> nodes.peer(2).has(second), SimulatedReplicas.TIMEOUT_NANOS);
+    assertThat(batch.isOpen()).isTrue();
+    Peer restarted = nodes.peer(1).crashAndStart();
+    nodes.world.links().heal();
+    assertThat(nodes.peer(3).has(third)).as("half of it is missing").isFalse();
+
+    AtomicInteger sent = startReplay(restarted);
+    nodes.run(SimulatedReplicas.BATCH_AGE_NANOS / 2);
+    assertThat(sent).as("it might still be under way").hasValue(0);
+    nodes.run(2 * SimulatedReplicas.BATCH_AGE_NANOS);
+    assertThat(nodes.peer(2).has(second)).isTrue();
+    assertThat(nodes.peer(3).has(third)).isTrue();
+    assertThat(restarted.loggedBatches()).as("and it is done with").isZero();
+    int once = sent.get();
+    nodes.run(5 * SimulatedReplicas.BATCH_AGE_NANOS);
+    assertThat(sent).hasValue(once);
+  }
+
+  @Test
+  void aLoggedBatchThatWasNotSentIsCompleted() throws IOException {
+    nodes.world.links().cutOneWay("n1", "n2");
+    nodes.world.links().cutOneWay("n1", "n3");
+    RecordedAnswer<Done, RequestFailure> batch = write(nodes.peer(1));
+    nodes.run(MOMENT_NANOS);
+    assertThat(nodes.peer(1).loggedBatches()).isEqualTo(1);
+    assertThat(batch.isOpen()).isTrue();
+    Peer restarted = nodes.peer(1).crashAndStart();
+    nodes.world.links().heal();
+    startReplay(restarted);
+    nodes.run(3 * SimulatedReplicas.BATCH_AGE_NANOS);
+    assertThat(nodes.peer(2).has(second)).isTrue();
+    assertThat(nodes.peer(3).has(third)).isTrue();
+  }
+
+  @Test
+  void aCompletedBatchIsNotSentAgain() throws IOException {
+    RecordedAnswer<Done, RequestFailure> batch = write(nodes.peer(1));
+    nodes.run(MOMENT_NANOS);
+    batch.value();
+    Peer restarted = nodes.peer(1).crashAndStart();
+    AtomicInteger sent = startReplay(restarted);
+    nodes.run(3 * SimulatedReplicas.BATCH_AGE_NANOS);
+    assertThat(sent).hasValue(0);
+  }
+
+  /** The node does not return, so nothing could complete batches that are only on its disk. */
+  @Test
+  void aLeavingNodeCompletesItsBatches() {
+    nodes.world.links().cutOneWay("n1", "n3");
+    RecordedAnswer<Done, RequestFailure> batch = write(nodes.peer(1));
+    nodes.run(MOMENT_NANOS);
+    assertThat(batch.isOpen()).isTrue();
+    nodes.world.links().heal();
+    assertThat(nodes.peer(3).has(third)).isFalse();
+    List<String> ended = finish(nodes.peer(1), TimeUnit.SECONDS.toNanos(60));
+    nodes.run(4 * MOMENT_NANOS);
+    assertThat(ended).containsExactly("done");
+    assertThat(nodes.peer(3).has(third)).isTrue();
+    assertThat(nodes.peer(1).loggedBatches()).isZero();
+  }
+
+  @Test
+  void aLeavingNodeGivesUpBatchesThatCannotBeCompleted() {
+    nodes.world.links().cutOneWay("n1", "n3");
+    write(nodes.peer(1));
+    nodes.run(MOMENT_NANOS);
+    List<String> ended = finish(nodes.peer(1), TimeUnit.SECONDS.toNanos(10));
+    nodes.run(TimeUnit.SECONDS.toNanos(9));
+    assertThat(ended).as("it may be that the other is back in a moment").isEmpty();
+    nodes.run(TimeUnit.SECONDS.toNanos(3));
+    assertThat(ended).containsExactly("done");
+    assertThat(nodes.peer(1).loggedBatches()).isEqualTo(1);
+  }
+
+  private List<String> finish(Peer leaving, long patienceNanos) {
+    List<String> ended = new ArrayList<>();
+    leaving.onShard(() ->
+        leaving.batchLog.finish(
+            leaving.firstShard(),
+            (mutation, epoch, answer) ->
+                leaving.coordinator.replay(mutation, epoch, leaving.deadline(), answer),
+            nodes.world.nowNanos() + patienceNanos,
+            () -> ended.add("done")));
+    return ended;
+  }
+
+  @Test
+  void aBatchIsRefusedWhenOnePartHasTooFewReplicas() {
+    nodes.dead.add(nodes.peer(3).info.hostId());
+    RecordedAnswer<Done, RequestFailure> batch = write(nodes.peer(1));
+    nodes.run(MOMENT_NANOS);
+    assertThat(batch.failure().details()).isInstanceOf(ErrorDetails.Unavailable.class);
+    assertThat(nodes.peer(2).has(second)).as("unavailable means that nothing was tried").isFalse();
+    assertThat(nodes.peer(1).loggedBatches()).isZero();
+  }
+
+  @Test
+  void aBatchThatLosesAReplicaAfterLoggingIsCompletedLater() {
+    Peer coordinator = nodes.peer(1);
+    RecordedAnswer<Done, RequestFailure> batch = write(coordinator);
+    // Logging needs a sync. The replica is marked as down before the sync ends.
+    coordinator.onShard(() -> nodes.dead.add(nodes.peer(3).info.hostId()));
+    nodes.run(MOMENT_NANOS);
+    assertThat(batch.failure().details()).isInstanceOf(ErrorDetails.WriteTimeout.class);
+    assertThat(nodes.peer(2).has(second)).as("the other part was sent").isTrue();
+    nodes.dead.clear();
+    startReplay(coordinator);
+    nodes.run(3 * SimulatedReplicas.BATCH_AGE_NANOS);
+    assertThat(nodes.peer(3).has(third)).isTrue();
+  }
+
+  /** The tombstone of a row that was deleted meanwhile may be gone, and the row would come back. */
+  @Test
+  void aBatchOlderThanTheGracePeriodIsNotReplayed() throws IOException {
+    nodes.change(
+        new MetadataChange.AlterTable(
+            SimulatedReplicas.TABLE, SimulatedReplicas.TABLE.withOptions(purgingAfter(60))));
+    nodes.peers.forEach(peer -> peer.ring.adopt(nodes.metadata()));
+    nodes.world.links().cutOneWay("n1", "n3");
+    write(nodes.peer(1));
+    nodes.run(MOMENT_NANOS);
+    nodes.run(TimeUnit.SECONDS.toNanos(60));
+    nodes.world.links().heal();
+    AtomicInteger sent = startReplay(nodes.peer(1));
+    nodes.run(3 * SimulatedReplicas.BATCH_AGE_NANOS);
+    assertThat(sent).hasValue(0);
+    assertThat(nodes.peer(3).has(third)).isFalse();
+    assertThat(nodes.peer(1).loggedBatches()).isZero();
+  }
+
+  private static TableOptions purgingAfter(int seconds) {
+    TableOptions options = TableOptions.DEFAULT;
+    return new TableOptions(
+        options.comment(),
+        options.bloomFilterFpChance(),
+        options.caching(),
+        options.cdc(),
+        Map.of("class", "UnifiedCompactionStrategy", "only_purge_repaired_tombstones", "false"),
+        options.compression(),
+        options.crcCheckChance(),
+        options.defaultTimeToLiveSeconds(),
+        seconds,
+        options.memtableFlushPeriodMillis(),
+        options.minIndexInterval(),
+        options.maxIndexInterval(),
+        options.memtable(),
+        options.readRepair(),
+        options.speculativeRetry(),
+        options.additionalWritePolicy(),
+        options.allowAutoSnapshot(),
+        options.incrementalBackups());
+  }
+}

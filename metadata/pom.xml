@@ -1,0 +1,21 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.quorate</groupId>
+    <artifactId>quorate</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+  </parent>
+  <artifactId>metadata</artifactId>
+  <name>Quorate :: metadata</name>
+  <description>The state that the metadata ring replicates: schema, nodes, token ownership, roles</description>
+
+  <dependencies>
+    <dependency><groupId>io.quorate</groupId><artifactId>environment</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>protocol</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>sstable</artifactId></dependency>
+  </dependencies>
+
+</project>

@@ -1,0 +1,997 @@
+package io.quorate.metadata;
+
+import io.quorate.metadata.roles.Resource;
+import io.quorate.metadata.roles.Role;
+import io.quorate.metadata.roles.Roles;
+import io.quorate.protocol.types.CqlType;
+import io.quorate.protocol.types.CqlType.UserType;
+import io.quorate.sstable.row.TokenRange;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Schema, roles, nodes and ownership at one epoch. Immutable: a change returns a new value, so
+ * readers see either the old or the new one. The epoch grows by one with each change that takes
+ * effect.
+ */
+public final class ClusterMetadata {
+  /** The metadata of a node that has not contacted any other yet. */
+  public static final ClusterMetadata EMPTY =
+      new ClusterMetadata(
+          0,
+          0,
+          new TreeMap<>(),
+          Topology.EMPTY,
+          Collections.emptySortedSet(),
+          RepairRounds.NONE,
+          Roles.NONE);
+
+  private final long epoch;
+  private final long schemaEpoch;
+  private final SortedMap<String, KeyspaceMetadata> keyspaces;
+  private final Topology topology;
+  private final SortedSet<String> features;
+  private final RepairRounds repairRounds;
+  private final Roles roles;
+  private final UUID schemaVersion;
+
+  /** Computed at the first use, so that a replay of many changes does not compute it for each. */
+  private volatile @Nullable Map<UUID, TableMetadata> tablesById;
+
+  private final List<NodeInfo> owners;
+
+  /** Replicas for reads at ONE. */
+  private final Ownership reading;
+
+  /**
+   * The other set of replicas while ownership changes, in which requests need their level, too;
+   * otherwise null.
+   */
+  private final @Nullable Ownership other;
+
+  /**
+   * @param schemaEpoch epoch of the last schema change
+   * @param features enabled features
+   */
+  ClusterMetadata(
+      long epoch,
+      long schemaEpoch,
+      SortedMap<String, KeyspaceMetadata> keyspaces,
+      Topology topology,
+      SortedSet<String> features,
+      RepairRounds repairRounds,
+      Roles roles) {
+    this(null, epoch, schemaEpoch, keyspaces, topology, features, repairRounds, roles);
+  }
+
+  /**
+   * @param before the previous value, whose ownership is reused if it is the same
+   */
+  private ClusterMetadata(
+      @Nullable ClusterMetadata before,
+      long epoch,
+      long schemaEpoch,
+      SortedMap<String, KeyspaceMetadata> keyspaces,
+      Topology topology,
+      SortedSet<String> features,
+      RepairRounds repairRounds,
+      Roles roles) {
+    this.repairRounds = repairRounds;
+    this.roles = roles;
+    this.features = Collections.unmodifiableSortedSet(features);
+    this.epoch = epoch;
+    this.schemaEpoch = schemaEpoch;
+    this.keyspaces = Collections.unmodifiableSortedMap(keyspaces);
+    this.topology = topology;
+    this.owners = topology.nodes().values().stream().filter(node -> !node.isWitness()).toList();
+    this.schemaVersion =
+        UUID.nameUUIDFromBytes(("schema " + schemaEpoch).getBytes(StandardCharsets.UTF_8));
+    this.reading = owners(before, Transition.Step.READ_NEW);
+    this.other =
+        topology.transitions().isEmpty() ? null : owners(before, Transition.Step.WRITE_BOTH);
+  }
+
+  /**
+   * Computes the ownership after the changes that are at a step. At most one change concerns a
+   * range ({@link Overlaps}). If that change is at {@code READ_NEW}, the range has its new owners
+   * in the {@code READ_NEW} ring and its old ones in the other; if it is at {@code WRITE_BOTH}, the
+   * other way round. All other changes make no difference to the range.
+   */
+  private Ownership owners(@Nullable ClusterMetadata before, Transition.Step step) {
+    SortedMap<UUID, NodeInfo> nodes = topology.nodesAfter(step);
+    List<KeyspaceMetadata> replicated =
+        new ArrayList<>(topology.keyspacesAfter(step, keyspaces.values()));
+    replicated.add(CanaryTable.keyspace(nodes.values()));
+    return ownership(before, nodes, replicated);
+  }
+
+  private static Ownership ownership(
+      @Nullable ClusterMetadata before,
+      SortedMap<UUID, NodeInfo> nodes,
+      Collection<KeyspaceMetadata> keyspaces) {
+    if (before != null && before.reading.isOf(nodes.values())) {
+      return before.reading.in(keyspaces);
+    }
+    if (before != null && before.other != null && before.other.isOf(nodes.values())) {
+      return before.other.in(keyspaces);
+    }
+    return new Ownership(nodes.values(), keyspaces);
+  }
+
+  public long epoch() {
+    return epoch;
+  }
+
+  long schemaEpoch() {
+    return schemaEpoch;
+  }
+
+  /** Returns the schema version, which is the same on all nodes that have the same schema. */
+  public UUID schemaVersion() {
+    return schemaVersion;
+  }
+
+  public Collection<KeyspaceMetadata> keyspaces() {
+    return keyspaces.values();
+  }
+
+  public @Nullable KeyspaceMetadata keyspace(String name) {
+    return keyspaces.get(name);
+  }
+
+  public @Nullable TableMetadata table(String keyspace, String table) {
+    KeyspaceMetadata found = keyspaces.get(keyspace);
+    return found == null ? null : found.table(table);
+  }
+
+  public @Nullable TableMetadata table(UUID id) {
+    Map<UUID, TableMetadata> byId = tablesById;
+    if (byId == null) {
+      byId = new HashMap<>();
+      for (KeyspaceMetadata keyspace : keyspaces.values()) {
+        for (TableMetadata table : keyspace.tables().values()) {
+          byId.put(table.id(), table);
+        }
+      }
+      tablesById = byId;
+    }
+    return byId.get(id);
+  }
+
+  /**
+   * Returns the epoch of a table's last truncation; 0 if there was none. Mutations that were
+   * planned with an earlier epoch have no effect.
+   */
+  public long truncatedAt(TableMetadata table) {
+    KeyspaceMetadata keyspace = keyspaces.get(table.keyspace());
+    return keyspace == null ? 0 : keyspace.truncations().getOrDefault(table.id(), 0L);
+  }
+
+  /** Returns the nodes that own ranges, by host ID. */
+  public Collection<NodeInfo> nodes() {
+    return owners;
+  }
+
+  /** Returns all nodes: owners of ranges, joining nodes, and witnesses. */
+  public Collection<NodeInfo> members() {
+    return topology.members().values();
+  }
+
+  /** Returns a node or witness of the cluster; null for a joining node. */
+  public @Nullable NodeInfo node(UUID hostId) {
+    return topology.nodes().get(hostId);
+  }
+
+  /** Returns a node of {@link #members}. */
+  public @Nullable NodeInfo member(UUID hostId) {
+    return topology.members().get(hostId);
+  }
+
+  Topology topology() {
+    return topology;
+  }
+
+  /** Returns the changes of ownership in progress, oldest first. */
+  public List<Transition> transitions() {
+    return topology.transitions();
+  }
+
+  /** Returns whether ownership is changing. */
+  public boolean isChanging() {
+    return !topology.transitions().isEmpty();
+  }
+
+  /** Returns whether the replicas of a keyspace change because its replication was altered. */
+  public boolean isMoving(String keyspace) {
+    return topology.alterationOf(keyspace) != null;
+  }
+
+  /** Returns a change of ownership in progress; null if there is none with this number. */
+  public @Nullable Transition transition(long number) {
+    return topology.transition(number);
+  }
+
+  /** Returns the change of ownership in progress that concerns a node; null if there is none. */
+  public @Nullable Transition transitionOf(UUID hostId) {
+    for (Transition transition : topology.transitions()) {
+      if (transition.isOf(hostId)) {
+        return transition;
+      }
+    }
+    return null;
+  }
+
+  /** Returns the change that a new one has to wait for, with the reason; null if it can start. */
+  public @Nullable String waitsFor(MetadataChange.BeginTransition change) {
+    return topology.waitsFor(change, features, keyspaces.values());
+  }
+
+  /**
+   * Returns the metadata as they will be when all changes of ownership in progress have completed.
+   */
+  public ClusterMetadata settled() {
+    Topology ended =
+        new Topology(
+            topology.nodesAfter(), List.of(), topology.ownershipEpoch(), topology.removed());
+    return new ClusterMetadata(
+        epoch, schemaEpoch, new TreeMap<>(keyspaces), ended, features, repairRounds, roles);
+  }
+
+  /**
+   * Returns the epoch of the last change of replicas. Requests that were planned earlier may go to
+   * the wrong nodes.
+   */
+  public long ownershipEpoch() {
+    return topology.ownershipEpoch();
+  }
+
+  /** Returns the roles. The object stays the same until the roles change. */
+  public Roles roles() {
+    return roles;
+  }
+
+  /** Returns the repair rounds, which decide when tombstones are purged. */
+  public RepairRounds repairRounds() {
+    return repairRounds;
+  }
+
+  /**
+   * Returns the epoch from which on requests must be planned. Replicas refuse older ones: the row
+   * may have other replicas now, or a tombstone that deletes it may have been purged.
+   */
+  public long fence() {
+    return Math.max(topology.ownershipEpoch(), repairRounds.fence());
+  }
+
+  /**
+   * Returns the names of the enabled features. A feature is enabled once all nodes support it, and
+   * is never disabled. So nodes of an older build never receive messages that they cannot decode,
+   * and older nodes that join later are refused.
+   */
+  public SortedSet<String> features() {
+    return features;
+  }
+
+  /**
+   * Returns whether all members support a feature: it is enabled, or will be within a second. So a
+   * new cluster can use it from the first request on.
+   */
+  public boolean isKnownToAll(String feature) {
+    return features.contains(feature)
+        || members().stream().allMatch(node -> node.features().contains(feature));
+  }
+
+  /** Returns whether a node has been removed from the cluster, and can never rejoin. */
+  public boolean isRemoved(UUID hostId) {
+    return topology.removed().contains(hostId);
+  }
+
+  /** Returns the host IDs of removed nodes, which can never rejoin. */
+  public Collection<UUID> removed() {
+    return topology.removed();
+  }
+
+  /** Returns whether there are tables, and therefore maybe rows. */
+  public boolean hasTables() {
+    return keyspaces.values().stream().anyMatch(keyspace -> !keyspace.tables().isEmpty());
+  }
+
+  /** Returns the ring of the nodes that answer reads. */
+  public TokenRing ring() {
+    return reading.ring();
+  }
+
+  /**
+   * Returns the nodes that will own ranges when all changes of ownership in progress have
+   * completed.
+   */
+  public Collection<NodeInfo> nodesAfter() {
+    return topology.nodesAfter().values().stream().filter(node -> !node.isWitness()).toList();
+  }
+
+  /**
+   * Returns the replication for which the tokens of a data centre are balanced: that of the
+   * keyspace with most replicas there. Without keyspaces, three replicas over racks.
+   */
+  public TokenAllocation.Goal allocationGoal(String datacenter) {
+    int most = 0;
+    boolean overRacks = true;
+    for (KeyspaceMetadata keyspace : keyspaces.values()) {
+      int factor =
+          switch (keyspace.replication()) {
+            case Replication.Simple simple -> simple.factor();
+            case Replication.NetworkTopology topology ->
+                topology.factors().getOrDefault(datacenter, 0);
+            case Replication.Local local -> 0;
+          };
+      if (factor > most) {
+        most = factor;
+        overRacks = !(keyspace.replication() instanceof Replication.Simple);
+      }
+    }
+    return new TokenAllocation.Goal(most == 0 ? 3 : most, overRacks);
+  }
+
+  /**
+   * Returns the replicas of a token in a keyspace, primary first; none if the keyspace is unknown.
+   */
+  public List<NodeInfo> replicas(String keyspace, long token) {
+    return reading.replicas(keyspace, token);
+  }
+
+  /**
+   * Returns the other set of replicas in which a request needs its level while ownership changes;
+   * none if it is the same as {@link #replicas}.
+   */
+  public List<NodeInfo> otherReplicas(String keyspace, long token) {
+    if (other == null) {
+      return List.of();
+    }
+    List<NodeInfo> others = other.replicas(keyspace, token);
+    return Ownership.isSame(others, reading.replicas(keyspace, token)) ? List.of() : others;
+  }
+
+  /** Returns the last token, from {@code token} on, that has the same replicas. */
+  public long lastTokenOfRange(long token) {
+    long end = reading.ring().lastTokenOfRange(token);
+    return other == null ? end : Math.min(end, other.ring().lastTokenOfRange(token));
+  }
+
+  /** Returns whether a node is a replica of all tokens from {@code first} to {@code last}. */
+  public boolean ownsAll(UUID hostId, String keyspace, long first, long last) {
+    long token = first;
+    while (true) {
+      boolean owns =
+          reading.isReplica(hostId, keyspace, token)
+              || (other != null && other.isReplica(hostId, keyspace, token));
+      if (!owns) {
+        return false;
+      }
+      long end = lastTokenOfRange(token);
+      if (end >= last) {
+        return true;
+      }
+      token = end + 1;
+    }
+  }
+
+  /** Returns the token ranges of a keyspace of which a node is a replica, in order. */
+  public List<TokenRange> ownedTokens(UUID hostId, String keyspace) {
+    return tokensWhere(token -> ownsAll(hostId, keyspace, token, token));
+  }
+
+  /** As {@link #ownedTokens}, but only the ranges for which reads at ONE may ask the node. */
+  public List<TokenRange> readTokens(UUID hostId, String keyspace) {
+    return tokensWhere(token -> reading.isReplica(hostId, keyspace, token));
+  }
+
+  private List<TokenRange> tokensWhere(LongPredicate isOwned) {
+    List<TokenRange> owned = new ArrayList<>();
+    long first = Long.MIN_VALUE;
+    while (true) {
+      long last = lastTokenOfRange(first);
+      if (isOwned.test(first)) {
+        boolean isNext = !owned.isEmpty() && owned.getLast().last() == first - 1;
+        owned.add(new TokenRange(isNext ? owned.removeLast().first() : first, last));
+      }
+      if (last == Long.MAX_VALUE) {
+        return owned;
+      }
+      first = last + 1;
+    }
+  }
+
+  /**
+   * Returns the ranges that the new owners have to fetch for a transition; none once reads go to
+   * them.
+   */
+  public List<Receivers.Fetch> fetches(Transition transition) {
+    if (transition.step() != Transition.Step.WRITE_BOTH) {
+      return List.of();
+    }
+    if (transition.alteration() != null) {
+      return Receivers.fetches(
+          topology.nodes().values(), transition.alteration(), keyspaces.values());
+    }
+    Ownership before = new Ownership(topology.nodes().values(), keyspaces.values());
+    Ownership after =
+        new Ownership(transition.nodesAfter(topology.nodes()).values(), keyspaces.values());
+    return Receivers.fetches(before, after, keyspaces.values(), transition.dead());
+  }
+
+  /**
+   * Describes the rows that may be lost with dead nodes although they were acknowledged at QUORUM;
+   * empty if there are none.
+   */
+  public String possibleDataLoss(SortedSet<UUID> dead) {
+    String losses = DataLossCheck.of(reading, keyspaces.values(), dead);
+    return losses.isEmpty() && other != null
+        ? DataLossCheck.of(other, keyspaces.values(), dead)
+        : losses;
+  }
+
+  /** Applies a change. Deterministic: gives the same result on all members of the metadata ring. */
+  public ChangeOutcome apply(MetadataChange change) {
+    return switch (change) {
+      case MetadataChange.CreateKeyspace create -> {
+        String name = create.keyspace().name();
+        if (keyspaces.containsKey(name)) {
+          yield create.ifNotExists()
+              ? new ChangeOutcome.Unchanged()
+              : new ChangeOutcome.AlreadyExists(
+                  name, "", "Cannot add existing keyspace \"" + name + "\"");
+        }
+        yield createKeyspace(create.keyspace());
+      }
+      case MetadataChange.AlterKeyspace alter -> {
+        KeyspaceMetadata old = keyspaces.get(alter.name());
+        yield old == null ? unknownKeyspace(alter.name()) : alterKeyspace(old, alter);
+      }
+      case MetadataChange.DropKeyspace drop -> {
+        if (!keyspaces.containsKey(drop.name())) {
+          yield drop.ifExists() ? new ChangeOutcome.Unchanged() : unknownKeyspace(drop.name());
+        }
+        SortedMap<String, KeyspaceMetadata> kept = new TreeMap<>(keyspaces);
+        kept.remove(drop.name());
+        yield schema(kept, topology.withoutAlterationOf(drop.name()));
+      }
+      case MetadataChange.CreateTable create -> createTable(create);
+      case MetadataChange.AlterTable alter -> {
+        KeyspaceMetadata keyspace = keyspaces.get(alter.after().keyspace());
+        yield keyspace == null
+                || !alter.before().equals(keyspace.table(alter.before().name()))
+                || !acceptsIndexes(keyspace, alter.after())
+            ? new ChangeOutcome.Conflict()
+            : schemaWith(keyspace.with(alter.after()));
+      }
+      case MetadataChange.DropTable drop -> {
+        KeyspaceMetadata keyspace = keyspaces.get(drop.keyspace());
+        if (keyspace == null || keyspace.table(drop.name()) == null) {
+          yield drop.ifExists()
+              ? new ChangeOutcome.Unchanged()
+              : new ChangeOutcome.Invalid(
+                  "Table '" + drop.keyspace() + "." + drop.name() + "' doesn't exist");
+        }
+        yield schemaWith(keyspace.withoutTable(drop.name()));
+      }
+      case MetadataChange.TruncateTable truncate -> truncate(truncate.table());
+      case MetadataChange.CreateType create -> createType(create);
+      case MetadataChange.AlterType alter -> alterType(alter);
+      case MetadataChange.DropType drop -> dropType(drop);
+      case MetadataChange.RegisterNode register -> {
+        String lacking = lacking(register.node());
+        if (register.node().isWitness() && !features.contains(Feature.WITNESSES)) {
+          yield new ChangeOutcome.Conflict(); // not before all nodes support witnesses
+        }
+        yield lacking == null
+            ? topology(topology.register(register.node(), hasTables(), epoch + 1))
+            : new ChangeOutcome.Invalid(lacking);
+      }
+      case MetadataChange.BeginTransition begin -> {
+        boolean isNew = topology.nodes().get(begin.node().hostId()) == null;
+        String lacking = isNew ? lacking(begin.node()) : null;
+        if (!features.contains(Feature.REMOVALS_TOGETHER) && !begin.others().isEmpty()) {
+          lacking =
+              "several nodes can be removed together only when all nodes support it: upgrade them"
+                  + " first";
+        }
+        yield lacking == null
+            ? topology(topology.begin(begin, features, keyspaces.values(), epoch + 1))
+            : new ChangeOutcome.Invalid(lacking);
+      }
+      case MetadataChange.EnableFeature enable -> enable(enable.name());
+      case MetadataChange.AcknowledgeStep known ->
+          topology(
+              topology.acknowledge(known.transition(), known.step(), known.hostId(), epoch + 1));
+      case MetadataChange.FinishStreaming done ->
+          topology(topology.streamed(done.transition(), done.hostId(), epoch + 1));
+      case MetadataChange.CancelTransition cancel -> cancel(cancel.transition());
+      case MetadataChange.RoundChange round -> change(round);
+      case MetadataChange.CreateAs create -> createAs(create);
+      case MetadataChange.ChangeRoles ofRoles -> changeRoles(ofRoles);
+    };
+  }
+
+  private ChangeOutcome createAs(MetadataChange.CreateAs create) {
+    ChangeOutcome outcome = apply(create.creation());
+    return outcome instanceof ChangeOutcome.Applied applied
+        ? applied
+            .metadata()
+            .with(roles.withCreator(create.creator(), create.created(), epoch + 1), epoch + 1)
+        : outcome;
+  }
+
+  private ChangeOutcome changeRoles(MetadataChange.ChangeRoles change) {
+    if (!features.contains(Feature.ROLES)
+        || change.plannedEpoch() < Math.max(roles.epoch(), schemaEpoch)) {
+      return new ChangeOutcome.Conflict();
+    }
+    if (change.stored().isEmpty() && change.dropped().isEmpty()) {
+      return new ChangeOutcome.Unchanged();
+    }
+    Roles changed = roles;
+    for (Role role : change.stored()) {
+      changed = changed.with(role, epoch + 1);
+    }
+    for (String name : change.dropped()) {
+      changed = changed.without(name, epoch + 1);
+    }
+    return with(changed, epoch + 1);
+  }
+
+  private ChangeOutcome with(Roles changed, long newEpoch) {
+    return new ChangeOutcome.Applied(
+        new ClusterMetadata(
+            this,
+            newEpoch,
+            schemaEpoch,
+            new TreeMap<>(keyspaces),
+            topology,
+            features,
+            repairRounds,
+            changed));
+  }
+
+  private @Nullable String lacking(NodeInfo node) {
+    SortedSet<String> missing = new TreeSet<>(features);
+    missing.removeAll(node.features());
+    return missing.isEmpty() ? null : lacking(node.internode().toString(), missing);
+  }
+
+  /** Returns the error message for a node that lacks enabled features. */
+  public static String lacking(String node, SortedSet<String> missing) {
+    return "the build of "
+        + node
+        + " is too old for this cluster: it does not support "
+        + String.join(", ", missing);
+  }
+
+  private ChangeOutcome enable(String feature) {
+    if (features.contains(feature)) {
+      return new ChangeOutcome.Unchanged();
+    }
+    for (NodeInfo node : members()) {
+      if (!node.features().contains(feature)) {
+        return new ChangeOutcome.Invalid(node.internode() + " does not support " + feature);
+      }
+    }
+    SortedSet<String> more = new TreeSet<>(features);
+    more.add(feature);
+    return new ChangeOutcome.Applied(
+        new ClusterMetadata(
+            this,
+            epoch + 1,
+            schemaEpoch,
+            new TreeMap<>(keyspaces),
+            topology,
+            more,
+            repairRounds,
+            roles));
+  }
+
+  /** Returns the repair rounds after a change of the topology. */
+  private RepairRounds roundsWith(Topology changed) {
+    return changed.ownershipEpoch() == topology.ownershipEpoch()
+        ? repairRounds
+        : repairRounds.ownershipChanged(owners(changed));
+  }
+
+  private static SortedSet<UUID> owners(Topology topology) {
+    SortedSet<UUID> owners = new TreeSet<>();
+    topology
+        .nodes()
+        .forEach((hostId, node) -> {
+          if (!node.isWitness()) {
+            owners.add(hostId);
+          }
+        });
+    return owners;
+  }
+
+  private ChangeOutcome change(MetadataChange.RoundChange change) {
+    RepairRounds next = features.contains(Feature.REPAIR_ROUNDS) ? after(change) : null;
+    return next == null
+        ? new ChangeOutcome.Conflict()
+        : new ChangeOutcome.Applied(
+            new ClusterMetadata(
+                this,
+                epoch + 1,
+                schemaEpoch,
+                new TreeMap<>(keyspaces),
+                topology,
+                features,
+                next,
+                roles));
+  }
+
+  /** Returns the repair rounds after a change; null if the change comes too late. */
+  private @Nullable RepairRounds after(MetadataChange.RoundChange change) {
+    RepairRound newest = repairRounds.newest();
+    SortedSet<UUID> nodes = owners(topology);
+    return switch (change) {
+      case MetadataChange.BeginRound begin ->
+          newest.step() == RepairRound.Step.DONE
+                  && (begin.previousRound() == newest.number()
+                      || begin.previousRound() == MetadataChange.BeginRound.AFTER_ANY)
+                  && !isChanging()
+                  && nodes.containsAll(begin.absent())
+                  && begin.absent().size() < nodes.size()
+              ? repairRounds.begin(nodes, begin, epoch + 1)
+              : null;
+      case MetadataChange.CloseRound close ->
+          newest.number() == close.round()
+                  && newest.step() == RepairRound.Step.CLOSING
+                  && newest.awaits(close.hostId())
+              ? repairRounds.close(nodes, close, epoch + 1)
+              : null;
+      case MetadataChange.LeaveOutOfRound leave -> {
+        nodes.removeAll(newest.absent());
+        yield newest.number() == leave.round()
+                && newest.step() != RepairRound.Step.DONE
+                && nodes.containsAll(leave.hosts())
+                && leave.hosts().size() < nodes.size()
+            ? repairRounds.leaveOut(owners(topology), leave.hosts(), epoch + 1)
+            : null;
+      }
+      case MetadataChange.EndComparison end ->
+          newest.stepEpoch() == end.step()
+                  && newest.step() == RepairRound.Step.COMPARING
+                  && newest.awaits(end.hostId())
+              ? repairRounds.end(
+                  end.hostId(),
+                  newest.awaited().size() == 1 ? sharingRowsWith(newest.absent()) : Set.of(),
+                  epoch + 1)
+              : null;
+      case MetadataChange.ResetRounds reset -> repairRounds.reset(nodes);
+    };
+  }
+
+  private Set<UUID> sharingRowsWith(Set<UUID> some) {
+    Set<UUID> sharing = new TreeSet<>();
+    for (KeyspaceMetadata keyspace : some.isEmpty() ? List.<KeyspaceMetadata>of() : keyspaces()) {
+      sharing.addAll(sharingRowsWith(some, keyspace.name()));
+    }
+    return sharing;
+  }
+
+  /**
+   * Returns the nodes that are replicas of some row of a keyspace together with one of the given
+   * nodes. Looks at all ranges.
+   */
+  public Set<UUID> sharingRowsWith(Set<UUID> some, String keyspace) {
+    Set<UUID> sharing = new TreeSet<>();
+    for (int range = 0; range < ring().rangeCount(); range++) {
+      long token = ring().token(range);
+      List<NodeInfo> replicas = new ArrayList<>(replicas(keyspace, token));
+      replicas.addAll(otherReplicas(keyspace, token));
+      if (replicas.stream().anyMatch(replica -> some.contains(replica.hostId()))) {
+        replicas.forEach(replica -> sharing.add(replica.hostId()));
+      }
+    }
+    return sharing;
+  }
+
+  private ChangeOutcome topology(Topology.Outcome outcome) {
+    return switch (outcome) {
+      case Topology.Outcome.Changed changed ->
+          new ChangeOutcome.Applied(
+              new ClusterMetadata(
+                  this,
+                  epoch + 1,
+                  schemaEpoch,
+                  new TreeMap<>(keyspaces),
+                  changed.topology(),
+                  features,
+                  roundsWith(changed.topology()),
+                  roles));
+      case Topology.Outcome.Unchanged unchanged -> new ChangeOutcome.Unchanged();
+      case Topology.Outcome.Conflict conflict -> new ChangeOutcome.Conflict();
+      case Topology.Outcome.Refused refused -> new ChangeOutcome.Invalid(refused.why());
+    };
+  }
+
+  /** Creates a keyspace, unless changes of ownership in progress would overlap in it. */
+  private ChangeOutcome createKeyspace(KeyspaceMetadata keyspace) {
+    ChangeOutcome.@Nullable Invalid overlap = overlapIn(keyspace);
+    return overlap == null ? schemaWith(keyspace) : overlap;
+  }
+
+  /** Returns the error if changes in progress would overlap in a keyspace; otherwise null. */
+  private ChangeOutcome.@Nullable Invalid overlapIn(KeyspaceMetadata keyspace) {
+    List<Overlaps.Overlap> overlaps =
+        Overlaps.of(topology.nodes(), topology.transitions(), List.of(keyspace));
+    if (overlaps.isEmpty()) {
+      return null;
+    }
+    Overlaps.Overlap overlap = overlaps.getFirst();
+    return new ChangeOutcome.Invalid(
+        "keyspace "
+            + keyspace.name()
+            + " cannot have this replication before "
+            + Overlaps.name(overlap.one())
+            + " or "
+            + Overlaps.name(overlap.other())
+            + " has ended: they would overlap in it");
+  }
+
+  private ChangeOutcome createTable(MetadataChange.CreateTable create) {
+    TableMetadata table = create.table();
+    KeyspaceMetadata keyspace = keyspaces.get(table.keyspace());
+    if (keyspace == null) {
+      return unknownKeyspace(table.keyspace());
+    }
+    if (keyspace.table(table.name()) != null) {
+      return create.ifNotExists()
+          ? new ChangeOutcome.Unchanged()
+          : new ChangeOutcome.AlreadyExists(
+              table.keyspace(),
+              table.name(),
+              "Cannot add already existing table \""
+                  + table.name()
+                  + "\" to keyspace \""
+                  + table.keyspace()
+                  + "\"");
+    }
+    for (ColumnMetadata column : table.columns()) {
+      for (UserType used : UserTypes.in(column.type())) {
+        UserType known = keyspace.type(used.name());
+        if (known == null || !known.freeze().equals(used.freeze())) {
+          return new ChangeOutcome.Conflict();
+        }
+      }
+    }
+    return acceptsIndexes(keyspace, table)
+        ? schemaWith(keyspace.with(table))
+        : new ChangeOutcome.Conflict();
+  }
+
+  /** Returns whether all nodes know indexes, and no other table has an index of the same name. */
+  private boolean acceptsIndexes(KeyspaceMetadata keyspace, TableMetadata table) {
+    for (IndexMetadata index : table.indexes()) {
+      TableMetadata owner = keyspace.tableOfIndex(index.name());
+      if (!isKnownToAll(Feature.INDEXES) || (owner != null && !owner.id().equals(table.id()))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private ChangeOutcome truncate(UUID id) {
+    TableMetadata table = table(id);
+    KeyspaceMetadata keyspace = table == null ? null : keyspaces.get(table.keyspace());
+    if (keyspace == null || !features.contains(Feature.TRUNCATIONS)) {
+      return new ChangeOutcome.Conflict();
+    }
+    SortedMap<String, KeyspaceMetadata> changed = new TreeMap<>(keyspaces);
+    changed.put(keyspace.name(), keyspace.truncated(id, epoch + 1));
+    return new ChangeOutcome.Applied(
+        new ClusterMetadata(
+            this, epoch + 1, schemaEpoch, changed, topology, features, repairRounds, roles));
+  }
+
+  private ChangeOutcome createType(MetadataChange.CreateType create) {
+    UserType type = create.type();
+    KeyspaceMetadata keyspace = keyspaces.get(type.keyspace());
+    if (keyspace == null) {
+      return unknownKeyspace(type.keyspace());
+    }
+    if (keyspace.type(type.name()) != null) {
+      return create.ifNotExists()
+          ? new ChangeOutcome.Unchanged()
+          : new ChangeOutcome.Invalid("A user type with name '" + type.name() + "' already exists");
+    }
+    return schemaWith(keyspace.withNewType(type, epoch + 1));
+  }
+
+  private ChangeOutcome alterType(MetadataChange.AlterType alter) {
+    KeyspaceMetadata keyspace = keyspaces.get(alter.after().keyspace());
+    if (keyspace == null || !alter.before().equals(keyspace.type(alter.before().name()))) {
+      return new ChangeOutcome.Conflict();
+    }
+    boolean grows = alter.after().fieldNames().size() > alter.before().fieldNames().size();
+    if (grows
+        && features.contains(Feature.SCHEMA_KEEPS_ROWS)
+        && !keyspace.tablesBlockingNewField(alter.before()).isEmpty()) {
+      return new ChangeOutcome.Conflict(); // a table was created since the change was planned
+    }
+    SortedMap<String, UserType> types = new TreeMap<>();
+    keyspace
+        .types()
+        .forEach((name, type) ->
+            types.put(
+                name,
+                name.equals(alter.after().name())
+                    ? alter.after()
+                    : (UserType) UserTypes.replace(type, alter.after())));
+    SortedMap<String, TableMetadata> tables = new TreeMap<>();
+    keyspace
+        .tables()
+        .forEach((name, table) -> {
+          List<ColumnMetadata> columns = new ArrayList<>();
+          for (ColumnMetadata column : table.columns()) {
+            CqlType changed = UserTypes.replace(column.type(), alter.after());
+            columns.add(column.withType(changed));
+          }
+          tables.put(name, table.withColumns(columns));
+        });
+    return schemaWith(keyspace.with(tables, types));
+  }
+
+  private ChangeOutcome dropType(MetadataChange.DropType drop) {
+    KeyspaceMetadata keyspace = keyspaces.get(drop.keyspace());
+    if (keyspace == null || keyspace.type(drop.name()) == null) {
+      return drop.ifExists()
+          ? new ChangeOutcome.Unchanged()
+          : new ChangeOutcome.Invalid(
+              "Type '" + drop.keyspace() + "." + drop.name() + "' doesn't exist");
+    }
+    String inUse = UserTypes.findUse(keyspace, drop.name());
+    if (inUse != null) {
+      return new ChangeOutcome.Invalid(
+          "Cannot drop user type '"
+              + drop.keyspace()
+              + "."
+              + drop.name()
+              + "' as it is still used by "
+              + inUse);
+    }
+    return schemaWith(keyspace.withoutType(drop.name()));
+  }
+
+  private static ChangeOutcome unknownKeyspace(String name) {
+    return new ChangeOutcome.Invalid("Keyspace '" + name + "' doesn't exist");
+  }
+
+  private ChangeOutcome alterKeyspace(KeyspaceMetadata old, MetadataChange.AlterKeyspace alter) {
+    SortedMap<String, KeyspaceMetadata> changed = new TreeMap<>(keyspaces);
+    changed.put(
+        old.name(),
+        new KeyspaceMetadata(
+            old.name(),
+            alter.replication(),
+            alter.durableWrites(),
+            alter.commitLogSync(),
+            old.tables(),
+            old.types(),
+            old.truncations(),
+            old.typeEpochs()));
+    if (old.replication().equals(alter.replication())) {
+      return schema(changed);
+    }
+    if (!features.contains(Feature.REPLICATION_IN_STEPS)) {
+      return isChanging()
+          ? new ChangeOutcome.Invalid(
+              "the replication of keyspace "
+                  + alter.name()
+                  + " cannot be changed while ownership is changing")
+          : schema(changed, ownedSince(epoch + 1));
+    }
+    return alterReplication(new Transition.Alteration(old.name(), old.replication()), changed);
+  }
+
+  /**
+   * Gives a keyspace another replication. This takes effect at once if no rows have to move.
+   *
+   * @param changed all keyspaces, this one with its new replication
+   */
+  private ChangeOutcome alterReplication(
+      Transition.Alteration alteration, SortedMap<String, KeyspaceMetadata> changed) {
+    KeyspaceMetadata keyspace = Objects.requireNonNull(changed.get(alteration.keyspace()));
+    Transition underWay = topology.alterationOf(keyspace.name());
+    if (underWay != null) {
+      boolean undoes =
+          underWay.alteration() != null
+              && underWay.alteration().before().equals(keyspace.replication());
+      return undoes
+              && topology.cancel(underWay.number(), epoch + 1)
+                  instanceof Topology.Outcome.Changed cancelled
+          ? schema(changed, cancelled.topology())
+          : new ChangeOutcome.Invalid(
+              "the replication of keyspace "
+                  + keyspace.name()
+                  + " is already being changed: wait for the end of change "
+                  + underWay.number()
+                  + " (nodetool cluster status)");
+    }
+    if (keyspace.tables().isEmpty()) {
+      ChangeOutcome.@Nullable Invalid overlap = overlapIn(keyspace);
+      return overlap == null ? schema(changed, ownedSince(epoch + 1)) : overlap;
+    }
+    return switch (topology.alter(alteration, features, changed.values(), epoch + 1)) {
+      case Topology.Outcome.Changed begun -> schema(changed, begun.topology());
+      case Topology.Outcome.Unchanged unchanged -> schema(changed, ownedSince(epoch + 1));
+      case Topology.Outcome.Refused refused -> new ChangeOutcome.Invalid(refused.why());
+      case Topology.Outcome.Conflict conflict -> new ChangeOutcome.Conflict();
+    };
+  }
+
+  private Topology ownedSince(long changedAt) {
+    return new Topology(topology.nodes(), topology.transitions(), changedAt, topology.removed());
+  }
+
+  /** Cancels a transition. An altered keyspace gets its previous replication. */
+  private ChangeOutcome cancel(long number) {
+    Transition transition = topology.transition(number);
+    Topology.Outcome outcome = topology.cancel(number, epoch + 1);
+    Transition.Alteration alteration = transition == null ? null : transition.alteration();
+    if (alteration == null || !(outcome instanceof Topology.Outcome.Changed cancelled)) {
+      return topology(outcome);
+    }
+    SortedMap<String, KeyspaceMetadata> changed = new TreeMap<>(keyspaces);
+    changed.replaceAll((name, keyspace) -> alteration.undoneIn(keyspace));
+    return schema(changed, cancelled.topology());
+  }
+
+  private static boolean contains(Map<String, KeyspaceMetadata> schema, Resource resource) {
+    KeyspaceMetadata keyspace = schema.get(resource.keyspace());
+    return keyspace != null
+        && (resource.kind() != Resource.Kind.TABLE || keyspace.table(resource.name()) != null);
+  }
+
+  private ChangeOutcome schemaWith(KeyspaceMetadata keyspace) {
+    SortedMap<String, KeyspaceMetadata> changed = new TreeMap<>(keyspaces);
+    changed.put(keyspace.name(), keyspace);
+    return schema(changed);
+  }
+
+  private ChangeOutcome schema(SortedMap<String, KeyspaceMetadata> changed) {
+    return schema(changed, topology);
+  }
+
+  private ChangeOutcome schema(SortedMap<String, KeyspaceMetadata> changed, Topology owned) {
+    Roles kept =
+        dropsSome(changed)
+            ? roles.withoutPermissionsOn(
+                resource -> contains(keyspaces, resource) && !contains(changed, resource),
+                epoch + 1)
+            : roles;
+    return new ChangeOutcome.Applied(
+        new ClusterMetadata(
+            this, epoch + 1, epoch + 1, changed, owned, features, roundsWith(owned), kept));
+  }
+
+  /** Returns whether a change drops a keyspace or a table. No change also creates one. */
+  private boolean dropsSome(SortedMap<String, KeyspaceMetadata> changed) {
+    for (KeyspaceMetadata keyspace : keyspaces.values()) {
+      KeyspaceMetadata next = changed.get(keyspace.name());
+      if (next == null || next.tables().size() < keyspace.tables().size()) {
+        return true;
+      }
+    }
+    return false;
+  }
+}

@@ -1,0 +1,101 @@
+package io.quorate.metadata;
+
+import io.quorate.protocol.types.CqlType;
+import io.quorate.protocol.types.CqlType.MapType;
+import io.quorate.protocol.types.CqlType.Scalar;
+import io.quorate.protocol.types.CqlType.SetType;
+import io.quorate.protocol.types.CqlType.UserType;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A column.
+ *
+ * @param position of key columns among those of the same kind, from 0; -1 for other columns
+ * @param descending for clustering columns, true if the greatest value comes first
+ * @param id identifies the column in stored rows; unique in its table and never reused
+ * @param mask null if all readers see the values
+ */
+public record ColumnMetadata(
+    String name,
+    CqlType type,
+    Kind kind,
+    int position,
+    boolean descending,
+    int id,
+    @Nullable ColumnMask mask) {
+
+  /** Creates a column without a mask. */
+  public ColumnMetadata(
+      String name, CqlType type, Kind kind, int position, boolean descending, int id) {
+    this(name, type, kind, position, descending, id, null);
+  }
+
+  /** The role of a column. Texts as in {@code system_schema.columns}. */
+  public enum Kind {
+    PARTITION_KEY("partition_key"),
+    CLUSTERING("clustering"),
+    STATIC("static"),
+    REGULAR("regular");
+
+    private final String text;
+
+    Kind(String text) {
+      this.text = text;
+    }
+
+    public String text() {
+      return text;
+    }
+  }
+
+  public boolean isPrimaryKey() {
+    return kind == Kind.PARTITION_KEY || kind == Kind.CLUSTERING;
+  }
+
+  /**
+   * Returns whether the value is stored as several cells: those of a non-frozen collection or user
+   * type, or the parts of a counter.
+   */
+  public boolean isMultiCell() {
+    return type.isMultiCell() || type == Scalar.COUNTER;
+  }
+
+  /**
+   * Returns the type of the values that are stored in keys: the column's type for a part of the
+   * primary key; the type of the elements or keys for a non-frozen set or map, which has a cell for
+   * each of them; null for other columns.
+   */
+  @Nullable CqlType typeInKeys() {
+    return switch (type) {
+      case SetType set when set.isMultiCell() -> set.element();
+      case MapType map when map.isMultiCell() -> map.key();
+      default -> isPrimaryKey() ? type : null;
+    };
+  }
+
+  /**
+   * Returns whether keys contain user types that can get new fields, which early builds stored in
+   * another format.
+   */
+  public boolean hasGrowableKeys() {
+    CqlType key = typeInKeys();
+    return key != null && UserTypes.in(key).stream().anyMatch(UserType::isGrowable);
+  }
+
+  /** Returns whether the type contains user types with the key format of early builds. */
+  public boolean hasFixedUserTypes() {
+    return UserTypes.in(type).stream().anyMatch(user -> !user.isGrowable());
+  }
+
+  public ColumnMetadata withName(String newName) {
+    return new ColumnMetadata(newName, type, kind, position, descending, id, mask);
+  }
+
+  public ColumnMetadata withType(CqlType newType) {
+    return new ColumnMetadata(name, newType, kind, position, descending, id, mask);
+  }
+
+  public ColumnMetadata withMask(@Nullable ColumnMask newMask) {
+    return new ColumnMetadata(name, type, kind, position, descending, id, newMask);
+  }
+}

@@ -1,0 +1,260 @@
+package io.quorate.metadata;
+
+import io.quorate.environment.Invariant;
+import io.quorate.metadata.roles.Resource;
+import io.quorate.metadata.roles.Role;
+import io.quorate.protocol.types.CqlType.UserType;
+import io.quorate.sstable.commitlog.SyncMode;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A command of the metadata state machine. A change that depends on earlier values carries them
+ * ({@code before}), and ends in a conflict if they have changed.
+ */
+public sealed interface MetadataChange {
+
+  /** Returns the keyspace whose schema changes; empty for changes of nodes and ownership. */
+  default String keyspaceName() {
+    return "";
+  }
+
+  /**
+   * Returns a change that a role makes. It gets all permissions on a keyspace or table that it
+   * creates.
+   *
+   * @param role empty if the node needs no login
+   */
+  static MetadataChange by(String role, MetadataChange change) {
+    boolean creates = change instanceof CreateKeyspace || change instanceof CreateTable;
+    return creates && !role.isEmpty() ? new CreateAs(role, change) : change;
+  }
+
+  /** Creates a keyspace without tables. */
+  record CreateKeyspace(KeyspaceMetadata keyspace, boolean ifNotExists) implements MetadataChange {
+    @Override
+    public String keyspaceName() {
+      return keyspace.name();
+    }
+  }
+
+  /** Changes the replication or durability of a keyspace. */
+  record AlterKeyspace(
+      String name, Replication replication, boolean durableWrites, SyncMode commitLogSync)
+      implements MetadataChange {
+    @Override
+    public String keyspaceName() {
+      return name;
+    }
+  }
+
+  /** Removes a keyspace and its tables. */
+  record DropKeyspace(String name, boolean ifExists) implements MetadataChange {
+    @Override
+    public String keyspaceName() {
+      return name;
+    }
+  }
+
+  /** Creates a table. */
+  record CreateTable(TableMetadata table, boolean ifNotExists) implements MetadataChange {
+    @Override
+    public String keyspaceName() {
+      return table.keyspace();
+    }
+  }
+
+  /** Changes a table. */
+  record AlterTable(TableMetadata before, TableMetadata after) implements MetadataChange {
+    @Override
+    public String keyspaceName() {
+      return after.keyspace();
+    }
+  }
+
+  /** Removes a table. */
+  record DropTable(String keyspace, String name, boolean ifExists) implements MetadataChange {
+    @Override
+    public String keyspaceName() {
+      return keyspace;
+    }
+  }
+
+  /**
+   * Removes all rows of a table: mutations that were planned with an earlier epoch have no effect
+   * from then on. Requires {@link Feature#TRUNCATIONS}.
+   */
+  record TruncateTable(UUID table) implements MetadataChange {}
+
+  /** Creates a user type. */
+  record CreateType(UserType type, boolean ifNotExists) implements MetadataChange {
+    @Override
+    public String keyspaceName() {
+      return type.keyspace();
+    }
+  }
+
+  /** Changes a user type, and with it every column that contains it. */
+  record AlterType(UserType before, UserType after) implements MetadataChange {
+    @Override
+    public String keyspaceName() {
+      return after.keyspace();
+    }
+  }
+
+  /** Removes a user type that is not in use. */
+  record DropType(String keyspace, String name, boolean ifExists) implements MetadataChange {
+    @Override
+    public String keyspaceName() {
+      return keyspace;
+    }
+  }
+
+  /**
+   * Adds a node with its tokens to a cluster without tables, or updates the addresses or the
+   * version of a node.
+   */
+  record RegisterNode(NodeInfo node) implements MetadataChange {}
+
+  /**
+   * Starts a change of ownership.
+   *
+   * @param node see {@link Transition#node}
+   * @param others see {@link Transition#others}; requires {@link Feature#REMOVALS_TOGETHER}
+   * @param forced true to allow fewer nodes than replicas
+   * @param acceptsLoss true to allow the loss of rows that were acknowledged at QUORUM; requires
+   *     {@link Feature#REMOVALS_TOGETHER}
+   */
+  record BeginTransition(
+      Transition.Kind kind,
+      NodeInfo node,
+      @Nullable UUID replaced,
+      SortedSet<UUID> others,
+      boolean forced,
+      boolean acceptsLoss)
+      implements MetadataChange {
+
+    public BeginTransition {
+      Invariant.check(kind != Transition.Kind.REPLICATION, "AlterKeyspace changes a replication");
+      others = Collections.unmodifiableSortedSet(new TreeSet<>(others));
+    }
+
+    /** A change that concerns one node. */
+    public BeginTransition(
+        Transition.Kind kind, NodeInfo node, @Nullable UUID replaced, boolean forced) {
+      this(kind, node, replaced, Collections.emptySortedSet(), forced, false);
+    }
+  }
+
+  /**
+   * A node has applied a step of a transition, and plans no more requests with the previous one.
+   */
+  record AcknowledgeStep(long transition, Transition.Step step, UUID hostId)
+      implements MetadataChange {}
+
+  /** A new owner has fetched all its ranges. */
+  record FinishStreaming(long transition, UUID hostId) implements MetadataChange {}
+
+  /** Cancels a transition and returns to the previous owners. */
+  record CancelTransition(long transition) implements MetadataChange {}
+
+  /**
+   * Enables a feature that all nodes support, for good. Nodes that do not support it can no longer
+   * join.
+   */
+  record EnableFeature(String name) implements MetadataChange {}
+
+  /**
+   * Creates a keyspace or a table, and gives a role all permissions on it. Requires {@link
+   * Feature#ROLES}.
+   *
+   * @param creation a {@link CreateKeyspace} or a {@link CreateTable}
+   */
+  record CreateAs(String creator, MetadataChange creation) implements MetadataChange {
+    public CreateAs {
+      Invariant.check(
+          creation instanceof CreateKeyspace || creation instanceof CreateTable, "no creation");
+    }
+
+    Resource created() {
+      return creation instanceof CreateTable create
+          ? Resource.table(create.table().keyspace(), create.table().name())
+          : Resource.keyspace(creation.keyspaceName());
+    }
+  }
+
+  /**
+   * Adds, replaces and drops roles. Requires {@link Feature#ROLES}.
+   *
+   * @param plannedEpoch epoch of the metadata with which the change was computed and authorized. It
+   *     ends in a conflict if roles or schema have changed since
+   */
+  record ChangeRoles(long plannedEpoch, List<Role> stored, SortedSet<String> dropped)
+      implements MetadataChange {
+    public ChangeRoles {
+      stored = List.copyOf(stored);
+      dropped = Collections.unmodifiableSortedSet(new TreeSet<>(dropped));
+    }
+  }
+
+  /** A change of {@link RepairRounds}. Requires {@link Feature#REPAIR_ROUNDS}. */
+  sealed interface RoundChange extends MetadataChange {}
+
+  /**
+   * Begins a repair round.
+   *
+   * @param previousRound number of the round after which this one was proposed. A proposal that
+   *     arrives after another round has an outdated time and list, and ends in a conflict. {@link
+   *     #AFTER_ANY} until {@link Feature#ROUNDS_IN_ORDER} is enabled
+   * @param wallSeconds wall time of the node that begins the round
+   * @param marginSeconds the clocks of nodes and clients may differ by less than this
+   * @param absent the nodes that do not take part, because they are down
+   */
+  record BeginRound(
+      long previousRound, long wallSeconds, long marginSeconds, SortedSet<UUID> absent)
+      implements RoundChange {
+    public static final long AFTER_ANY = -1;
+
+    public BeginRound {
+      absent = Collections.unmodifiableSortedSet(new TreeSet<>(absent));
+    }
+  }
+
+  /**
+   * A node has closed a repair round: nothing that it planned before the round will be sent or
+   * applied any more.
+   *
+   * @param wallSeconds wall time of the node when it heard of the round
+   * @param leastMicros least timestamp of the data that the node has received since it closed a
+   *     round before; {@link Long#MAX_VALUE} if there is none
+   * @param lacking the nodes that may lack writes that this node has coordinated
+   */
+  record CloseRound(
+      long round, UUID hostId, long wallSeconds, long leastMicros, SortedSet<UUID> lacking)
+      implements RoundChange {
+    public CloseRound {
+      lacking = Collections.unmodifiableSortedSet(new TreeSet<>(lacking));
+    }
+  }
+
+  /** A repair round continues without some nodes, which have not completed its present step. */
+  record LeaveOutOfRound(long round, SortedSet<UUID> hosts) implements RoundChange {
+    public LeaveOutOfRound {
+      hosts = Collections.unmodifiableSortedSet(new TreeSet<>(hosts));
+    }
+  }
+
+  /**
+   * A node has compared the rows whose first replica it is.
+   *
+   * @param step epoch at which the comparison began
+   */
+  record EndComparison(long step, UUID hostId) implements RoundChange {}
+
+  /** Purges no tombstone until all rows have been compared: the nodes have older data now. */
+  record ResetRounds() implements RoundChange {}
+}

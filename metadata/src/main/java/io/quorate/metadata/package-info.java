@@ -1,0 +1,57 @@
+/**
+ * Cluster metadata: schema, roles, nodes and token ownership, as one immutable value with an epoch.
+ *
+ * <ul>
+ *   <li>{@link io.quorate.metadata.ClusterMetadata}: the value; {@code apply} returns the next one.
+ *   <li>{@link io.quorate.metadata.MetadataChange}: a command of the metadata ring's log. {@link
+ *       io.quorate.metadata.ChangeOutcome}: its result.
+ *   <li>{@link io.quorate.metadata.Feature}: names of what not all builds support.
+ *   <li>{@code MetadataCodec}, {@code OptionsCodec}, {@code TypeCodec}, {@code RoundsCodec}: the
+ *       encoding in the log and in snapshots.
+ * </ul>
+ *
+ * <p>Schema:
+ *
+ * <ul>
+ *   <li>{@link io.quorate.metadata.KeyspaceMetadata}, {@link io.quorate.metadata.TableMetadata},
+ *       {@link io.quorate.metadata.ColumnMetadata}, {@link io.quorate.metadata.TableOptions}:
+ *       keyspaces, tables, columns and options. A column may have a {@link
+ *       io.quorate.metadata.ColumnMask}.
+ *   <li>{@code UserTypes}: finds and replaces user types inside other types.
+ *   <li>{@link io.quorate.metadata.SchemaRestore}: plans the changes that bring back the schema of
+ *       a backup. {@link io.quorate.metadata.RestoredTable} matches the columns of one table.
+ * </ul>
+ *
+ * <p>Ownership:
+ *
+ * <ul>
+ *   <li>{@link io.quorate.metadata.NodeInfo}: a node. {@code Topology}: all nodes, and the changes
+ *       of ownership in progress.
+ *   <li>{@link io.quorate.metadata.TokenRing}: the ranges, and the replicas that follow from a
+ *       {@link io.quorate.metadata.Replication}. {@code Ownership}: the replicas of each keyspace,
+ *       computed in advance.
+ *   <li>{@link io.quorate.metadata.Transition}: a change of ownership, in steps. {@code Overlaps}
+ *       decides which changes may run at the same time, and {@code Receivers} which ranges are
+ *       fetched, and from which nodes.
+ *   <li>{@code TokenAllocation}: chooses the tokens of a new node, so that {@code ReplicaShares}
+ *       are even.
+ *   <li>{@code DataLossCheck}: finds the rows that may be lost with dead nodes.
+ * </ul>
+ *
+ * <p>Repair: {@link io.quorate.metadata.RepairRounds} says until when the replicas are equal, and
+ * which tombstones can be purged. {@link io.quorate.metadata.RepairRound} is the round in progress.
+ *
+ * <p>Invariants:
+ *
+ * <ul>
+ *   <li>{@code apply} is a deterministic function of the value and the change. So all nodes have
+ *       the same metadata at the same epoch.
+ *   <li>In each step of a transition, the replicas of a write and those of a later read overlap.
+ * </ul>
+ *
+ * <p>Threading: everything here is immutable, or belongs to one call.
+ */
+@NullMarked
+package io.quorate.metadata;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,244 @@
+package io.quorate.metadata;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.environment.Endpoint;
+import io.quorate.metadata.MetadataChange.BeginRound;
+import io.quorate.metadata.MetadataChange.CloseRound;
+import io.quorate.metadata.MetadataChange.EndComparison;
+import io.quorate.metadata.MetadataChange.LeaveOutOfRound;
+import io.quorate.metadata.MetadataChange.RegisterNode;
+import io.quorate.metadata.MetadataChange.ResetRounds;
+import io.quorate.metadata.RepairRound.Step;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** If this breaks, deleted rows come back, or tombstones stay on disk for ever. */
+class RepairRoundsTest {
+  private static final UUID A = new UUID(0, 1);
+  private static final UUID B = new UUID(0, 2);
+  private static final UUID C = new UUID(0, 3);
+  private static final long HOUR = 3_600;
+  private static final long MARGIN = 600;
+
+  private ClusterMetadata metadata = ClusterMetadata.EMPTY;
+
+  RepairRoundsTest() {
+    for (UUID host : List.of(A, B, C)) {
+      change(new RegisterNode(node(host)));
+    }
+    for (String feature : Feature.KNOWN) {
+      change(new MetadataChange.EnableFeature(feature));
+    }
+  }
+
+  private static NodeInfo node(UUID host) {
+    long number = host.getLeastSignificantBits();
+    return new NodeInfo(
+        host,
+        new Endpoint("10.0.0." + number, 7000),
+        new Endpoint("10.0.0." + number, 9042),
+        "dc",
+        "r",
+        "5",
+        List.of(number * 1_000),
+        Feature.KNOWN);
+  }
+
+  private void change(MetadataChange change) {
+    ChangeOutcome outcome = metadata.apply(change);
+    assertThat(outcome).as(change.toString()).isInstanceOf(ChangeOutcome.Applied.class);
+    metadata = ((ChangeOutcome.Applied) outcome).metadata();
+    assertThat(MetadataCodec.decodeChange(MetadataCodec.encode(change))).isEqualTo(change);
+    ClusterMetadata decoded = MetadataCodec.decode(MetadataCodec.encode(metadata));
+    assertThat(decoded.repairRounds()).isEqualTo(metadata.repairRounds());
+  }
+
+  private RepairRounds rounds() {
+    return metadata.repairRounds();
+  }
+
+  private void begin(long seconds, UUID... absent) {
+    change(
+        new BeginRound(
+            rounds().newest().number(), seconds, MARGIN, new TreeSet<>(List.of(absent))));
+  }
+
+  private void close(UUID host, long leastMicros, UUID... lacking) {
+    change(
+        new CloseRound(
+            rounds().newest().number(),
+            host,
+            Long.MAX_VALUE,
+            leastMicros,
+            new TreeSet<>(List.of(lacking))));
+  }
+
+  private void end(UUID... hosts) {
+    long step = rounds().newest().stepEpoch();
+    for (UUID host : hosts) {
+      change(new EndComparison(step, host));
+    }
+  }
+
+  /** The late proposal would move the horizon back, behind tombstones that are purged already. */
+  @Test
+  void aProposalThatArrivesAfterAnotherRoundIsRefused() {
+    completeRound(HOUR);
+    BeginRound late = new BeginRound(rounds().newest().number(), 2 * HOUR, MARGIN, new TreeSet<>());
+    completeRound(3 * HOUR);
+
+    assertThat(metadata.apply(late)).isInstanceOf(ChangeOutcome.Conflict.class);
+    // Older nodes do not name the previous round.
+    change(new BeginRound(BeginRound.AFTER_ANY, 4 * HOUR, MARGIN, new TreeSet<>()));
+  }
+
+  private void completeRound(long seconds) {
+    begin(seconds);
+    for (UUID host : List.of(A, B, C)) {
+      close(host, Long.MAX_VALUE);
+    }
+    end(A, B, C);
+  }
+
+  private long purgeable(UUID... replicas) {
+    return rounds().purgeableBeforeSeconds(List.of(replicas));
+  }
+
+  private long compared(UUID... replicas) {
+    return rounds().compareSince(List.of(replicas).stream().map(RepairRoundsTest::node).toList());
+  }
+
+  @Test
+  void tombstonesArePurgedWhenTheNextRoundIsClosed() {
+    completeRound(10 * HOUR);
+    assertThat(purgeable(A, B, C)).as("a write that they delete may still be under way").isZero();
+    begin(11 * HOUR);
+    close(A, 500);
+    close(B, 500);
+    assertThat(purgeable(A, B, C)).isZero();
+    assertThat(metadata.fence()).isLessThan(rounds().newest().number());
+    close(C, 500);
+    assertThat(purgeable(A, B, C)).isEqualTo(10 * HOUR - MARGIN);
+    assertThat(metadata.fence()).isEqualTo(rounds().newest().number());
+  }
+
+  @Test
+  void onlyReplicasThatMayLackWritesAreCompared() {
+    begin(10 * HOUR);
+    for (UUID host : List.of(A, B, C)) {
+      close(host, 100);
+    }
+    assertThat(compared(A, B)).as("the first round compares everything").isEqualTo(Long.MIN_VALUE);
+    end(A, B, C);
+
+    begin(11 * HOUR);
+    close(A, 400);
+    close(B, 350, C);
+    close(C, 380);
+    assertThat(compared(A, B)).isEqualTo(Long.MAX_VALUE);
+    assertThat(compared(A, C)).as("since the round before").isEqualTo(100);
+    end(A, B, C);
+
+    begin(12 * HOUR);
+    close(A, 700);
+    close(B, 700);
+    close(C, 700);
+    assertThat(compared(A, C)).as("they are equal now").isEqualTo(Long.MAX_VALUE);
+  }
+
+  /** A node that is down holds back the tombstones of its own rows only. */
+  @Test
+  void aNodeThatIsAwayGetsTheTombstonesBeforeTheyArePurged() {
+    completeRound(10 * HOUR);
+    completeRound(11 * HOUR);
+    begin(12 * HOUR);
+    close(A, 1_200);
+    close(B, 1_200);
+    change(new LeaveOutOfRound(rounds().newest().number(), new TreeSet<>(List.of(C))));
+    assertThat(rounds().newest().step()).isEqualTo(Step.COMPARING);
+    end(A, B);
+    begin(13 * HOUR, C);
+    close(A, 1_300);
+    close(B, 1_300);
+    end(A, B);
+    assertThat(purgeable(A, B)).isEqualTo(12 * HOUR - MARGIN);
+    assertThat(purgeable(A, C)).isEqualTo(10 * HOUR - MARGIN);
+
+    begin(14 * HOUR);
+    close(A, 1_400);
+    close(B, 1_400);
+    close(C, 1_400);
+    assertThat(compared(A, C)).as("everything that it may have missed").isLessThanOrEqualTo(1_200);
+    assertThat(purgeable(A, C)).isEqualTo(10 * HOUR - MARGIN);
+    end(A, B, C);
+    assertThat(purgeable(A, C)).isEqualTo(10 * HOUR - MARGIN);
+    completeRound(15 * HOUR);
+    assertThat(purgeable(A, C)).isEqualTo(14 * HOUR - MARGIN);
+    assertThat(rounds().absences()).isEmpty();
+  }
+
+  /** A comparison that another node has not finished begins again when it is left out. */
+  @Test
+  void theOthersCompareTheRowsOfANodeThatHasFailedMeanwhile() {
+    begin(10 * HOUR);
+    for (UUID host : List.of(A, B, C)) {
+      close(host, 100);
+    }
+    long before = rounds().newest().stepEpoch();
+    end(A);
+    change(new LeaveOutOfRound(rounds().newest().number(), new TreeSet<>(List.of(B))));
+    assertThat(rounds().newest().awaited()).containsExactly(A, C);
+    assertThat(metadata.apply(new EndComparison(before, C)))
+        .as("a result of the comparison before")
+        .isInstanceOf(ChangeOutcome.Conflict.class);
+    end(A, C);
+    assertThat(rounds().newest().step()).isEqualTo(Step.DONE);
+  }
+
+  @Test
+  void nothingIsPurgedAfterARestoreBeforeAllRowsWereCompared() {
+    completeRound(10 * HOUR);
+    completeRound(11 * HOUR);
+    change(new ResetRounds());
+    assertThat(purgeable(A, B, C)).isZero();
+    completeRound(12 * HOUR);
+    assertThat(purgeable(A, B, C)).isZero();
+    begin(13 * HOUR);
+    for (UUID host : List.of(A, B, C)) {
+      close(host, 100);
+    }
+    assertThat(purgeable(A, B, C)).isEqualTo(12 * HOUR - MARGIN);
+  }
+
+  /** A table without durable writes loses its memtable, and with it tombstones, in a crash. */
+  @Test
+  void tombstonesThatANodeMayHaveLostAreKept() {
+    completeRound(10 * HOUR);
+    completeRound(11 * HOUR);
+    begin(12 * HOUR);
+    close(A, 100);
+    close(B, 100, A, B, C);
+    close(C, 100);
+    assertThat(purgeable(A, B)).isEqualTo(10 * HOUR - MARGIN);
+    assertThat(purgeable(A, C)).isEqualTo(11 * HOUR - MARGIN);
+    end(A, B, C);
+    completeRound(13 * HOUR);
+    assertThat(purgeable(A, B)).isEqualTo(12 * HOUR - MARGIN);
+  }
+
+  @Test
+  void aRoundCannotGoOnWithoutAllNodes() {
+    begin(10 * HOUR);
+    long round = rounds().newest().number();
+    assertThat(metadata.apply(new LeaveOutOfRound(round, new TreeSet<>(List.of(A, B, C)))))
+        .isInstanceOf(ChangeOutcome.Conflict.class);
+    assertThat(
+            metadata.apply(
+                new BeginRound(BeginRound.AFTER_ANY, 11 * HOUR, MARGIN, new TreeSet<>())))
+        .as("one round at a time")
+        .isInstanceOf(ChangeOutcome.Conflict.class);
+  }
+}

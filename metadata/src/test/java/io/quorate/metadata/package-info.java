@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.metadata;
+
+import org.jspecify.annotations.NullMarked;

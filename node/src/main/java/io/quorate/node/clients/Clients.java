@@ -1,0 +1,117 @@
+package io.quorate.node.clients;
+
+import io.quorate.coordinator.tracing.Tracing;
+import io.quorate.environment.Endpoint;
+import io.quorate.environment.Environment;
+import io.quorate.environment.MemoryBudget;
+import io.quorate.gossip.Member;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.node.config.NodeConfig;
+import io.quorate.node.monitor.ConnectedClient;
+import io.quorate.node.monitor.ShardStats;
+import io.quorate.protocol.Response;
+import io.quorate.protocol.Response.StatusEvent.Status;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * The server for CQL clients, and the events about nodes and schema changes that it sends them.
+ * Metadata and membership events arrive on the first shard.
+ */
+public final class Clients {
+  private final NodeConfig config;
+  private final Endpoint ownAddress;
+  private final MemoryBudget requestMemory;
+  private final CqlServer cql;
+  private final AddressEvents events;
+  private ClusterMetadata lastMetadata = ClusterMetadata.EMPTY;
+
+  /**
+   * @param ownAddress address under which clients reach this node
+   * @param tracing keeps the traces of requests
+   */
+  public Clients(
+      Environment environment,
+      NodeConfig config,
+      Endpoint ownAddress,
+      Queries queries,
+      MemoryBudget requestMemory,
+      Tracing tracing) {
+    this.config = config;
+    this.ownAddress = ownAddress;
+    this.requestMemory = requestMemory;
+    this.cql =
+        new CqlServer(
+            environment,
+            queries::newAdmission,
+            requestMemory,
+            config.requestLimits(),
+            new RequestTracer(tracing),
+            new SlowQueryLog(environment.shards(), config.slowQueryMillis()));
+    this.events = new AddressEvents(environment.shards().get(0), cql::broadcast);
+  }
+
+  /** Opens the port for clients, if it is closed. */
+  public void listen() throws IOException {
+    cql.listen(
+        new Endpoint(config.listenAddress(), config.nativeTransportPort()),
+        config.security().tls().clients());
+  }
+
+  /** Returns the memory budget that all client requests share. */
+  public MemoryBudget requestMemory() {
+    return requestMemory;
+  }
+
+  public boolean isListening() {
+    return cql.isListening();
+  }
+
+  /** Describes the connections of all clients. {@code answer} is called on a shard. */
+  public void describe(Consumer<List<ConnectedClient>> answer) {
+    cql.describe(answer);
+  }
+
+  public int connectionCount() {
+    return cql.connectionCount();
+  }
+
+  /** Returns the statistics of each shard, by index. */
+  public List<ShardStats> shardStats() {
+    return cql.stats();
+  }
+
+  public void metadataChanged(ClusterMetadata metadata) {
+    MetadataEvents.between(lastMetadata, metadata).forEach(events::send);
+    if (metadata.roles().epoch() != lastMetadata.roles().epoch()) {
+      cql.rolesChanged();
+    }
+    lastMetadata = metadata;
+  }
+
+  public void nodeUp(Member member) {
+    tell(Status.UP, member.cqlAddress());
+  }
+
+  public void nodeDown(Member member) {
+    tell(Status.DOWN, member.cqlAddress());
+  }
+
+  private void tell(Status status, Endpoint node) {
+    InetSocketAddress address = MetadataEvents.address(node);
+    if (address != null) {
+      events.send(new Response.StatusEvent(status, address));
+    }
+  }
+
+  /**
+   * Sends clients the event that this node goes down, as the other nodes do; waits for requests in
+   * progress, then closes all CQL connections.
+   */
+  public void drain(Runnable done) {
+    tell(Status.DOWN, ownAddress);
+    cql.drain(done);
+  }
+}

@@ -1,0 +1,843 @@
+package io.quorate.node.clients;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.PooledByteBufAllocator;
+import io.quorate.coordinator.tracing.Trace;
+import io.quorate.coordinator.tracing.TraceRecord;
+import io.quorate.cql.request.ExecutedStatement;
+import io.quorate.cql.request.RequestKind;
+import io.quorate.cql.request.ResponseReceiver;
+import io.quorate.environment.Clock;
+import io.quorate.environment.Endpoint;
+import io.quorate.environment.MemoryBudget;
+import io.quorate.environment.Network.Connection;
+import io.quorate.environment.Network.Handler;
+import io.quorate.environment.Timer;
+import io.quorate.node.config.RequestLimits;
+import io.quorate.node.monitor.ConnectedClient;
+import io.quorate.node.monitor.RequestStats;
+import io.quorate.node.monitor.ShardStats;
+import io.quorate.protocol.CausalContext;
+import io.quorate.protocol.Compression;
+import io.quorate.protocol.ConditionalMark;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.CustomPayload;
+import io.quorate.protocol.Envelope;
+import io.quorate.protocol.ErrorCode;
+import io.quorate.protocol.FrameDecoder;
+import io.quorate.protocol.FrameEncoder;
+import io.quorate.protocol.FrameException;
+import io.quorate.protocol.ProtocolException;
+import io.quorate.protocol.ProtocolVersion;
+import io.quorate.protocol.Request;
+import io.quorate.protocol.RequestCodec;
+import io.quorate.protocol.Response;
+import java.util.ArrayDeque;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The connection of one client. Negotiates version and compression, lets the client log in ({@link
+ * Admission}), passes requests to the processor, and writes the responses of a batch of requests
+ * together. Owned by its shard.
+ *
+ * <p>The memory of a connection is limited by its {@link MemoryBudget.Account}. It includes the
+ * bytes of requests in progress, and of responses that the client has not read. At the limit the
+ * connection starts no request and reads nothing until responses have been sent. Requests that
+ * cannot wait are refused as overloaded: messages that exceed the free memory, and rows for which
+ * there is no memory left.
+ */
+public final class CqlConnection implements Handler {
+  private static final Logger log = LoggerFactory.getLogger(CqlConnection.class);
+
+  /** Limit of requests in progress, from which the connection is not read. */
+  private static final int MAX_IN_FLIGHT = 4_096;
+
+  /** Memory of a request in progress in addition to its message: values, callbacks, timers. */
+  private static final int REQUEST_OVERHEAD_BYTES = 2 << 10;
+
+  /** Limit of unread response bytes, from which no further request is started. */
+  private static final int MAX_UNSENT_BYTES = 4 << 20;
+
+  private static final int MAX_UNSENT_EVENTS = 20_000;
+
+  /** Estimated size of a response before there was any. */
+  private static final int FIRST_ANSWER_BYTES = 64 << 10;
+
+  /**
+   * Messages and rows up to this size are accepted even if memory is short. Smaller changes of the
+   * memory in use are not recorded, so that most batches of requests need no atomic operation. The
+   * default limit of connections keeps the unrecorded memory of all of them below a sixteenth of
+   * the heap.
+   */
+  public static final int SMALL_BYTES = 8 << 10;
+
+  /**
+   * Limit of the memory of a connection before its login, which needs far less. Also the limit of
+   * every connection while the node's budget is overdrawn.
+   */
+  private static final int HARMLESS_BYTES = 2 * SMALL_BYTES;
+
+  /** Greatest length of the name of a driver. The rest of it is dropped. */
+  private static final int MAX_LABEL = 64;
+
+  /** A client has no more stream ids for requests without an answer. */
+  private static final int MAX_WAITING = 1 << 15;
+
+  /** Memory of a waiting message in addition to its body. */
+  private static final int ENVELOPE_BYTES = 64;
+
+  /**
+   * Limits of one turn of a connection, in messages and time, so that a client with many requests
+   * does not delay the others of its shard.
+   */
+  private static final int TURN_MESSAGES = 256;
+
+  private static final long TURN_NANOS = 1_000_000;
+
+  /** The time is checked after this number of messages, and after each large one. */
+  private static final int MESSAGES_BETWEEN_LOOKS = 16;
+
+  private static final int QUICK_MESSAGE_BYTES = 256;
+
+  private static final Response TOO_BUSY =
+      new Response.Failure(
+          ErrorCode.OVERLOADED, "This node has more requests than it can answer in time");
+
+  /** The response to a request that caused an unexpected exception. */
+  static final Response FAILED =
+      new Response.Failure(
+          ErrorCode.SERVER_ERROR, "The request has failed for a reason that is in the node's log");
+
+  private final Connection connection;
+  private final Clock clock;
+  private final LoadGate.OfShard gate;
+  private final ShardStats stats;
+  private final RequestTracer tracer;
+  private final SlowQueryLog slowQueries;
+  private final Admission admission;
+  private final MemoryBudget.Account memory;
+  private final Response.Supported supported;
+  private final Listener listener;
+  private final FrameDecoder decoder;
+  private final FrameDecoder.Handler messages = new Messages();
+  private final FrameEncoder encoder = new FrameEncoder();
+  private final Set<Response.Event.Type> registered = EnumSet.noneOf(Response.Event.Type.class);
+  private final Runnable flush = this::flush;
+  private final Runnable goOn = this::goOn;
+  private final Timer startupTimer;
+
+  /**
+   * Messages that have been read and wait for memory. While there are any, the connection is not
+   * read.
+   */
+  private final ArrayDeque<Envelope> waiting = new ArrayDeque<>();
+
+  private @Nullable ProtocolVersion version;
+  private boolean started;
+
+  /** Null until the client has been admitted. */
+  private CqlServer.@Nullable Session session;
+
+  /** True if the driver knows the mark of conditional statements. */
+  private boolean wantsMarks;
+
+  private boolean flushScheduled;
+  private boolean closed;
+  private boolean paused;
+  private boolean resting;
+  private boolean goingOn;
+  private int inFlight;
+
+  /** Number of requests so far. */
+  private long requests;
+
+  /** {@link #requests} at the last call of {@link #wasQuiet}. */
+  private long requestsBefore;
+
+  /** Name and version of the driver, as the client states them. */
+  private String driver = "";
+
+  private String driverVersion = "";
+
+  /** Memory of requests in progress and of waiting messages. */
+  private long requestBytes;
+
+  private long unsentBytes;
+
+  /** Number of events since the client has last read all that was sent to it. */
+  private int unsentEvents;
+
+  /**
+   * Estimated size of the responses to requests in progress. Follows larger responses at once, and
+   * smaller ones slowly.
+   */
+  private long answerBytes = FIRST_ANSWER_BYTES;
+
+  /** The part of the memory in use that {@link #memory} accounts for. */
+  private long notedBytes;
+
+  /** Memory limit of this connection at the beginning of its turn. */
+  private long limitBytes;
+
+  /**
+   * Time at which the messages of this turn were received. Messages that wait keep the time of the
+   * turn in which they came.
+   */
+  private long receivedNanos;
+
+  private long turnBeganNanos;
+  private int turnMessages;
+
+  /** True from the end of a turn until {@link #goOn}, which is scheduled then, begins the next. */
+  private boolean isTurnOver;
+
+  /** Follows the state of connections. Called on their shard. */
+  interface Listener {
+    /** The client has sent STARTUP, and has logged in if it must. */
+    default void admitted(CqlConnection connection) {}
+
+    void closed(CqlConnection connection);
+  }
+
+  /**
+   * @param supported the answer to a request for the options of this node
+   */
+  CqlConnection(
+      Connection connection,
+      Clock clock,
+      LoadGate.OfShard gate,
+      ShardStats stats,
+      RequestTracer tracer,
+      SlowQueryLog slowQueries,
+      Admission admission,
+      MemoryBudget.Account memory,
+      RequestLimits limits,
+      Response.Supported supported,
+      Listener listener) {
+    this.connection = connection;
+    this.clock = clock;
+    this.gate = gate;
+    this.stats = stats;
+    this.tracer = tracer;
+    this.slowQueries = slowQueries;
+    this.admission = admission;
+    this.memory = memory;
+    this.decoder = new FrameDecoder(FrameDecoder.Receives.REQUESTS, limits.maxFrameBytes());
+    this.supported = supported;
+    this.listener = listener;
+    this.startupTimer =
+        connection
+            .shard()
+            .schedule(TimeUnit.MILLISECONDS.toNanos(limits.startupMillis()), this::startupTimedOut);
+  }
+
+  /** Returns whether the client has sent STARTUP, and has logged in if it must. */
+  private boolean isAdmitted() {
+    return session != null;
+  }
+
+  void rolesChanged() {
+    admission.rolesChanged();
+  }
+
+  private void startupTimedOut() {
+    log.debug("closing {}: no STARTUP and login in time", connection.remote());
+    end();
+  }
+
+  @Override
+  public void received(ByteBuf bytes) {
+    if (closed) {
+      bytes.skipBytes(bytes.readableBytes());
+      return;
+    }
+    if (!isTurnOver) {
+      beginTurn();
+    }
+    try {
+      decoder.decode(bytes, messages);
+    } catch (FrameException e) {
+      log.debug("closing {}: {}", connection.remote(), e.getMessage());
+      respond(
+          e.answerVersion(),
+          e.stream(),
+          new Response.Failure(ErrorCode.PROTOCOL_ERROR, String.valueOf(e.getMessage())));
+      flush();
+      close();
+    }
+    checkMemory();
+  }
+
+  /**
+   * Records the memory after input. Small messages are never refused, and a few compressed bytes
+   * can become thousands of them. So closing the connection is the last resort.
+   */
+  private void checkMemory() {
+    if (!closed && heldBytes() > HARMLESS_BYTES && (!isAdmitted() || memory.isBudgetOverdrawn())) {
+      log.debug("closing {}: it holds {} bytes", connection.remote(), heldBytes());
+      close();
+    }
+    noteMemory();
+  }
+
+  private final class Messages implements FrameDecoder.Handler {
+    @Override
+    public void envelope(Envelope envelope) {
+      if (closed) {
+        return; // the rest of the bytes that were received before
+      }
+      if (waiting.size() == MAX_WAITING) {
+        log.debug("closing {}: too many requests at once", connection.remote());
+        close();
+      } else if (waiting.isEmpty() && !isTurnOver && mayStart()) {
+        handle(envelope);
+        handled(envelope);
+      } else {
+        waiting.add(envelope);
+        requestBytes += heldBytes(envelope);
+        readOrPause();
+        checkMemory();
+      }
+    }
+
+    @Override
+    public boolean mayHold(int bytes) {
+      return bytes <= SMALL_BYTES || (isAdmitted() && heldBytes() + bytes <= limitBytes);
+    }
+
+    @Override
+    public void skipped(ProtocolVersion spoken, int stream) {
+      refuse(spoken, stream, overloaded("a request of this size"));
+    }
+  }
+
+  private void beginTurn() {
+    limitBytes = memory.limitBytes();
+    turnBeganNanos = clock.nanos();
+    if (waiting.isEmpty()) {
+      receivedNanos = turnBeganNanos;
+    }
+    turnMessages = 0;
+    isTurnOver = false;
+  }
+
+  /**
+   * Ends this connection's turn when it has reached a limit. The next turn follows those of the
+   * other connections.
+   */
+  private void handled(Envelope envelope) {
+    turnMessages++;
+    boolean looks =
+        turnMessages % MESSAGES_BETWEEN_LOOKS == 0 || envelope.body().length > QUICK_MESSAGE_BYTES;
+    if (looks && (turnMessages >= TURN_MESSAGES || clock.nanos() - turnBeganNanos > TURN_NANOS)) {
+      isTurnOver = true;
+      connection.shard().afterCurrentBatch(goOn);
+    }
+  }
+
+  private static Response.Failure overloaded(String what) {
+    return new Response.Failure(
+        ErrorCode.OVERLOADED,
+        "This node has no memory for " + what + " now: too much is under way for other requests");
+  }
+
+  private void handle(Envelope envelope) {
+    if (version != null && version != envelope.version()) {
+      respond(
+          envelope.version(),
+          envelope.stream(),
+          protocolError(
+              "Invalid message version. Got "
+                  + envelope.version().number()
+                  + " but previous messages on this connection had version "
+                  + version.number()));
+      return;
+    }
+    Request request;
+    try {
+      request = RequestCodec.decode(envelope);
+    } catch (ProtocolException e) {
+      respond(envelope.version(), envelope.stream(), protocolError(String.valueOf(e.getMessage())));
+      return;
+    }
+    handle(envelope, request);
+  }
+
+  private static Response protocolError(String message) {
+    return new Response.Failure(ErrorCode.PROTOCOL_ERROR, message);
+  }
+
+  private void handle(Envelope envelope, Request request) {
+    if (request instanceof Request.Options) {
+      respond(envelope.version(), envelope.stream(), supported);
+    } else if (request instanceof Request.Startup startup) {
+      start(envelope, startup);
+    } else if (!started) {
+      respond(
+          envelope.version(),
+          envelope.stream(),
+          protocolError(
+              "Unexpected message " + envelope.opcode() + ", expecting STARTUP or OPTIONS"));
+    } else if (request instanceof Request.AuthResponse proof) {
+      admission.logIn(proof.token(), answer -> answerLogin(envelope, answer));
+    } else if (session == null) {
+      respond(
+          envelope.version(),
+          envelope.stream(),
+          protocolError("Unexpected message " + envelope.opcode() + ", expecting SASL_RESPONSE"));
+    } else if (request instanceof Request.Register register) {
+      registered.addAll(register.types());
+      respond(envelope.version(), envelope.stream(), new Response.Ready());
+    } else {
+      process(envelope, request, session);
+    }
+  }
+
+  private void start(Envelope envelope, Request.Startup startup) {
+    if (!startup.options().containsKey(Request.Startup.CQL_VERSION)) {
+      respond(
+          envelope.version(),
+          envelope.stream(),
+          protocolError("Missing value CQL_VERSION in STARTUP message"));
+      return;
+    }
+    String compression = startup.options().get(Request.Startup.COMPRESSION);
+    if (compression != null && !compression.toLowerCase(Locale.ROOT).equals(Compression.NAME)) {
+      respond(
+          envelope.version(),
+          envelope.stream(),
+          protocolError("Unknown compression algorithm: " + compression));
+      return;
+    }
+    if (started) {
+      respond(
+          envelope.version(),
+          envelope.stream(),
+          isAdmitted()
+              ? new Response.Ready()
+              : protocolError("Unexpected message STARTUP, expecting SASL_RESPONSE"));
+      return;
+    }
+    Response answer = admission.start(this::end);
+    answerLogin(envelope, answer);
+    if (answer instanceof Response.Failure) {
+      return;
+    }
+    started = true;
+    wantsMarks = startup.options().containsKey(ConditionalMark.OPTION);
+    driver = label(startup.options().get(Request.Startup.DRIVER_NAME));
+    driverVersion = label(startup.options().get(Request.Startup.DRIVER_VERSION));
+    version = envelope.version();
+    if (version == ProtocolVersion.V5) {
+      encoder.useSegments();
+      decoder.expectSegments();
+    }
+    if (compression != null) {
+      Compression lz4 = Compression.lz4();
+      encoder.useCompression(lz4);
+      decoder.expectCompression(lz4);
+    }
+  }
+
+  /** Answers a step of the login. After the last step, the client may send statements. */
+  private void answerLogin(Envelope request, Response answer) {
+    respond(request.version(), request.stream(), answer);
+    session = admission.session();
+    if (session != null) {
+      startupTimer.cancel();
+      listener.admitted(this);
+    }
+  }
+
+  /**
+   * Returns whether there is memory for another response. One message is always accepted when no
+   * other request is in progress, so that each connection makes progress.
+   */
+  private boolean mayStart() {
+    if (inFlight == 0 && unsentBytes == 0 && encoder.isEmpty()) {
+      return true;
+    }
+    return inFlight < MAX_IN_FLIGHT
+        && unsentBytes < MAX_UNSENT_BYTES
+        && heldBytes() + (inFlight + 1) * answerBytes <= limitBytes;
+  }
+
+  private void process(Envelope envelope, Request request, CqlServer.Session admitted) {
+    requests++;
+    if (gate.isClosed()) {
+      refuse(envelope.version(), envelope.stream(), TOO_BUSY);
+      rest();
+      return;
+    }
+    gate.started();
+    inFlight++;
+    Trace trace = tracer.begin(envelope, request, connection.remote(), receivedNanos);
+    if (trace != null && !admission.role().isEmpty()) {
+      trace.parameter(TraceRecord.ROLE, admission.role());
+    }
+    UnderWay underWay = new UnderWay(envelope, trace);
+    requestBytes += underWay.bytes;
+    try {
+      admitted.process(request, underWay);
+      underWay.isInTurn = false;
+    } catch (RuntimeException bug) {
+      underWay.accept(FAILED);
+      // The shard logs the exception. This connection and its other requests continue.
+      connection
+          .shard()
+          .execute(() -> {
+            throw bug;
+          });
+    }
+  }
+
+  /** Answers a request that was not started. */
+  private void refuse(ProtocolVersion spoken, int stream, Response refusal) {
+    stats.otherRequests().answered(0, refusal);
+    respond(spoken, stream, refusal);
+  }
+
+  /** Stops reading for a while, so that further requests arrive, and are refused, together. */
+  private void rest() {
+    if (!resting) {
+      resting = true;
+      readOrPause();
+      gate.afterRest(() -> {
+        resting = false;
+        readOrPause();
+      });
+    }
+  }
+
+  /** A request in progress. Receives its answer. */
+  private final class UnderWay implements ResponseReceiver {
+    private final ProtocolVersion spoken;
+    private final int stream;
+    private final long sinceNanos = receivedNanos;
+    private final @Nullable Trace trace;
+    private RequestStats kindStats = stats.otherRequests();
+    private @Nullable ExecutedStatement statement;
+    private @Nullable CausalContext causalContext;
+    private List<String> warnings = List.of();
+    private long bytes;
+    private int deletedRows;
+    private boolean isAnswered;
+
+    /** False if the request continues in a later task, for example after it was planned. */
+    private boolean isInTurn = true;
+
+    UnderWay(Envelope envelope, @Nullable Trace trace) {
+      this.trace = trace;
+      this.spoken = envelope.version();
+      this.stream = envelope.stream();
+      this.bytes = (long) envelope.body().length + REQUEST_OVERHEAD_BYTES;
+    }
+
+    @Override
+    public void begins(RequestKind kind, ConsistencyLevel level) {
+      kindStats = stats.requests(kind, level);
+    }
+
+    @Override
+    public void executes(ExecutedStatement planned) {
+      statement = planned;
+      if (trace != null) {
+        RequestTracer.planned(trace, planned);
+      }
+    }
+
+    /** One plan may exceed the limit. Otherwise the longest statements could never run. */
+    @Override
+    public boolean mayHold(long planBytes) {
+      if (memory.isFull()) {
+        return false;
+      }
+      bytes += planBytes;
+      requestBytes += planBytes;
+      noteMemory();
+      return true;
+    }
+
+    @Override
+    public long startNanos(Clock now) {
+      return isInTurn ? turnBeganNanos : now.nanos();
+    }
+
+    @Override
+    public void skipped(int rows) {
+      deletedRows += rows;
+    }
+
+    @Override
+    public void warns(String warning) {
+      warnings = with(List.of(warning));
+    }
+
+    /** Returns the warnings so far and further ones. A request that is tried again repeats some. */
+    private List<String> with(List<String> further) {
+      return warnings.isEmpty()
+          ? further
+          : Stream.concat(warnings.stream(), further.stream()).distinct().toList();
+    }
+
+    @Override
+    public void sees(CausalContext context) {
+      causalContext = context;
+    }
+
+    @Override
+    public @Nullable Trace trace() {
+      return trace;
+    }
+
+    @Override
+    public void accept(Response response) {
+      if (isAnswered) {
+        return; // it met a bug when a part of it was under way already
+      }
+      isAnswered = true;
+      requestBytes -= bytes;
+      answered(this, response);
+    }
+
+    /** Only requests for rows are logged: changes of the schema usually take long. */
+    private void logSlow(long nanos, Response response) {
+      ExecutedStatement slow = statement;
+      if (slow != null && !kindStats.name().isEmpty()) {
+        slowQueries.add(slow, kindStats.name(), nanos, response, deletedRows);
+      }
+    }
+  }
+
+  private void answered(UnderWay request, Response response) {
+    inFlight--;
+    if (!wantsMarks && response instanceof Response.Prepared prepared) {
+      response = prepared.unmarked();
+    }
+    int rowsBytes = response instanceof Response.Rows rows ? rows.rowsLength() : 0;
+    answerBytes = Math.max(rowsBytes, answerBytes + (rowsBytes - answerBytes) / 8);
+    if (rowsBytes > SMALL_BYTES && heldBytes() + rowsBytes > memory.limitBytes()) {
+      response = overloaded("these rows");
+    }
+    boolean isRefusal =
+        response instanceof Response.Failure failure && failure.code() == ErrorCode.OVERLOADED;
+    gate.ended(isRefusal);
+    if (isRefusal) {
+      // More requests were started than there is memory for.
+      answerBytes = Math.min(2 * answerBytes, limitBytes);
+    }
+    long nanos = clock.nanos() - request.sinceNanos;
+    request.kindStats.answered(nanos, response);
+    if (slowQueries.isSlow(nanos)) {
+      request.logSlow(nanos, response);
+    }
+    if (request.trace == null && request.causalContext == null && request.warnings.isEmpty()) {
+      respond(request.spoken, request.stream, response);
+    } else {
+      respondWithMore(request, response);
+    }
+    if (rowsBytes > SMALL_BYTES) {
+      noteMemory();
+    }
+    if (paused && !isTurnOver) {
+      goOn();
+    }
+  }
+
+  /** Responds to a request that is traced, or has a causal context or warnings. */
+  private void respondWithMore(UnderWay request, Response response) {
+    Trace trace = request.trace;
+    if (trace != null) {
+      tracer.end(trace, response, request.deletedRows);
+    }
+    CausalContext seen = response instanceof Response.Failure ? null : request.causalContext;
+    respond(
+        request.spoken,
+        request.stream,
+        response,
+        trace != null && trace.isRequested() ? trace.id() : null,
+        request.with(response.warnings()),
+        seen == null ? null : new CustomPayload(null, seen));
+  }
+
+  /** Handles waiting messages while there is memory. Resumes reading when none is left. */
+  private void goOn() {
+    if (goingOn) {
+      return; // an answer came before the loop below has ended
+    }
+    goingOn = true;
+    beginTurn();
+    while (!waiting.isEmpty() && !isTurnOver && mayStart()) {
+      Envelope next = waiting.remove();
+      requestBytes -= heldBytes(next);
+      handle(next);
+      handled(next);
+    }
+    goingOn = false;
+    readOrPause();
+  }
+
+  private static int heldBytes(Envelope waiting) {
+    return waiting.body().length + ENVELOPE_BYTES;
+  }
+
+  private void readOrPause() {
+    boolean pause =
+        resting || !waiting.isEmpty() || unsentBytes > Math.min(MAX_UNSENT_BYTES, limitBytes);
+    if (pause != paused && !closed) {
+      paused = pause;
+      connection.setReading(!pause);
+    }
+  }
+
+  private long heldBytes() {
+    return requestBytes + encoder.pendingBytes() + unsentBytes + decoder.heldBytes();
+  }
+
+  private void noteMemory() {
+    long held = closed ? requestBytes + unsentBytes : heldBytes();
+    if (held != notedBytes && (held == 0 || Math.abs(held - notedBytes) > SMALL_BYTES)) {
+      memory.change(held - notedBytes);
+      notedBytes = held;
+    }
+  }
+
+  private void respond(ProtocolVersion spoken, int stream, Response response) {
+    respond(spoken, stream, response, null, response.warnings(), null);
+  }
+
+  /**
+   * @param traceId id of the trace that the client has asked for; otherwise null
+   * @param payload custom payload; null if there is none
+   */
+  private void respond(
+      ProtocolVersion spoken,
+      int stream,
+      Response response,
+      @Nullable UUID traceId,
+      List<String> warnings,
+      @Nullable CustomPayload payload) {
+    if (closed) {
+      noteMemory();
+      return;
+    }
+    try {
+      encoder.add(spoken, stream, response, traceId, warnings, payload);
+    } catch (ProtocolException e) {
+      encoder.add(
+          spoken,
+          stream,
+          new Response.Failure(ErrorCode.SERVER_ERROR, String.valueOf(e.getMessage())));
+    }
+    if (!flushScheduled) {
+      flushScheduled = true;
+      connection.shard().afterCurrentBatch(flush);
+    }
+  }
+
+  private void flush() {
+    flushScheduled = false;
+    if (!closed && !encoder.isEmpty()) {
+      ByteBuf out = PooledByteBufAllocator.DEFAULT.ioBuffer(encoder.pendingBytes() + 64);
+      encoder.flush(out);
+      connection.write(out);
+      if (paused && !isTurnOver) {
+        connection.shard().afterCurrentBatch(goOn);
+      }
+    }
+    noteMemory();
+  }
+
+  @Override
+  public void unsent(long bytes) {
+    if (bytes != unsentBytes) {
+      unsentBytes = bytes;
+      unsentEvents = bytes == 0 ? 0 : unsentEvents;
+      noteMemory();
+      if (!isTurnOver) {
+        goOn();
+      }
+    }
+  }
+
+  /** Sends an event if the client has registered for its type. */
+  void tell(Response.Event event) {
+    if (started && version != null && registered.contains(event.type())) {
+      if (unsentBytes > 0 && ++unsentEvents > MAX_UNSENT_EVENTS) {
+        log.debug("closing {}: it does not read its events", connection.remote());
+        close();
+      } else {
+        respond(version, -1, event);
+      }
+    }
+  }
+
+  /** Returns a text of a client for the terminal of an administrator. */
+  private static String label(@Nullable String text) {
+    String all = text == null ? "" : text;
+    return all.substring(0, Math.min(all.length(), MAX_LABEL)).replaceAll("\\p{C}", "?");
+  }
+
+  /** Describes this connection for administrators. */
+  ConnectedClient describe() {
+    return new ConnectedClient(
+        new Endpoint(connection.remote().getHostString(), connection.remote().getPort()),
+        admission.role(),
+        connection.shard().index(),
+        driver,
+        driverVersion,
+        version == null ? 0 : version.number(),
+        requests,
+        inFlight,
+        waiting.size());
+  }
+
+  boolean isIdle() {
+    return inFlight == 0 && waiting.isEmpty();
+  }
+
+  /** Returns whether no request is in progress, and none has arrived since the last call. */
+  boolean wasQuiet() {
+    boolean quiet = isIdle() && requests == requestsBefore;
+    requestsBefore = requests;
+    return quiet;
+  }
+
+  /** Sends the queued responses, then closes the connection. */
+  void end() {
+    flush();
+    close();
+  }
+
+  private void close() {
+    connection.close();
+    takeNoMore();
+  }
+
+  private void takeNoMore() {
+    if (!closed) {
+      closed = true;
+      startupTimer.cancel();
+      waiting.forEach(envelope -> requestBytes -= heldBytes(envelope));
+      waiting.clear();
+      admission.closed();
+      listener.closed(this);
+    }
+  }
+
+  @Override
+  public void closed() {
+    takeNoMore();
+    unsentBytes = 0;
+    noteMemory();
+  }
+}

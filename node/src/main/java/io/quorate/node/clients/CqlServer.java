@@ -1,0 +1,315 @@
+package io.quorate.node.clients;
+
+import io.netty.buffer.ByteBuf;
+import io.quorate.cql.request.ResponseReceiver;
+import io.quorate.environment.Endpoint;
+import io.quorate.environment.Environment;
+import io.quorate.environment.LogLimit;
+import io.quorate.environment.MemoryBudget;
+import io.quorate.environment.Network;
+import io.quorate.environment.Network.Connection;
+import io.quorate.environment.Network.Handler;
+import io.quorate.environment.Shard;
+import io.quorate.environment.TlsMode;
+import io.quorate.node.config.RequestLimits;
+import io.quorate.node.monitor.ConnectedClient;
+import io.quorate.node.monitor.ShardStats;
+import io.quorate.protocol.Compression;
+import io.quorate.protocol.ConditionalMark;
+import io.quorate.protocol.Request;
+import io.quorate.protocol.Response;
+import io.quorate.protocol.ServerShard;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The server for the native protocol. Each connection, and the set of connections of a shard, is
+ * owned by the shard that accepted it.
+ */
+public final class CqlServer {
+  private static final Logger log = LoggerFactory.getLogger(CqlServer.class);
+
+  /** Time without a request after which a draining connection is closed. */
+  private static final long DRAIN_QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+  /** Time after which a draining connection is closed even if it is still sending requests. */
+  private static final long DRAIN_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  private static final long DRAIN_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final long DRAIN_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  /** So many connections of a shard may wait for their STARTUP, however low the limit is. */
+  private static final int LEAST_WAITING = 16;
+
+  private final Environment environment;
+  private final Processor processor;
+  private final MemoryBudget memory;
+  private final List<ShardStats> stats;
+  private final LoadGate gate;
+  private final RequestLimits limits;
+  private final RequestTracer tracer;
+  private final SlowQueryLog slowQueries;
+  private final LogLimit refusalLog;
+  private final List<Set<CqlConnection>> connectionsByShard = new ArrayList<>();
+
+  /** The connections that are not admitted yet, oldest first. */
+  private final List<Set<CqlConnection>> waitingByShard = new ArrayList<>();
+
+  /** Half of the permitted connections may wait for their STARTUP. */
+  private final int maxWaitingOfShard;
+
+  private final AtomicInteger connectionCount = new AtomicInteger();
+
+  /** Null while the port is closed. Written on the first shard. */
+  private volatile Network.@Nullable Listener listener;
+
+  /** Number of times that the port was closed and some of its connections have not ended. */
+  private final AtomicInteger closings = new AtomicInteger();
+
+  /** Admits the clients, and processes their requests. */
+  interface Processor {
+    /**
+     * Returns the admission for a new connection.
+     *
+     * @param memory account of the connection, which includes the rows of its responses
+     */
+    Admission newAdmission(Connection connection, MemoryBudget.Account memory);
+  }
+
+  /** The processor's state of one connection. Used on the connection's shard only. */
+  public interface Session {
+    /**
+     * @param answer called on the calling shard, possibly before the call returns. Only the first
+     *     answer counts; a request that causes an exception may give a second one
+     */
+    void process(Request request, ResponseReceiver answer);
+  }
+
+  /**
+   * @param memory budget for the requests of all clients
+   */
+  CqlServer(
+      Environment environment,
+      Processor processor,
+      MemoryBudget memory,
+      RequestLimits limits,
+      RequestTracer tracer,
+      SlowQueryLog slowQueries) {
+    this.environment = environment;
+    this.processor = processor;
+    this.memory = memory;
+    this.limits = limits;
+    this.tracer = tracer;
+    this.slowQueries = slowQueries;
+    this.refusalLog = new LogLimit(environment.clock());
+    this.stats = environment.shards().all().stream().map(shard -> new ShardStats()).toList();
+    this.maxWaitingOfShard = Math.max(LEAST_WAITING, limits.maxConnections() / 2 / stats.size());
+    this.gate = new LoadGate(environment.clock(), environment.shards().all(), stats);
+    for (int i = 0; i < environment.shards().count(); i++) {
+      connectionsByShard.add(new LinkedHashSet<>());
+      waitingByShard.add(new LinkedHashSet<>());
+    }
+  }
+
+  /** Opens the port, if it is closed. */
+  void listen(Endpoint endpoint, TlsMode tls) throws IOException {
+    if (closings.get() > 0) {
+      throw new IOException("the port for clients is being closed; try again in a few seconds");
+    }
+    if (listener == null) {
+      Network network = environment.network();
+      listener =
+          switch (tls) {
+            case OFF -> network.listen(endpoint, this::accept);
+            case OPTIONAL -> network.listenWithTls(endpoint, this::accept);
+            case REQUIRED ->
+                network.listenWithTls(endpoint, c -> new TlsOnlyConnection(c, accept(c)));
+          };
+    }
+  }
+
+  boolean isListening() {
+    return listener != null;
+  }
+
+  private Handler accept(Connection connection) {
+    Set<CqlConnection> siblings = connectionsByShard.get(connection.shard().index());
+    Set<CqlConnection> waiting = waitingByShard.get(connection.shard().index());
+    boolean isFull = connectionCount.incrementAndGet() > limits.maxConnections();
+    if (isFull || waiting.size() >= maxWaitingOfShard) {
+      isFull &= !endOldest(waiting);
+    }
+    if (isFull) {
+      connectionCount.decrementAndGet();
+      return refuse(connection);
+    }
+    MemoryBudget.Account account = memory.open();
+    CqlConnection opened =
+        new CqlConnection(
+            connection,
+            environment.clock(),
+            gate.of(connection.shard()),
+            stats.get(connection.shard().index()),
+            tracer,
+            slowQueries,
+            processor.newAdmission(connection, account),
+            account,
+            limits,
+            supported(connection.shard()),
+            new CqlConnection.Listener() {
+              @Override
+              public void admitted(CqlConnection admitted) {
+                waiting.remove(admitted);
+              }
+
+              @Override
+              public void closed(CqlConnection ended) {
+                waiting.remove(ended);
+                siblings.remove(ended);
+                connectionCount.decrementAndGet();
+              }
+            });
+    siblings.add(opened);
+    waiting.add(opened);
+    return opened;
+  }
+
+  /** Ends the oldest of some connections. Returns false if there is none. */
+  private static boolean endOldest(Set<CqlConnection> connections) {
+    if (connections.isEmpty()) {
+      return false;
+    }
+    CqlConnection oldest = connections.iterator().next();
+    connections.remove(oldest);
+    oldest.end();
+    return true;
+  }
+
+  private Handler refuse(Connection connection) {
+    if (refusalLog.permits()) {
+      log.warn(
+          "refusing the connection of client {}: native_transport_max_concurrent_connections is {}",
+          connection.remote(),
+          limits.maxConnections());
+    }
+    connection.close();
+    return new Handler() {
+      @Override
+      public void received(ByteBuf bytes) {}
+
+      @Override
+      public void closed() {}
+    };
+  }
+
+  private Response.Supported supported(Shard shard) {
+    Map<String, List<String>> options = new LinkedHashMap<>();
+    options.put("PROTOCOL_VERSIONS", List.of("4/v4", "5/v5"));
+    options.put("COMPRESSION", List.of(Compression.NAME));
+    options.put("CQL_VERSION", List.of("3.4.7"));
+    options.put(ConditionalMark.OPTION, List.of(ConditionalMark.DESCRIPTION));
+    options.putAll(new ServerShard(shard.index(), environment.shards().count()).options());
+    return new Response.Supported(options);
+  }
+
+  int connectionCount() {
+    return connectionCount.get();
+  }
+
+  /** Returns the statistics of each shard, by index. */
+  List<ShardStats> stats() {
+    return stats;
+  }
+
+  /** Describes all connections. {@code answer} is called on a shard. */
+  void describe(Consumer<List<ConnectedClient>> answer) {
+    describe(0, new ArrayList<>(), answer);
+  }
+
+  private void describe(
+      int shard, List<ConnectedClient> found, Consumer<List<ConnectedClient>> answer) {
+    if (shard == connectionsByShard.size()) {
+      answer.accept(found);
+      return;
+    }
+    environment
+        .shards()
+        .get(shard)
+        .execute(() -> {
+          connectionsByShard.get(shard).forEach(each -> found.add(each.describe()));
+          describe(shard + 1, found, answer);
+        });
+  }
+
+  /** Sends an event to all clients that have registered for its type. */
+  void broadcast(Response.Event event) {
+    forEachConnection(connection -> connection.tell(event));
+  }
+
+  /** Closes the connections whose roles may no longer log in. */
+  void rolesChanged() {
+    forEachConnection(CqlConnection::rolesChanged);
+  }
+
+  private void forEachConnection(Consumer<CqlConnection> action) {
+    for (Shard shard : environment.shards().all()) {
+      shard.execute(() -> List.copyOf(connectionsByShard.get(shard.index())).forEach(action));
+    }
+  }
+
+  /**
+   * Stops accepting connections. Closes each connection when its requests have been answered and no
+   * other has arrived for a while. If a connection were closed at once, requests in transit would
+   * have an unknown outcome, while the other nodes are just informing the drivers that this node is
+   * going down.
+   */
+  void drain(Runnable done) {
+    Network.Listener open = listener;
+    if (open != null) {
+      open.close();
+    }
+    listener = null;
+    closings.incrementAndGet();
+    long begin = environment.clock().nanos();
+    AtomicInteger shards = new AtomicInteger(environment.shards().count());
+    for (Shard shard : environment.shards().all()) {
+      shard.execute(() -> {
+        connectionsByShard.get(shard.index()).forEach(CqlConnection::wasQuiet);
+        shard.schedule(DRAIN_QUIET_NANOS, () -> drain(shard, begin, shards, done));
+      });
+    }
+  }
+
+  private void drain(Shard shard, long beginNanos, AtomicInteger open, Runnable done) {
+    long tookNanos = environment.clock().nanos() - beginNanos;
+    boolean isPatient = tookNanos < DRAIN_PATIENCE_NANOS;
+    boolean isLate = tookNanos >= DRAIN_LIMIT_NANOS;
+    for (CqlConnection connection : List.copyOf(connectionsByShard.get(shard.index()))) {
+      boolean quiet = connection.wasQuiet();
+      if (isLate || (isPatient ? quiet : connection.isIdle())) {
+        connection.end();
+      }
+    }
+    if (connectionsByShard.get(shard.index()).isEmpty() || isLate) {
+      if (open.decrementAndGet() == 0) {
+        closings.decrementAndGet();
+        done.run();
+      }
+    } else {
+      shard.schedule(
+          isPatient ? DRAIN_QUIET_NANOS : DRAIN_POLL_NANOS,
+          () -> drain(shard, beginNanos, open, done));
+    }
+  }
+}

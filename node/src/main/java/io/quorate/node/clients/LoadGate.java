@@ -1,0 +1,246 @@
+package io.quorate.node.clients;
+
+import io.quorate.environment.Clock;
+import io.quorate.environment.Shard;
+import io.quorate.environment.Timer;
+import io.quorate.node.monitor.ShardStats;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Refuses clients' requests while this node has more of them than it can answer soon. Without it,
+ * the requests would wait in ever longer queues, and the node would work on requests whose clients
+ * have given up.
+ *
+ * <p>A shard looks at its load with a timer, which runs late when the shard has much to do. A
+ * window of {@link #WINDOW_NANOS} counts as busy when the timer was late in it on average. The node
+ * is overloaded after {@link #OVERLOADED_WINDOWS} busy windows in a row, which is more than a short
+ * pause of the JVM causes. Then each shard takes only as many requests as it answers within {@link
+ * #TARGET_NANOS} at the rate of its last busy windows. By Little's law, a request that is taken is
+ * answered after that time on average.
+ *
+ * <p>While a shard has few requests in flight, none of them can be refused. Then the shard looks
+ * only once per window, because each look may wake it up. After a busy window it looks often again,
+ * because a single look that is late says little.
+ *
+ * <p>Example: a shard answers 10,000 requests a second, and clients send 20,000. The requests in
+ * flight grow until the timer is late. Now the shard takes 1,000 at once, the most that it answers
+ * in 100 ms. It refuses half of the requests, and answers the other half after 100 ms.
+ *
+ * <p>A refusal costs a good part of a small request, because each message is received and sent by a
+ * system call. So a connection that had a request refused rests: it is read again after {@link
+ * #REST_NANOS}, and then all that has arrived is received, and refused or taken, at once.
+ *
+ * <p>A node that waits, for a disk or for another node, is not overloaded: its timers are on time.
+ * Then only their memory limits the requests in flight.
+ */
+final class LoadGate {
+  private static final long LOOK_NANOS = 10_000_000;
+  private static final long WINDOW_NANOS = 100_000_000;
+
+  /** The mean lateness of the timer that makes a window a busy one. */
+  private static final long LATE_NANOS = 10_000_000;
+
+  private static final long TARGET_NANOS = 100_000_000;
+  private static final long REST_NANOS = 100_000_000;
+
+  /** The busy windows over which the rate of answers is averaged, so that a pause counts little. */
+  private static final int RATED_WINDOWS = 16;
+
+  private static final int OVERLOADED_WINDOWS = 5;
+
+  /** After so many windows in a row that were not busy, a shard is not overloaded any more. */
+  private static final int CALM_WINDOWS = 16;
+
+  /** So many requests in flight on a shard are taken always, as a client that starts may send. */
+  private static final int FEW_REQUESTS = 128;
+
+  /**
+   * So many are taken as long as they are answered within {@link #LONGEST_NANOS}. With fewer in
+   * flight, the time that a request spends between nodes would limit the rate of answers, and the
+   * lower rate would lower the limit again.
+   */
+  private static final int MANY_REQUESTS = 500;
+
+  private static final long LONGEST_NANOS = 2_000_000_000;
+
+  private final Clock clock;
+  private final List<OfShard> shards = new ArrayList<>();
+  private final AtomicInteger overloadedShards = new AtomicInteger();
+
+  /**
+   * @param stats receives the delays of each shard, by index
+   */
+  LoadGate(Clock clock, List<Shard> all, List<ShardStats> stats) {
+    this.clock = clock;
+    all.forEach(shard -> shards.add(new OfShard(shard, stats.get(shard.index()))));
+  }
+
+  OfShard of(Shard shard) {
+    return shards.get(shard.index());
+  }
+
+  private record Resting(long untilNanos, Runnable wakeUp) {}
+
+  /** The part of one shard, to which it belongs. */
+  final class OfShard {
+    private final Shard shard;
+    private final ShardStats stats;
+    private final Runnable look = this::look;
+    private int inFlight;
+
+    /** The most requests in flight while the node is overloaded. */
+    private int limit = MANY_REQUESTS;
+
+    private boolean looks;
+
+    /** True if the next look ends a whole window. */
+    private boolean looksSeldom;
+
+    private @Nullable Timer timer;
+    private long dueNanos;
+
+    private long windowBeganNanos;
+    private int answeredInWindow;
+    private int looksInWindow;
+    private long lateNanosInWindow;
+
+    /** The requests answered in each of the last busy windows, and how long each window was. */
+    private final long[] answered = new long[RATED_WINDOWS];
+
+    private final long[] lengthNanos = new long[RATED_WINDOWS];
+    private int busyWindows;
+
+    private int busyInARow;
+    private int calmInARow;
+    private boolean overloaded;
+    private final Queue<Resting> resting = new ArrayDeque<>();
+
+    private OfShard(Shard shard, ShardStats stats) {
+      this.shard = shard;
+      this.stats = stats;
+    }
+
+    /** Returns whether a new request is to be refused. */
+    boolean isClosed() {
+      return inFlight >= limit && overloadedShards.get() > 0;
+    }
+
+    /** Calls a connection whose request was refused when it may be read again. */
+    void afterRest(Runnable wakeUp) {
+      resting.add(new Resting(clock.nanos() + REST_NANOS, wakeUp));
+      startLooking();
+    }
+
+    void started() {
+      inFlight++;
+      startLooking();
+    }
+
+    /**
+     * @param wasRefused whether the request ended for want of memory, and so says nothing about the
+     *     rate at which requests are answered
+     */
+    void ended(boolean wasRefused) {
+      inFlight--;
+      answeredInWindow += wasRefused ? 0 : 1;
+    }
+
+    private void startLooking() {
+      if (!looks) {
+        looks = true;
+        beginWindow(clock.nanos());
+        lookAgain(windowBeganNanos);
+      } else if (looksSeldom && !isQuiet()) {
+        lookEarlier(clock.nanos());
+      }
+    }
+
+    /** A look that is already due stays, because its lateness counts. */
+    private void lookEarlier(long now) {
+      if (timer != null && now - dueNanos < 0) {
+        timer.cancel();
+        lookAgain(now);
+      }
+    }
+
+    /** Returns whether one look per window is enough. */
+    private boolean isQuiet() {
+      return inFlight < FEW_REQUESTS
+          && resting.isEmpty()
+          && busyInARow == 0
+          && overloadedShards.get() == 0;
+    }
+
+    private void lookAgain(long now) {
+      looksSeldom = isQuiet();
+      long pauseNanos = looksSeldom ? WINDOW_NANOS : LOOK_NANOS;
+      dueNanos = now + pauseNanos;
+      timer = shard.schedule(pauseNanos, look);
+    }
+
+    private void look() {
+      long now = clock.nanos();
+      looksInWindow++;
+      lateNanosInWindow += now - dueNanos;
+      stats.timerRan(now - dueNanos);
+      boolean isIdle = false;
+      if (now - windowBeganNanos >= WINDOW_NANOS) {
+        isIdle = answeredInWindow == 0;
+        endWindow(now);
+      }
+      while (!resting.isEmpty() && resting.peek().untilNanos() - now <= 0) {
+        resting.remove().wakeUp().run();
+      }
+      looks = !isIdle || inFlight > 0 || overloaded || !resting.isEmpty();
+      if (looks) {
+        lookAgain(now);
+      } else {
+        busyInARow = 0;
+      }
+    }
+
+    private void endWindow(long now) {
+      if (lateNanosInWindow / looksInWindow >= LATE_NANOS) {
+        answered[busyWindows % RATED_WINDOWS] = answeredInWindow;
+        lengthNanos[busyWindows % RATED_WINDOWS] = now - windowBeganNanos;
+        busyWindows++;
+        limit = sustainable();
+        calmInARow = 0;
+        become(overloaded || ++busyInARow >= OVERLOADED_WINDOWS);
+      } else {
+        // There is time for more than these.
+        limit = Math.min(limit + limit / 4, Integer.MAX_VALUE / 2);
+        busyInARow = 0;
+        become(overloaded && ++calmInARow < CALM_WINDOWS);
+      }
+      beginWindow(now);
+    }
+
+    /** Returns how many requests in flight are answered in time at the rate of the busy windows. */
+    private int sustainable() {
+      double perNano = (double) Arrays.stream(answered).sum() / Arrays.stream(lengthNanos).sum();
+      double many = Math.min(MANY_REQUESTS, perNano * LONGEST_NANOS);
+      return (int) Math.max(FEW_REQUESTS, Math.max(perNano * TARGET_NANOS, many));
+    }
+
+    private void beginWindow(long now) {
+      windowBeganNanos = now;
+      answeredInWindow = 0;
+      looksInWindow = 0;
+      lateNanosInWindow = 0;
+    }
+
+    private void become(boolean now) {
+      if (now != overloaded) {
+        overloaded = now;
+        overloadedShards.addAndGet(now ? 1 : -1);
+      }
+    }
+  }
+}

@@ -1,0 +1,159 @@
+package io.quorate.node.clients;
+
+import io.quorate.environment.Endpoint;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.KeyspaceMetadata;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.TableMetadata;
+import io.quorate.protocol.Response;
+import io.quorate.protocol.Response.StatusEvent.Status;
+import io.quorate.protocol.Response.TopologyEvent.Membership;
+import io.quorate.protocol.SchemaChange;
+import io.quorate.protocol.SchemaChange.Change;
+import io.quorate.protocol.SchemaChange.Target;
+import io.quorate.protocol.types.CqlType.UserType;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Computes the events for clients from two versions of the metadata. Pure. */
+public final class MetadataEvents {
+  private MetadataEvents() {}
+
+  static List<Response.Event> between(ClusterMetadata old, ClusterMetadata now) {
+    List<Response.Event> events = new ArrayList<>();
+    Set<Endpoint> unchanged = new HashSet<>(); // only for lookups, never iterated
+    for (NodeInfo node : now.nodes()) {
+      if (hasAtSameAddress(old, node)) {
+        unchanged.add(node.nativeTransport());
+      }
+    }
+    // Drivers may keep only the last event of an address. So removals come first, because the
+    // address of a removed node may now belong to another one.
+    for (NodeInfo node : old.nodes()) {
+      if (!hasAtSameAddress(now, node) && !unchanged.contains(node.nativeTransport())) {
+        add(events, Membership.REMOVED_NODE, node);
+      }
+    }
+    for (NodeInfo node : now.nodes()) {
+      if (!hasAtSameAddress(old, node)) {
+        if (unchanged.contains(node.nativeTransport())) {
+          // The node that had this address is down, and has not told its new address yet.
+          add(events, Membership.REMOVED_NODE, node);
+        }
+        add(events, Membership.NEW_NODE, node);
+        if (old.node(node.hostId()) != null) {
+          addUp(events, node);
+        }
+      }
+    }
+    if (!old.schemaVersion().equals(now.schemaVersion())) {
+      schema(old, now, events);
+    }
+    return events;
+  }
+
+  /** Returns whether the metadata contain the node with the same address for clients. */
+  private static boolean hasAtSameAddress(ClusterMetadata metadata, NodeInfo node) {
+    NodeInfo known = metadata.node(node.hostId());
+    return known != null && known.nativeTransport().equals(node.nativeTransport());
+  }
+
+  private static void schema(
+      ClusterMetadata old, ClusterMetadata now, List<Response.Event> events) {
+    for (KeyspaceMetadata keyspace : now.keyspaces()) {
+      KeyspaceMetadata before = old.keyspace(keyspace.name());
+      if (before == null) {
+        add(events, new SchemaChange(Change.CREATED, Target.KEYSPACE, keyspace.name(), ""));
+        before = new KeyspaceMetadata(keyspace.name(), keyspace.replication(), true);
+      } else if (!before.replication().equals(keyspace.replication())
+          || before.durableWrites() != keyspace.durableWrites()
+          || before.commitLogSync() != keyspace.commitLogSync()) {
+        add(events, new SchemaChange(Change.UPDATED, Target.KEYSPACE, keyspace.name(), ""));
+      }
+      contents(before, keyspace, events);
+    }
+    for (KeyspaceMetadata keyspace : old.keyspaces()) {
+      if (now.keyspace(keyspace.name()) == null) {
+        add(events, new SchemaChange(Change.DROPPED, Target.KEYSPACE, keyspace.name(), ""));
+      }
+    }
+  }
+
+  private static void contents(
+      KeyspaceMetadata before, KeyspaceMetadata now, List<Response.Event> events) {
+    for (UserType type : now.types().values()) {
+      UserType known = before.type(type.name());
+      if (!type.equals(known)) {
+        add(
+            events,
+            new SchemaChange(
+                known == null ? Change.CREATED : Change.UPDATED,
+                Target.TYPE,
+                now.name(),
+                type.name()));
+      }
+    }
+    for (TableMetadata table : now.tables().values()) {
+      TableMetadata known = before.table(table.name());
+      if (!table.equals(known)) {
+        add(
+            events,
+            new SchemaChange(
+                known == null ? Change.CREATED : Change.UPDATED,
+                Target.TABLE,
+                now.name(),
+                table.name()));
+      }
+    }
+    for (String name : before.tables().keySet()) {
+      if (now.table(name) == null) {
+        add(events, new SchemaChange(Change.DROPPED, Target.TABLE, now.name(), name));
+      }
+    }
+    for (String name : before.types().keySet()) {
+      if (now.type(name) == null) {
+        add(events, new SchemaChange(Change.DROPPED, Target.TYPE, now.name(), name));
+      }
+    }
+  }
+
+  private static void add(List<Response.Event> events, SchemaChange change) {
+    events.add(new Response.SchemaEvent(change));
+  }
+
+  private static void add(List<Response.Event> events, Membership change, NodeInfo node) {
+    InetSocketAddress address = address(node.nativeTransport());
+    if (address != null) {
+      events.add(new Response.TopologyEvent(change, address));
+    }
+  }
+
+  /**
+   * Adds the event that a node is up at its new address. Gossip may have reported it before the
+   * metadata had this address, so clients could not find the node then.
+   */
+  private static void addUp(List<Response.Event> events, NodeInfo node) {
+    InetSocketAddress address = address(node.nativeTransport());
+    if (address != null) {
+      events.add(new Response.StatusEvent(Status.UP, address));
+    }
+  }
+
+  /**
+   * Returns the address of a node for clients, or null for a host name, which would need a DNS
+   * lookup. The system tables have no address for such a node either.
+   */
+  public static @Nullable InetSocketAddress address(Endpoint endpoint) {
+    String host = endpoint.host().equals("localhost") ? "127.0.0.1" : endpoint.host();
+    try {
+      return new InetSocketAddress(InetAddress.ofLiteral(host), endpoint.port());
+    } catch (IllegalArgumentException e) {
+      return null;
+    }
+  }
+}

@@ -1,0 +1,216 @@
+package io.quorate.node.clients;
+
+import io.quorate.coordinator.tracing.Trace;
+import io.quorate.cql.QueryProcessor;
+import io.quorate.cql.request.ClientState;
+import io.quorate.cql.request.ExecutedStatement;
+import io.quorate.cql.request.RequestKind;
+import io.quorate.cql.request.ResponseReceiver;
+import io.quorate.environment.Clock;
+import io.quorate.environment.Environment;
+import io.quorate.environment.MemoryBudget;
+import io.quorate.environment.Network.Connection;
+import io.quorate.environment.Shard;
+import io.quorate.metadata.roles.Login;
+import io.quorate.node.access.AuditEvent;
+import io.quorate.node.access.AuditLog;
+import io.quorate.node.access.Authenticator;
+import io.quorate.node.metadata.RaftMetadataRing;
+import io.quorate.protocol.CausalContext;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.ErrorCode;
+import io.quorate.protocol.Request;
+import io.quorate.protocol.Response;
+import java.net.InetSocketAddress;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes the requests of connections to the query processor. A request may be invalid with the
+ * metadata of this node, but valid with newer metadata, for example if it uses a table that was
+ * just created through another node. Before such a request is refused, this node therefore catches
+ * up with the metadata ring, and retries the request if there was a change. Answered statements go
+ * to the audit log.
+ *
+ * <p>Safe for concurrent use; a session is not.
+ */
+public final class Queries {
+  private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  private final Environment environment;
+  private final RaftMetadataRing ring;
+  private final QueryProcessor processor;
+  private final AuditLog audit;
+
+  /** Null if the node needs no login. */
+  private final @Nullable Authenticator authenticator;
+
+  public Queries(
+      Environment environment,
+      RaftMetadataRing ring,
+      QueryProcessor processor,
+      @Nullable Authenticator authenticator,
+      AuditLog audit) {
+    this.environment = environment;
+    this.ring = ring;
+    this.processor = processor;
+    this.authenticator = authenticator;
+    this.audit = audit;
+  }
+
+  public QueryProcessor processor() {
+    return processor;
+  }
+
+  /**
+   * Returns the admission for a new connection.
+   *
+   * @param memory account of the connection, which includes the rows of its responses
+   */
+  Admission newAdmission(Connection connection, MemoryBudget.Account memory) {
+    InetSocketAddress from = connection.remote();
+    return authenticator == null
+        ? new Admission.Anonymous(newSession(memory, from, null))
+        : new ClientLogin(
+            connection,
+            environment.clock(),
+            authenticator,
+            audit,
+            login -> newSession(memory, from, login));
+  }
+
+  /**
+   * @param login null if the node needs no login
+   */
+  public CqlServer.Session newSession(
+      MemoryBudget.Account memory, InetSocketAddress from, @Nullable Login login) {
+    return new ClientSession(
+        new ClientState(memory, login), from, login == null ? "" : login.role().name());
+  }
+
+  private final class ClientSession implements CqlServer.Session {
+    private final ClientState client;
+    private final InetSocketAddress from;
+    private final String role;
+
+    ClientSession(ClientState client, InetSocketAddress from, String role) {
+      this.client = client;
+      this.from = from;
+      this.role = role;
+    }
+
+    @Override
+    public void process(Request request, ResponseReceiver answer) {
+      processor.process(request, client, new Attempts(ring.metadata().epoch(), request, answer));
+    }
+
+    /** The first attempt to execute a request, and the retry. */
+    private final class Attempts implements ResponseReceiver {
+      private final long epoch;
+      private final Request request;
+      private final ResponseReceiver answer;
+      private @Nullable ExecutedStatement statement;
+      private boolean isRetry;
+
+      Attempts(long epoch, Request request, ResponseReceiver answer) {
+        this.epoch = epoch;
+        this.request = request;
+        this.answer = answer;
+      }
+
+      @Override
+      public void begins(RequestKind kind, ConsistencyLevel level) {
+        answer.begins(kind, level);
+      }
+
+      @Override
+      public void executes(ExecutedStatement planned) {
+        statement = planned;
+        answer.executes(planned);
+      }
+
+      @Override
+      public boolean mayHold(long planBytes) {
+        return answer.mayHold(planBytes);
+      }
+
+      @Override
+      public long startNanos(Clock clock) {
+        return answer.startNanos(clock);
+      }
+
+      @Override
+      public void skipped(int deletedRows) {
+        answer.skipped(deletedRows);
+      }
+
+      @Override
+      public void warns(String warning) {
+        answer.warns(warning);
+      }
+
+      @Override
+      public void sees(CausalContext context) {
+        answer.sees(context);
+      }
+
+      @Override
+      public @Nullable Trace trace() {
+        return answer.trace();
+      }
+
+      @Override
+      public void accept(Response response) {
+        if (response instanceof Response.Failure failure
+            && failure.code() == ErrorCode.INVALID
+            && !isRetry) {
+          isRetry = true;
+          tryAgainWhenNewer(response);
+          return;
+        }
+        if (statement != null) {
+          record(statement, response);
+        }
+        answer.accept(response);
+      }
+
+      private void record(ExecutedStatement executed, Response response) {
+        AuditEvent.Kind kind = audit.kindOf(executed, role, response);
+        if (kind != null) {
+          String failure = response instanceof Response.Failure failed ? failed.message() : "";
+          String keyspace = Objects.requireNonNullElse(executed.keyspace(), "");
+          audit.add(
+              new AuditEvent(
+                  kind, role, from, keyspace, executed.text(), executed.tables(), failure));
+        }
+      }
+
+      private void tryAgainWhenNewer(Response refusal) {
+        Shard shard = environment.shards().currentOrFirst();
+        Runnable tryAgain =
+            () ->
+                ring.whenPublished(() ->
+                    shard.execute(() -> {
+                      if (ring.metadata().epoch() > epoch) {
+                        processAgain();
+                      } else {
+                        accept(refusal);
+                      }
+                    }));
+        ring.catchUp(
+            environment.clock().nanos() + CATCH_UP_NANOS, tryAgain, unreachable -> tryAgain.run());
+      }
+
+      /** Handles exceptions of the retry, which the connection does not see. */
+      private void processAgain() {
+        try {
+          processor.process(request, client, this);
+        } catch (RuntimeException bug) {
+          accept(CqlConnection.FAILED);
+          throw bug;
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,167 @@
+package io.quorate.node.clients;
+
+import io.quorate.cql.request.ExecutedStatement;
+import io.quorate.environment.Shards;
+import io.quorate.protocol.Response;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Logs slow requests: every five seconds, if there were any, their number and the slowest
+ * statements. The values that were bound to markers are not logged.
+ *
+ * <p>Safe for concurrent use. A fast request costs one comparison.
+ */
+final class SlowQueryLog {
+  private static final Logger log = LoggerFactory.getLogger(SlowQueryLog.class);
+
+  private static final int PERIOD_SECONDS = 5;
+
+  /** The number of statements that are logged together. */
+  private static final int SHOWN = 5;
+
+  /** The number of different statements that are counted. */
+  private static final int KEPT = 20;
+
+  private static final int MAX_TEXT_LENGTH = 500;
+
+  /** A client must not write lines of its own into the log. */
+  private static final Pattern LINE_BREAKS = Pattern.compile("[\\s\\p{Cc}]+");
+
+  /** The slow requests with one statement. */
+  private static final class Slow {
+    final String text;
+    final String kind;
+    final String tables;
+    int count;
+    long maxNanos;
+
+    /** The rows in the response of the slowest request; negative if it is no read. */
+    int rows;
+
+    /** The deleted rows that the slowest request has met. */
+    int deletedRows;
+
+    Slow(String text, String kind, String tables) {
+      this.text = text;
+      this.kind = kind;
+      this.tables = tables;
+    }
+
+    @Override
+    public String toString() {
+      return format("%,d ms", TimeUnit.NANOSECONDS.toMillis(maxNanos))
+          + (count == 1 ? "" : format(" (the slowest of %,d)", count))
+          + ": "
+          + tables
+          + ", "
+          + kind
+          + (rows < 0 ? "" : format(", %,d rows", rows))
+          + (deletedRows == 0 ? "" : format(", %,d deleted rows", deletedRows))
+          + ": "
+          + LINE_BREAKS.matcher(text).replaceAll(" ");
+    }
+
+    private static String format(String pattern, long number) {
+      return String.format(Locale.ROOT, pattern, number);
+    }
+  }
+
+  private final Shards shards;
+  private final long thresholdMillis;
+  private final long thresholdNanos;
+  private List<Slow> slowest = new ArrayList<>();
+
+  /** Number of slow requests since the last report. */
+  private long count;
+
+  /**
+   * @param thresholdMillis duration from which a request is slow; 0 to log none
+   */
+  SlowQueryLog(Shards shards, long thresholdMillis) {
+    this.shards = shards;
+    this.thresholdMillis = thresholdMillis;
+    this.thresholdNanos =
+        thresholdMillis == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(thresholdMillis);
+  }
+
+  /** Returns whether a request that has taken this long is logged. */
+  boolean isSlow(long nanos) {
+    return nanos >= thresholdNanos;
+  }
+
+  /**
+   * Adds a slow request to the next report.
+   *
+   * @param kind such as {@code read at QUORUM}
+   * @param deletedRows number of deleted rows that a read has met
+   */
+  void add(
+      ExecutedStatement statement, String kind, long nanos, Response response, int deletedRows) {
+    String all = statement.text();
+    String text = all.length() <= MAX_TEXT_LENGTH ? all : all.substring(0, MAX_TEXT_LENGTH) + "…";
+    synchronized (this) {
+      if (count++ == 0) {
+        shards.currentOrFirst().schedule(TimeUnit.SECONDS.toNanos(PERIOD_SECONDS), this::report);
+      }
+      Slow same = find(text, kind, statement, nanos);
+      same.count++;
+      if (nanos > same.maxNanos) {
+        same.maxNanos = nanos;
+        same.rows = response instanceof Response.Rows rows ? rows.rowCount() : -1;
+        same.deletedRows = deletedRows;
+      }
+    }
+  }
+
+  /**
+   * Returns the requests with the same statement. If there are none, and too many others, forgets
+   * the statement that was the fastest. Its count begins anew when it is slow again.
+   */
+  private Slow find(String text, String kind, ExecutedStatement statement, long nanos) {
+    for (Slow slow : slowest) {
+      if (slow.text.equals(text) && slow.kind.equals(kind)) {
+        return slow;
+      }
+    }
+    Slow added = new Slow(text, kind, statement.tables());
+    if (slowest.size() < KEPT) {
+      slowest.add(added);
+      return added;
+    }
+    int fastest = 0;
+    for (int i = 1; i < slowest.size(); i++) {
+      if (slowest.get(i).maxNanos < slowest.get(fastest).maxNanos) {
+        fastest = i;
+      }
+    }
+    if (nanos > slowest.get(fastest).maxNanos) {
+      slowest.set(fastest, added);
+    }
+    return added;
+  }
+
+  private void report() {
+    List<Slow> reported;
+    long total;
+    synchronized (this) {
+      reported = slowest;
+      slowest = new ArrayList<>();
+      total = count;
+      count = 0;
+    }
+    reported.sort(Comparator.comparingLong((Slow slow) -> slow.maxNanos).reversed());
+    log.warn(
+        "requests that took {} ms or more in the last {} s: {}; the slowest are:",
+        thresholdMillis,
+        PERIOD_SECONDS,
+        total);
+    reported.stream().limit(SHOWN).forEach(slow -> log.warn("slow request, {}", slow));
+  }
+}

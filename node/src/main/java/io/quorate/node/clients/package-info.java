@@ -1,0 +1,5 @@
+/** The server for CQL clients. */
+@NullMarked
+package io.quorate.node.clients;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,64 @@
+package io.quorate.node.config;
+
+import io.netty.util.NetUtil;
+import io.quorate.cql.roles.Passwords;
+import io.quorate.environment.FileSystem;
+import io.quorate.node.access.AuditSettings;
+import java.io.IOException;
+import java.net.InetAddress;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings for the login of clients, and for the audit log.
+ *
+ * @param allowsAnonymous whether clients may do everything without a login
+ * @param superuserPassword the password of the first superuser; null to generate one
+ */
+public record AccessConfig(
+    boolean allowsAnonymous, @Nullable SecretSource superuserPassword, AuditSettings audit) {
+  private static final long AUDIT_BYTES = 1 << 30;
+
+  static final AccessConfig OPEN = new AccessConfig(true, null, AuditSettings.OFF);
+
+  static AccessConfig read(ConfigValues values, String listenAddress) {
+    boolean allowsAnonymous = values.flag("allow_anonymous", isLoopback(listenAddress));
+    return new AccessConfig(
+        allowsAnonymous,
+        values.secret("superuser_password_file", "QUORATE_SUPERUSER_PASSWORD"),
+        audit(values, !allowsAnonymous));
+  }
+
+  private static AuditSettings audit(ConfigValues values, boolean isOnByDefault) {
+    AuditSettings settings =
+        new AuditSettings(
+            true,
+            values.path("audit_directory", "audit"),
+            values.number("audit_max_bytes", AUDIT_BYTES, 4 << 20, Long.MAX_VALUE),
+            values.names("audit_keyspaces"),
+            values.names("audit_roles"));
+    boolean recordsData = !settings.keyspaces().isEmpty() || !settings.roles().isEmpty();
+    return values.flag("audit_log", isOnByDefault || recordsData) ? settings : AuditSettings.OFF;
+  }
+
+  /**
+   * Returns the configured password for the first superuser; null if there is none. Blocks.
+   *
+   * @throws StartupException if it cannot be a password
+   */
+  public @Nullable String readSuperuserPassword(FileSystem files) throws IOException {
+    if (allowsAnonymous || superuserPassword == null) {
+      return null;
+    }
+    String password = superuserPassword.read(files);
+    if (!Passwords.flaw(password).isEmpty()) {
+      throw new StartupException(superuserPassword + ": " + Passwords.flaw(password));
+    }
+    return password;
+  }
+
+  /** Returns whether only the processes of this machine can reach an address. */
+  public static boolean isLoopback(String address) {
+    InetAddress parsed = NetUtil.createInetAddressFromIpAddressString(address);
+    return parsed == null ? address.equalsIgnoreCase("localhost") : parsed.isLoopbackAddress();
+  }
+}

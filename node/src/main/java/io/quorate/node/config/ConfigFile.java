@@ -1,0 +1,412 @@
+package io.quorate.node.config;
+
+import io.quorate.cql.request.Guardrails;
+import io.quorate.environment.Endpoint;
+import io.quorate.environment.FileSystem;
+import io.quorate.node.metadata.VoterPolicy;
+import io.quorate.sstable.commitlog.SyncMode;
+import io.quorate.sstable.maintenance.CompactionOptions;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.snakeyaml.engine.v2.api.Load;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+
+/**
+ * Parses {@code quorate.yaml}. Every key has a default. Unknown keys and invalid values are errors,
+ * whose messages name the file, the key and the allowed values.
+ */
+public final class ConfigFile {
+  /** All keys. {@code docs/guide/configure.md} documents their types, defaults and use. */
+  static final Set<String> KEYS =
+      Collections.unmodifiableSet(
+          new LinkedHashSet<>(
+              List.of(
+                  "cluster_name",
+                  "data_directory",
+                  "listen_address",
+                  "broadcast_address",
+                  "broadcast_rpc_address",
+                  "internode_port",
+                  "native_transport_port",
+                  "admin_port",
+                  "datacenter",
+                  "rack",
+                  "seeds",
+                  "metadata_voters",
+                  "metadata_voter_count",
+                  "metadata_voter_patience_ms",
+                  "metadata_snapshot_entries",
+                  "role",
+                  "num_tokens",
+                  "shards",
+                  "commitlog_sync",
+                  "commitlog_sync_period_ms",
+                  "commitlog_segment_bytes",
+                  "commitlog_archive_directory",
+                  "memtable_bytes",
+                  "memtable_max_age_ms",
+                  "block_cache_bytes",
+                  "concurrent_compactors",
+                  "compaction_throughput",
+                  "compaction_max_space_share",
+                  "request_memory_bytes",
+                  "native_transport_max_frame_bytes",
+                  "native_transport_max_concurrent_connections",
+                  "native_transport_startup_timeout_ms",
+                  "max_statement_length",
+                  "read_request_timeout_ms",
+                  "range_request_timeout_ms",
+                  "write_request_timeout_ms",
+                  "metadata_request_timeout_ms",
+                  "slow_query_log_timeout",
+                  "batch_size_warn_bytes",
+                  "batch_size_fail_bytes",
+                  "unlogged_batch_warn_partitions",
+                  "unlogged_batch_fail_partitions",
+                  "tombstone_warn_threshold",
+                  "tombstone_failure_threshold",
+                  "page_size_warn_threshold",
+                  "page_size_fail_threshold",
+                  "unindexed_scans",
+                  "wide_aggregations",
+                  "canary_interval",
+                  "repair_interval",
+                  "max_hint_window_ms",
+                  "stream_throughput",
+                  "backup_directory",
+                  "admin_host_names",
+                  "replace_node",
+                  "tls_certificate_file",
+                  "tls_key_file",
+                  "tls_ca_file",
+                  "tls_client_ca_file",
+                  "client_tls",
+                  "admin_tls",
+                  "internode_tls",
+                  "cluster_secret_file",
+                  "encryption_key_file",
+                  "encryption_key_command",
+                  "allow_anonymous",
+                  "superuser_password_file",
+                  "audit_log",
+                  "audit_directory",
+                  "audit_max_bytes",
+                  "audit_keyspaces",
+                  "audit_roles")));
+
+  private static final long MAX_CANARY_INTERVAL_MILLIS = 60_000;
+
+  private final String source;
+  private final ConfigValues values;
+
+  private ConfigFile(String source, ConfigValues values) {
+    this.source = source;
+    this.values = values;
+  }
+
+  /**
+   * @param source name of the file, for messages
+   * @param directory base of relative paths in the file
+   * @param machine decides some defaults
+   * @throws ConfigException with a message of one line
+   */
+  public static NodeConfig parse(String source, String yaml, Path directory, Machine machine) {
+    ConfigValues values =
+        new ConfigValues(source, load(source, yaml), directory, machine.variables());
+    return new ConfigFile(source, values).read(machine);
+  }
+
+  private static Map<String, Object> load(String source, String yaml) {
+    Object root;
+    try {
+      root =
+          new Load(LoadSettings.builder().setAllowDuplicateKeys(false).setLabel(source).build())
+              .loadFromString(yaml);
+    } catch (YamlEngineException e) {
+      throw new ConfigException(source + ": not YAML: " + describe(e));
+    }
+    Map<String, Object> values = new LinkedHashMap<>();
+    if (root == null) {
+      return values;
+    }
+    if (!(root instanceof Map<?, ?> map)) {
+      throw new ConfigException(source + ": expected lines of 'key: value'");
+    }
+    map.forEach((key, value) -> {
+      String name = String.valueOf(key);
+      if (!KEYS.contains(name)) {
+        throw new ConfigException(source + ": unknown key '" + name + "'" + suggestion(name, KEYS));
+      }
+      if (value != null) {
+        values.put(name, value);
+      }
+    });
+    return values;
+  }
+
+  /**
+   * Returns the parser's error in one line with the line number. The original message quotes the
+   * file over several lines.
+   */
+  private static String describe(YamlEngineException failure) {
+    String what = String.valueOf(failure.getMessage());
+    String where = "";
+    if (failure instanceof MarkedYamlEngineException marked) {
+      what = String.valueOf(marked.getProblem());
+      where = marked.getProblemMark().map(mark -> " at line " + (mark.getLine() + 1)).orElse("");
+    }
+    return what.lines().findFirst().orElse("") + where;
+  }
+
+  /** Suggests the most similar key if the difference may be a typo. */
+  private static String suggestion(String name, Set<String> known) {
+    String nearest = Spelling.nearest(name, known);
+    return nearest == null
+        ? "; known keys are " + String.join(", ", known)
+        : "; did you mean '" + nearest + "'?";
+  }
+
+  private NodeConfig read(Machine machine) {
+    long heapBytes = machine.heapBytes();
+    int cores = machine.cores();
+    String listen = values.name("listen_address", "127.0.0.1");
+    String broadcast = values.name("broadcast_address", listen);
+    if (isAnyAddress(broadcast)) {
+      throw new ConfigException(
+          source + ": broadcast_address must be set when listen_address is " + listen);
+    }
+    String broadcastRpc = values.name("broadcast_rpc_address", broadcast);
+    if (isAnyAddress(broadcastRpc)) {
+      throw new ConfigException(
+          source
+              + ": broadcast_rpc_address is "
+              + broadcastRpc
+              + ", to which no client can connect; set it to the address of this node");
+    }
+    int internodePort = (int) values.number("internode_port", 7000, 1, 65_535);
+    List<Endpoint> self = List.of(new Endpoint(broadcast, internodePort));
+    boolean isAlone = "none".equals(values.get("seeds"));
+    List<Endpoint> seeds = isAlone ? List.of() : endpoints("seeds", internodePort, self);
+    boolean isWitness = values.oneOf("role", "data", "witness").equals("witness");
+    String replaced = replaced();
+    if (isWitness && replaced != null) {
+      throw new ConfigException(source + ": a witness cannot replace a node: remove replace_node");
+    }
+    if (isAlone && (isWitness || replaced != null || values.has("metadata_voters"))) {
+      throw new ConfigException(
+          source
+              + ": 'seeds: none' is for a cluster with a single node: set seeds, or remove role,"
+              + " replace_node and metadata_voters");
+    }
+    return new NodeConfig(
+        values.name("cluster_name", "quorate"),
+        values.path("data_directory", "data"),
+        listen,
+        broadcast,
+        broadcastRpc,
+        internodePort,
+        (int) values.number("native_transport_port", 9042, 1, 65_535),
+        (int) values.number("admin_port", 7080, 1, 65_535),
+        values.name("datacenter", "datacenter1"),
+        values.name("rack", "rack1"),
+        seeds,
+        endpoints("metadata_voters", internodePort, isAlone ? self : seeds),
+        voterPolicy(),
+        (int) values.number("metadata_snapshot_entries", 10_000, 10, 1_000_000),
+        isWitness,
+        (int) values.number("num_tokens", 16, 1, 1024),
+        (int) values.number("shards", cores, 1, 256),
+        sync(),
+        values.number("commitlog_sync_period_ms", 1_000, 1, 600_000),
+        segmentBytes(),
+        values.path("commitlog_archive_directory"),
+        values.number("memtable_bytes", heapBytes / 4, 1 << 20, Long.MAX_VALUE),
+        values.number("memtable_max_age_ms", 3_600_000, 1_000, 604_800_000),
+        values.number("block_cache_bytes", machine.blockCacheBytes(), 1 << 20, Long.MAX_VALUE),
+        compaction(cores),
+        requestLimits(heapBytes),
+        values.number("read_request_timeout_ms", 5_000, 10, 3_600_000),
+        values.number("range_request_timeout_ms", 10_000, 10, 3_600_000),
+        values.number("write_request_timeout_ms", 2_000, 10, 3_600_000),
+        values.number("metadata_request_timeout_ms", 10_000, 10, 3_600_000),
+        values.duration("slow_query_log_timeout", "500ms"),
+        canaryInterval(),
+        values.number("max_hint_window_ms", 3 * 3_600_000L, 0, Long.MAX_VALUE),
+        repairInterval(),
+        values.number("stream_throughput", 64, 0, 1 << 30) << 20,
+        values.path("backup_directory", "backups"),
+        adminHostNames(listen, broadcast),
+        replaced,
+        SecurityConfig.read(values, listen));
+  }
+
+  /** Returns whether an address stands for all addresses of a machine. */
+  private static boolean isAnyAddress(String address) {
+    return address.equals("0.0.0.0") || address.equals("::");
+  }
+
+  private RequestLimits requestLimits(long heapBytes) {
+    RequestLimits usual = RequestLimits.ofHeap(heapBytes);
+    return new RequestLimits(
+        values.number("request_memory_bytes", usual.memoryBytes(), 1 << 20, Long.MAX_VALUE),
+        (int)
+            values.number(
+                "native_transport_max_frame_bytes", usual.maxFrameBytes(), 1 << 10, 256 << 20),
+        (int) values.number("max_statement_length", usual.maxStatementLength(), 1 << 10, 256 << 20),
+        (int)
+            values.number(
+                "native_transport_max_concurrent_connections",
+                usual.maxConnections(),
+                1,
+                1_000_000),
+        values.number("native_transport_startup_timeout_ms", usual.startupMillis(), 10, 3_600_000),
+        guardrails(usual.guardrails()));
+  }
+
+  private Guardrails guardrails(Guardrails usual) {
+    return new Guardrails(
+        threshold("batch_size_warn_bytes", "batch_size_fail_bytes", usual.batchBytes()),
+        threshold(
+            "unlogged_batch_warn_partitions",
+            "unlogged_batch_fail_partitions",
+            usual.unloggedBatchPartitions()),
+        threshold("tombstone_warn_threshold", "tombstone_failure_threshold", usual.tombstones()),
+        threshold("page_size_warn_threshold", "page_size_fail_threshold", usual.pageSize()),
+        reaction("unindexed_scans", usual.unindexedScans()),
+        reaction("wide_aggregations", usual.wideAggregations()));
+  }
+
+  private Guardrails.Threshold threshold(
+      String warnKey, String failKey, Guardrails.Threshold usual) {
+    return new Guardrails.Threshold(
+        values.number(warnKey, usual.warn(), 0, Long.MAX_VALUE),
+        values.number(failKey, usual.fail(), 0, Long.MAX_VALUE));
+  }
+
+  private Guardrails.Reaction reaction(String key, Guardrails.Reaction usual) {
+    return values.has(key)
+        ? Guardrails.Reaction.valueOf(
+            values.oneOf(key, "allow", "warn", "fail").toUpperCase(Locale.ROOT))
+        : usual;
+  }
+
+  /** Returns the accepted host names in lower case. */
+  private Set<String> adminHostNames(String listen, String broadcast) {
+    Set<String> names = new TreeSet<>(List.of("localhost"));
+    names.add(listen.toLowerCase(Locale.ROOT));
+    names.add(broadcast.toLowerCase(Locale.ROOT));
+    Object value = values.get("admin_host_names");
+    List<?> given = value instanceof List<?> list ? list : List.of();
+    if (value != null && !(value instanceof List)) {
+      given = List.of(String.valueOf(value).split(","));
+    }
+    for (Object name : given) {
+      String text = String.valueOf(name).strip().toLowerCase(Locale.ROOT);
+      if (!text.matches("[a-z0-9_]([a-z0-9_.-]{0,252}[a-z0-9_])?")) {
+        throw new ConfigException(
+            source + ": admin_host_names: '" + name + "' is not the name of a host");
+      }
+      names.add(text);
+    }
+    return Collections.unmodifiableSet(names);
+  }
+
+  private VoterPolicy voterPolicy() {
+    String count = values.oneOf("metadata_voter_count", "auto", "1", "3", "5", "7");
+    long patienceMillis =
+        values.number(
+            "metadata_voter_patience_ms", VoterPolicy.DEFAULT.patienceMillis(), 1_000, 604_800_000);
+    return new VoterPolicy(count.equals("auto") ? 0 : Integer.parseInt(count), patienceMillis);
+  }
+
+  private @Nullable String replaced() {
+    String replaced = values.text("replace_node", "none");
+    return replaced.equals("none") ? null : replaced;
+  }
+
+  private int segmentBytes() {
+    int bytes = (int) values.number("commitlog_segment_bytes", 32 << 20, 1 << 20, 1 << 30);
+    if (bytes % FileSystem.BLOCK_BYTES != 0) {
+      throw new ConfigException(
+          source + ": commitlog_segment_bytes must be a multiple of " + FileSystem.BLOCK_BYTES);
+    }
+    return bytes;
+  }
+
+  private CompactionOptions compaction(int cores) {
+    return new CompactionOptions(
+        (int) values.number("concurrent_compactors", Math.max(2, cores / 2), 1, 256),
+        values.number("compaction_throughput", 64, 0, 1 << 30) << 20,
+        values.share("compaction_max_space_share", CompactionOptions.DEFAULT.maxSpaceShare()),
+        CompactionOptions.DEFAULT.stepEntries());
+  }
+
+  private SyncMode sync() {
+    String value = values.text("commitlog_sync", "group");
+    SyncMode mode = SyncMode.named(value);
+    if (mode == null || mode == SyncMode.DEFAULT) {
+      throw new ConfigException(
+          source + ": commitlog_sync is '" + value + "'; allowed are group, batch, periodic");
+    }
+    return mode;
+  }
+
+  /** Returns the interval. With a longer one, canaries would find faults too late. */
+  private long canaryInterval() {
+    long millis = values.duration("canary_interval", "10s");
+    if (millis > MAX_CANARY_INTERVAL_MILLIS) {
+      throw new ConfigException(
+          source + ": canary_interval must be at most 1m; 0s switches canaries off");
+    }
+    return millis;
+  }
+
+  private long repairInterval() {
+    long millis = values.duration("repair_interval", "60m");
+    if (millis < 60_000) {
+      throw new ConfigException(source + ": repair_interval must be at least 1m");
+    }
+    return millis;
+  }
+
+  private List<Endpoint> endpoints(String key, int port, List<Endpoint> otherwise) {
+    Object value = values.get(key);
+    if (value == null) {
+      return otherwise;
+    }
+    List<?> texts =
+        value instanceof List<?> list ? list : List.of(String.valueOf(value).split(","));
+    List<Endpoint> endpoints = new ArrayList<>();
+    for (Object text : texts) {
+      try {
+        endpoints.add(Endpoint.parse(String.valueOf(text), port));
+      } catch (IllegalArgumentException e) {
+        throw new ConfigException(source + ": " + key + ": " + e.getMessage());
+      }
+    }
+    if (endpoints.isEmpty()) {
+      throw new ConfigException(source + ": " + key + " is empty");
+    }
+    return List.copyOf(endpoints);
+  }
+
+  /** An invalid configuration. The message is one line for the operator. */
+  public static final class ConfigException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    public ConfigException(String message) {
+      super(message);
+    }
+  }
+}

@@ -1,0 +1,193 @@
+package io.quorate.node.config;
+
+import io.quorate.node.config.ConfigFile.ConfigException;
+import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The values in {@code quorate.yaml}, by key and type. An invalid value causes a {@link
+ * ConfigException} that names the file, the key and the allowed values.
+ */
+final class ConfigValues {
+  private static final int MAX_NAME_BYTES = 255;
+  private static final Pattern DURATION = Pattern.compile("([0-9]{1,9})(ms|s|m)");
+
+  private final String source;
+  private final Map<String, Object> values;
+  private final Path directory;
+  private final Map<String, String> variables;
+
+  /**
+   * @param source name of the file, for messages
+   * @param directory base of relative paths
+   * @param variables the environment variables of the process
+   */
+  ConfigValues(
+      String source, Map<String, Object> values, Path directory, Map<String, String> variables) {
+    this.source = source;
+    this.values = values;
+    this.directory = directory;
+    this.variables = variables;
+  }
+
+  /** The base of relative paths. */
+  Path directory() {
+    return directory;
+  }
+
+  boolean has(String key) {
+    return values.containsKey(key);
+  }
+
+  /** Returns a value as YAML has parsed it; null if the key is missing. */
+  @Nullable Object get(String key) {
+    return values.get(key);
+  }
+
+  /** Returns the error for a problem in this file. */
+  ConfigException error(String problem) {
+    return new ConfigException(source + ": " + problem);
+  }
+
+  boolean flag(String key, boolean otherwise) {
+    return has(key) ? Boolean.parseBoolean(oneOf(key, "true", "false")) : otherwise;
+  }
+
+  /** Returns a path; null if the key is missing or has the value {@code none}. */
+  @Nullable Path path(String key) {
+    String path = text(key, "none");
+    return path.equals("none") ? null : directory.resolve(path);
+  }
+
+  Path path(String key, String otherwise) {
+    return directory.resolve(text(key, otherwise));
+  }
+
+  /** Returns the names in a list, or in a text with commas. */
+  Set<String> names(String key) {
+    List<?> given = get(key) instanceof List<?> list ? list : List.of(text(key, "").split(","));
+    Set<String> names = new TreeSet<>();
+    given.forEach(name -> names.add(String.valueOf(name).strip()));
+    names.remove("");
+    return Collections.unmodifiableSet(names);
+  }
+
+  /**
+   * Returns a secret that is in the file that a key names, or else in an environment variable; null
+   * if neither is set.
+   */
+  @Nullable SecretSource secret(String fileKey, String variable) {
+    Path file = path(fileKey);
+    String value = variables.get(variable);
+    if (file != null) {
+      return new SecretSource.InFile(file);
+    }
+    return value == null || value.isEmpty() ? null : new SecretSource.InVariable(variable, value);
+  }
+
+  /** Returns one of the allowed values; the first one is the default. */
+  String oneOf(String key, String... allowed) {
+    String value = text(key, allowed[0]);
+    if (!List.of(allowed).contains(value)) {
+      throw new ConfigException(
+          source + ": " + key + " is '" + value + "'; allowed are " + String.join(", ", allowed));
+    }
+    return value;
+  }
+
+  /** Returns a number above 0 and up to 1. */
+  double share(String key, double otherwise) {
+    @Nullable Object value = get(key);
+    if (value == null) {
+      return otherwise;
+    }
+    double share = value instanceof Number number ? number.doubleValue() : Double.NaN;
+    if (share > 0 && share <= 1) {
+      return share;
+    }
+    throw new ConfigException(
+        source + ": " + key + " is '" + value + "'; a number above 0 and up to 1 is expected");
+  }
+
+  String text(String key, String otherwise) {
+    Object value = get(key);
+    if (value == null) {
+      return otherwise;
+    }
+    if (value instanceof Map || value instanceof List || String.valueOf(value).isBlank()) {
+      throw new ConfigException(source + ": " + key + " must be a text");
+    }
+    String text = String.valueOf(value);
+    if (text.chars().anyMatch(Character::isISOControl)) {
+      throw new ConfigException(source + ": " + key + " must be one line of printable text");
+    }
+    return text;
+  }
+
+  /** Returns a text that fits into messages, which encode its length in one byte. */
+  String name(String key, String otherwise) {
+    String name = text(key, otherwise);
+    int length = name.getBytes(StandardCharsets.UTF_8).length;
+    if (length > MAX_NAME_BYTES) {
+      throw new ConfigException(
+          source
+              + ": "
+              + key
+              + " is "
+              + length
+              + " bytes long; at most "
+              + MAX_NAME_BYTES
+              + " are allowed");
+    }
+    return name;
+  }
+
+  long number(String key, long otherwise, long least, long most) {
+    @Nullable Object value = get(key);
+    if (value == null) {
+      return otherwise;
+    }
+    if (!(value instanceof Integer || value instanceof Long || value instanceof BigInteger)) {
+      throw new ConfigException(
+          source + ": " + key + " is '" + value + "'; a whole number is expected");
+    }
+    long number = ((Number) value).longValue();
+    // The parser returns a BigInteger for numbers that do not fit into a long.
+    if (value instanceof BigInteger || number < least || number > most) {
+      String range = most == Long.MAX_VALUE ? least + " or more" : least + " to " + most;
+      throw new ConfigException(source + ": " + key + " is " + value + "; allowed are " + range);
+    }
+    return number;
+  }
+
+  /** Returns a duration in milliseconds, written as in cassandra.yaml: {@code 500ms}. */
+  long duration(String key, String otherwise) {
+    String text = text(key, otherwise);
+    Matcher parts = DURATION.matcher(text);
+    if (!parts.matches()) {
+      throw new ConfigException(
+          source
+              + ": "
+              + key
+              + " is '"
+              + text
+              + "'; a time with its unit is expected, such as 500ms, 2s or 1m; 0ms is none");
+    }
+    long amount = Long.parseLong(parts.group(1));
+    return switch (parts.group(2)) {
+      case "ms" -> amount;
+      case "s" -> TimeUnit.SECONDS.toMillis(amount);
+      default -> TimeUnit.MINUTES.toMillis(amount);
+    };
+  }
+}

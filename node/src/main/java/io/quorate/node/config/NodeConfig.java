@@ -1,0 +1,95 @@
+package io.quorate.node.config;
+
+import io.quorate.environment.Endpoint;
+import io.quorate.node.metadata.VoterPolicy;
+import io.quorate.sstable.commitlog.SyncMode;
+import io.quorate.sstable.maintenance.CompactionOptions;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The configuration of a node. Durations are in milliseconds, sizes in bytes.
+ *
+ * @param dataDirectory contains all data of this node
+ * @param listenAddress address to listen on, for nodes, clients and administration
+ * @param broadcastAddress address under which other nodes reach this node
+ * @param broadcastRpcAddress address under which clients reach this node; may be a host name, which
+ *     the node looks up when it starts
+ * @param seeds nodes that are contacted at start to find the cluster; empty for a node that is a
+ *     cluster of its own ({@link #isAlone})
+ * @param metadataVoters internode endpoints of the nodes that form the metadata ring; the same on
+ *     all nodes of the cluster
+ * @param metadataSnapshotEntries number of metadata changes between two snapshots; a tenth of them
+ *     is kept after a snapshot, for members that are slightly behind
+ * @param isWitness true if it votes in the metadata ring and stores no rows
+ * @param shards number of event loops; each owns a slice of the token range
+ * @param commitLogSync when writes are acknowledged
+ * @param commitLogArchiveDirectory directory for segments of the commit log, for point-in-time
+ *     restores; null for none
+ * @param commitLogSegmentBytes size of a file of the commit log; limits mutations to half of it
+ * @param memtableMaxAgeMillis age at which memtables are flushed, so that old segments can be
+ *     deleted
+ * @param slowQueryMillis duration from which requests are logged as slow; 0 for none
+ * @param canaryIntervalMillis pause between two rows that test the cluster; 0 for none
+ * @param repairIntervalMillis pause between two repair rounds, which make the replicas equal
+ * @param streamBytesPerSecond rate limit for fetching rows when ownership changes; 0 for none
+ * @param backupDirectory the only directory for exports and imports of snapshots
+ * @param adminHostNames accepted host names of the admin server; addresses are always accepted
+ * @param replaceNode host ID or address of a dead node that this node replaces; null for none
+ */
+public record NodeConfig(
+    String clusterName,
+    Path dataDirectory,
+    String listenAddress,
+    String broadcastAddress,
+    String broadcastRpcAddress,
+    int internodePort,
+    int nativeTransportPort,
+    int adminPort,
+    String datacenter,
+    String rack,
+    List<Endpoint> seeds,
+    List<Endpoint> metadataVoters,
+    VoterPolicy voterPolicy,
+    int metadataSnapshotEntries,
+    boolean isWitness,
+    int numTokens,
+    int shards,
+    SyncMode commitLogSync,
+    long commitLogSyncPeriodMillis,
+    int commitLogSegmentBytes,
+    @Nullable Path commitLogArchiveDirectory,
+    long memtableBytes,
+    long memtableMaxAgeMillis,
+    long blockCacheBytes,
+    CompactionOptions compaction,
+    RequestLimits requestLimits,
+    long readTimeoutMillis,
+    long rangeTimeoutMillis,
+    long writeTimeoutMillis,
+    long metadataTimeoutMillis,
+    long slowQueryMillis,
+    long canaryIntervalMillis,
+    long hintWindowMillis,
+    long repairIntervalMillis,
+    long streamBytesPerSecond,
+    Path backupDirectory,
+    Set<String> adminHostNames,
+    @Nullable String replaceNode,
+    SecurityConfig security) {
+
+  /** Returns whether this node is a cluster of its own, and opens no port for other nodes. */
+  public boolean isAlone() {
+    return seeds.isEmpty();
+  }
+
+  public Endpoint internode() {
+    return new Endpoint(broadcastAddress, internodePort);
+  }
+
+  public Endpoint nativeTransport() {
+    return new Endpoint(broadcastRpcAddress, nativeTransportPort);
+  }
+}

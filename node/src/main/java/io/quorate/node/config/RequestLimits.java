@@ -1,0 +1,44 @@
+package io.quorate.node.config;
+
+import io.quorate.cql.request.Guardrails;
+import io.quorate.node.clients.CqlConnection;
+
+/**
+ * The limits of client requests.
+ *
+ * @param memoryBytes memory budget of all requests in progress together
+ * @param maxFrameBytes maximum size of a request body
+ * @param maxStatementLength maximum length in characters of all statements of a request
+ * @param maxConnections maximum number of client connections
+ * @param startupMillis time in which a client must send STARTUP and log in
+ * @param guardrails limits for expensive statements
+ */
+public record RequestLimits(
+    long memoryBytes,
+    int maxFrameBytes,
+    int maxStatementLength,
+    int maxConnections,
+    long startupMillis,
+    Guardrails guardrails) {
+
+  /**
+   * The heap divided by this is the longest text. Its copies and values take about six times more.
+   */
+  private static final int TEXT_SHARE = 32;
+
+  /** The heap divided by this is the limit for memory of connections that no budget includes. */
+  private static final int UNCOUNTED_SHARE = 16;
+
+  /** Returns the defaults for a heap size. Only one long statement is parsed at a time. */
+  public static RequestLimits ofHeap(long heapBytes) {
+    long statementLength = Math.min(16 << 20, heapBytes / TEXT_SHARE);
+    long connections = Math.min(10_000, heapBytes / UNCOUNTED_SHARE / CqlConnection.SMALL_BYTES);
+    return new RequestLimits(
+        heapBytes / 6,
+        16 << 20,
+        (int) statementLength,
+        (int) connections,
+        60_000,
+        Guardrails.DEFAULT);
+  }
+}

@@ -1,0 +1,49 @@
+package io.quorate.node.config;
+
+import io.quorate.environment.encrypted.KeySource;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of the configuration that protects a node.
+ *
+ * @param encryptionKeys null if files are not encrypted
+ */
+public record SecurityConfig(
+    AccessConfig access, TlsConfig tls, @Nullable KeySource encryptionKeys) {
+
+  /** No protection, as on a laptop. */
+  public static final SecurityConfig OPEN =
+      new SecurityConfig(AccessConfig.OPEN, TlsConfig.OFF, null);
+
+  /** Returns a copy with other keys for the encryption of files; null for no encryption. */
+  public SecurityConfig withEncryptionKeys(@Nullable KeySource keys) {
+    return new SecurityConfig(access, tls, keys);
+  }
+
+  /** Returns a copy in which clients must log in. */
+  public SecurityConfig withLogins() {
+    AccessConfig closed = new AccessConfig(false, access.superuserPassword(), access.audit());
+    return new SecurityConfig(closed, tls, encryptionKeys);
+  }
+
+  static SecurityConfig read(ConfigValues values, String listenAddress) {
+    AccessConfig access = AccessConfig.read(values, listenAddress);
+    boolean hasPortForNodes = !"none".equals(values.get("seeds"));
+    boolean isExposed = hasPortForNodes && !AccessConfig.isLoopback(listenAddress);
+    TlsConfig tls = TlsConfig.read(values, isExposed && !access.allowsAnonymous());
+    return new SecurityConfig(access, tls, encryptionKeys(values));
+  }
+
+  private static @Nullable KeySource encryptionKeys(ConfigValues values) {
+    Path file = values.path("encryption_key_file");
+    String command = values.text("encryption_key_command", "none");
+    if (command.equals("none")) {
+      return file == null ? null : new KeySource.InFile(file);
+    }
+    if (file != null) {
+      throw values.error("set either encryption_key_file or encryption_key_command, not both");
+    }
+    return new KeySource.FromCommand(command, values.directory());
+  }
+}

@@ -1,0 +1,80 @@
+package io.quorate.node.config;
+
+import io.quorate.environment.TlsMode;
+import java.nio.file.Path;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings for the encryption of connections.
+ *
+ * @param caFile the authorities that issue the certificates of nodes
+ * @param clientCaFile the authorities that issue the certificates of clients
+ * @param clusterSecret proves to other nodes that this node is a member, without a certificate
+ */
+public record TlsConfig(
+    @Nullable Path certificateFile,
+    @Nullable Path keyFile,
+    @Nullable Path caFile,
+    @Nullable Path clientCaFile,
+    @Nullable SecretSource clusterSecret,
+    TlsMode clients,
+    TlsMode admin,
+    TlsMode internode) {
+
+  static final TlsConfig OFF =
+      new TlsConfig(null, null, null, null, null, TlsMode.OFF, TlsMode.OFF, TlsMode.OFF);
+
+  private static final String CERTIFICATE = "tls_certificate_file and tls_key_file";
+  private static final String NODE_KEYS =
+      "cluster_secret_file (or QUORATE_CLUSTER_SECRET), or tls_certificate_file, tls_key_file and"
+          + " tls_ca_file";
+
+  /**
+   * @param needsGuard whether the port for other nodes would be a way around the login of clients
+   */
+  static TlsConfig read(ConfigValues values, boolean needsGuard) {
+    Path certificate = values.path("tls_certificate_file");
+    Path key = values.path("tls_key_file");
+    if ((certificate == null) != (key == null)) {
+      throw values.error("set both " + CERTIFICATE + ", or neither");
+    }
+    Path ca = values.path("tls_ca_file");
+    Path clientCa = values.path("tls_client_ca_file");
+    SecretSource secret = values.secret("cluster_secret_file", "QUORATE_CLUSTER_SECRET");
+    boolean hasCertificate = certificate != null;
+    boolean hasNodeKeys = secret != null || (hasCertificate && ca != null);
+    if (needsGuard && !hasNodeKeys && !values.has("internode_tls")) {
+      throw values.error(
+          "anyone could get around the login through the port for other nodes: set "
+              + NODE_KEYS
+              + "; or set 'internode_tls: off' if only nodes can reach that port");
+    }
+    return new TlsConfig(
+        certificate,
+        key,
+        ca,
+        clientCa == null ? ca : clientCa,
+        secret,
+        mode(values, "client_tls", hasCertificate, TlsMode.OPTIONAL, CERTIFICATE),
+        mode(values, "admin_tls", hasCertificate, TlsMode.OPTIONAL, CERTIFICATE),
+        mode(values, "internode_tls", hasNodeKeys, TlsMode.REQUIRED, NODE_KEYS));
+  }
+
+  private static TlsMode mode(
+      ConfigValues values, String key, boolean hasKeys, TlsMode usual, String keyNames) {
+    if (!values.has(key)) {
+      return hasKeys ? usual : TlsMode.OFF;
+    }
+    String name = values.oneOf(key, "off", "optional", "required");
+    TlsMode mode = TlsMode.valueOf(name.toUpperCase(Locale.ROOT));
+    if (mode != TlsMode.OFF && !hasKeys) {
+      throw values.error(key + " is " + mode + ": set " + keyNames);
+    }
+    return mode;
+  }
+
+  public boolean isOff() {
+    return clients == TlsMode.OFF && admin == TlsMode.OFF && internode == TlsMode.OFF;
+  }
+}

@@ -1,0 +1,156 @@
+package io.quorate.node.monitor;
+
+/**
+ * The problems that a node finds by itself. Each has the name, the severity and the advice of an
+ * alert in {@code docs/monitoring/alerts.yml}, so that an operator reads the same text everywhere.
+ */
+public enum Alert {
+  REQUESTS_FAIL(
+      "QuorateRequestsFail",
+      true,
+      "Run 'nodetool status' and start the nodes that are down; if all are up, look for a node with"
+          + " problems in 'nodetool info'."),
+  OVERLOADED(
+      "QuorateOverloaded",
+      false,
+      "Send fewer or smaller requests at once, or add nodes; if only one node is overloaded, look"
+          + " for a table or partition that gets most of the requests."),
+  HOT_PARTITION(
+      "QuorateHotPartition",
+      false,
+      "Spread its rows over several partitions, or cache them in the application: more nodes do not"
+          + " help, because each replica has the whole partition."),
+  TOMBSTONES(
+      "QuorateTombstones",
+      false,
+      "Read from the first row that still exists, or begin a new partition each hour or day, so"
+          + " that reads do not pass the rows that were deleted."),
+  NODE_NOT_READY(
+      "QuorateNodeNotReady",
+      true,
+      "Start the node if it is down; if it runs, 'nodetool info' shows its state, and the end of"
+          + " its log the reason."),
+  NODE_DOWN(
+      "QuorateNodeDown",
+      true,
+      "Run 'nodetool status' to see which nodes are down, and start them."),
+  CLOCK_WRONG(
+      "QuorateClockWrong", false, "Synchronise the clock of the machine, for example with chrony."),
+  CERTIFICATE_EXPIRES(
+      "QuorateCertificateExpires",
+      false,
+      "Replace the files of the certificate and its key; the node reads them without a restart."),
+  CERTIFICATE_NOT_LOADED(
+      "QuorateCertificateNotLoaded",
+      false,
+      "Correct the file that 'nodetool info' names: the node would not start with it."),
+  HINTS_WAITING(
+      "QuorateHintsWaiting",
+      false,
+      "Run 'nodetool status' and start the node that is down; if all are up, look in the log of"
+          + " this node for the reason why it cannot deliver its hints."),
+  HINTS_REFUSED(
+      "QuorateHintsRefused",
+      false,
+      "Start the node. It then gets the writes from the other replicas."),
+  REPAIR_LATE(
+      "QuorateRepairLate",
+      false,
+      "Run 'nodetool repair status' to see which node the others wait for, and why."),
+  CANARY_LOST(
+      "QuorateCanaryLost",
+      true,
+      "Run 'nodetool status' to see the replicas of the row. Replace the node whose disk has lost"
+          + " writes, or whose data directory was restored from an older copy."),
+  CANARY_LATE(
+      "QuorateCanaryLate",
+      false,
+      "Run 'nodetool status' and start the nodes that are down. If all nodes are up, look for a"
+          + " slow disk or a slow network, first at the nodes that report other problems."),
+  NO_METADATA_LEADER(
+      "QuorateNoMetadataLeader",
+      true,
+      "Run 'nodetool metadata status' to see which voting nodes do not answer, and start them."),
+  METADATA_MEMBER_FAILED(
+      "QuorateMetadataMemberFailed",
+      true,
+      "Read the reason in the log of the node, make room on its disk or repair the disk, and"
+          + " restart the node."),
+  SCHEMA_DISAGREEMENT(
+      "QuorateSchemaDisagreement",
+      false,
+      "Run 'nodetool describecluster' to see the versions, and restart the nodes that stay"
+          + " behind."),
+  WRITES_REFUSED(
+      "QuorateWritesRefused",
+      true,
+      "Make room on the disk of the data directory, and the node takes writes again by itself;"
+          + " 'nodetool info' names any other reason."),
+  COMMIT_LOG_FAILED(
+      "QuorateCommitLogFailed",
+      true,
+      "Restart the node, and replace its disk if this happens again."),
+  DISK_SLOW(
+      "QuorateDiskSlow",
+      false,
+      "Look for other programs that use the disk of the data directory, and replace the disk if"
+          + " there are none: each write waits for it."),
+  DISK_ERRORS(
+      "QuorateDiskErrors",
+      true,
+      "Read the errors in the log of the node, and replace the disk if they go on."),
+  DISK_SPACE_LOW(
+      "QuorateDiskSpaceLow",
+      false,
+      "Delete files that are not needed, use a larger disk, or add nodes: compaction needs free"
+          + " space."),
+  FILES_DAMAGED(
+      "QuorateFilesDamaged",
+      true,
+      "Check the disk. The node fetches the damaged rows from the other replicas;"
+          + " 'nodetool tasks list' shows whether it succeeds."),
+  COMPACTION_BEHIND(
+      "QuorateCompactionBehind",
+      false,
+      "Raise its limit with 'nodetool setcompactionthroughput' if the disk has time left; otherwise"
+          + " add nodes."),
+  ARCHIVE_WAITING(
+      "QuorateArchiveWaiting",
+      false,
+      "Make room in the directory for archived segments, and check that the node may write there:"
+          + " until then it keeps the segments on its own disk.");
+
+  private final String alert;
+  private final boolean critical;
+  private final String next;
+
+  Alert(String alert, boolean critical, String next) {
+    this.alert = alert;
+    this.critical = critical;
+    this.next = next;
+  }
+
+  /** Returns the name of the alert. */
+  public String alert() {
+    return alert;
+  }
+
+  /** Returns whether requests fail or data is in danger now. Other problems may lead to this. */
+  boolean isCritical() {
+    return critical;
+  }
+
+  /** Returns the advice to the operator. */
+  String next() {
+    return next;
+  }
+
+  /**
+   * Returns a problem of this kind.
+   *
+   * @param what one sentence that says what is wrong
+   */
+  public Problem because(String what) {
+    return new Problem(alert, critical, what, next);
+  }
+}

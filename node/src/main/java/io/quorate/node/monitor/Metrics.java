@@ -1,0 +1,362 @@
+package io.quorate.node.monitor;
+
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.FunctionTimer;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.quorate.environment.Environment;
+import io.quorate.environment.FileSystem.Operation;
+import io.quorate.gossip.Membership;
+import io.quorate.hintedhandoff.HintStats;
+import io.quorate.hintedhandoff.HintStats.Target;
+import io.quorate.node.canary.CanaryReport;
+import io.quorate.node.metadata.RaftMetadataRing;
+import io.quorate.raft.RaftStatus;
+import io.quorate.sstable.StorageEngine;
+import io.quorate.sstable.StorageFigures;
+import io.quorate.sstable.maintenance.CompactionStats;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToDoubleFunction;
+
+/** The metrics of this node for Prometheus. Values are computed when they are scraped. */
+public final class Metrics {
+  private final PrometheusMeterRegistry registry =
+      new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+  private final AdministeredNode node;
+  private final Environment environment;
+
+  public Metrics(
+      AdministeredNode node,
+      ProblemWatch problems,
+      BackupTimes backupTimes,
+      Environment environment) {
+    this.node = node;
+    this.environment = environment;
+    gauge(
+        "quorate.ready",
+        "1 if the node serves clients, otherwise 0",
+        n -> n.server().isServing() ? 1 : 0);
+    gauge("quorate.nodes.known", "Nodes in the cluster", n -> metadataNodes(n));
+    gauge("quorate.nodes.alive", "Nodes that this node sees as up", Metrics::aliveNodes);
+    gauge(
+        "quorate.metadata.epoch",
+        "Epoch of the metadata that this node uses",
+        n -> ring(n).metadata().epoch());
+    gauge(
+        "quorate.ownership.changes",
+        "Changes of token ownership in progress",
+        n -> ring(n).metadata().transitions().size());
+    gauge(
+        "quorate.raft.has.leader",
+        "1 if the metadata ring has a leader, otherwise 0",
+        n -> hasLeader(raft(n)));
+    gauge("quorate.raft.term", "Raft term of the metadata ring", n -> raft(n).term());
+    gauge(
+        "quorate.raft.commit.index",
+        "Index of the last committed Raft entry",
+        n -> raft(n).commitIndex());
+    gauge(
+        "quorate.raft.applied.index",
+        "Index of the last applied Raft entry",
+        n -> raft(n).appliedIndex());
+    gauge(
+        "quorate.raft.peer.lag.max",
+        "Raft entries that the slowest member has not received",
+        n -> slowest(raft(n)));
+    counter(
+        "quorate.raft.leader.changes",
+        "Changes of the Raft leader since the start",
+        n -> raft(n).leaderChanges());
+    counter("quorate.hints.stored", "Hints stored", n -> hints(n).stored());
+    counter("quorate.hints.delivered", "Hints delivered", n -> hints(n).delivered());
+    counter(
+        "quorate.hints.refused",
+        "Hints refused, because the node was down for too long or there was no space",
+        n -> hints(n).refused());
+    counter(
+        "quorate.hints.expired",
+        "Hints that expired before they were delivered",
+        n -> hints(n).expired());
+    gauge("quorate.hints.pending", "Hints that wait for delivery", Metrics::pendingHints);
+    gauge(
+        "quorate.hints.oldest.seconds",
+        "Age of the oldest hint that waits for delivery; 0 if there is none",
+        n -> oldestHint(n));
+    gauge(
+        "quorate.repair.lag.seconds",
+        "Time since which the replicas may differ",
+        n -> n.rounds().lagSeconds());
+    gauge(
+        "quorate.repair.absent.nodes",
+        "Nodes that may lack writes, so that tombstones are kept for them",
+        n -> ring(n).metadata().repairRounds().absences().size());
+    counter(
+        "quorate.repair.differences",
+        "Token ranges that differed after a replica had missed writes",
+        n -> n.rounds().counters().differences());
+    counter(
+        "quorate.repair.unexpected.differences",
+        "Token ranges that differed although no replica was known to lack writes",
+        n -> n.rounds().counters().unexpectedDifferences());
+    counter(
+        "quorate.repair.compared.bytes",
+        "Size of the rows that repair rounds have compared",
+        n -> n.rounds().counters().comparedBytes());
+    counter(
+        "quorate.reads.mismatches",
+        "Reads whose replicas returned different data",
+        n -> mismatches(n));
+    counter(
+        "quorate.reads.repairs",
+        "Mutations sent to outdated replicas by read repair",
+        n -> repairs(n));
+    counter(
+        "quorate.messages.dropped",
+        "Messages dropped, because a node was unreachable or too slow",
+        n -> environment.messaging().dropped());
+    gauge(
+        "quorate.clock.offset.seconds",
+        "Difference of the wall clock from the median of all nodes; positive if it is ahead",
+        n -> n.clock().offsetSeconds());
+    gauge(
+        "quorate.certificate.expiry.timestamp.seconds",
+        "Time at which the certificate of the node or of an issuer expires; 0 if there is none",
+        n -> n.server().tls().expiresSeconds());
+    counter(
+        "quorate.logins.failed",
+        "Logins that were refused",
+        n -> n.authenticator() == null ? 0 : n.authenticator().failures());
+    counter(
+        "quorate.audit.dropped",
+        "Events that are missing in the audit log, because its disk was too slow or has failed",
+        n -> n.audit().dropped());
+    gauge("quorate.connections", "Open CQL connections", n -> connections(n));
+    gauge(
+        "quorate.request.memory.bytes",
+        "Memory of client requests in progress",
+        n -> n.server().requestMemoryBytes());
+    gauge("quorate.block.cache.bytes", "Size of the block cache", n -> engineCache(n));
+    gauge(
+        "quorate.index.bytes",
+        "Memory of the indexes and filters of SSTables",
+        n -> n.watch().figures().indexBytes());
+    gauge(
+        "quorate.commitlog.set.aside",
+        "Damaged parts of the commit log moved to the quarantine since the start",
+        n -> n.engine().setAsideRecords());
+    for (CanaryReport.Result result : CanaryReport.Result.values()) {
+      FunctionCounter.builder("quorate.canaries", node, n -> n.canaries().count(result))
+          .tag("result", result.name().toLowerCase(Locale.ROOT))
+          .description("Rows that this node has written to test the cluster, by the result")
+          .register(registry);
+    }
+    gauge(
+        "quorate.backup.timestamp.seconds",
+        "Time of the last complete backup since the Unix epoch; 0 if there was none",
+        n -> backupTimes.seconds().backup());
+    gauge(
+        "quorate.restore.drill.timestamp.seconds",
+        "Time of the last successful 'drill restore' since the Unix epoch; 0 if there was none",
+        n -> backupTimes.seconds().restoreDrill());
+    diskMetrics();
+    gauge(
+        "quorate.tasks.running",
+        "Background tasks that are running or waiting",
+        n -> n.tasks().runningCount());
+    gauge("quorate.compactions.pending", "Compactions that are due", n -> stats(n).pending());
+    gauge("quorate.compactions.running", "Compactions that are running", n -> stats(n).running());
+    counter("quorate.compactions.completed", "Compactions completed", n -> stats(n).completed());
+    counter("quorate.compactions.failed", "Compactions failed", n -> stats(n).failed());
+    counter(
+        "quorate.compactions.read.bytes", "Bytes read by compactions", n -> stats(n).readBytes());
+    counter(
+        "quorate.compactions.written.bytes",
+        "Bytes written by compactions",
+        n -> stats(n).writtenBytes());
+    gauge("quorate.heap.used.bytes", "Used part of the Java heap", n -> usedHeap());
+    ProcessMetrics.addTo(registry, node.watch());
+    registry.getPrometheusRegistry().register(new RequestMetrics(node.server().shardStats()));
+    registry.getPrometheusRegistry().register(new TableMetrics(node));
+    registry.getPrometheusRegistry().register(new ProblemMetrics(problems));
+  }
+
+  private void diskMetrics() {
+    for (Operation operation : Operation.values()) {
+      FunctionCounter.builder("quorate.disk.errors", node, n -> n.watch().files().errors(operation))
+          .tag("operation", operation.name().toLowerCase(Locale.ROOT))
+          .description("Disk operations that failed for another reason than a full disk")
+          .register(registry);
+    }
+    counter(
+        "quorate.disk.full",
+        "Disk operations that failed because the disk was full",
+        n -> n.watch().files().foundFull());
+    gauge(
+        "quorate.disk.usable.bytes",
+        "Free space on the disk of the data directory",
+        n -> space(n).usableBytes());
+    gauge(
+        "quorate.disk.usable.share",
+        "Free share of the disk of the data directory, 0 to 1",
+        n -> space(n).usableShare());
+    counter(
+        "quorate.corruptions",
+        "Damaged SSTables and parts of the commit log found",
+        n -> n.watch().reports().corruptions());
+    gauge(
+        "quorate.sstables.quarantined",
+        "Damaged SSTables, or parts of them, whose rows cannot be read on this node",
+        n -> damaged(n));
+    gauge(
+        "quorate.writes.refused",
+        "1 if the storage refuses writes, otherwise 0",
+        n -> n.engine().writeRefusal() == null ? 0 : 1);
+    counter(
+        "quorate.writes.refusals",
+        "Times at which the storage began to refuse writes",
+        n -> n.watch().reports().refusals());
+    gauge(
+        "quorate.commitlog.poisoned",
+        "1 if a sync of the commit log failed; writes are refused until a restart",
+        n -> n.watch().reports().isPoisoned() ? 1 : 0);
+    FunctionTimer.builder(
+            "quorate.commitlog.sync",
+            node.engine(),
+            StorageEngine::commitLogSyncs,
+            StorageEngine::commitLogSyncNanos,
+            TimeUnit.NANOSECONDS)
+        .description("Syncs of the commit log, on which writes wait")
+        .register(registry);
+    counter(
+        "quorate.storage.work.failed",
+        "Flushes and other background tasks that failed",
+        n -> n.watch().reports().failedWork());
+    counter(
+        "quorate.archive.failures",
+        "Failed attempts to archive a commit log segment",
+        n -> n.watch().reports().failedArchivings());
+    gauge(
+        "quorate.archive.waiting.segments",
+        "Commit log segments that wait to be archived",
+        n -> n.watch().figures().segmentsToArchive());
+    gauge(
+        "quorate.snapshot.age.seconds",
+        "Age of the newest snapshot; NaN if there is none",
+        n -> snapshotAge(n));
+    gauge(
+        "quorate.raft.failed",
+        "1 if the node takes no part in the metadata ring, because its disk has failed or is full",
+        n -> raft(n).failure() == null ? 0 : 1);
+    counter(
+        "quorate.hints.failed",
+        "Hints lost because they could not be written to disk",
+        n -> hints(n).failed());
+    gauge(
+        "quorate.hints.damaged.bytes",
+        "Size of the damaged, lost parts of hint files",
+        n -> hints(n).damagedBytes());
+  }
+
+  private static int damaged(AdministeredNode node) {
+    StorageFigures figures = node.watch().figures();
+    return figures.quarantined() + figures.lost();
+  }
+
+  private static StorageWatch.Space space(AdministeredNode node) {
+    return node.watch().space();
+  }
+
+  private double snapshotAge(AdministeredNode of) {
+    long newest = of.watch().newestSnapshotMillis();
+    return newest == 0 ? Double.NaN : ageSeconds(newest);
+  }
+
+  private double oldestHint(AdministeredNode of) {
+    return hints(of).targets().stream()
+        .filter(target -> target.hints() > 0)
+        .mapToLong(Target::oldestMillis)
+        .min()
+        .stream()
+        .mapToDouble(this::ageSeconds)
+        .sum();
+  }
+
+  private double ageSeconds(long createdMillis) {
+    return (environment.clock().wallMicros() / 1_000 - createdMillis) / 1_000.0;
+  }
+
+  private void gauge(String name, String description, ToDoubleFunction<AdministeredNode> value) {
+    Gauge.builder(name, node, value).description(description).register(registry);
+  }
+
+  private void counter(String name, String description, ToDoubleFunction<AdministeredNode> value) {
+    FunctionCounter.builder(name, node, value).description(description).register(registry);
+  }
+
+  /** Returns all metrics in the text format of Prometheus. */
+  public String scrape() {
+    return registry.scrape();
+  }
+
+  private static RaftMetadataRing ring(AdministeredNode node) {
+    return node.ring();
+  }
+
+  private static RaftStatus raft(AdministeredNode node) {
+    return node.raft().status();
+  }
+
+  private static HintStats hints(AdministeredNode node) {
+    return node.server().hints();
+  }
+
+  private static int metadataNodes(AdministeredNode node) {
+    return ring(node).metadata().nodes().size();
+  }
+
+  private static double aliveNodes(AdministeredNode node) {
+    Membership membership = node.membership();
+    return ring(node).metadata().nodes().stream()
+        .filter(info -> membership.isAlive(info.hostId()))
+        .count();
+  }
+
+  private static int hasLeader(RaftStatus raft) {
+    return raft.leader() == null ? 0 : 1;
+  }
+
+  private static double slowest(RaftStatus raft) {
+    return raft.peers().stream().mapToLong(RaftStatus.PeerStatus::lag).max().orElse(0);
+  }
+
+  private static double pendingHints(AdministeredNode node) {
+    return hints(node).targets().stream().mapToLong(HintStats.Target::hints).sum();
+  }
+
+  private static long mismatches(AdministeredNode node) {
+    return node.coordinator().digestMismatches();
+  }
+
+  private static long repairs(AdministeredNode node) {
+    return node.coordinator().readRepairs();
+  }
+
+  private static int connections(AdministeredNode node) {
+    return node.server().connectionCount();
+  }
+
+  private static CompactionStats stats(AdministeredNode node) {
+    return node.engine().maintenance().stats();
+  }
+
+  private static long engineCache(AdministeredNode node) {
+    return node.engine().cachedBytes();
+  }
+
+  private static long usedHeap() {
+    Runtime runtime = Runtime.getRuntime();
+    return runtime.totalMemory() - runtime.freeMemory();
+  }
+}

@@ -1,0 +1,30 @@
+package io.quorate.node.monitor;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Something that an operator has to act on. {@link Alert} lists the kinds. A problem of another
+ * node may have a kind that this version does not know.
+ *
+ * @param name the name of the alert for it
+ * @param isCritical whether requests fail or data is in danger
+ * @param what one sentence that says what is wrong, without a full stop
+ * @param next one sentence that says what to do
+ */
+public record Problem(String name, boolean isCritical, String what, String next) {
+
+  static String severity(boolean isCritical) {
+    return isCritical ? "critical" : "warning";
+  }
+
+  /** Returns the fields for JSON. */
+  public Map<String, Object> describe() {
+    Map<String, Object> entry = new LinkedHashMap<>();
+    entry.put("problem", name);
+    entry.put("severity", severity(isCritical));
+    entry.put("what", what);
+    entry.put("next", next);
+    return entry;
+  }
+}

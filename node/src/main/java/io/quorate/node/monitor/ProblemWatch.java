@@ -1,0 +1,268 @@
+package io.quorate.node.monitor;
+
+import io.quorate.environment.Environment;
+import io.quorate.gossip.Member;
+import io.quorate.hintedhandoff.HintStats.Target;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.node.canary.CanaryReport;
+import io.quorate.sstable.UsedPartitions;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The problems of this node and of its cluster, as this node sees them. Some problems are visible
+ * at any moment, for example that a node is down. Others are visible only in changes of the
+ * counters: {@link #look} compares the counters with their values at its last call.
+ *
+ * <p>A problem that {@link #look} has found is reported for 25 s, so that it does not appear and
+ * disappear with each call. Safe for concurrent use.
+ *
+ * <p>The counters are read on a separate thread, because this can take long: a node may have
+ * thousands of tables, each with counters for each shard.
+ */
+public final class ProblemWatch {
+  private static final long REPORTED_NANOS = TimeUnit.SECONDS.toNanos(25);
+  private static final long DISK_ERROR_NANOS = TimeUnit.HOURS.toNanos(1);
+  private static final long LONG_COMPACTION_NANOS = TimeUnit.HOURS.toNanos(1);
+  private static final long OLD_HINT_MILLIS = TimeUnit.HOURS.toMillis(1);
+  private static final double LITTLE_SPACE = 0.2;
+
+  private final Environment environment;
+  private final Executor thread;
+  private final AdministeredNode node;
+
+  // Owned by the thread.
+  private final RecentLoad recentLoad;
+  private LoadTotals last;
+  private Map<UUID, UUID> lastVersions = Map.of();
+  private long lastDiskErrors;
+  private long noCompactionNanos;
+  private final Map<String, Found> found = new TreeMap<>();
+
+  /** The problems of one kind that {@link #look} has found. */
+  private record Found(long untilNanos, List<Problem> problems) {}
+
+  /** The problems that the last calls of {@link #look} have found. */
+  private volatile List<Problem> recent = List.of();
+
+  private volatile boolean wasLeaderless;
+
+  public ProblemWatch(Environment environment, AdministeredNode node) {
+    this.environment = environment;
+    this.thread = environment.background().serial("figures");
+    this.node = node;
+    long now = environment.clock().nanos();
+    this.recentLoad = new RecentLoad(environment.clock(), node);
+    this.last = recentLoad.now().to();
+    this.noCompactionNanos = now;
+  }
+
+  /** Returns the thread that reads the counters. */
+  Executor thread() {
+    return thread;
+  }
+
+  /** Returns the load of the last seconds. To be used on the thread. */
+  RecentLoad recentLoad() {
+    return recentLoad;
+  }
+
+  /** Looks for problems since the last call. Called every ten seconds. */
+  public void look() {
+    node.engine().usedPartitions(used -> thread.execute(() -> look(used)));
+  }
+
+  private void look(UsedPartitions used) {
+    long now = environment.clock().nanos();
+    LoadTotals totals = recentLoad.now().to();
+    List<Problem> seen = new LoadProblems(new Load(last, totals), used, node.metadata()).find();
+    last = totals;
+    addSchemaDisagreement(seen);
+    addLongCompaction(seen, now);
+    Map<String, List<Problem>> byName = new TreeMap<>();
+    seen.forEach(each -> byName.computeIfAbsent(each.name(), n -> new ArrayList<>()).add(each));
+    byName.forEach((name, problems) -> found.put(name, new Found(now + REPORTED_NANOS, problems)));
+    addDiskErrors(now);
+    found.values().removeIf(each -> now - each.untilNanos() >= 0);
+    recent = found.values().stream().flatMap(each -> each.problems().stream()).toList();
+    wasLeaderless = isLeaderless();
+  }
+
+  /**
+   * Reports nodes that have had the same old version of the schema at two looks. A node that is
+   * behind for a moment is not a problem.
+   */
+  private void addSchemaDisagreement(List<Problem> problems) {
+    UUID own = node.metadata().schemaVersion();
+    Map<UUID, UUID> others = new TreeMap<>();
+    List<String> behind = new ArrayList<>();
+    for (Member member : node.membership().members()) {
+      UUID version = member.schemaVersion();
+      if (version != null && !version.equals(own) && node.isAlive(member.hostId())) {
+        others.put(member.hostId(), version);
+        if (version.equals(lastVersions.get(member.hostId()))) {
+          behind.add(member.endpoint().host());
+        }
+      }
+    }
+    lastVersions = others;
+    if (!behind.isEmpty() && !node.server().isDraining()) {
+      problems.add(
+          Alert.SCHEMA_DISAGREEMENT.because(
+              String.join(", ", behind)
+                  + (behind.size() == 1 ? " has" : " have")
+                  + " another version of the schema"));
+    }
+  }
+
+  private void addLongCompaction(List<Problem> problems, long now) {
+    if (node.engine().maintenance().stats().pending() == 0) {
+      noCompactionNanos = now;
+    } else if (now - noCompactionNanos >= LONG_COMPACTION_NANOS) {
+      problems.add(
+          Alert.COMPACTION_BEHIND.because("compactions have been waiting for more than an hour"));
+    }
+  }
+
+  /** Reports an error of the disk for an hour, because such errors may be rare. */
+  private void addDiskErrors(long now) {
+    long errors = node.watch().files().errors();
+    if (errors > lastDiskErrors) {
+      Problem problem =
+          Alert.DISK_ERRORS.because(
+              "an operation of the disk has failed: " + node.watch().files().lastError());
+      found.put(problem.name(), new Found(now + DISK_ERROR_NANOS, List.of(problem)));
+    }
+    lastDiskErrors = errors;
+  }
+
+  private boolean isLeaderless() {
+    return node.raft().status().leader() == null;
+  }
+
+  /** Returns the problems of this node alone, with all failures of its disk since the start. */
+  public List<Problem> ofThisNode() {
+    List<Problem> problems = new ArrayList<>(node.server().problems());
+    recent.stream()
+        .filter(each -> !each.name().equals(Alert.DISK_ERRORS.alert()))
+        .forEach(problems::add);
+    return problems;
+  }
+
+  /** Returns the problems on which an operator has to act now, critical ones first. */
+  public List<Problem> all() {
+    List<Problem> problems = new ArrayList<>();
+    node.server().problems().stream()
+        .filter(each -> !each.name().equals(Alert.DISK_ERRORS.alert()))
+        .forEach(problems::add);
+    problems.addAll(recent);
+    if (node.watch().space().usableShare() < LITTLE_SPACE) {
+      problems.add(Alert.DISK_SPACE_LOW.because("less than a fifth of the disk is free"));
+    }
+    if (!node.server().isDraining()) {
+      // A node that was drained does not follow the state of the others.
+      addDownNodes(problems);
+      addOldHints(problems);
+      addMissedWrites(problems);
+      addLateRepair(problems);
+      addCanaries(problems);
+      if (wasLeaderless && isLeaderless()) {
+        problems.add(
+            Alert.NO_METADATA_LEADER.because(
+                "the metadata ring has no leader, so the schema and the list of nodes cannot"
+                    + " change"));
+      }
+    }
+    problems.sort(Comparator.comparing(Problem::isCritical).reversed());
+    return problems;
+  }
+
+  private void addCanaries(List<Problem> problems) {
+    CanaryReport.Loss loss = node.canaries().loss();
+    if (loss != null) {
+      problems.add(
+          Alert.CANARY_LOST.because(
+              "a read at QUORUM has not returned a write that a quorum had acknowledged; the"
+                  + " replicas of the row are "
+                  + String.join(", ", loss.replicas())));
+    }
+    if (node.canaries().isLate()) {
+      problems.add(
+          Alert.CANARY_LATE.because(
+              "writes or reads at QUORUM through this node take more than a second, or fail"));
+    }
+  }
+
+  private void addDownNodes(List<Problem> problems) {
+    List<String> down = new ArrayList<>();
+    for (NodeInfo info : node.metadata().members()) {
+      if (!info.hostId().equals(node.hostId()) && !node.isAlive(info.hostId())) {
+        down.add(info.internode().host());
+      }
+    }
+    if (!down.isEmpty()) {
+      problems.add(
+          Alert.NODE_DOWN.because(
+              String.join(", ", down)
+                  + (down.size() == 1
+                      ? " is down, or cannot be reached"
+                      : " are down, or cannot be reached")));
+    }
+  }
+
+  private void addOldHints(List<Problem> problems) {
+    ClusterMetadata metadata = node.metadata();
+    long nowMillis = environment.clock().wallMicros() / 1_000;
+    for (Target target : node.server().hints().targets()) {
+      if (target.hints() > 0 && nowMillis - target.oldestMillis() > OLD_HINT_MILLIS) {
+        NodeInfo info = metadata.member(target.target());
+        problems.add(
+            Alert.HINTS_WAITING.because(
+                "this node has kept writes for "
+                    + (info == null ? target.target() : info.internode().host())
+                    + " for more than an hour"));
+      }
+    }
+  }
+
+  private void addLateRepair(List<Problem> problems) {
+    if (node.rounds().isLate()) {
+      ClusterMetadata metadata = node.metadata();
+      List<String> awaited =
+          RepairStatus.hosts(metadata, metadata.repairRounds().newest().awaited());
+      problems.add(
+          Alert.REPAIR_LATE.because(
+              "the replicas have not been compared for "
+                  + TimeUnit.SECONDS.toHours(node.rounds().lagSeconds())
+                  + " hours"
+                  + (awaited.isEmpty() ? "" : "; waiting for " + String.join(", ", awaited))));
+    }
+  }
+
+  /** Reports nodes that are down and lack writes for which no hints are left. */
+  private void addMissedWrites(List<Problem> problems) {
+    ClusterMetadata metadata = node.metadata();
+    List<String> lacking =
+        node.server().lackingNodes().stream()
+            .filter(host -> !node.isAlive(host)) // a live node gets the writes soon
+            .map(metadata::member)
+            .filter(Objects::nonNull)
+            .map(info -> info.internode().host())
+            .toList();
+    if (!lacking.isEmpty()) {
+      problems.add(
+          Alert.HINTS_REFUSED.because(
+              String.join(", ", lacking)
+                  + (lacking.size() == 1 ? " lacks writes" : " lack writes")
+                  + " for which no hints are left"));
+    }
+  }
+}

@@ -1,0 +1,48 @@
+package io.quorate.node.monitor;
+
+import com.sun.management.OperatingSystemMXBean;
+import com.sun.management.UnixOperatingSystemMXBean;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.FunctionTimer;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The metrics of the process and of its garbage collections. They have the names that Prometheus
+ * recommends, so that dashboards for any process show them.
+ */
+final class ProcessMetrics {
+  private ProcessMetrics() {}
+
+  static void addTo(MeterRegistry registry, StorageWatch watch) {
+    Gauge.builder("process.resident.memory.bytes", watch, StorageWatch::residentBytes)
+        .description("Memory of the process, without the parts that are on disk")
+        .register(registry);
+    OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
+    FunctionCounter.builder("process.cpu.seconds", system, bean -> bean.getProcessCpuTime() / 1e9)
+        .description("CPU time of the process")
+        .register(registry);
+    if (system instanceof UnixOperatingSystemMXBean unix) {
+      Gauge.builder("process.open.fds", unix, UnixOperatingSystemMXBean::getOpenFileDescriptorCount)
+          .description("Open files and connections")
+          .register(registry);
+      Gauge.builder("process.max.fds", unix, UnixOperatingSystemMXBean::getMaxFileDescriptorCount)
+          .description("Limit of open files and connections")
+          .register(registry);
+    }
+    for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
+      FunctionTimer.builder(
+              "jvm.gc.collection",
+              collector,
+              GarbageCollectorMXBean::getCollectionCount,
+              GarbageCollectorMXBean::getCollectionTime,
+              TimeUnit.MILLISECONDS)
+          .tag("gc", collector.getName())
+          .description("Garbage collections, and the time that they took")
+          .register(registry);
+    }
+  }
+}

@@ -1,0 +1,65 @@
+package io.quorate.node.monitor;
+
+import io.quorate.cql.request.RequestKind;
+import io.quorate.environment.ShardCounters;
+import io.quorate.protocol.ConsistencyLevel;
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * The statistics of one shard: its answers to clients, and the delays of its event loop. Changed by
+ * that shard, and read by any thread.
+ */
+public final class ShardStats {
+  private static final int DELAYS = 0;
+  private static final int DELAY_NANOS = 1;
+
+  private final Map<RequestKind, Map<ConsistencyLevel, RequestStats>> requests =
+      new EnumMap<>(RequestKind.class);
+
+  private final RequestStats otherRequests = new RequestStats("");
+  private final ShardCounters delays = new ShardCounters(2);
+
+  public ShardStats() {
+    for (RequestKind kind : RequestKind.values()) {
+      Map<ConsistencyLevel, RequestStats> byLevel = new EnumMap<>(ConsistencyLevel.class);
+      for (ConsistencyLevel level : ConsistencyLevel.values()) {
+        String name = kind.name().toLowerCase(Locale.ROOT) + " at " + level;
+        byLevel.put(level, new RequestStats(name));
+      }
+      requests.put(kind, byLevel);
+    }
+  }
+
+  /** Returns the answers to requests of one kind at one level. */
+  public RequestStats requests(RequestKind kind, ConsistencyLevel level) {
+    return Objects.requireNonNull(Objects.requireNonNull(requests.get(kind)).get(level));
+  }
+
+  /** Returns the answers to requests without a kind. */
+  public RequestStats otherRequests() {
+    return otherRequests;
+  }
+
+  /**
+   * Counts a timer.
+   *
+   * @param nanos the time that it ran late, because the shard was busy
+   */
+  public void timerRan(long nanos) {
+    delays.add(DELAYS, 1);
+    delays.add(DELAY_NANOS, Math.max(0, nanos));
+  }
+
+  /** Returns the number of timers. */
+  long timers() {
+    return delays.get(DELAYS);
+  }
+
+  /** Returns the sum of the delays of all timers. */
+  public long delayNanos() {
+    return delays.get(DELAY_NANOS);
+  }
+}

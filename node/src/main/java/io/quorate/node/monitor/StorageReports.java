@@ -1,0 +1,103 @@
+package io.quorate.node.monitor;
+
+import io.quorate.sstable.table.StorageEvents;
+import io.quorate.sstable.table.StorageTask;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * Logs and counts the events of the storage engine, and adds its tasks to {@link Tasks}. Safe for
+ * concurrent use.
+ */
+public final class StorageReports implements StorageEvents {
+  private final Tasks tasks;
+  private final LongAdder corruptions = new LongAdder();
+  private final LongAdder refusals = new LongAdder();
+  private final LongAdder failedWork = new LongAdder();
+  private final LongAdder failedArchivings = new LongAdder();
+  private volatile boolean poisoned;
+
+  public StorageReports(Tasks tasks) {
+    this.tasks = tasks;
+  }
+
+  /**
+   * Returns the number of damaged SSTables, commit log ranges and records found since the start.
+   */
+  long corruptions() {
+    return corruptions.sum();
+  }
+
+  /** Returns how often writes started to be refused; counted at most once a minute. */
+  long refusals() {
+    return refusals.sum();
+  }
+
+  /** Returns the number of flushes, compactions and other background tasks that failed. */
+  long failedWork() {
+    return failedWork.sum();
+  }
+
+  long failedArchivings() {
+    return failedArchivings.sum();
+  }
+
+  /** Returns whether a sync of the commit log failed. Writes are then refused until a restart. */
+  boolean isPoisoned() {
+    return poisoned;
+  }
+
+  @Override
+  public void tableQuarantined(Path file, String reason) {
+    corruptions.increment();
+    StorageEvents.super.tableQuarantined(file, reason);
+  }
+
+  @Override
+  public void commitLogDamaged(Path segment, long position, long length, Path setAside) {
+    corruptions.increment();
+    StorageEvents.super.commitLogDamaged(segment, position, length, setAside);
+  }
+
+  @Override
+  public void commitLogSegmentMissing(Path segment, Path successor) {
+    corruptions.increment();
+    StorageEvents.super.commitLogSegmentMissing(segment, successor);
+  }
+
+  @Override
+  public void commitLogRecordUnreadable(Path segment, long position, String reason, Path setAside) {
+    corruptions.increment();
+    StorageEvents.super.commitLogRecordUnreadable(segment, position, reason, setAside);
+  }
+
+  @Override
+  public void commitLogPoisoned(String reason) {
+    poisoned = true;
+    refusals.increment();
+    StorageEvents.super.commitLogPoisoned(reason);
+  }
+
+  @Override
+  public void writesRefused(String reason) {
+    refusals.increment();
+    StorageEvents.super.writesRefused(reason);
+  }
+
+  @Override
+  public void archiveFailed(Path segment, Exception failure) {
+    failedArchivings.increment();
+    StorageEvents.super.archiveFailed(segment, failure);
+  }
+
+  @Override
+  public void backgroundWorkFailed(String what, Exception failure) {
+    failedWork.increment();
+    StorageEvents.super.backgroundWorkFailed(what, failure);
+  }
+
+  @Override
+  public void taskBegan(StorageTask task) {
+    tasks.add(task);
+  }
+}

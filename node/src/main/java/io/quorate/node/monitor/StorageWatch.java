@@ -1,0 +1,185 @@
+package io.quorate.node.monitor;
+
+import io.quorate.environment.Answer;
+import io.quorate.environment.FileFailure;
+import io.quorate.raft.RaftStatus;
+import io.quorate.sstable.StorageEngine;
+import io.quorate.sstable.StorageFigures;
+import io.quorate.sstable.maintenance.Snapshots;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Monitors the disk and the memory of this node periodically, so that metrics and health checks
+ * need no I/O. Safe for concurrent use.
+ */
+public final class StorageWatch {
+  private static final Logger log = LoggerFactory.getLogger(StorageWatch.class);
+
+  /** Snapshots are checked less often, since each of their manifests has to be read. */
+  private static final int LOOKS_BETWEEN_SNAPSHOTS = 6;
+
+  private final WatchedFiles files;
+  private final StorageReports reports;
+  private final Path directory;
+  private int looks;
+
+  private volatile StorageFigures figures = new StorageFigures(0, 0, 0, 0, 0);
+  private volatile Space space = new Space(0, 0);
+  private volatile double residentBytes = Double.NaN;
+  private volatile long newestSnapshotMillis;
+
+  /**
+   * The space on the disk of the data directory.
+   *
+   * @param totalBytes 0 while unknown
+   */
+  public record Space(long usableBytes, long totalBytes) {
+    /** Returns the usable share, 0 to 1; NaN while unknown. */
+    double usableShare() {
+      return totalBytes == 0 ? Double.NaN : (double) usableBytes / totalBytes;
+    }
+  }
+
+  public StorageWatch(WatchedFiles files, StorageReports reports, Path directory) {
+    this.files = files;
+    this.reports = reports;
+    this.directory = directory;
+  }
+
+  /**
+   * Updates the figures, and at each sixth call the age of the newest snapshot. Called by one
+   * thread.
+   *
+   * @param then called on a background thread
+   */
+  public void look(StorageEngine engine, Runnable then) {
+    updateFigures(engine, then);
+    if (looks++ % LOOKS_BETWEEN_SNAPSHOTS == 0) {
+      engine.snapshots().list(new NewestSnapshot());
+    }
+  }
+
+  /**
+   * Updates the figures.
+   *
+   * @param then called on a background thread
+   */
+  public void updateFigures(StorageEngine engine, Runnable then) {
+    engine.figures(found -> {
+      figures = found;
+      try {
+        space = new Space(files.usableBytes(directory), files.totalBytes(directory));
+        residentBytes = ResidentMemory.bytes(files);
+      } catch (IOException e) {
+        log.warn("cannot read the free space and memory: {}", FileFailure.describe(e));
+      }
+      then.run();
+    });
+  }
+
+  private final class NewestSnapshot implements Answer<List<Snapshots.Listed>, IOException> {
+    @Override
+    public void succeeded(List<Snapshots.Listed> listed) {
+      long newest = 0;
+      for (Snapshots.Listed one : listed) {
+        newest = Math.max(newest, one.manifest() == null ? 0 : one.manifest().createdMillis());
+      }
+      newestSnapshotMillis = newest;
+    }
+
+    @Override
+    public void failed(IOException why) {
+      log.warn("cannot read the age of the last snapshot: {}", why.getMessage());
+    }
+  }
+
+  WatchedFiles files() {
+    return files;
+  }
+
+  public StorageReports reports() {
+    return reports;
+  }
+
+  public StorageFigures figures() {
+    return figures;
+  }
+
+  public Space space() {
+    return space;
+  }
+
+  /** Returns the memory of this process that is in RAM; NaN while unknown. */
+  double residentBytes() {
+    return residentBytes;
+  }
+
+  /**
+   * Returns the creation time of the newest intact snapshot in milliseconds since the Unix epoch; 0
+   * if there is none.
+   */
+  long newestSnapshotMillis() {
+    return newestSnapshotMillis;
+  }
+
+  /**
+   * Returns the current problems of the disk.
+   *
+   * @param engine storage engine of this node
+   */
+  public List<Problem> problems(StorageEngine engine, RaftStatus raft) {
+    List<Problem> problems = new ArrayList<>();
+    String writeRefusal = engine.writeRefusal();
+    if (writeRefusal != null) {
+      problems.add(
+          reports.isPoisoned()
+              ? Alert.COMMIT_LOG_FAILED.because(
+                  "writes are refused until a restart: " + writeRefusal)
+              : Alert.WRITES_REFUSED.because("writes are refused: " + writeRefusal));
+    }
+    if (engine.flushFailure() != null) {
+      problems.add(
+          Alert.WRITES_REFUSED.because("memtables cannot be flushed: " + engine.flushFailure()));
+    }
+    if (raft.failure() != null) {
+      problems.add(
+          Alert.METADATA_MEMBER_FAILED.because(
+              "this node does not take part in the metadata ring: " + raft.failure()));
+    }
+    if (figures.quarantined() > 0) {
+      problems.add(
+          Alert.FILES_DAMAGED.because(
+              "damaged SSTables: "
+                  + figures.quarantined()
+                  + "; this node refuses reads of their rows until they are restored from other"
+                  + " replicas or a backup"));
+    }
+    if (figures.lost() > 0) {
+      problems.add(
+          Alert.FILES_DAMAGED.because(
+              "token ranges with lost rows: "
+                  + figures.lost()
+                  + "; this node refuses reads of them until they are restored from other replicas"
+                  + " or a backup"));
+    }
+    if (figures.segmentsToArchive() > 0) {
+      problems.add(
+          Alert.ARCHIVE_WAITING.because(
+              figures.segmentsToArchive()
+                  + " segments of the commit log are waiting to be archived"));
+    }
+    if (files.lastError() != null) {
+      problems.add(
+          Alert.DISK_ERRORS.because(
+              (files.errors() + files.foundFull())
+                  + " disk operations have failed since the start; the last error: "
+                  + files.lastError()));
+    }
+    return problems;
+  }
+}

@@ -1,0 +1,92 @@
+package io.quorate.node.monitor;
+
+import io.prometheus.metrics.model.registry.MultiCollector;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.Labels;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.TableMetadata;
+import io.quorate.sstable.table.TableUse;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.ToLongFunction;
+
+/** The metrics of the largest tables on this node. The limit keeps the answer short. */
+final class TableMetrics implements MultiCollector {
+  static final int MAX_TABLES = 100;
+
+  private final AdministeredNode node;
+
+  private record Named(Labels labels, TableUse use) {}
+
+  TableMetrics(AdministeredNode node) {
+    this.node = node;
+  }
+
+  @Override
+  public MetricSnapshots collect() {
+    List<Named> tables = largest();
+    GaugeSnapshot.Builder sizes =
+        GaugeSnapshot.builder()
+            .name("quorate_table_size_bytes")
+            .help("Size of a table's SSTables on this node");
+    for (Named table : tables) {
+      sizes.dataPoint(
+          GaugeDataPointSnapshot.builder()
+              .value((double) table.use().diskBytes())
+              .labels(table.labels())
+              .build());
+    }
+    return MetricSnapshots.of(
+        sizes.build(),
+        counter(tables, "writes", "Writes to a table on this node", TableUse::writes),
+        counter(tables, "reads", "Reads of one partition on this node", TableUse::reads),
+        counter(
+            tables,
+            "scans",
+            "Pages read on this node for requests without a partition key, and for other nodes",
+            TableUse::scans),
+        counter(
+            tables,
+            "sstables_read",
+            "SSTables that reads of one partition have searched",
+            TableUse::sstablesRead),
+        counter(
+            tables,
+            "deleted_rows_read",
+            "Deleted and expired rows that reads had to skip",
+            TableUse::deletedRowsRead));
+  }
+
+  /** Returns the largest tables of the schema. Internal tables have no name. */
+  private List<Named> largest() {
+    ClusterMetadata metadata = node.metadata();
+    List<Named> named = new ArrayList<>();
+    for (TableUse use : node.engine().tableUse()) {
+      TableMetadata table = metadata.table(use.tableId());
+      if (table != null) {
+        named.add(new Named(Labels.of("keyspace", table.keyspace(), "table", table.name()), use));
+      }
+    }
+    named.sort(Comparator.comparingLong((Named table) -> table.use().diskBytes()).reversed());
+    return named.subList(0, Math.min(named.size(), MAX_TABLES));
+  }
+
+  private static CounterSnapshot counter(
+      List<Named> tables, String name, String help, ToLongFunction<TableUse> value) {
+    CounterSnapshot.Builder counter =
+        CounterSnapshot.builder().name("quorate_table_" + name).help(help);
+    for (Named table : tables) {
+      counter.dataPoint(
+          CounterDataPointSnapshot.builder()
+              .value((double) value.applyAsLong(table.use()))
+              .labels(table.labels())
+              .build());
+    }
+    return counter.build();
+  }
+}

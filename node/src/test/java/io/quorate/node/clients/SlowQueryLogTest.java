@@ -1,0 +1,142 @@
+package io.quorate.node.clients;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.cql.PreparedStatement;
+import io.quorate.cql.request.ExecutedStatement;
+import io.quorate.environment.Environment;
+import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.node.LocalCluster;
+import io.quorate.node.Patience;
+import io.quorate.protocol.Response;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
+/** If this breaks, nobody learns which statements are slow, or the log is flooded by them. */
+class SlowQueryLogTest {
+  private final Logger logger = (Logger) LoggerFactory.getLogger(SlowQueryLog.class);
+  private final ListAppender<ILoggingEvent> appender = new ListAppender<>();
+
+  @BeforeEach
+  void listen() {
+    logger.setLevel(Level.WARN);
+    appender.start();
+    logger.addAppender(appender);
+  }
+
+  @AfterEach
+  void stopListening() {
+    logger.detachAppender(appender);
+    logger.setLevel(null);
+  }
+
+  private List<String> lines() {
+    return List.copyOf(appender.list).stream().map(ILoggingEvent::getFormattedMessage).toList();
+  }
+
+  private record Named(String text) implements ExecutedStatement {
+    @Override
+    public Subject subject() {
+      return Subject.ROWS;
+    }
+
+    @Override
+    public String keyspace() {
+      return "shop";
+    }
+
+    @Override
+    public boolean usesAny(Set<String> keyspaces) {
+      return false;
+    }
+
+    @Override
+    public String tables() {
+      return "shop.orders";
+    }
+
+    @Override
+    public String way() {
+      return "";
+    }
+  }
+
+  @Test
+  void manySlowRequestsAreAFewLines() {
+    SimulatedWorld world = new SimulatedWorld(1);
+    Environment environment = world.addHost("10.0.0.1", 1).boot();
+    SlowQueryLog slow = new SlowQueryLog(environment.shards(), 500);
+    assertThat(slow.isSlow(TimeUnit.MILLISECONDS.toNanos(500) - 1)).isFalse();
+    assertThat(slow.isSlow(TimeUnit.MILLISECONDS.toNanos(500))).isTrue();
+    assertThat(new SlowQueryLog(environment.shards(), 0).isSlow(Long.MAX_VALUE - 1)).isFalse();
+
+    for (int i = 0; i < 10_000; i++) {
+      long nanos = TimeUnit.MILLISECONDS.toNanos(500 + i % 1_000);
+      slow.add(
+          new Named("SELECT " + i % 100), "read at ONE", nanos, Response.VoidResult.INSTANCE, 0);
+    }
+    Named worst = new Named("SELECT *\nFROM orders WHERE customer = ?" + " ".repeat(1_000));
+    for (int i = 1; i <= 3; i++) {
+      long nanos = TimeUnit.SECONDS.toNanos(1 + i);
+      slow.add(worst, "range at QUORUM", nanos, Response.VoidResult.INSTANCE, 7 * i);
+    }
+    world.runFor(TimeUnit.SECONDS.toNanos(20));
+    assertThat(lines())
+        .hasSize(6)
+        .startsWith(
+            "requests that took 500 ms or more in the last 5 s: 10003; the slowest are:",
+            "slow request, 4,000 ms (the slowest of 3): shop.orders, range at QUORUM, 21 deleted"
+                + " rows: SELECT * FROM orders WHERE customer = ? …");
+  }
+
+  @Test
+  void aSlowStatementIsLoggedWithoutItsValues(@TempDir Path directory) throws Exception {
+    LocalCluster cluster =
+        new LocalCluster(directory, "127.0.92", 1, "slow_query_log_timeout: 1ms\n");
+    try (CqlSession session =
+        CqlSession.builder()
+            .addContactPoint(cluster.contact(1))
+            .withLocalDatacenter("datacenter1")
+            .build()) {
+      session.execute(
+          "CREATE KEYSPACE shop WITH replication = {'class': 'SimpleStrategy',"
+              + " 'replication_factor': 1}");
+      session.execute("CREATE TABLE shop.orders (k int, c int, v text, PRIMARY KEY (k, c))");
+      PreparedStatement insert =
+          session.prepare("INSERT INTO shop.orders (k, c, v) VALUES (1, ?, ?)");
+      for (int c = 0; c < 2_000; c++) {
+        session.execute(insert.bind(c, "secret"));
+      }
+      for (int c = 0; c < 1_000; c++) {
+        session.execute("DELETE FROM shop.orders WHERE k = 1 AND c = " + c);
+      }
+      PreparedStatement select =
+          session.prepare("SELECT * FROM shop.orders WHERE v = ? ALLOW FILTERING");
+      String expected =
+          "shop.orders, range at LOCAL_ONE, 1,000 rows, 1,000 deleted rows: SELECT * FROM"
+              + " shop.orders WHERE v = ? ALLOW FILTERING";
+      Awaitility.await()
+          .atMost(Patience.LIMIT)
+          .until(() -> {
+            assertThat(session.execute(select.bind("secret")).all()).hasSize(1_000);
+            return lines().stream().anyMatch(line -> line.endsWith(expected));
+          });
+      assertThat(lines()).noneMatch(line -> line.contains("secret"));
+    } finally {
+      cluster.close();
+    }
+  }
+}

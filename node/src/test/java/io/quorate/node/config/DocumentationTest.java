@@ -1,0 +1,193 @@
+package io.quorate.node.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** If this breaks, the documentation has a wrong default, a dead link, or a test that is gone. */
+class DocumentationTest {
+  private static final Path ROOT = root();
+  private static final long HEAP_BYTES = 4L << 30;
+  private static final int CORES = 4;
+
+  /** The defaults that the page describes in words, as values for {@link #HEAP_BYTES} and so on. */
+  private static final Map<String, String> IN_WORDS =
+      Map.of(
+          "this node", "127.0.0.1",
+          "as `listen_address`", "127.0.0.1",
+          "as `broadcast_address`", "127.0.0.1",
+          "as `seeds`", "127.0.0.1",
+          "the number of cores", "4",
+          "half of the cores but at least 2", "2",
+          "a quarter of the heap", Long.toString(HEAP_BYTES / 4),
+          "the size of the heap", Long.toString(HEAP_BYTES),
+          "a sixth of the heap", Long.toString(HEAP_BYTES / 6));
+
+  private static final Pattern KEY =
+      Pattern.compile(
+          "^- \\*\\*`([a-z_]+)`\\*\\* \\(.+, default ([^,]+)\\)\\\\$", Pattern.MULTILINE);
+  private static final Pattern CLASS = Pattern.compile("`([A-Z]\\w*[a-z][A-Z]\\w*)[`.#]");
+  private static final Pattern MESSAGE = Pattern.compile("^\\| `([^`]+)` \\|", Pattern.MULTILINE);
+
+  /** The variable parts of a message, such as addresses, and punctuation. */
+  private static final Pattern VARIABLE =
+      Pattern.compile("\\S*[\\d…'/A-Z]\\S*|\\S*\\.\\w\\S*|[:;,()]");
+
+  private static final Pattern LINK = Pattern.compile("\\]\\(([^)\\s]+)\\)");
+
+  @Test
+  void everyConfigurationKeyIsDocumentedWithItsDefault() throws IOException {
+    Map<String, String> defaults = new LinkedHashMap<>();
+    String page = Files.readString(ROOT.resolve("docs/guide/configure.md"));
+    for (MatchResult key : KEY.matcher(page).results().toList()) {
+      assertThat(defaults.put(key.group(1), key.group(2))).as("%s twice", key.group(1)).isNull();
+    }
+    assertThat(defaults.keySet()).containsExactlyInAnyOrderElementsOf(ConfigFile.KEYS);
+
+    NodeConfig unchanged = parse("");
+    defaults.forEach((key, text) -> {
+      String value = text.startsWith("`") ? text.replace("`", "") : IN_WORDS.get(text);
+      assertThat(value).as("the default of %s: %s", key, text).isNotNull();
+      assertThat(parse(key + ": " + value)).as("%s: %s", key, value).isEqualTo(unchanged);
+    });
+  }
+
+  private static NodeConfig parse(String yaml) {
+    return ConfigFile.parse(
+        "configure.md", yaml, Path.of("/etc"), new Machine(HEAP_BYTES, 5 * HEAP_BYTES, CORES));
+  }
+
+  @Test
+  void linksPointToExistingFilesAndHeadings() throws IOException {
+    Map<Path, Set<String>> anchors = new HashMap<>();
+    for (Path page : pages()) {
+      anchors.put(page, anchors(Files.readString(page)));
+    }
+    assertThat(anchors).containsKey(ROOT.resolve("README.md"));
+    List<String> dead = new ArrayList<>();
+    for (Path page : anchors.keySet()) {
+      for (MatchResult link : LINK.matcher(prose(Files.readString(page))).results().toList()) {
+        if (!link.group(1).contains("://") && !exists(page, link.group(1), anchors)) {
+          dead.add(ROOT.relativize(page) + " -> " + link.group(1));
+        }
+      }
+    }
+    assertThat(dead).isEmpty();
+  }
+
+  /** The documentation names the test of each guarantee, and the main classes. */
+  @Test
+  void namedClassesAndAlertsExist() throws IOException {
+    List<String> code = sources("src");
+    code.add(Files.readString(ROOT.resolve("docs/monitoring/alerts.yml")));
+    for (Path page : pages()) {
+      List<String> named =
+          CLASS
+              .matcher(prose(Files.readString(page)))
+              .results()
+              .map(name -> name.group(1))
+              .toList();
+      assertThat(named)
+          .as("classes and alerts named in %s", ROOT.relativize(page))
+          .allMatch(name -> code.stream().anyMatch(source -> source.contains(name)));
+    }
+  }
+
+  /** Users search the page for the message on their screen. */
+  @Test
+  void documentedMessagesExistInTheCode() throws IOException {
+    String texts = texts();
+    List<String> unknown = new ArrayList<>();
+    String page = Files.readString(ROOT.resolve("docs/guide/troubleshoot.md"));
+    for (MatchResult message : MESSAGE.matcher(page).results().toList()) {
+      for (String fixed : VARIABLE.split(message.group(1))) {
+        boolean isLong = fixed.strip().split(" ").length >= 4;
+        if (isLong && !texts.contains(fixed.strip())) {
+          unknown.add(fixed.strip());
+        }
+      }
+    }
+    assertThat(unknown).as("quoted in troubleshoot.md, and not in the code").isEmpty();
+  }
+
+  /** The string literals in the main code; concatenated literals are one text. */
+  private static String texts() throws IOException {
+    StringBuilder texts = new StringBuilder(Files.readString(ROOT.resolve("quorate")));
+    for (String source : sources("src/main")) {
+      source.lines().filter(line -> line.contains("\"")).map(String::strip).forEach(texts::append);
+    }
+    return texts.toString().replace("\"+ \"", "").replace("\" + \"", "");
+  }
+
+  /** All Java files below this directory of any module. */
+  private static List<String> sources(String directory) throws IOException {
+    List<String> sources = new ArrayList<>();
+    try (Stream<Path> modules = Files.list(ROOT)) {
+      for (Path module : modules.filter(it -> Files.isDirectory(it.resolve("src"))).toList()) {
+        try (Stream<Path> files = Files.walk(module.resolve(directory))) {
+          for (Path file : files.filter(it -> it.toString().endsWith(".java")).toList()) {
+            sources.add(Files.readString(file));
+          }
+        }
+      }
+    }
+    return sources;
+  }
+
+  private static boolean exists(Path page, String link, Map<Path, Set<String>> anchors) {
+    int hash = link.indexOf('#');
+    String file = hash < 0 ? link : link.substring(0, hash);
+    Path target = file.isEmpty() ? page : page.resolveSibling(file).normalize();
+    return hash < 0
+        ? Files.exists(target)
+        : anchors.getOrDefault(target, Set.of()).contains(link.substring(hash + 1));
+  }
+
+  /** The Markdown files of the project, without generated ones. */
+  private static List<Path> pages() throws IOException {
+    try (Stream<Path> top = Files.list(ROOT);
+        Stream<Path> docs = Files.walk(ROOT.resolve("docs"))) {
+      return Stream.concat(top, docs).filter(file -> file.toString().endsWith(".md")).toList();
+    }
+  }
+
+  /** The anchors that GitHub gives to headings. */
+  private static Set<String> anchors(String page) {
+    Set<String> anchors = new HashSet<>();
+    for (String line : prose(page).lines().filter(line -> line.matches("#+ .*")).toList()) {
+      String heading = line.replaceFirst("#+ ", "").toLowerCase(Locale.ROOT);
+      anchors.add(heading.replaceAll("[^\\p{L}\\p{N} _-]", "").replace(' ', '-'));
+    }
+    return anchors;
+  }
+
+  /** The page without its blocks of code. */
+  private static String prose(String page) {
+    return page.replaceAll("(?ms)^```.*?^```$", "");
+  }
+
+  /** Tests run in the directory of their module, or above it. */
+  private static Path root() {
+    @Nullable Path directory = Path.of("").toAbsolutePath();
+    while (directory != null && !Files.exists(directory.resolve("ARCHITECTURE.md"))) {
+      directory = directory.getParent();
+    }
+    assertThat(directory).as("the root of the source tree").isNotNull();
+    return directory;
+  }
+}

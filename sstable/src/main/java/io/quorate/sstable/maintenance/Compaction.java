@@ -1,0 +1,638 @@
+package io.quorate.sstable.maintenance;
+
+import io.quorate.environment.Answer;
+import io.quorate.environment.Clock;
+import io.quorate.environment.CorruptFileException;
+import io.quorate.environment.Environment;
+import io.quorate.environment.Shard;
+import io.quorate.sstable.StorageEngine;
+import io.quorate.sstable.compaction.CompactionCandidate;
+import io.quorate.sstable.compaction.CompactionPlan;
+import io.quorate.sstable.compaction.CompactionSettings;
+import io.quorate.sstable.compaction.CompactionStrategy;
+import io.quorate.sstable.compaction.TombstoneRule;
+import io.quorate.sstable.file.SSTable;
+import io.quorate.sstable.row.MalformedException;
+import io.quorate.sstable.row.Purge;
+import io.quorate.sstable.table.StorageEvents;
+import io.quorate.sstable.table.StorageTask;
+import io.quorate.sstable.table.Table;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compacts SSTables in the background: when the {@link CompactionStrategy} of a table asks for it,
+ * and on requests of administrators ({@link Maintenance}).
+ *
+ * <p>One thread decides, and others do the work. Each runs one job in steps of a few milliseconds.
+ * Between two steps a job can be cancelled. It also waits when it has read faster than the {@link
+ * Throughput} allows, and it passes through the queue of a shard, so that it slows down when the
+ * shards are busy. A failed job changes nothing. Its table is then left alone for a time that
+ * doubles with each failure.
+ *
+ * <p>All methods run on the deciding thread, except {@link #consider}, {@link #request} and {@link
+ * #stop}, and those that say otherwise.
+ */
+public final class Compaction {
+  private static final long SPACE_RETRY_NANOS = 60_000_000_000L;
+
+  private final Environment environment;
+  private final Clock clock;
+  private final StorageEngine engine;
+  private final StorageEvents events;
+  private final Executor thread;
+  private final Throughput throughput = new Throughput(CompactionOptions.DEFAULT.bytesPerSecond());
+  private volatile CompactionOptions options = CompactionOptions.DEFAULT;
+  private boolean stopped;
+
+  /** Idle worker threads. {@link #threads} is the number of all. */
+  private final ArrayDeque<Executor> idle = new ArrayDeque<>();
+
+  private int threads;
+
+  /** Requested jobs that wait for a thread. */
+  private final ArrayDeque<Running> ready = new ArrayDeque<>();
+
+  /** Tables that may have due compactions, in the order in which they are checked. */
+  private final Set<Table> considered = new LinkedHashSet<>();
+
+  /** Number of due compactions that wait, and the bytes that they will read. */
+  private int pendingDue;
+
+  private long pendingBytes;
+
+  private final List<Running> running = new ArrayList<>();
+  private final List<Stop> stops = new ArrayList<>();
+
+  private volatile int runningCount;
+  private volatile int pendingCount;
+  private final AtomicLong completed = new AtomicLong();
+  private final AtomicLong failed = new AtomicLong();
+  private final AtomicLong readBytes = new AtomicLong();
+  private final AtomicLong writtenBytes = new AtomicLong();
+  private final CompactionHistory history = new CompactionHistory();
+
+  /** A running job. The request is null when the strategy asked for the job. */
+  private record Running(
+      CompactionJob job,
+      StorageTask task,
+      String why,
+      long sinceNanos,
+      @Nullable MaintenanceRequest request) {}
+
+  /** Waits until no job runs on a table, or on any table when it is null. */
+  private record Stop(@Nullable Table table, Runnable then) {}
+
+  public Compaction(Environment environment, StorageEngine engine, StorageEvents events) {
+    this.environment = environment;
+    this.clock = environment.clock();
+    this.engine = engine;
+    this.events = events;
+    this.thread = environment.background().serial("compaction");
+  }
+
+  /** Schedules the next check for expired data, which can make a compaction due without a flush. */
+  private void planCheck(Table table) {
+    long nanos = TimeUnit.SECONDS.toNanos(table.settings().compaction().expiredCheckSeconds());
+    int number = table.compactions.planCheck(nanos);
+    if (number > 0) {
+      Runnable look =
+          () -> {
+            if (table.compactions.beginCheck(number)) {
+              considerNow(table);
+            }
+          };
+      later(nanos, look);
+    }
+  }
+
+  private void later(long nanos, Runnable task) {
+    environment.shards().get(0).schedule(nanos, () -> thread.execute(task));
+  }
+
+  /** Changes the options. May be called on any thread. */
+  void configure(CompactionOptions next) {
+    throughput.set(next.bytesPerSecond());
+    thread.execute(() -> {
+      options = next;
+      schedule();
+    });
+  }
+
+  CompactionHistory history() {
+    return history;
+  }
+
+  CompactionStats stats() {
+    return new CompactionStats(
+        pendingCount,
+        runningCount,
+        completed.get(),
+        failed.get(),
+        readBytes.get(),
+        writtenBytes.get());
+  }
+
+  /**
+   * Checks in the background whether compactions of the table are due. May be called on any thread.
+   */
+  public void consider(Table table) {
+    thread.execute(() -> considerNow(table));
+  }
+
+  private void considerNow(Table table) {
+    if (!stopped && !table.compactions.isClosed()) {
+      planCheck(table);
+      planIndexBuild(table);
+      considered.add(table);
+      schedule();
+      planCount(table);
+    }
+  }
+
+  /** Requests that SSTables without a secondary index are rewritten, unless that is under way. */
+  private void planIndexBuild(Table table) {
+    CompactionQueue queue = table.compactions;
+    if (queue.buildsIndexes || table.version().tables().stream().noneMatch(table::lacksIndex)) {
+      return;
+    }
+    queue.buildsIndexes = true;
+    Runnable again =
+        () -> {
+          queue.buildsIndexes = false;
+          considerNow(table);
+        };
+    engine
+        .maintenance()
+        .buildIndexes(
+            table.id(),
+            Answer.of(
+                built -> thread.execute(again),
+                failure -> {
+                  if (engine.tableIds().contains(table.id())) {
+                    events.backgroundWorkFailed("indexing " + table.directory(), failure);
+                    later(SPACE_RETRY_NANOS, again);
+                  }
+                }));
+  }
+
+  private void planCount(Table table) {
+    long nanos = stopped ? -1 : table.compactions.planCount();
+    if (nanos >= 0) {
+      later(nanos, () -> countWaiting(table));
+    }
+  }
+
+  /** Counts the due compactions of a table that wait, and adapts the throughput. */
+  private void countWaiting(Table table) {
+    CompactionQueue queue = table.compactions;
+    long beginNanos = clock.nanos();
+    List<CompactionPlan> waiting = waiting(table);
+    queue.counted(clock.nanos() - beginNanos);
+    // Compactions that wait for disk space would not begin earlier with a higher throughput.
+    long bytes = queue.isOpen() ? waiting.stream().mapToLong(CompactionPlan::inputBytes).sum() : 0;
+    pendingDue += waiting.size() - queue.due;
+    pendingBytes += bytes - queue.dueBytes;
+    queue.due = waiting.size();
+    queue.dueBytes = bytes;
+    pendingCount = pendingDue + ready.size();
+    throughput.setWaiting(pendingBytes);
+  }
+
+  /**
+   * The compactions that would be due without the inputs of the running ones. With these inputs,
+   * the leveled strategy finds nothing due while it merges flushed SSTables, however many further
+   * ones wait.
+   */
+  private static List<CompactionPlan> waiting(Table table) {
+    CompactionSettings settings = table.settings().compaction();
+    if (!settings.enabled() || table.compactions.isClosed()) {
+      return List.of();
+    }
+    List<CompactionCandidate> candidates = table.compactions.candidates(table.version().tables());
+    return settings.strategy().due(candidates.stream().filter(c -> !c.busy()).toList());
+  }
+
+  /** Accepts a request. May be called on any thread. */
+  void request(MaintenanceRequest request) {
+    thread.execute(() -> {
+      request.table.compactions.waiting.add(request);
+      beginWaiting(request.table);
+      schedule();
+    });
+  }
+
+  /**
+   * Cancels the jobs of a table, or of all tables when it is null, and begins no further ones. May
+   * be called on any thread.
+   *
+   * @param then runs when all of these jobs have ended
+   */
+  public void stop(@Nullable Table table, Runnable then) {
+    thread.execute(() -> {
+      if (table == null) {
+        stopped = true;
+      } else {
+        table.compactions.close();
+        countWaiting(table);
+        beginWaiting(table);
+      }
+      for (Running each : running) {
+        if (table == null || each.job.table == table) {
+          each.task.cancel();
+        }
+      }
+      stops.add(new Stop(table, then));
+      endStops();
+    });
+  }
+
+  private void endStops() {
+    for (Stop stop : List.copyOf(stops)) {
+      if (running.stream().noneMatch(r -> stop.table == null || r.job.table == stop.table)) {
+        stops.remove(stop);
+        stop.then.run();
+      }
+    }
+  }
+
+  /**
+   * Begins the next request for a table if no other job runs on it. Refuses all if the table was
+   * dropped.
+   */
+  private void beginWaiting(Table table) {
+    CompactionQueue queue = table.compactions;
+    while (queue.isClosed() && !queue.waiting.isEmpty()) {
+      queue.waiting.remove().refuse();
+    }
+    while (!stopped && !queue.isClosed() && queue.isIdle() && !queue.waiting.isEmpty()) {
+      MaintenanceRequest request = queue.waiting.remove();
+      List<CompactionJob> jobs = request.begin();
+      if (jobs.isEmpty()) {
+        request.end();
+      } else {
+        queue.current = request;
+        for (CompactionJob job : jobs) {
+          String why = request.task.kind().toString().toLowerCase(Locale.ROOT);
+          ready.add(new Running(job, request.task, why, clock.nanos(), request));
+        }
+      }
+    }
+  }
+
+  /** Starts jobs on idle threads. */
+  private void schedule() {
+    while (threads < options.threads()) {
+      idle.add(environment.background().serial("compaction-" + threads));
+      threads++;
+    }
+    while (!stopped && hasFreeThread()) {
+      Running next = ready.isEmpty() ? nextDue() : ready.remove();
+      if (next == null) {
+        return;
+      }
+      begin(next, idle.remove());
+      planCount(next.job.table);
+    }
+  }
+
+  private boolean hasFreeThread() {
+    return !idle.isEmpty() && running.size() < options.threads();
+  }
+
+  /** The most urgent due job of the next table; null when nothing is due. */
+  private @Nullable Running nextDue() {
+    for (Table table : List.copyOf(considered)) {
+      considered.remove(table);
+      Due due = due(table);
+      if (due != null) {
+        considered.add(table);
+        StorageTask task = new StorageTask(StorageTask.Kind.COMPACTION, table.id());
+        CompactionJob job =
+            engine
+                .maintenance()
+                .merges(table, table.version().tables(), List.of(due.plan), task)
+                .getFirst();
+        task.begin(due.plan.inputBytes());
+        events.taskBegan(task);
+        return new Running(job, task, due.why, clock.nanos(), null);
+      }
+    }
+    return null;
+  }
+
+  /** A due plan and the reason for it. */
+  private record Due(String why, CompactionPlan plan) {}
+
+  private @Nullable Due due(Table table) {
+    CompactionSettings settings = table.settings().compaction();
+    CompactionPlan postponed = null;
+    boolean moved = true;
+    while (moved && settings.enabled() && table.compactions.isOpen()) {
+      moved = false;
+      List<SSTable> tables = table.version().tables();
+      List<SSTable> expired = table.compactions.expired(tables, received(table));
+      if (!expired.isEmpty()) {
+        return new Due("everything has expired", rewriting(table, expired));
+      }
+      String why = "due";
+      List<CompactionPlan> plans = settings.strategy().due(table.compactions.candidates(tables));
+      if (plans.isEmpty()) {
+        why = "tombstones";
+        plans = alone(table, tables, settings.tombstones());
+      }
+      for (CompactionPlan plan : plans) {
+        if (plan.isMove()) {
+          move(table, tables, plan);
+          moved = true;
+          break;
+        }
+        CompactionPlan fitting = fitting(table, plan);
+        if (fitting != null) {
+          return new Due(why, fitting);
+        }
+        postponed = plan;
+      }
+    }
+    if (postponed != null) {
+      events.compactionPostponed(table.directory(), postponed.inputBytes(), usableBytes(table));
+      pause(table, SPACE_RETRY_NANOS);
+    }
+    return null;
+  }
+
+  /** A plan that merges SSTables into one on the same level. */
+  private static CompactionPlan rewriting(Table table, List<SSTable> sstables) {
+    return new CompactionPlan(
+        table.compactions.candidates(sstables),
+        sstables.getFirst().level(),
+        List.of(),
+        Long.MAX_VALUE,
+        false);
+  }
+
+  private List<CompactionPlan> alone(Table table, List<SSTable> tables, TombstoneRule rule) {
+    return table
+        .compactions
+        .worthAlone(tables, rule, received(table).beforeSeconds(), clock.wallSeconds())
+        .stream()
+        .map(sstable -> rewriting(table, List.of(sstable)))
+        .toList();
+  }
+
+  /** Returns the tombstones of a table that can be purged in all partitions. */
+  private Purge received(Table table) {
+    return engine
+        .purgeRule()
+        .horizon(table.id(), table.settings(), clock.wallSeconds())
+        .everywhere();
+  }
+
+  private void move(Table table, List<SSTable> tables, CompactionPlan plan) {
+    long number = plan.inputs().getFirst().number();
+    try {
+      for (SSTable sstable : tables) {
+        if (sstable.number() == number) {
+          table.move(sstable, plan.level());
+        }
+      }
+    } catch (IOException e) {
+      events.backgroundWorkFailed("moving a table of " + table.directory(), e);
+      pause(table, table.compactions.failedNanos());
+    }
+  }
+
+  /** A plan that fits into the free disk space: the given one, a smaller one, or null. */
+  private @Nullable CompactionPlan fitting(Table table, CompactionPlan plan) {
+    long usable = usableBytes(table);
+    List<CompactionCandidate> inputs = new ArrayList<>(plan.inputs());
+    long bytes = plan.inputBytes();
+    inputs.sort((a, b) -> Long.compare(a.bytes(), b.bytes()));
+    while (bytes > usable && plan.divisible() && inputs.size() > 2) {
+      bytes -= inputs.removeLast().bytes();
+    }
+    if (bytes > usable) {
+      return null;
+    }
+    return inputs.size() == plan.inputs().size()
+        ? plan
+        : new CompactionPlan(
+            inputs, plan.level(), plan.boundaries(), plan.outputBytes(), plan.divisible());
+  }
+
+  /** Disk space that a further job may use. */
+  private long usableBytes(Table table) {
+    try {
+      long free = engine.usableBytes(table.directory());
+      long taken = 0;
+      for (Running each : running) {
+        taken += each.job.spaceBytes();
+      }
+      return (long) (free * options.maxSpaceShare()) - taken;
+    } catch (IOException e) {
+      events.backgroundWorkFailed("asking for the free space of " + table.directory(), e);
+      return 0;
+    }
+  }
+
+  private void pause(Table table, long nanos) {
+    table.compactions.pause();
+    planCount(table);
+    later(
+        nanos,
+        () -> {
+          table.compactions.resume();
+          considerNow(table);
+        });
+  }
+
+  private void begin(Running work, Executor worker) {
+    CompactionJob job = work.job;
+    long usable = work.request == null ? Long.MAX_VALUE : usableBytes(job.table);
+    job.table.compactions.began(job.inputs);
+    running.add(work);
+    runningCount = running.size();
+    if (job.spaceBytes() > usable) {
+      IOException noSpace =
+          new IOException(
+              String.format(
+                  "%d bytes are needed to rewrite SSTables, and only %d may be used",
+                  job.spaceBytes(), Math.max(0, usable)));
+      job.fail(noSpace);
+      ended(work, worker, false);
+      return;
+    }
+    job.prepare();
+    // The memtables first: data that is flushed in between is then seen twice, and never missed.
+    askShard(
+        job.table,
+        0,
+        Long.MAX_VALUE,
+        leastTimestampMicros ->
+            worker.execute(() -> {
+              List<SSTable> retained = job.table.retainAll();
+              if (new HashSet<>(retained).containsAll(job.inputs)) {
+                job.begin(leastTimestampMicros, retained);
+                step(work, worker, retained);
+              } else {
+                // An input was truncated, dropped or quarantined in the meantime.
+                end(work, worker, retained);
+              }
+            }));
+  }
+
+  private void askShard(Table table, int index, long leastSoFar, LongConsumer done) {
+    if (index == environment.shards().count()) {
+      done.accept(leastSoFar);
+      return;
+    }
+    environment
+        .shards()
+        .get(index)
+        .execute(() -> {
+          long least = engine.shard(index).minTimestampMicros(table.id());
+          askShard(table, index + 1, Math.min(leastSoFar, least), done);
+        });
+  }
+
+  /** Runs one step of a job, on the job's thread. */
+  private void step(Running work, Executor worker, List<SSTable> retained) {
+    CompactionJob job = work.job;
+    boolean over;
+    try {
+      over = job.isCancelled() || job.step(options.stepEntries());
+      if (over && !job.isCancelled()) {
+        job.complete();
+        completed.incrementAndGet();
+        writtenBytes.addAndGet(job.writtenBytes());
+        history.add(job, work.task, clock.wallMicros(), clock.nanos() - work.sinceNanos);
+      }
+    } catch (IOException e) {
+      over = true;
+      job.fail(e);
+    } catch (MalformedException e) {
+      over = true;
+      job.fail(new IOException("an SSTable of " + job.table.directory() + " is malformed", e));
+    }
+    long bytes = job.takeUnpaidBytes();
+    readBytes.addAndGet(bytes);
+    if (over) {
+      end(work, worker, retained);
+    } else {
+      pauseBetweenSteps(
+          job.isUrgent() ? 0 : bytes, () -> worker.execute(() -> step(work, worker, retained)));
+    }
+  }
+
+  /** Waits so that requests go first and the throughput is kept. Runs on the job's thread. */
+  private void pauseBetweenSteps(long bytes, Runnable then) {
+    long sent = clock.nanos();
+    long delay = throughput.delayNanos(bytes, sent);
+    Shard shard = environment.shards().currentOrFirst();
+    if (delay > Throughput.BUSY_NANOS) {
+      shard.schedule(delay, then);
+      return;
+    }
+    shard.execute(() -> {
+      long pause = throughput.yieldNanos(clock.nanos() - sent);
+      if (pause > 0) {
+        shard.schedule(pause, then);
+      } else {
+        then.run();
+      }
+    });
+  }
+
+  /** Ends a job, on the job's thread. */
+  private void end(Running work, Executor worker, List<SSTable> retained) {
+    CompactionJob job = work.job;
+    boolean cancelled = job.isCancelled() && job.failure() == null;
+    try {
+      job.abandon();
+    } catch (IOException e) {
+      events.backgroundWorkFailed("removing what a compaction left behind", e);
+    }
+    engine.release(retained);
+    if (job.failure() instanceof CorruptFileException corrupt) {
+      engine.quarantine(job.table, corrupt);
+    }
+    thread.execute(() -> ended(work, worker, cancelled));
+  }
+
+  private void ended(Running work, Executor worker, boolean cancelled) {
+    Table table = work.job.table;
+    CompactionQueue queue = table.compactions;
+    running.remove(work);
+    runningCount = running.size();
+    idle.add(worker);
+    queue.ended(work.job.inputs);
+    if (table.settings().compaction().logsAll()) {
+      events.compactionEnded(table.directory(), account(work, cancelled));
+    }
+    if (work.job.failure() != null) {
+      failed.incrementAndGet();
+    }
+    if (work.request == null) {
+      endDue(work, cancelled);
+    } else {
+      work.request.ended(work.job, cancelled);
+      if (work.request.isOver()) {
+        queue.current = null;
+        work.request.end();
+      }
+    }
+    considered.add(table);
+    beginWaiting(table);
+    endStops();
+    schedule();
+    planCount(table);
+  }
+
+  /** A description of a job and its result, for the log. */
+  private String account(Running work, boolean cancelled) {
+    List<String> inputs = new ArrayList<>();
+    for (SSTable input : work.job.inputs) {
+      inputs.add(
+          String.format(
+              "%d (%d bytes, level %d)", input.number(), input.fileBytes(), input.level()));
+    }
+    IOException failure = work.job.failure();
+    String result = "wrote " + work.job.writtenBytes() + " bytes";
+    if (failure != null) {
+      result = "failed: " + failure.getMessage();
+    } else if (cancelled) {
+      result = "was cancelled";
+    }
+    long millis = TimeUnit.NANOSECONDS.toMillis(clock.nanos() - work.sinceNanos);
+    return work.why + ": " + String.join(", ", inputs) + "; " + result + " in " + millis + " ms";
+  }
+
+  private void endDue(Running work, boolean cancelled) {
+    Table table = work.job.table;
+    IOException failure = work.job.failure();
+    if (failure != null) {
+      work.task.end(StorageTask.State.FAILED, failure.getMessage());
+      if (!(failure instanceof CorruptFileException)) {
+        events.backgroundWorkFailed("compacting " + table.directory(), failure);
+      }
+      pause(table, table.compactions.failedNanos());
+    } else if (cancelled) {
+      work.task.end(StorageTask.State.CANCELLED, null);
+      pause(table, SPACE_RETRY_NANOS);
+    } else {
+      work.task.end(StorageTask.State.DONE, null);
+      table.compactions.succeeded();
+    }
+  }
+}

@@ -1,0 +1,110 @@
+package io.quorate.sstable.maintenance;
+
+import io.quorate.sstable.file.SSTable;
+import io.quorate.sstable.table.StorageTask;
+import io.quorate.sstable.table.Table;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A job on some SSTables of a table, done in steps. One step runs at a time, on a background
+ * thread; not thread-safe.
+ */
+abstract class CompactionJob {
+  /** A step ends after it has read this much, or after a number of entries. */
+  private static final int STEP_BYTES = 256 << 10;
+
+  final Table table;
+  final List<SSTable> inputs;
+  private final StorageTask task;
+  private final BooleanSupplier pause = this::isStepDone;
+  private long unpaidBytes;
+  private int entriesLeft;
+  private @Nullable IOException failure;
+
+  CompactionJob(Table table, List<SSTable> inputs, StorageTask task) {
+    this.table = table;
+    this.inputs = inputs;
+    this.task = task;
+  }
+
+  /** Prepares the job. Called before the memtables are searched for older data. */
+  void prepare() {
+    // Only jobs that purge tombstones need this.
+  }
+
+  /**
+   * Begins the job.
+   *
+   * @param leastTimestampMicros the least timestamp in the memtables
+   * @param current all SSTables of the table, which stay open until the job ends
+   */
+  void begin(long leastTimestampMicros, List<SSTable> current) {
+    // Only jobs that purge tombstones need the parameters.
+  }
+
+  /** Continues until {@code pause} returns true; returns whether the work is complete. */
+  abstract boolean step(BooleanSupplier pause) throws IOException;
+
+  /** Makes the result of all steps take effect at once. */
+  abstract void complete() throws IOException;
+
+  /**
+   * Returns whether reads are refused until this job ends. Then its bytes do not count against the
+   * throughput limit.
+   */
+  boolean isUrgent() {
+    return false;
+  }
+
+  /** A message for the administrator; null when there is none. */
+  @Nullable String finding() {
+    return null;
+  }
+
+  final void fail(IOException reason) {
+    failure = reason;
+  }
+
+  /** The reason why the job has failed; null while it has not. */
+  final @Nullable IOException failure() {
+    return failure;
+  }
+
+  /** Undoes the steps and closes all files. */
+  abstract void abandon() throws IOException;
+
+  /** Upper estimate of the disk space for new SSTables; 0 when there are none. */
+  abstract long spaceBytes();
+
+  /** Size of the SSTables that have replaced the inputs. */
+  abstract long writtenBytes();
+
+  final boolean step(int mostEntries) throws IOException {
+    entriesLeft = mostEntries;
+    return step(pause);
+  }
+
+  /** Counts bytes that were read from an input. */
+  final void read(int bytes) {
+    unpaidBytes += bytes;
+    task.advance(bytes);
+  }
+
+  private boolean isStepDone() {
+    return --entriesLeft <= 0 || unpaidBytes >= STEP_BYTES || task.isCancelled();
+  }
+
+  /** Number of bytes read since the last call. */
+  final long takeUnpaidBytes() {
+    long bytes = unpaidBytes;
+    unpaidBytes = 0;
+    return bytes;
+  }
+
+  final boolean isCancelled() {
+    return task.isCancelled();
+  }
+}

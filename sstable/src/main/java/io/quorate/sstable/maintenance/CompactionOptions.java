@@ -1,0 +1,29 @@
+package io.quorate.sstable.maintenance;
+
+/**
+ * The resources that compaction may use on a node.
+ *
+ * @param threads number of compactions that run at the same time
+ * @param bytesPerSecond limit for the reads of all of them; 0 for no limit. {@link Throughput}
+ *     raises it while much work waits
+ * @param maxSpaceShare share of the free disk space that all of them may use, above 0, up to 1
+ * @param stepEntries number of entries after which a compaction pauses for other work
+ */
+public record CompactionOptions(
+    int threads, long bytesPerSecond, double maxSpaceShare, int stepEntries) {
+  public static final CompactionOptions DEFAULT =
+      new CompactionOptions(1, 64L << 20, 0.8, 16 << 10);
+
+  public CompactionOptions {
+    if (threads < 1
+        || bytesPerSecond < 0
+        || !(maxSpaceShare > 0 && maxSpaceShare <= 1)
+        || stepEntries < 1) {
+      throw new IllegalArgumentException("options of compaction are out of range");
+    }
+  }
+
+  public CompactionOptions withBytesPerSecond(long bytes) {
+    return new CompactionOptions(threads, bytes, maxSpaceShare, stepEntries);
+  }
+}

@@ -1,0 +1,216 @@
+package io.quorate.sstable.maintenance;
+
+import io.quorate.sstable.compaction.CompactionCandidate;
+import io.quorate.sstable.compaction.TombstoneRule;
+import io.quorate.sstable.file.SSTable;
+import io.quorate.sstable.file.SSTableStatistics;
+import io.quorate.sstable.row.Purge;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The running and waiting compactions of one table. Either several due compactions run, or one
+ * request of an administrator. Owned by the compaction thread.
+ */
+public final class CompactionQueue {
+  private static final long FIRST_RETRY_NANOS = 1_000_000_000L;
+  private static final int MOST_DOUBLINGS = 9;
+
+  /** The wait before a count of due compactions, as a multiple of the duration of the last one. */
+  private static final int COUNT_WAIT = 20;
+
+  /** Greatest number of fully expired SSTables in one compaction. */
+  private static final int MOST_EXPIRED = 32;
+
+  private final Set<SSTable> busy = new HashSet<>();
+
+  /** True if it is time to search for fully expired SSTables. */
+  private boolean expiredDue = true;
+
+  /**
+   * Interval of the checks for expired data; {@link #nextCheck} is the number of the next check.
+   */
+  private long checkNanos;
+
+  private int nextCheck;
+
+  final ArrayDeque<MaintenanceRequest> waiting = new ArrayDeque<>();
+  @Nullable MaintenanceRequest current;
+
+  /** Number of due compactions that waited at the last count, and the bytes that they read. */
+  int due;
+
+  long dueBytes;
+
+  /** True from the request to build secondary indexes until another one may be made. */
+  boolean buildsIndexes;
+
+  private boolean isCountPlanned;
+  private long countNanos;
+
+  private int running;
+  private int failures;
+  private int pauses;
+  private boolean closed;
+
+  void began(List<SSTable> inputs) {
+    busy.addAll(inputs);
+    running++;
+  }
+
+  void ended(List<SSTable> inputs) {
+    inputs.forEach(busy::remove);
+    running--;
+  }
+
+  boolean isIdle() {
+    return running == 0 && current == null;
+  }
+
+  /** Returns whether a due compaction may begin. */
+  boolean isOpen() {
+    return !closed && pauses == 0 && current == null && waiting.isEmpty();
+  }
+
+  void succeeded() {
+    failures = 0;
+  }
+
+  /** Time to wait after a failure. It doubles with each failure. */
+  long failedNanos() {
+    failures = Math.min(failures + 1, MOST_DOUBLINGS + 1);
+    return FIRST_RETRY_NANOS << (failures - 1);
+  }
+
+  void pause() {
+    pauses++;
+  }
+
+  void resume() {
+    pauses--;
+  }
+
+  /** Lets no further compaction begin, because the table is being dropped. */
+  void close() {
+    closed = true;
+  }
+
+  /** Plans the next check after this time. Returns its number, or 0 when it is planned already. */
+  int planCheck(long nanos) {
+    if (checkNanos == nanos) {
+      return 0;
+    }
+    checkNanos = nanos;
+    return ++nextCheck;
+  }
+
+  /** Returns whether a check whose time has come is the one that was planned last. */
+  boolean beginCheck(int number) {
+    if (closed || number != nextCheck) {
+      return false;
+    }
+    checkNanos = 0;
+    expiredDue = true;
+    return true;
+  }
+
+  /**
+   * Plans a count of the waiting compactions. A count takes long when the table has many SSTables.
+   * The wait before it keeps the thread free for other tables.
+   *
+   * @return the time to wait, or -1 when a count is planned already
+   */
+  long planCount() {
+    if (isCountPlanned) {
+      return -1;
+    }
+    isCountPlanned = true;
+    return COUNT_WAIT * countNanos;
+  }
+
+  /** Notes the duration of a count. */
+  void counted(long nanos) {
+    isCountPlanned = false;
+    countNanos = nanos;
+  }
+
+  boolean isClosed() {
+    return closed;
+  }
+
+  /**
+   * SSTables that have only purgeable tombstones and expired data, and that cover no older data of
+   * the table. Searched once after each check, because a memtable may keep them from being removed.
+   *
+   * @param received the tombstones that can be purged in all partitions
+   */
+  List<SSTable> expired(List<SSTable> tables, Purge received) {
+    if (!expiredDue) {
+      return List.of();
+    }
+    List<SSTable> expired = new ArrayList<>();
+    for (SSTable table : tables) {
+      if (table.statistics().maxLocalSeconds() < received.beforeSeconds()
+          && table.statistics().maxTimestampMicros() < received.belowTimestampMicros()
+          && !busy.contains(table)) {
+        expired.add(table);
+      }
+    }
+    // An SSTable is kept while its tombstones may cover data in an SSTable that is kept.
+    Set<SSTable> candidates = new HashSet<>(expired); // only for lookups
+    ArrayDeque<SSTable> kept = new ArrayDeque<>(tables);
+    kept.removeIf(candidates::contains);
+    while (!kept.isEmpty() && !expired.isEmpty()) {
+      SSTableStatistics older = kept.remove().statistics();
+      expired.removeIf(table -> older.mayBeOlderThan(table.statistics()) && kept.add(table));
+    }
+    expired.sort(Comparator.comparingLong(table -> table.statistics().maxTimestampMicros()));
+    expiredDue = expired.size() > MOST_EXPIRED;
+    return List.copyOf(expired.subList(0, Math.min(expired.size(), MOST_EXPIRED)));
+  }
+
+  /**
+   * The SSTables that are worth a compaction of their own; the one with the greatest gain comes
+   * first.
+   */
+  List<SSTable> worthAlone(
+      List<SSTable> tables, TombstoneRule rule, long purgeableBeforeSeconds, long nowSeconds) {
+    TreeMap<Double, SSTable> worth = new TreeMap<>(Comparator.reverseOrder());
+    List<SSTableStatistics> all = tables.stream().map(SSTable::statistics).toList();
+    for (SSTable table : tables) {
+      double gain =
+          busy.contains(table)
+              ? 0
+              : rule.gain(table.statistics(), all, purgeableBeforeSeconds, nowSeconds);
+      if (gain > 0) {
+        worth.putIfAbsent(gain, table);
+      }
+    }
+    return List.copyOf(worth.values());
+  }
+
+  /** Describes SSTables for the strategies. */
+  public List<CompactionCandidate> candidates(List<SSTable> tables) {
+    List<CompactionCandidate> candidates = new ArrayList<>(tables.size());
+    for (SSTable table : tables) {
+      SSTableStatistics statistics = table.statistics();
+      candidates.add(
+          new CompactionCandidate(
+              table.number(),
+              table.fileBytes(),
+              statistics.minToken(),
+              statistics.maxToken(),
+              statistics.maxTimestampMicros(),
+              statistics.partitionCount(),
+              table.level(),
+              busy.contains(table)));
+    }
+    return candidates;
+  }
+}

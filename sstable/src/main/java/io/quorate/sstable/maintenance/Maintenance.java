@@ -1,0 +1,307 @@
+package io.quorate.sstable.maintenance;
+
+import io.quorate.environment.Answer;
+import io.quorate.environment.Done;
+import io.quorate.sstable.StorageEngine;
+import io.quorate.sstable.compaction.CompactionPlan;
+import io.quorate.sstable.compaction.CompactionStrategy;
+import io.quorate.sstable.file.SSTable;
+import io.quorate.sstable.file.SSTableStatistics;
+import io.quorate.sstable.row.Purge;
+import io.quorate.sstable.row.TokenRange;
+import io.quorate.sstable.table.Quarantine;
+import io.quorate.sstable.table.StorageEvents;
+import io.quorate.sstable.table.StorageTask;
+import io.quorate.sstable.table.Table;
+import io.quorate.sstable.table.TableManifest;
+import io.quorate.sstable.table.Version;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/**
+ * Work on SSTables that an administrator can ask for. A request waits until no other job runs on
+ * its table. Each has a {@link StorageTask} that shows its progress, and is answered on a
+ * background thread. Safe for concurrent use.
+ */
+public final class Maintenance {
+  private final StorageEngine engine;
+  private final Compaction compaction;
+  private final StorageEvents events;
+  private volatile CompactionOptions options = CompactionOptions.DEFAULT;
+
+  public Maintenance(StorageEngine engine, Compaction compaction, StorageEvents events) {
+    this.engine = engine;
+    this.events = events;
+    this.compaction = compaction;
+  }
+
+  public CompactionOptions options() {
+    return options;
+  }
+
+  /** Changes the options. */
+  public void configure(CompactionOptions next) {
+    options = next;
+    compaction.configure(next);
+  }
+
+  public CompactionStats stats() {
+    return compaction.stats();
+  }
+
+  public CompactionHistory history() {
+    return compaction.history();
+  }
+
+  /** Merges the SSTables of a table into as few as its strategy allows. */
+  public StorageTask compact(UUID tableId, Answer<Done, IOException> answer) {
+    return request(
+        StorageTask.Kind.MAJOR_COMPACTION,
+        tableId,
+        answer,
+        (table, task) -> {
+          List<SSTable> tables = table.version().tables();
+          CompactionStrategy strategy = table.settings().compaction().strategy();
+          return merges(table, tables, strategy.all(table.compactions.candidates(tables)), task);
+        });
+  }
+
+  /** Returns a job for each plan. */
+  List<CompactionJob> merges(
+      Table table, List<SSTable> tables, List<CompactionPlan> plans, StorageTask task) {
+    Map<Long, SSTable> byNumber = new HashMap<>();
+    tables.forEach(sstable -> byNumber.put(sstable.number(), sstable));
+    List<CompactionJob> jobs = new ArrayList<>();
+    for (CompactionPlan plan : plans) {
+      List<SSTable> inputs =
+          plan.inputs().stream()
+              .map(input -> byNumber.get(input.number()))
+              .filter(Objects::nonNull) // it may have been quarantined since the plan was made
+              .toList();
+      jobs.add(RewriteJob.merging(engine, table, inputs, plan, task));
+    }
+    return jobs;
+  }
+
+  /**
+   * Removes the rows of partitions that this node does not own.
+   *
+   * @param owned tokens whose rows are kept. Rows that are written in the meantime are kept, too
+   */
+  public StorageTask cleanup(
+      UUID tableId, List<TokenRange> owned, Answer<Done, IOException> answer) {
+    List<TokenRange> kept = List.copyOf(owned);
+    return rewriteEach(
+        StorageTask.Kind.CLEANUP,
+        tableId,
+        answer,
+        (table, sstable) -> {
+          SSTableStatistics statistics = sstable.statistics();
+          return !TokenRange.allContain(kept, statistics.minToken(), statistics.maxToken());
+        },
+        kept);
+  }
+
+  /**
+   * Rewrites SSTables that have an older format, other settings than the table has now, or a
+   * secondary index that was dropped.
+   */
+  public StorageTask upgrade(UUID tableId, Answer<Done, IOException> answer) {
+    return rewriteEach(
+        StorageTask.Kind.UPGRADE,
+        tableId,
+        answer,
+        (table, sstable) ->
+            !sstable.isWrittenAs(table.settings().sstable())
+                || sstable.indexes().stream().anyMatch(index -> table.index(index) == null),
+        List.of(TokenRange.ALL));
+  }
+
+  /** Rewrites SSTables that lack a secondary index. */
+  void buildIndexes(UUID tableId, Answer<Done, IOException> answer) {
+    rewriteEach(
+        StorageTask.Kind.INDEX_BUILD, tableId, answer, Table::lacksIndex, List.of(TokenRange.ALL));
+  }
+
+  /** Rewrites SSTables from the time before encryption was switched on. */
+  public StorageTask encrypt(UUID tableId, Answer<Done, IOException> answer) {
+    return rewriteEach(
+        StorageTask.Kind.ENCRYPTION,
+        tableId,
+        answer,
+        (table, sstable) -> sstable.lacksEncryption(),
+        List.of(TokenRange.ALL));
+  }
+
+  /**
+   * Removes the old data of some tokens, which is fetched from other replicas afterwards. A damaged
+   * SSTable may have had the tombstones of this data.
+   *
+   * <p>Quarantined SSTables are salvaged first. Otherwise their old data would return later. For
+   * the same reason, the request fails if another SSTable is quarantined meanwhile.
+   *
+   * @param beforeMicros data with a lower timestamp is removed
+   */
+  public void removeOld(
+      UUID tableId, List<TokenRange> tokens, long beforeMicros, Answer<Done, IOException> answer) {
+    Set<Long> quarantined = engine.quarantinedFiles(tableId);
+    Answer<Done, IOException> removed =
+        Answer.of(
+            done -> {
+              if (quarantined.containsAll(engine.quarantinedFiles(tableId))) {
+                answer.succeeded(done);
+              } else {
+                answer.failed(new IOException("another SSTable is damaged"));
+              }
+            },
+            answer::failed);
+    Runnable rewrite = () -> rewriteWithoutOld(tableId, tokens, beforeMicros, removed);
+    if (quarantined.isEmpty()) {
+      rewrite.run();
+    } else {
+      salvage(tableId, Answer.of(done -> rewrite.run(), answer::failed));
+    }
+  }
+
+  private void rewriteWithoutOld(
+      UUID tableId, List<TokenRange> tokens, long beforeMicros, Answer<Done, IOException> answer) {
+    if (!engine.hasOld(tableId, tokens, beforeMicros)) {
+      answer.succeeded(Done.DONE);
+      return;
+    }
+    Purge old = Purge.olderThan(beforeMicros);
+    request(
+        StorageTask.Kind.REFILL,
+        tableId,
+        answer,
+        (table, task) ->
+            RewriteJob.ofEach(
+                engine,
+                table,
+                table.version().tables().stream()
+                    .filter(sstable -> hasOld(sstable, tokens, beforeMicros))
+                    .toList(),
+                token -> true,
+                token -> TokenRange.anyContains(tokens, token) ? old : Purge.NONE,
+                task));
+  }
+
+  public static boolean hasOld(SSTable sstable, List<TokenRange> tokens, long beforeMicros) {
+    SSTableStatistics statistics = sstable.statistics();
+    return statistics.minTimestampMicros() < beforeMicros
+        && TokenRange.anyMeets(tokens, statistics.minToken(), statistics.maxToken());
+  }
+
+  private interface Choice {
+    boolean isDue(Table table, SSTable sstable);
+  }
+
+  private StorageTask rewriteEach(
+      StorageTask.Kind kind,
+      UUID tableId,
+      Answer<Done, IOException> answer,
+      Choice choice,
+      List<TokenRange> kept) {
+    return request(
+        kind,
+        tableId,
+        answer,
+        (table, task) ->
+            RewriteJob.ofEach(
+                engine,
+                table,
+                table.version().tables().stream()
+                    .filter(sstable -> choice.isDue(table, sstable))
+                    .toList(),
+                token -> TokenRange.anyContains(kept, token),
+                null,
+                task));
+  }
+
+  /** Reads and verifies every block. Damaged SSTables are quarantined, and the request fails. */
+  public StorageTask verify(UUID tableId, Answer<Done, IOException> answer) {
+    return request(
+        StorageTask.Kind.VERIFY,
+        tableId,
+        answer,
+        (table, task) -> {
+          List<CompactionJob> jobs = new ArrayList<>();
+          table.version().tables().forEach(t -> jobs.add(new VerifyJob(table, t, task)));
+          return jobs;
+        });
+  }
+
+  /**
+   * Recovers the readable rows of damaged SSTables, quarantined ones included. Reads of tokens with
+   * lost rows are refused until the rows were fetched from other replicas.
+   */
+  public StorageTask scrub(UUID tableId, Answer<Done, IOException> answer) {
+    return request(
+        StorageTask.Kind.SCRUB,
+        tableId,
+        answer,
+        (table, task) -> {
+          Version version = table.version();
+          List<CompactionJob> jobs = new ArrayList<>();
+          for (SSTable sstable : version.tables()) {
+            jobs.add(ScrubJob.of(engine, table, sstable, task));
+          }
+          jobs.addAll(salvage(table, task));
+          return jobs;
+        });
+  }
+
+  /** Recovers the readable rows of quarantined SSTables. The others are not read. */
+  public StorageTask salvage(UUID tableId, Answer<Done, IOException> answer) {
+    return request(StorageTask.Kind.SCRUB, tableId, answer, this::salvage);
+  }
+
+  private List<CompactionJob> salvage(Table table, StorageTask task) {
+    Map<Long, List<TokenRange>> quarantined = new TreeMap<>();
+    for (TableManifest.Listed listed : table.version().quarantined()) {
+      quarantined
+          .computeIfAbsent(listed.number(), number -> new ArrayList<>())
+          .add(new TokenRange(listed.minToken(), listed.maxToken()));
+    }
+    List<CompactionJob> jobs = new ArrayList<>();
+    quarantined.forEach((number, tokens) -> {
+      Path file = table.pathOf(number);
+      Quarantine quarantine = engine.quarantined();
+      if (quarantine.has(file)) {
+        Path aside = quarantine.pathOf(file);
+        jobs.add(ScrubJob.ofQuarantined(engine, table, number, aside, tokens, task));
+      }
+    });
+    return jobs;
+  }
+
+  private interface Jobs {
+    List<CompactionJob> of(Table table, StorageTask task);
+  }
+
+  private StorageTask request(
+      StorageTask.Kind kind, UUID tableId, Answer<Done, IOException> answer, Jobs jobs) {
+    StorageTask task = new StorageTask(kind, tableId);
+    events.taskBegan(task);
+    engine.withTable(
+        tableId,
+        Answer.of(
+            answer::succeeded,
+            noTable -> {
+              task.end(StorageTask.State.FAILED, String.valueOf(noTable.getMessage()));
+              answer.failed(noTable);
+            }),
+        table ->
+            compaction.request(
+                new MaintenanceRequest(table, task, () -> jobs.of(table, task), answer)));
+    return task;
+  }
+}

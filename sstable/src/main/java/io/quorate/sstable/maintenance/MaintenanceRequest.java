@@ -1,0 +1,91 @@
+package io.quorate.sstable.maintenance;
+
+import io.quorate.environment.Answer;
+import io.quorate.environment.Done;
+import io.quorate.sstable.file.SSTable;
+import io.quorate.sstable.table.StorageTask;
+import io.quorate.sstable.table.Table;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request of an administrator for a table. It has one or more jobs, which can run at the same
+ * time. Owned by the compaction thread.
+ */
+final class MaintenanceRequest {
+  final Table table;
+  final StorageTask task;
+  private final Supplier<List<CompactionJob>> jobs;
+  private final Answer<Done, IOException> answer;
+  private final List<String> findings = new ArrayList<>();
+  private int open;
+  private boolean cancelled;
+  private @Nullable IOException failure;
+
+  /**
+   * @param jobs creates the jobs, when no other job runs on the table
+   * @param answer told the first failure when all jobs have ended
+   */
+  MaintenanceRequest(
+      Table table,
+      StorageTask task,
+      Supplier<List<CompactionJob>> jobs,
+      Answer<Done, IOException> answer) {
+    this.table = table;
+    this.task = task;
+    this.jobs = jobs;
+    this.answer = answer;
+  }
+
+  List<CompactionJob> begin() {
+    List<CompactionJob> begun = task.isCancelled() ? List.of() : jobs.get();
+    cancelled = task.isCancelled();
+    open = begun.size();
+    task.begin(
+        begun.stream().flatMap(job -> job.inputs.stream()).mapToLong(SSTable::fileBytes).sum());
+    return begun;
+  }
+
+  /** Notes the end of a job. */
+  void ended(CompactionJob job, boolean wasCancelled) {
+    open--;
+    cancelled |= wasCancelled;
+    String found = job.finding();
+    if (found != null) {
+      findings.add(found);
+    }
+    IOException failed = job.failure();
+    if (failed != null) {
+      findings.add(String.valueOf(failed.getMessage()));
+      failure = failure == null ? failed : failure;
+    }
+  }
+
+  boolean isOver() {
+    return open == 0;
+  }
+
+  /** Ends the request before it has begun, because its table was dropped. */
+  void refuse() {
+    failure = new IOException("the table was dropped");
+    end();
+  }
+
+  void end() {
+    IOException failed = failure;
+    String outcome = findings.isEmpty() ? null : String.join("; ", findings);
+    if (failed != null) {
+      task.end(StorageTask.State.FAILED, outcome);
+      answer.failed(failed);
+    } else if (cancelled) {
+      task.end(StorageTask.State.CANCELLED, outcome);
+      answer.failed(new IOException("it was cancelled"));
+    } else {
+      task.end(StorageTask.State.DONE, outcome);
+      answer.succeeded(Done.DONE);
+    }
+  }
+}

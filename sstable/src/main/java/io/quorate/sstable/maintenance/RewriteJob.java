@@ -1,0 +1,225 @@
+package io.quorate.sstable.maintenance;
+
+import io.quorate.sstable.StorageEngine;
+import io.quorate.sstable.compaction.CompactionPlan;
+import io.quorate.sstable.file.SSTable;
+import io.quorate.sstable.row.EntryCursor;
+import io.quorate.sstable.row.Purge;
+import io.quorate.sstable.row.RowMerger;
+import io.quorate.sstable.table.PartitionCopy;
+import io.quorate.sstable.table.PurgeLimit;
+import io.quorate.sstable.table.PurgeRule;
+import io.quorate.sstable.table.SSTableSeries;
+import io.quorate.sstable.table.StorageTask;
+import io.quorate.sstable.table.Table;
+import io.quorate.sstable.table.Version;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replaces SSTables by new ones without purgeable tombstones and unwanted rows. Each block is
+ * verified when it is read, so that damage is not copied.
+ */
+final class RewriteJob extends CompactionJob {
+  /** The most jobs, and thus new manifests, for rewriting the small SSTables of a table. */
+  private static final int MOST_SMALL_JOBS = 16;
+
+  /** Beside so much data, the cost of a new manifest does not matter. */
+  private static final long SMALL_BYTES = 64 << 20;
+
+  private final StorageEngine engine;
+  private final int generation;
+
+  /** The parts that have not been written completely. */
+  private final ArrayDeque<Part> parts;
+
+  /** The new SSTables of the other parts, until the table has them. */
+  private final List<SSTable> written = new ArrayList<>();
+
+  private final boolean purging;
+  private final LongPredicate keeps;
+
+  /** The data that is left out although it was not purged; null if there is none. */
+  private final @Nullable LongFunction<Purge> leftOut;
+
+  private PurgeRule.Horizon received = PurgeRule.Horizon.of(Purge.NONE);
+  private LongFunction<Purge> purge = token -> Purge.NONE;
+  private @Nullable PartitionCopy copy;
+  private long writtenBytes;
+
+  /** SSTables that are merged, and the writer of the result. */
+  private record Part(List<SSTable> inputs, SSTableSeries out) {}
+
+  /** Merges SSTables, and purges tombstones. The candidates of the plan stand for the inputs. */
+  static RewriteJob merging(
+      StorageEngine engine,
+      Table table,
+      List<SSTable> inputs,
+      CompactionPlan plan,
+      StorageTask task) {
+    SSTableSeries out =
+        engine.newTables(table, plan.level(), plan.boundaries(), plan.outputBytes());
+    return new RewriteJob(
+        engine, table, List.of(new Part(inputs, out)), true, token -> true, null, task);
+  }
+
+  /**
+   * Rewrites each SSTable alone, on its level, without purging. Each job ends by writing the list
+   * of all SSTables. So if there are many small ones, a job takes several of them.
+   *
+   * @param keeps selects the tokens whose rows are kept
+   * @param leftOut selects data that is left out, by the token of its partition; null for none
+   */
+  static List<CompactionJob> ofEach(
+      StorageEngine engine,
+      Table table,
+      List<SSTable> inputs,
+      LongPredicate keeps,
+      @Nullable LongFunction<Purge> leftOut,
+      StorageTask task) {
+    List<CompactionJob> jobs = new ArrayList<>();
+    int mostParts = Math.ceilDiv(inputs.size(), MOST_SMALL_JOBS);
+    for (int next = 0; next < inputs.size(); ) {
+      List<Part> parts = new ArrayList<>();
+      long bytes = 0;
+      do {
+        SSTable input = inputs.get(next++);
+        bytes += input.fileBytes();
+        SSTableSeries out = engine.newTables(table, input.level(), List.of(), Long.MAX_VALUE);
+        parts.add(new Part(List.of(input), out));
+      } while (next < inputs.size()
+          && parts.size() < mostParts
+          && bytes + inputs.get(next).fileBytes() <= SMALL_BYTES);
+      jobs.add(new RewriteJob(engine, table, parts, false, keeps, leftOut, task));
+    }
+    return jobs;
+  }
+
+  /**
+   * @param purging whether expired values become tombstones and tombstones are purged
+   */
+  private RewriteJob(
+      StorageEngine engine,
+      Table table,
+      List<Part> parts,
+      boolean purging,
+      LongPredicate keeps,
+      @Nullable LongFunction<Purge> leftOut,
+      StorageTask task) {
+    super(table, parts.stream().flatMap(part -> part.inputs.stream()).toList(), task);
+    this.engine = engine;
+    this.generation = table.generation();
+    this.parts = new ArrayDeque<>(parts);
+    this.purging = purging;
+    this.keeps = keeps;
+    this.leftOut = leftOut;
+  }
+
+  @Override
+  void prepare() {
+    if (purging) {
+      received = engine.purgeRule().horizon(table.id(), table.settings(), engine.nowSeconds());
+    }
+  }
+
+  /**
+   * Selects the tombstones of a token that are purged. Every replica must have received them
+   * ({@link PurgeRule}), and they must be older than all data outside the job ({@link PurgeLimit}).
+   */
+  @Override
+  void begin(long leastTimestampMicros, List<SSTable> current) {
+    if (purging) {
+      List<SSTable> others = new ArrayList<>(current);
+      others.removeAll(new HashSet<>(inputs));
+      Version version = table.version();
+      PurgeLimit purgeLimit = engine.purgeLimit();
+      long oldestSeconds =
+          inputs.stream()
+              .mapToLong(input -> input.statistics().minLocalSeconds())
+              .min()
+              .orElse(Long.MAX_VALUE);
+      purge =
+          token -> {
+            Purge here = received.at(token);
+            if (here.beforeSeconds() <= oldestSeconds) {
+              // All data here is newer, so the filters of the other SSTables need not be searched.
+              return Purge.NONE;
+            }
+            long below =
+                version.isDamagedAt(token)
+                    ? Long.MIN_VALUE
+                    : purgeLimit.leastTimestampMicros(token, leastTimestampMicros, others);
+            return new Purge(here.beforeSeconds(), Math.min(here.belowTimestampMicros(), below));
+          };
+    }
+  }
+
+  @Override
+  boolean step(BooleanSupplier pause) throws IOException {
+    Part part = parts.element();
+    PartitionCopy begun = copy;
+    if (begun == null) {
+      List<EntryCursor> sources =
+          part.inputs.stream().map(input -> input.scanCursor(this::read)).toList();
+      begun =
+          new PartitionCopy(
+              sources,
+              part.out,
+              purging ? engine.nowSeconds() : RowMerger.NEVER_SECONDS,
+              leftOut == null ? purge : leftOut,
+              keeps,
+              leftOut != null);
+      copy = begun;
+    }
+    if (begun.copy(pause)) {
+      written.addAll(part.out.finish());
+      parts.remove();
+      copy = null;
+    }
+    return parts.isEmpty();
+  }
+
+  @Override
+  void complete() throws IOException {
+    List<SSTable> added = List.copyOf(written);
+    written.clear();
+    if (table.replace(generation, inputs, added)) {
+      writtenBytes = added.stream().mapToLong(SSTable::fileBytes).sum();
+      engine.retire(inputs);
+    } else {
+      // An input was truncated, dropped or quarantined in the meantime.
+      engine.discard(added);
+    }
+  }
+
+  @Override
+  void abandon() throws IOException {
+    engine.discard(written);
+    written.clear();
+    if (!parts.isEmpty()) {
+      parts.element().out.abandon();
+    }
+  }
+
+  @Override
+  long spaceBytes() {
+    return inputs.stream().mapToLong(SSTable::fileBytes).sum();
+  }
+
+  @Override
+  long writtenBytes() {
+    return writtenBytes;
+  }
+
+  @Override
+  boolean isUrgent() {
+    return leftOut != null && !table.version().quarantined().isEmpty();
+  }
+}

@@ -1,0 +1,445 @@
+package io.quorate.sstable.maintenance;
+
+import io.quorate.environment.CorruptFileException;
+import io.quorate.environment.FileSystem;
+import io.quorate.environment.MissingKeyException;
+import io.quorate.sstable.StorageEngine;
+import io.quorate.sstable.file.SSTable;
+import io.quorate.sstable.maintenance.SnapshotManifest.DataFile;
+import io.quorate.sstable.maintenance.SnapshotManifest.TableFiles;
+import io.quorate.sstable.row.ColumnMapping;
+import io.quorate.sstable.row.Purge;
+import io.quorate.sstable.row.RowMerger;
+import io.quorate.sstable.row.TokenRange;
+import io.quorate.sstable.table.PartitionCopy;
+import io.quorate.sstable.table.SSTableSeries;
+import io.quorate.sstable.table.StorageEvents;
+import io.quorate.sstable.table.StorageTask;
+import io.quorate.sstable.table.Table;
+import io.quorate.sstable.table.Version;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Imports the rows of an exported snapshot that this node owns. It uses the snapshots of all nodes
+ * in the directory that have the given name. An SSTable is copied when the node owns all of its
+ * tokens, and its columns have the same ids. Otherwise the owned rows are written to a new SSTable.
+ *
+ * <p>First every checksum is verified, then all new SSTables are written. Only then are they added
+ * to the tables, one table at a time. A failure before that changes nothing. The rows merge with
+ * existing rows by their timestamps, as all writes do. To return to the state of the snapshot,
+ * truncate the table first.
+ *
+ * <p>A snapshot may have rows that were deleted later. If their tombstones may have been purged,
+ * the rows would come back. So such a snapshot is refused ({@link PurgedTombstones}).
+ */
+public final class SnapshotImport {
+  private final FileSystem files;
+  private final StorageEngine engine;
+  private final Map<UUID, Table> tables;
+  private final Request request;
+  private final Map<UUID, Staged> staged = new TreeMap<>();
+  private final Set<String> omissions = new TreeSet<>();
+  private int copiedFiles;
+  private int rewrittenFiles;
+  private int missingFiles;
+
+  /**
+   * The parameters of an import.
+   *
+   * @param directory directory of exports
+   * @param wanted selects tables by their names in the snapshot
+   * @param targets gives the tables that receive the rows
+   * @param onlyVerify whether to end after the checksums were verified, without importing anything
+   * @param skipDamaged whether to continue without damaged files. Exports of other replicas may
+   *     have their rows
+   */
+  public record Request(
+      Path directory,
+      String name,
+      Predicate<String> wanted,
+      Targets targets,
+      boolean onlyVerify,
+      boolean skipDamaged) {
+
+    /** Imports everything, or nothing when a file is damaged. */
+    public Request(Path directory, String name, Predicate<String> wanted, Targets targets) {
+      this(directory, name, wanted, targets, false, false);
+    }
+  }
+
+  /** Finds the tables that receive rows. Called on a background thread. */
+  @FunctionalInterface
+  public interface Targets {
+    /**
+     * @param table its name in the snapshot
+     * @throws IOException when there is no table that can take the rows, with the reason
+     */
+    Target of(SnapshotManifest.Origin origin, String table) throws IOException;
+  }
+
+  /**
+   * A table of this node.
+   *
+   * @param columns converts the rows of the snapshot; null if they need no conversion
+   * @param omissions sentences about values of the snapshot that the table will not show
+   * @param owned the tokens that this node owns
+   * @param purged tells which tombstones cannot delete imported rows any more
+   */
+  public record Target(
+      UUID id,
+      @Nullable ColumnMapping columns,
+      List<String> omissions,
+      List<TokenRange> owned,
+      PurgedTombstones purged) {
+
+    /** A table with the same columns as in the snapshot. */
+    public Target(UUID id, List<TokenRange> owned, PurgedTombstones purged) {
+      this(id, null, List.of(), owned, purged);
+    }
+  }
+
+  /** The tombstones that a snapshot may lack, and that the table may have purged. */
+  @FunctionalInterface
+  public interface PurgedTombstones {
+    /** Accepts that deleted rows come back. */
+    PurgedTombstones IGNORED = (origin, table, isEmpty) -> Long.MIN_VALUE;
+
+    /**
+     * Returns a timestamp above all these tombstones; {@link Long#MIN_VALUE} if there are none. The
+     * result can grow during an import. Called on a background thread.
+     *
+     * @param isEmpty whether the table had no SSTables when the import began
+     */
+    long belowMicros(SnapshotManifest.Origin origin, TableFiles table, boolean isEmpty);
+  }
+
+  /**
+   * The result of an import.
+   *
+   * @param hosts nodes whose snapshots were found
+   * @param absentHosts nodes of the cluster whose snapshots were not found
+   * @param copiedFiles number of SSTables that were copied
+   * @param rewrittenFiles number of SSTables of which some rows were imported
+   * @param missingFiles number of SSTables that were damaged already when the snapshot was made
+   * @param damagedFiles number of damaged copies that were skipped
+   * @param omissions see {@link Target}
+   */
+  public record Imported(
+      List<UUID> hosts,
+      List<UUID> absentHosts,
+      List<String> tables,
+      int copiedFiles,
+      int rewrittenFiles,
+      int missingFiles,
+      int damagedFiles,
+      long bytes,
+      List<String> omissions) {}
+
+  /** New SSTables that were not yet added to their table. */
+  private record Staged(Table table, int generation, List<SSTable> sstables) {}
+
+  /**
+   * A file to import.
+   *
+   * @param purgedMicros gives the result of {@link PurgedTombstones} for the file
+   */
+  private record Piece(
+      Path path,
+      DataFile file,
+      Table table,
+      @Nullable ColumnMapping columns,
+      List<TokenRange> owned,
+      LongSupplier purgedMicros) {
+    boolean isWhole() {
+      return columns == null && TokenRange.allContain(owned, file.minToken(), file.maxToken());
+    }
+  }
+
+  SnapshotImport(FileSystem files, StorageEngine engine, Map<UUID, Table> tables, Request request) {
+    this.files = files;
+    this.engine = engine;
+    this.tables = tables;
+    this.request = request;
+  }
+
+  Imported run(StorageTask task) throws IOException {
+    Map<Path, SnapshotManifest> sources = sources(files, request.directory(), request.name());
+    if (sources.isEmpty()) {
+      throw new IOException(
+          "there is no whole export of snapshot " + request.name() + " in " + request.directory());
+    }
+    TreeSet<String> names = new TreeSet<>();
+    List<Piece> pieces = new ArrayList<>();
+    Map<UUID, List<TokenRange>> unowned = unownedTokens(sources);
+    for (var source : sources.entrySet()) {
+      for (TableFiles table : source.getValue().tables()) {
+        if (request.wanted().test(table.name())) {
+          names.add(table.name());
+          List<TokenRange> current = new ArrayList<>(table.owned());
+          current.addAll(unowned.getOrDefault(table.id(), List.of()));
+          addPieces(source.getKey(), source.getValue().origin(), table, current, pieces);
+        }
+      }
+    }
+    if (names.isEmpty()) {
+      throw new IOException("snapshot " + request.name() + " has no such table");
+    }
+    long bytes = pieces.stream().mapToLong(piece -> piece.file().bytes()).sum();
+    task.begin(request.onlyVerify() ? bytes : 2 * bytes);
+    CheckedCopy copy = new CheckedCopy(files, task);
+    int damagedFiles = verify(pieces, copy);
+    refuseDeletedRows(pieces);
+    if (request.onlyVerify()) {
+      pieces.clear();
+      staged.clear();
+    }
+    try {
+      for (Piece piece : pieces) {
+        stage(piece, copy, task);
+      }
+      refuseDeletedRows(pieces); // more tombstones may have been purged meanwhile
+
+    } catch (IOException e) {
+      staged.values().forEach(one -> engine.discard(one.sstables()));
+      throw e;
+    }
+    publish();
+    return new Imported(
+        sources.values().stream().map(manifest -> manifest.origin().hostId()).toList(),
+        absent(sources),
+        List.copyOf(names),
+        copiedFiles,
+        rewrittenFiles,
+        missingFiles,
+        damagedFiles,
+        bytes,
+        List.copyOf(omissions));
+  }
+
+  /**
+   * Verifies the checksums of all files, and removes damaged ones from the list.
+   *
+   * @return number of damaged files
+   * @throws CorruptFileException when a file is damaged and damaged files must not be skipped
+   */
+  private int verify(List<Piece> pieces, CheckedCopy copy) throws IOException {
+    List<Piece> damaged = new ArrayList<>();
+    for (Piece piece : pieces) {
+      String problem = copy.problem(piece.path(), piece.file());
+      if (problem != null && !request.skipDamaged()) {
+        throw new CorruptFileException(piece.path(), problem);
+      }
+      if (problem != null) {
+        damaged.add(piece);
+      }
+    }
+    pieces.removeAll(damaged);
+    return damaged.size();
+  }
+
+  /** Fails if a file may have rows whose tombstones were purged. */
+  private void refuseDeletedRows(List<Piece> pieces) throws IOException {
+    for (Piece piece : pieces) {
+      long purgedMicros = piece.purgedMicros().getAsLong();
+      if (purgedMicros != Long.MIN_VALUE && oldestMicros(piece) < purgedMicros) {
+        throw new IOException(
+            "rows that were deleted after snapshot "
+                + request.name()
+                + " could come back: TRUNCATE the tables first, or accept this with --merge");
+      }
+    }
+  }
+
+  private long oldestMicros(Piece piece) throws IOException {
+    SSTable source = engine.openElsewhere(piece.path(), piece.file().number());
+    try {
+      return source.statistics().minTimestampMicros();
+    } finally {
+      source.release();
+    }
+  }
+
+  /** The snapshots with a name in a directory of exports, by the directories of their nodes. */
+  static Map<Path, SnapshotManifest> sources(FileSystem files, Path exports, String name)
+      throws IOException {
+    Map<Path, SnapshotManifest> sources = new LinkedHashMap<>();
+    for (String host : files.list(exports)) {
+      Path directory = exports.resolve(host);
+      Path snapshot = SnapshotExport.snapshot(directory, name);
+      if (files.exists(snapshot.resolve(SnapshotManifest.FILE_NAME))) {
+        sources.put(directory, SnapshotManifest.load(files, snapshot));
+      }
+    }
+    return sources;
+  }
+
+  /** The intact manifests in a directory of exports, by the name of the snapshot. */
+  static SortedMap<String, List<SnapshotManifest>> allSources(FileSystem files, Path exports)
+      throws IOException {
+    SortedMap<String, List<SnapshotManifest>> sources = new TreeMap<>();
+    for (String host : files.list(exports)) {
+      Path snapshots = exports.resolve(host).resolve("snapshots");
+      for (String name : files.exists(snapshots) ? files.list(snapshots) : List.<String>of()) {
+        Path snapshot = snapshots.resolve(name);
+        if (files.exists(snapshot.resolve(SnapshotManifest.FILE_NAME))) {
+          try {
+            SnapshotManifest manifest = SnapshotManifest.load(files, snapshot);
+            sources.computeIfAbsent(name, n -> new ArrayList<>()).add(manifest);
+          } catch (CorruptFileException | MissingKeyException e) {
+            StorageEvents.LOG.warn("an export is left out: {}", e.getMessage());
+          }
+        }
+      }
+    }
+    return sources;
+  }
+
+  private static List<UUID> absent(Map<Path, SnapshotManifest> sources) {
+    TreeSet<UUID> absent = new TreeSet<>();
+    sources.values().forEach(manifest -> absent.addAll(manifest.origin().hosts()));
+    sources.values().forEach(manifest -> absent.remove(manifest.origin().hostId()));
+    return List.copyOf(absent);
+  }
+
+  /**
+   * Returns the tokens that no node owned, by table. They exist if rows moved between two
+   * snapshots, and their rows are taken from all nodes.
+   */
+  private static Map<UUID, List<TokenRange>> unownedTokens(Map<Path, SnapshotManifest> sources) {
+    Map<UUID, List<TokenRange>> tokens = new TreeMap<>();
+    if (absent(sources).isEmpty()) {
+      for (SnapshotManifest manifest : sources.values()) {
+        for (TableFiles table : manifest.tables()) {
+          tokens.computeIfAbsent(table.id(), id -> new ArrayList<>()).addAll(table.owned());
+        }
+      }
+      tokens.replaceAll((id, owned) -> TokenRange.complement(owned));
+    }
+    return tokens;
+  }
+
+  private void addPieces(
+      Path host,
+      SnapshotManifest.Origin origin,
+      TableFiles table,
+      List<TokenRange> current,
+      List<Piece> pieces)
+      throws IOException {
+    Target target = request.targets().of(origin, table.name());
+    Table own = tables.get(target.id());
+    if (own == null) {
+      throw new IOException("table " + table.name() + " was dropped, or could not be created");
+    }
+    omissions.addAll(target.omissions());
+    staged.computeIfAbsent(own.id(), id -> new Staged(own, own.generation(), new ArrayList<>()));
+    List<TokenRange> owned = TokenRange.intersection(target.owned(), current);
+    Version present = own.version();
+    boolean isEmpty = present.tables().isEmpty() && present.quarantined().isEmpty();
+
+    for (DataFile file : table.files()) {
+      if (!TokenRange.anyMeets(owned, file.minToken(), file.maxToken())) {
+        continue;
+      }
+      if (file.missing()) {
+        missingFiles++;
+      } else {
+        Path path = SnapshotExport.file(host, table, file);
+        pieces.add(
+            new Piece(
+                path,
+                file,
+                own,
+                target.columns(),
+                owned,
+                () -> target.purged().belowMicros(origin, table, isEmpty)));
+      }
+    }
+  }
+
+  private void stage(Piece piece, CheckedCopy copy, StorageTask task) throws IOException {
+    Table table = piece.table();
+    long free = engine.usableBytes(table.directory());
+    if (free < piece.file().bytes()) {
+      throw new IOException(
+          table.directory()
+              + ": No space left on device: "
+              + piece.file().bytes()
+              + " bytes, "
+              + free
+              + " free");
+    }
+    List<SSTable> made = Objects.requireNonNull(staged.get(table.id())).sstables();
+    if (piece.isWhole()) {
+      made.add(engine.adopt(table, path -> copy.copy(piece.path(), path, piece.file())));
+      copiedFiles++;
+      return;
+    }
+    List<SSTable> rewritten = rewrite(piece, task);
+    made.addAll(rewritten);
+    rewrittenFiles += rewritten.isEmpty() ? 0 : 1;
+    copy.advance(piece.file().bytes());
+  }
+
+  private List<SSTable> rewrite(Piece piece, StorageTask task) throws IOException {
+    SSTable source = engine.openElsewhere(piece.path(), piece.file().number());
+    SSTableSeries out = engine.newTables(piece.table(), 0, List.of(), Long.MAX_VALUE);
+    out.convertRows(piece.columns());
+    try {
+      PartitionCopy copy =
+          new PartitionCopy(
+              List.of(source.scanCursor(bytes -> {})),
+              out,
+              RowMerger.NEVER_SECONDS,
+              token -> Purge.NONE,
+              token -> TokenRange.anyContains(piece.owned(), token));
+      if (!copy.copy(task::isCancelled)) {
+        task.failIfCancelled();
+      }
+      return out.finish();
+    } finally {
+      out.abandon();
+      source.release();
+    }
+  }
+
+  private void publish() throws IOException {
+    for (Staged one : staged.values()) {
+      for (SSTable sstable : one.sstables()) {
+        engine.arrivals().expect(one.table().id(), sstable.statistics().minTimestampMicros());
+      }
+    }
+    List<Staged> waiting = new ArrayList<>(staged.values());
+    try {
+      while (!waiting.isEmpty()) {
+        Staged next = waiting.getFirst();
+        for (SSTable sstable : next.sstables()) {
+          engine.arrivals().add(next.table().id(), sstable.statistics().minTimestampMicros());
+        }
+        waiting.removeFirst();
+        if (!next.table().replace(next.generation(), List.of(), next.sstables())) {
+          engine.discard(next.sstables());
+          throw new IOException(
+              next.table().directory() + " was truncated or dropped while it was imported to");
+        }
+        engine.consider(next.table());
+      }
+    } finally {
+      // A table whose manifest could not be stored owns its new SSTables. The others are deleted.
+      waiting.forEach(one -> engine.discard(one.sstables()));
+    }
+  }
+}

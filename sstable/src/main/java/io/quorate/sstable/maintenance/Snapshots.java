@@ -1,0 +1,607 @@
+package io.quorate.sstable.maintenance;
+
+import io.quorate.environment.Answer;
+import io.quorate.environment.Clock;
+import io.quorate.environment.CorruptFileException;
+import io.quorate.environment.Environment;
+import io.quorate.environment.FileSystem;
+import io.quorate.environment.Timer;
+import io.quorate.sstable.StorageEngine;
+import io.quorate.sstable.file.SSTable;
+import io.quorate.sstable.file.SSTableStatistics;
+import io.quorate.sstable.maintenance.SnapshotManifest.DataFile;
+import io.quorate.sstable.maintenance.SnapshotManifest.Origin;
+import io.quorate.sstable.maintenance.SnapshotManifest.TableFiles;
+import io.quorate.sstable.row.EntryCursor;
+import io.quorate.sstable.row.RowKeys;
+import io.quorate.sstable.row.TokenRange;
+import io.quorate.sstable.table.StorageEvents;
+import io.quorate.sstable.table.StorageTask;
+import io.quorate.sstable.table.Table;
+import io.quorate.sstable.table.TableManifest;
+import io.quorate.sstable.table.Version;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Snapshots of tables. A snapshot links the SSTables of a table under a name. The links need no
+ * space until the table deletes its SSTables.
+ *
+ * <pre>
+ * snapshots/&lt;name&gt;/UNFINISHED         as long as it is made or removed
+ * snapshots/&lt;name&gt;/MANIFEST           see {@link SnapshotManifest}; written last
+ * snapshots/&lt;name&gt;/&lt;id&gt;/MANIFEST      the table's own, see {@link TableManifest}
+ * snapshots/&lt;name&gt;/&lt;id&gt;/&lt;n&gt;.sst       links
+ * </pre>
+ *
+ * <p>A snapshot begins with a flush and has the data of that moment. Then every file is read once:
+ * its blocks are verified, so that no snapshot has damaged data, and the checksum of the file is
+ * stored.
+ *
+ * <p>Safe for concurrent use. One thread does all work in order and calls back.
+ */
+public final class Snapshots {
+  private static final String UNFINISHED = "UNFINISHED";
+  private static final long LONGEST_WAIT_NANOS = TimeUnit.HOURS.toNanos(6);
+
+  private final FileSystem files;
+  private final Clock clock;
+  private final Environment environment;
+  private final StorageEngine engine;
+  private final StorageEvents events;
+  private final Path directory;
+  private final Executor thread;
+
+  // Used by the snapshots thread only.
+  private @Nullable Timer expiry;
+  private boolean closed;
+
+  /**
+   * The result of verifying a snapshot.
+   *
+   * @param problems a line for each damaged file
+   */
+  public record Verified(String name, List<String> problems) {
+    public Verified {
+      problems = List.copyOf(problems);
+    }
+  }
+
+  /**
+   * The parameters of a new snapshot.
+   *
+   * @param series when {@code keep} is above 0, older snapshots of the series are deleted until
+   *     this number is left; empty for no series
+   * @param lifetimeMillis time after which the snapshot is deleted; 0 for never
+   * @param tables the tables by id
+   * @param isCurrent whether {@code origin} still describes the tables. Called on a thread of the
+   *     engine after their SSTables were retained
+   */
+  public record Request(
+      String name,
+      String series,
+      int keep,
+      long lifetimeMillis,
+      Origin origin,
+      Map<UUID, Named> tables,
+      BooleanSupplier isCurrent) {
+
+    /** A snapshot that ignores changes of the schema. */
+    public Request(
+        String name,
+        String series,
+        int keep,
+        long lifetimeMillis,
+        Origin origin,
+        Map<UUID, Named> tables) {
+      this(name, series, keep, lifetimeMillis, origin, tables, () -> true);
+    }
+  }
+
+  /** The name and the owned tokens of a table; see {@link TableFiles}. */
+  public record Named(String name, List<TokenRange> owned) {}
+
+  /**
+   * An existing snapshot.
+   *
+   * @param manifest null when it is damaged
+   * @param ownBytes size of the files that no table uses any more. Deleting the snapshot frees them
+   * @param newBytes size of the files that the previous snapshot does not have
+   */
+  public record Listed(
+      String name, @Nullable SnapshotManifest manifest, long ownBytes, long newBytes) {}
+
+  public Snapshots(
+      Environment environment, StorageEngine engine, Path directory, StorageEvents events) {
+    this.environment = environment;
+    this.files = environment.files();
+    this.clock = environment.clock();
+    this.engine = engine;
+    this.events = events;
+    this.directory = directory;
+    this.thread = environment.background().serial("snapshots");
+  }
+
+  /** Removes incomplete snapshots. Called at start; blocks. */
+  public void recover() {
+    try {
+      for (String name : files.list(directory)) {
+        List<String> entries = files.list(directory.resolve(name));
+        // Without either file, the manifest was lost. The snapshot is kept and listed as damaged.
+        if (!entries.contains(SnapshotManifest.FILE_NAME)
+            && (entries.isEmpty() || entries.contains(UNFINISHED))) {
+          remove(name);
+        }
+      }
+    } catch (IOException e) {
+      events.backgroundWorkFailed("removing snapshots that were not completed", e);
+    }
+    thread.execute(this::clearExpired);
+  }
+
+  public void close() {
+    thread.execute(() -> {
+      closed = true;
+      if (expiry != null) {
+        expiry.cancel();
+      }
+    });
+  }
+
+  private interface Work<T> {
+    T run() throws IOException;
+  }
+
+  private <T> void answer(Answer<T, IOException> answer, Work<T> work) {
+    thread.execute(() -> {
+      T value;
+      try {
+        value = work.run();
+      } catch (IOException e) {
+        answer.failed(e);
+        return;
+      }
+      answer.succeeded(value);
+    });
+  }
+
+  private StorageTask began(StorageTask.Kind kind, String name) {
+    StorageTask task = new StorageTask(kind, name);
+    events.taskBegan(task);
+    return task;
+  }
+
+  /** Runs long work, unless it was cancelled while it waited. */
+  private <T> void answer(StorageTask task, Answer<T, IOException> answer, Work<T> work) {
+    run(
+        task,
+        answer,
+        () -> {
+          task.failIfCancelled();
+          return work.run();
+        });
+  }
+
+  private <T> void run(StorageTask task, Answer<T, IOException> answer, Work<T> work) {
+    thread.execute(() -> {
+      T value;
+      try {
+        value = work.run();
+      } catch (IOException e) {
+        task.fail(e);
+        answer.failed(e);
+        return;
+      }
+      task.succeed(value);
+      answer.succeeded(value);
+    });
+  }
+
+  // ---- creation ----
+
+  /** Flushes the tables and makes a snapshot of them. */
+  public StorageTask create(Request request, Answer<SnapshotManifest, IOException> answer) {
+    StorageTask task = began(StorageTask.Kind.SNAPSHOT, request.name());
+    engine.flushWhere(
+        request.tables().keySet()::contains,
+        Answer.of(
+            flushed -> engine.onTables(tables -> create(request, tables, task, answer)),
+            failure -> {
+              task.fail(failure);
+              answer.failed(failure);
+            }));
+    return task;
+  }
+
+  private void create(
+      Request request,
+      Map<UUID, Table> tables,
+      StorageTask task,
+      Answer<SnapshotManifest, IOException> answer) {
+    List<Kept> kept = new ArrayList<>();
+    request
+        .tables()
+        .forEach((id, named) -> {
+          Table table = tables.get(id);
+          if (table != null) {
+            kept.add(new Kept(table, named, table.retainAll()));
+          }
+        });
+    boolean isCurrent = request.isCurrent().getAsBoolean();
+    run(task, answer, () -> make(request, kept, isCurrent, task));
+  }
+
+  /** The SSTables of a table, retained until the snapshot is complete. */
+  private record Kept(Table table, Named named, List<SSTable> sstables) {}
+
+  private SnapshotManifest make(
+      Request request, List<Kept> kept, boolean isCurrent, StorageTask task) throws IOException {
+    try {
+      task.failIfCancelled();
+      if (!isCurrent) {
+        throw new IOException("the schema or the owners of rows changed meanwhile; try again");
+      }
+      Path target = directory.resolve(request.name());
+      if (files.exists(target.resolve(SnapshotManifest.FILE_NAME))) {
+        throw new IOException("there is a snapshot " + request.name() + " already");
+      }
+      if (kept.size() < request.tables().size()) {
+        throw new IOException("a table of the snapshot was dropped meanwhile");
+      }
+      remove(request.name());
+      SnapshotManifest manifest = write(request, kept, target, task);
+      keepNewest(request.series(), request.keep());
+      clearExpired();
+      return manifest;
+    } finally {
+      kept.forEach(one -> engine.release(one.sstables()));
+    }
+  }
+
+  private SnapshotManifest write(Request request, List<Kept> kept, Path target, StorageTask task)
+      throws IOException {
+    try {
+      files.createDirectories(target);
+      files.open(target.resolve(UNFINISHED), FileSystem.Mode.CREATE).close();
+      files.syncDirectory(target);
+      for (Kept one : kept) {
+        link(one, target.resolve(one.table().id().toString()));
+      }
+      task.begin(
+          kept.stream()
+              .flatMap(one -> one.sstables().stream())
+              .mapToLong(SSTable::fileBytes)
+              .sum());
+      List<TableFiles> tables = new ArrayList<>();
+      for (Kept one : kept) {
+        tables.add(describe(one, task));
+      }
+      long now = nowMillis();
+      long expires = request.lifetimeMillis() == 0 ? 0 : now + request.lifetimeMillis();
+      SnapshotManifest manifest =
+          new SnapshotManifest(
+              request.name(), request.series(), now, expires, request.origin(), tables);
+      files.replace(target.resolve(SnapshotManifest.FILE_NAME), manifest.encode());
+      files.delete(target.resolve(UNFINISHED));
+      return manifest;
+    } catch (IOException e) {
+      try {
+        remove(request.name());
+      } catch (IOException alsoFailed) {
+        e.addSuppressed(alsoFailed);
+      }
+      throw e;
+    }
+  }
+
+  private void link(Kept kept, Path target) throws IOException {
+    files.createDirectories(target);
+    for (SSTable sstable : kept.sstables()) {
+      files.link(sstable.path(), target.resolve(sstable.toString()));
+    }
+    new TableManifest(
+            kept.table().id(),
+            kept.table().settings(),
+            kept.table().generation(),
+            new Version(kept.sstables(), missing(kept)).listed())
+        .store(files, target);
+  }
+
+  /** Quarantined SSTables, which the snapshot does not have. */
+  private static List<TableManifest.Listed> missing(Kept kept) {
+    return kept.table().version().quarantined().stream()
+        .filter(aside -> kept.sstables().stream().noneMatch(s -> s.number() == aside.number()))
+        .toList();
+  }
+
+  private TableFiles describe(Kept kept, StorageTask task) throws IOException {
+    List<DataFile> described = new ArrayList<>();
+    CheckedCopy reader = new CheckedCopy(files, task);
+    for (SSTable sstable : kept.sstables()) {
+      verify(kept.table(), sstable);
+      SSTableStatistics statistics = sstable.statistics();
+      described.add(
+          new DataFile(
+              sstable.number(),
+              sstable.fileBytes(),
+              reader.crc(sstable.path()),
+              statistics.minToken(),
+              statistics.maxToken(),
+              false));
+    }
+    for (TableManifest.Listed aside : missing(kept)) {
+      described.add(new DataFile(aside.number(), 0, 0, aside.minToken(), aside.maxToken(), true));
+    }
+    Named named = kept.named();
+    return new TableFiles(kept.table().id(), named.name(), described, named.owned());
+  }
+
+  /** Verifies every block of an SSTable. */
+  private void verify(Table table, SSTable sstable) throws IOException {
+    try {
+      sstable.verifySections();
+      EntryCursor entries = sstable.scanCursor(bytes -> {});
+      boolean more = entries.seekAtOrAfter(RowKeys.LOWEST, 0);
+      while (more) {
+        more = entries.next();
+      }
+    } catch (CorruptFileException e) {
+      engine.quarantine(table, e);
+      throw e;
+    }
+  }
+
+  private long nowMillis() {
+    return clock.wallMicros() / 1_000;
+  }
+
+  // ---- listing and verification ----
+
+  /** Lists all snapshots, oldest first and damaged ones last. */
+  public void list(Answer<List<Listed>, IOException> answer) {
+    engine.onTables(tables -> {
+      Set<String> live = new TreeSet<>();
+      tables.forEach((id, table) ->
+          table
+              .version()
+              .tables()
+              .forEach(
+                  sstable -> live.add(id + " " + sstable.number() + " " + sstable.fileBytes())));
+      answer(answer, () -> listed(live));
+    });
+  }
+
+  private List<Listed> listed(Set<String> live) throws IOException {
+    List<Listed> listed = new ArrayList<>();
+    SnapshotManifest before = null;
+    for (SnapshotManifest manifest : manifests()) {
+      long own = 0;
+      for (TableFiles table : manifest.tables()) {
+        for (DataFile file : table.files()) {
+          boolean isLive = live.contains(table.id() + " " + file.number() + " " + file.bytes());
+          own += isLive ? 0 : file.bytes();
+        }
+      }
+      long fresh = before == null ? manifest.bytes() : manifest.bytesNotIn(before);
+      listed.add(new Listed(manifest.name(), manifest, own, fresh));
+      before = manifest;
+    }
+    for (String name : files.list(directory)) {
+      if (listed.stream().noneMatch(one -> one.name().equals(name))) {
+        listed.add(new Listed(name, null, 0, 0));
+      }
+    }
+    return listed;
+  }
+
+  /** The manifests of all undamaged snapshots, oldest first. */
+  private List<SnapshotManifest> manifests() throws IOException {
+    List<SnapshotManifest> manifests = new ArrayList<>();
+    for (String name : files.list(directory)) {
+      try {
+        if (files.exists(directory.resolve(name).resolve(SnapshotManifest.FILE_NAME))) {
+          manifests.add(manifest(name));
+        }
+      } catch (CorruptFileException e) {
+        events.backgroundWorkFailed("reading snapshot " + name, e);
+      }
+    }
+    manifests.sort(
+        Comparator.comparingLong(SnapshotManifest::createdMillis)
+            .thenComparing(SnapshotManifest::name));
+    return manifests;
+  }
+
+  private SnapshotManifest manifest(String name) throws IOException {
+    if (!files.exists(directory.resolve(name).resolve(SnapshotManifest.FILE_NAME))) {
+      throw new IOException("there is no snapshot " + name);
+    }
+    return SnapshotManifest.load(files, directory.resolve(name));
+  }
+
+  /** Verifies the checksums of all files of a snapshot. */
+  public StorageTask verify(String name, Answer<Verified, IOException> answer) {
+    StorageTask task = began(StorageTask.Kind.VERIFY_SNAPSHOT, name);
+    answer(task, answer, () -> verified(name, task));
+    return task;
+  }
+
+  private Verified verified(String name, StorageTask task) throws IOException {
+    SnapshotManifest manifest = manifest(name);
+    task.begin(manifest.bytes());
+    CheckedCopy reader = new CheckedCopy(files, task);
+    List<String> problems = new ArrayList<>();
+    for (TableFiles table : manifest.tables()) {
+      Path path = directory.resolve(name).resolve(table.id().toString());
+      for (DataFile file : table.files()) {
+        String problem =
+            file.missing()
+                ? "it was damaged already when the snapshot was made"
+                : reader.problem(path.resolve(file.fileName()), file);
+        if (problem != null) {
+          problems.add(table.name() + " " + file.fileName() + ": " + problem);
+        }
+      }
+    }
+    return new Verified(name, problems);
+  }
+
+  // ---- deletion ----
+
+  /** Deletes a snapshot. It may be damaged. */
+  public void clear(String name, Answer<String, IOException> answer) {
+    answer(
+        answer,
+        () -> {
+          if (!files.list(directory).contains(name)) {
+            throw new IOException("there is no snapshot " + name);
+          }
+          remove(name);
+          return name;
+        });
+  }
+
+  /**
+   * Deletes a snapshot, or the rest of one. The manifest goes first, so that a partly deleted
+   * snapshot is not taken for a complete one.
+   */
+  private void remove(String name) throws IOException {
+    Path snapshot = directory.resolve(name);
+    Path manifest = snapshot.resolve(SnapshotManifest.FILE_NAME);
+    Path unfinished = snapshot.resolve(UNFINISHED);
+    if (files.exists(manifest)) {
+      files.rename(manifest, unfinished);
+      files.syncDirectory(snapshot);
+    }
+    for (String entry : files.list(snapshot)) {
+      if (entry.equals(UNFINISHED)) {
+        continue;
+      }
+      Path path = snapshot.resolve(entry);
+      List<String> kept = files.list(path);
+      for (String file : kept) {
+        files.delete(path.resolve(file));
+      }
+      if (!kept.isEmpty()) {
+        files.syncDirectory(path);
+      }
+      files.delete(path);
+    }
+    if (files.exists(snapshot)) {
+      files.syncDirectory(snapshot);
+      if (files.exists(unfinished)) {
+        files.delete(unfinished);
+      }
+      files.delete(snapshot);
+    }
+  }
+
+  private void keepNewest(String series, int keep) throws IOException {
+    if (series.isEmpty() || keep <= 0) {
+      return;
+    }
+    List<SnapshotManifest> same =
+        manifests().stream().filter(manifest -> manifest.series().equals(series)).toList();
+    for (SnapshotManifest old : same.subList(0, Math.max(0, same.size() - keep))) {
+      remove(old.name());
+    }
+  }
+
+  /** Deletes expired snapshots, and schedules the next time. */
+  private void clearExpired() {
+    if (closed) {
+      return;
+    }
+    if (expiry != null) {
+      expiry.cancel();
+      expiry = null;
+    }
+    try {
+      long now = nowMillis();
+      long next = Long.MAX_VALUE;
+      for (SnapshotManifest manifest : manifests()) {
+        if (manifest.expiresMillis() == 0) {
+          continue;
+        }
+        if (manifest.expiresMillis() <= now) {
+          remove(manifest.name());
+        } else {
+          next = Math.min(next, manifest.expiresMillis() - now);
+        }
+      }
+      if (next < Long.MAX_VALUE) {
+        // The wall clock may jump, so the wait is limited.
+        long wait = Math.min(LONGEST_WAIT_NANOS, TimeUnit.MILLISECONDS.toNanos(next));
+        expiry =
+            environment.shards().get(0).schedule(wait, () -> thread.execute(this::clearExpired));
+      }
+    } catch (IOException e) {
+      events.backgroundWorkFailed("clearing expired snapshots", e);
+    }
+  }
+
+  // ---- export and import ----
+
+  /**
+   * Exports a snapshot to another directory, which may have the snapshots of many nodes; see {@link
+   * SnapshotExport}.
+   *
+   * @param since an earlier exported snapshot, whose files are not verified again; null for none
+   */
+  public StorageTask export(
+      String name,
+      Path target,
+      @Nullable String since,
+      Answer<SnapshotExport.Exported, IOException> answer) {
+    StorageTask task = began(StorageTask.Kind.EXPORT, name);
+    answer(
+        task,
+        answer,
+        () ->
+            new SnapshotExport(files, directory.resolve(name), manifest(name), target)
+                .run(since, task));
+    return task;
+  }
+
+  /**
+   * Reads the manifests of all nodes that have exported a snapshot with this name to a directory.
+   * Fails when one is damaged.
+   */
+  public void exported(
+      Path directory, String name, Answer<List<SnapshotManifest>, IOException> answer) {
+    answer(answer, () -> List.copyOf(SnapshotImport.sources(files, directory, name).values()));
+  }
+
+  /**
+   * Reads the manifests of all exports in a directory, by the name of the snapshot. Leaves out
+   * damaged ones.
+   */
+  public void allExported(
+      Path directory, Answer<SortedMap<String, List<SnapshotManifest>>, IOException> answer) {
+    answer(answer, () -> SnapshotImport.allSources(files, directory));
+  }
+
+  /** Imports the rows of an exported snapshot that this node owns; see {@link SnapshotImport}. */
+  public StorageTask importFrom(
+      SnapshotImport.Request request, Answer<SnapshotImport.Imported, IOException> answer) {
+    StorageTask task = began(StorageTask.Kind.IMPORT, request.name());
+    engine.onTables(tables -> {
+      Map<UUID, Table> known = new TreeMap<>(tables);
+      answer(task, answer, () -> new SnapshotImport(files, engine, known, request).run(task));
+    });
+    return task;
+  }
+}

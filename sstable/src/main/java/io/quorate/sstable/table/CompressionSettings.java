@@ -1,0 +1,58 @@
+package io.quorate.sstable.table;
+
+import io.quorate.sstable.compaction.OptionReader;
+import io.quorate.sstable.file.Compression;
+import java.util.Map;
+
+/**
+ * The CQL option {@code compression}.
+ *
+ * @param blockBytes target size of a data block before compression
+ */
+public record CompressionSettings(Compression compression, int blockBytes) {
+  private static final int DEFAULT_BLOCK_KIB = 4;
+  private static final int MAX_BLOCK_KIB = 1 << 14;
+
+  /**
+   * Reads the option with Cassandra's names. An empty map means no compression.
+   *
+   * @throws IllegalArgumentException with a message for the user when a class or an option is
+   *     unknown, or a value is out of range
+   */
+  public static CompressionSettings of(Map<String, String> options) {
+    OptionReader in = new OptionReader("compression", options);
+    boolean enabled = in.flag("enabled", !options.isEmpty());
+    String compressor = in.text("class", "");
+    if (enabled && compressor.isEmpty()) {
+      throw new IllegalArgumentException(
+          "Missing sub-option 'class' for the 'compression' option.");
+    }
+    int kib = in.whole("chunk_length_in_kb", DEFAULT_BLOCK_KIB, 1, MAX_BLOCK_KIB);
+    if (Integer.bitCount(kib) != 1) {
+      throw new IllegalArgumentException("chunk_length_in_kb must be a power of 2");
+    }
+    // Accepted without effect. A block that shrinks by less than an eighth is stored uncompressed.
+    in.whole("compression_level", 3, -(1 << 17), 22);
+    in.whole("lz4_high_compressor_level", 9, 1, 17);
+    in.choice("lz4_compressor_type", "fast", "fast", "high");
+    in.real("min_compress_ratio", 0, 0, Double.MAX_VALUE);
+
+    in.end();
+    return new CompressionSettings(
+        enabled ? compressionOf(compressor) : Compression.NONE, kib << 10);
+  }
+
+  /** The compression for the name of a Cassandra class, or the most similar one. */
+  private static Compression compressionOf(String name) {
+    return switch (name.substring(name.lastIndexOf('.') + 1)) {
+      case "", "NoopCompressor" -> Compression.NONE;
+      case "LZ4Compressor", "SnappyCompressor" -> Compression.LZ4;
+      case "ZstdCompressor", "DeflateCompressor" -> Compression.ZSTD;
+      default ->
+          throw new IllegalArgumentException(
+              "Could not find compressor '"
+                  + name
+                  + "'; there are LZ4Compressor, ZstdCompressor and NoopCompressor");
+    };
+  }
+}

@@ -1,0 +1,32 @@
+package io.quorate.sstable.table;
+
+import io.quorate.sstable.file.SSTable;
+import java.util.List;
+
+/**
+ * Finds the oldest data outside a compaction. A tombstone that may cover older data elsewhere must
+ * be kept, or the data would reappear. Called on background threads.
+ */
+@FunctionalInterface
+public interface PurgeLimit {
+
+  /** Considers the memtables, and all other SSTables whose filters may contain the token. */
+  PurgeLimit EVERYTHING =
+      (token, memtablesMicros, others) -> {
+        long least = memtablesMicros;
+        for (SSTable other : others) {
+          if (other.mayContain(token)) {
+            least = Math.min(least, other.statistics().minTimestampMicros());
+          }
+        }
+        return least;
+      };
+
+  /**
+   * The least timestamp of data outside the compaction.
+   *
+   * @param memtablesMicros the least timestamp in the memtables
+   * @param others the SSTables of the table that are not part of the compaction
+   */
+  long leastTimestampMicros(long token, long memtablesMicros, List<SSTable> others);
+}

@@ -1,0 +1,159 @@
+package io.quorate.sstable.table;
+
+import io.quorate.environment.FileSystem;
+import io.quorate.sstable.file.BlockCache;
+import io.quorate.sstable.file.SSTable;
+import io.quorate.sstable.file.SSTableWriter;
+import io.quorate.sstable.index.SecondaryIndex;
+import io.quorate.sstable.row.ByteWriter;
+import io.quorate.sstable.row.ColumnMapping;
+import io.quorate.sstable.row.Partitioner;
+import io.quorate.sstable.row.StoreKey;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes entries in order into a series of new SSTables. The next SSTable begins at a given token,
+ * or when the current one is large enough. The caller adds the SSTables to the table. Runs on a
+ * background thread; not thread-safe.
+ */
+public final class SSTableSeries {
+  private final FileSystem files;
+  private final Table table;
+  private final LongSupplier numbers;
+  private final LongSupplier nowSeconds;
+  private final BlockCache cache;
+  private final Partitioner partitioner;
+  private final int level;
+  private final long[] boundaries;
+  private final long outputBytes;
+
+  /** The memory in which the postings of all secondary indexes are sorted. */
+  private final long sortBytes;
+
+  private final List<SSTable> finished = new ArrayList<>();
+  private int nextBoundary;
+  private long number;
+  private @Nullable SSTableWriter writer;
+  private @Nullable ColumnMapping columns;
+
+  public SSTableSeries(
+      FileSystem files,
+      Table table,
+      LongSupplier numbers,
+      LongSupplier nowSeconds,
+      BlockCache cache,
+      Partitioner partitioner,
+      int level,
+      List<Long> boundaries,
+      long outputBytes,
+      long sortBytes) {
+    this.files = files;
+    this.table = table;
+    this.numbers = numbers;
+    this.nowSeconds = nowSeconds;
+    this.cache = cache;
+    this.partitioner = partitioner;
+    this.level = level;
+    this.boundaries = boundaries.stream().mapToLong(Long::longValue).toArray();
+    this.outputBytes = outputBytes;
+    this.sortBytes = sortBytes;
+  }
+
+  /** Converts the rows that are added from now on; null for no conversion. */
+  public void convertRows(@Nullable ColumnMapping mapping) {
+    columns = mapping;
+  }
+
+  /** Begins a partition. Called before its first entry is added. */
+  public void beginPartition(long token) throws IOException {
+    boolean crossed = false;
+    while (nextBoundary < boundaries.length && token >= boundaries[nextBoundary]) {
+      nextBoundary++;
+      crossed = true;
+    }
+    if (writer != null && (crossed || writer.sizeBytes() >= outputBytes)) {
+      finishWriter(writer);
+    }
+  }
+
+  /** Adds an entry; see {@link SSTableWriter#add}. */
+  void add(
+      byte[] key,
+      int keyOffset,
+      int keyLength,
+      boolean hasPartitionersToken,
+      byte[] value,
+      int valueOffset,
+      int valueLength)
+      throws IOException {
+    if (columns == null || StoreKey.isHead(key, keyOffset, keyLength)) {
+      openWriter()
+          .add(key, keyOffset, keyLength, hasPartitionersToken, value, valueOffset, valueLength);
+      return;
+    }
+    ByteWriter row = columns.convert(value, valueOffset, valueLength);
+    if (row.length() > 0) {
+      openWriter()
+          .add(key, keyOffset, keyLength, hasPartitionersToken, row.bytes(), 0, row.length());
+    }
+  }
+
+  private SSTableWriter openWriter() throws IOException {
+    SSTableWriter open = writer;
+    if (open == null) {
+      number = numbers.getAsLong();
+      open =
+          new SSTableWriter(
+              files,
+              table.pathOf(number),
+              table.settings().sstable(),
+              partitioner,
+              nowSeconds.getAsLong());
+      writer = open;
+      List<SecondaryIndex> indexes = table.indexes();
+      for (SecondaryIndex index : indexes) {
+        open.addIndex(index, sortBytes / indexes.size());
+      }
+    }
+    return open;
+  }
+
+  /** Returns the size of the SSTable that is being written. */
+  public long openBytes() {
+    return writer == null ? 0 : writer.sizeBytes();
+  }
+
+  private void finishWriter(SSTableWriter open) throws IOException {
+    open.finish();
+    finished.add(SSTable.open(files, table.pathOf(number), number, level, cache, partitioner));
+    writer = null;
+  }
+
+  /** Completes the last SSTable and returns all of them, durable and open. The caller owns them. */
+  public List<SSTable> finish() throws IOException {
+    if (writer != null) {
+      finishWriter(writer);
+    }
+    List<SSTable> all = List.copyOf(finished);
+    finished.clear();
+    return all;
+  }
+
+  /** Deletes all SSTables that {@link #finish} has not returned. */
+  public void abandon() throws IOException {
+    SSTableWriter open = writer;
+    writer = null;
+    if (open != null) {
+      open.abandon();
+    }
+    for (SSTable table : finished) {
+      table.obsolete();
+      table.release();
+    }
+    finished.clear();
+  }
+}

@@ -1,0 +1,351 @@
+package io.quorate.sstable.table;
+
+import io.quorate.environment.FileSystem;
+import io.quorate.environment.Histogram;
+import io.quorate.sstable.file.PartitionSizes;
+import io.quorate.sstable.file.SSTable;
+import io.quorate.sstable.index.SecondaryIndex;
+import io.quorate.sstable.maintenance.CompactionQueue;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings and SSTables of one table. Readers use the current {@link Version}, which is
+ * immutable and replaced as a whole. Flushes, compaction, truncation and quarantine create versions
+ * on several background threads under a lock. No shard ever takes the lock.
+ */
+public final class Table {
+  private final FileSystem files;
+  private final UUID id;
+  private final Path directory;
+  private final ReentrantLock editing = new ReentrantLock();
+  private boolean dropped;
+
+  /**
+   * New SSTables whose manifest could not be stored. The manifest may be on the disk all the same,
+   * so the files are kept until a manifest without them is durable.
+   */
+  private final List<SSTable> undecided = new ArrayList<>();
+
+  private volatile TableSettings settings;
+  private volatile Version version;
+
+  /** The secondary indexes. They are not stored, so there are none until the schema is known. */
+  private volatile List<SecondaryIndex> indexes = List.of();
+
+  /**
+   * Number of truncations. The commit log stores it with each write, so that replay can skip writes
+   * before a truncation.
+   */
+  private volatile int generation;
+
+  /** The counters of each shard. */
+  private final List<TableCounters> counters = new CopyOnWriteArrayList<>();
+
+  /** Running and waiting compactions. Used by the compaction thread only. */
+  public final CompactionQueue compactions = new CompactionQueue();
+
+  public Table(FileSystem files, Path directory, TableManifest manifest, Version version) {
+    this.files = files;
+    this.id = manifest.tableId();
+    this.directory = directory;
+    this.generation = manifest.generation();
+    this.settings = manifest.settings();
+    this.version = version;
+  }
+
+  public UUID id() {
+    return id;
+  }
+
+  public Path directory() {
+    return directory;
+  }
+
+  public TableSettings settings() {
+    return settings;
+  }
+
+  public Version version() {
+    return version;
+  }
+
+  public List<SecondaryIndex> indexes() {
+    return indexes;
+  }
+
+  public @Nullable SecondaryIndex index(String signature) {
+    for (SecondaryIndex index : indexes) {
+      if (index.signature().equals(signature)) {
+        return index;
+      }
+    }
+    return null;
+  }
+
+  public void changeIndexes(List<SecondaryIndex> next) {
+    indexes = List.copyOf(next);
+  }
+
+  /** Returns whether an SSTable was written without one of the secondary indexes. */
+  public boolean lacksIndex(SSTable sstable) {
+    return indexes.stream().anyMatch(index -> !sstable.indexes().contains(index.signature()));
+  }
+
+  public int generation() {
+    return generation;
+  }
+
+  /** Creates the counters of a shard. */
+  public TableCounters newCounters() {
+    TableCounters added = new TableCounters();
+    counters.add(added);
+    return added;
+  }
+
+  public TableUse use() {
+    return new TableUse(
+        id,
+        version.tables().stream().mapToLong(SSTable::fileBytes).sum(),
+        sum(TableCounters::writes),
+        sum(TableCounters::reads),
+        sum(TableCounters::scans),
+        sum(TableCounters::sstablesRead),
+        sum(TableCounters::deletedRowsRead),
+        sum(TableCounters::tombstoneReads));
+  }
+
+  public TableHistograms histograms() {
+    Histogram reads = Histogram.EMPTY;
+    Histogram writes = Histogram.EMPTY;
+    Histogram searched = Histogram.EMPTY;
+    for (TableCounters ofShard : counters) {
+      RequestSamples samples = ofShard.knownSamples();
+      if (samples != null) {
+        reads = reads.plus(samples.readMicros());
+        writes = writes.plus(samples.writeMicros());
+        searched = searched.plus(samples.sstablesPerRead());
+      }
+    }
+    Histogram bytes = Histogram.EMPTY;
+    Histogram cells = Histogram.EMPTY;
+    for (SSTable sstable : version.tables()) {
+      PartitionSizes sizes = sstable.statistics().partitionSizes();
+      if (sizes != null) { // an earlier version has written none
+        bytes = bytes.plus(sizes.bytes());
+        cells = cells.plus(sizes.cells());
+      }
+    }
+    return new TableHistograms(reads, writes, searched, bytes, cells);
+  }
+
+  private long sum(ToLongFunction<TableCounters> count) {
+    return counters.stream().mapToLong(count).sum();
+  }
+
+  public Path pathOf(long number) {
+    return directory.resolve(number + ".sst");
+  }
+
+  /** The failure of a read that needs a quarantined SSTable. */
+  public ReadFailure refusal(TableManifest.Listed aside) {
+    return new ReadFailure(
+        ReadFailure.Reason.DAMAGED, pathOf(aside.number()) + " is damaged and was put aside");
+  }
+
+  /**
+   * Replaces SSTables by new ones: durably first, then for all readers.
+   *
+   * @param expectedGeneration the generation of the table when the new SSTables were begun
+   * @return false when the table was truncated or dropped in the meantime; nothing was changed
+   */
+  public boolean replace(int expectedGeneration, List<SSTable> removed, List<SSTable> added)
+      throws IOException {
+    editing.lock();
+    try {
+      Version now = version;
+      if (dropped
+          || generation != expectedGeneration
+          || !(removed.isEmpty() || now.hasAll(removed))) {
+        return false;
+      }
+      publishNew(now.with(removed, added), added);
+      return true;
+    } finally {
+      editing.unlock();
+    }
+  }
+
+  /**
+   * Moves an SSTable to another level without rewriting it; false when the table does not have it
+   * any more.
+   */
+  public boolean move(SSTable sstable, int level) throws IOException {
+    editing.lock();
+    try {
+      if (dropped || !version.tables().contains(sstable)) {
+        return false;
+      }
+      int before = sstable.level();
+      sstable.moveTo(level);
+      try {
+        publish(version);
+      } catch (IOException e) {
+        sstable.moveTo(before);
+        throw e;
+      }
+      return true;
+    } finally {
+      editing.unlock();
+    }
+  }
+
+  /** Removes a damaged SSTable from the table; false when the table does not have it any more. */
+  public boolean quarantine(SSTable damaged) throws IOException {
+    editing.lock();
+    try {
+      Version now = version;
+      if (dropped || !now.tables().contains(damaged)) {
+        return false;
+      }
+      publish(now.quarantining(damaged));
+      return true;
+    } finally {
+      editing.unlock();
+    }
+  }
+
+  /**
+   * Replaces a damaged SSTable by SSTables with its readable rows.
+   *
+   * @param damaged null when it is quarantined already
+   * @param lost the token ranges that stay quarantined
+   * @return false when the table was truncated or dropped, or the SSTable quarantined, in the
+   *     meantime; nothing was changed
+   */
+  public boolean salvage(
+      int expectedGeneration,
+      @Nullable SSTable damaged,
+      long number,
+      List<SSTable> added,
+      List<TableManifest.Listed> lost)
+      throws IOException {
+    editing.lock();
+    try {
+      boolean there =
+          damaged == null
+              ? version.quarantined().stream().anyMatch(listed -> listed.number() == number)
+              : version.tables().contains(damaged);
+      if (dropped || generation != expectedGeneration || !there) {
+        return false;
+      }
+      publishNew(version.salvaging(number, added, lost), added);
+      return true;
+    } finally {
+      editing.unlock();
+    }
+  }
+
+  /**
+   * Removes quarantined SSTables from the manifest. Called when their data was fetched again.
+   *
+   * @param numbers their numbers. Others that were damaged meanwhile stay
+   */
+  public void forgetQuarantined(Set<Long> numbers) throws IOException {
+    editing.lock();
+    try {
+      publish(version.without(numbers));
+    } finally {
+      editing.unlock();
+    }
+  }
+
+  public void changeSettings(TableSettings next) throws IOException {
+    editing.lock();
+    try {
+      settings = next;
+      publish(version);
+    } finally {
+      editing.unlock();
+    }
+  }
+
+  /** Begins a new generation without SSTables; returns the SSTables of the old one. */
+  public List<SSTable> truncate() throws IOException {
+    editing.lock();
+    try {
+      List<SSTable> removed = version.tables();
+      int next = generation + 1;
+      // Also when the manifest cannot be stored, since the shards use the new generation already.
+      generation = next;
+      publish(Version.EMPTY);
+      return removed;
+    } finally {
+      editing.unlock();
+    }
+  }
+
+  /** Marks the table as dropped; returns its SSTables. */
+  public List<SSTable> drop() throws IOException {
+    editing.lock();
+    try {
+      dropped = true;
+      List<SSTable> removed = version.tables();
+      version = Version.EMPTY;
+      TableDirectory.markDropped(files, directory);
+      return removed;
+    } finally {
+      editing.unlock();
+    }
+  }
+
+  /** Returns the current SSTables, with a reference to each. The caller must release them. */
+  public List<SSTable> retainAll() {
+    editing.lock();
+    try {
+      List<SSTable> tables = version.tables();
+      tables.forEach(SSTable::retain);
+      return tables;
+    } finally {
+      editing.unlock();
+    }
+  }
+
+  TableManifest manifest() {
+    editing.lock();
+    try {
+      return new TableManifest(id, settings, generation, version.listed());
+    } finally {
+      editing.unlock();
+    }
+  }
+
+  /** Publishes a version that contains new SSTables. */
+  private void publishNew(Version next, List<SSTable> added) throws IOException {
+    try {
+      publish(next);
+    } catch (IOException e) {
+      undecided.addAll(added);
+      throw e;
+    }
+  }
+
+  private void publish(Version next) throws IOException {
+    new TableManifest(id, settings, generation, next.listed()).store(files, directory);
+    version = next;
+    List<SSTable> notTaken = List.copyOf(undecided);
+    undecided.clear();
+    for (SSTable sstable : notTaken) {
+      sstable.obsolete();
+      sstable.release();
+    }
+  }
+}

@@ -1,0 +1,137 @@
+package io.quorate.sstable.table;
+
+import io.quorate.environment.CheckedFile;
+import io.quorate.environment.CorruptFileException;
+import io.quorate.environment.FileSystem;
+import io.quorate.sstable.commitlog.SyncMode;
+import io.quorate.sstable.compaction.CompactionCandidate;
+import io.quorate.sstable.compaction.CompactionSettings;
+import io.quorate.sstable.file.Compression;
+import io.quorate.sstable.row.ByteReader;
+import io.quorate.sstable.row.ByteWriter;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/**
+ * The settings and SSTables of a table, in a {@link CheckedFile}.
+ *
+ * <pre>
+ * body     := tableId 16 bytes
+ *           | bloomChance f64 bits i64 | compression u8 (0 none, 1 LZ4, 2 Zstandard)
+ *           | blockBytes u32 | gcGraceSeconds i64 | durability u8 (0: no commit log, else 1 + SyncMode.code)
+ *           | optionCount u32 | (length uvarint | name | length uvarint | value)* of compaction
+ *           | generation u32
+ *           | fileCount u32 | (number i64 | minToken i64 | maxToken i64 | level u8 | quarantined u8)*
+ * </pre>
+ *
+ * @param generation number of truncations; replay skips writes of earlier generations
+ */
+public record TableManifest(
+    UUID tableId, TableSettings settings, int generation, List<Listed> files) {
+  public static final String FILE_NAME = "MANIFEST";
+  private static final CheckedFile FORMAT =
+      new CheckedFile("the manifest of a table", 0x514D_414E, 3, 3);
+
+  /**
+   * An SSTable of the table.
+   *
+   * @param level see {@link CompactionCandidate}
+   * @param quarantined whether it is damaged, so that reads of its tokens are refused
+   */
+  public record Listed(long number, long minToken, long maxToken, int level, boolean quarantined) {
+    public Listed asQuarantined() {
+      return new Listed(number, minToken, maxToken, level, true);
+    }
+
+    boolean coversToken(long token) {
+      return token >= minToken && token <= maxToken;
+    }
+  }
+
+  public void store(FileSystem fileSystem, Path directory) throws IOException {
+    ByteWriter out = new ByteWriter(256);
+    out.putLong(tableId.getMostSignificantBits());
+    out.putLong(tableId.getLeastSignificantBits());
+    out.putLong(Double.doubleToLongBits(settings.bloomFalsePositiveChance()));
+    out.putByte(settings.compression().code());
+    out.putInt(settings.blockBytes());
+    out.putLong(settings.gcGraceSeconds());
+    out.putByte(settings.durableWrites() ? 1 + settings.syncMode().code() : 0);
+    out.putInt(settings.compaction().options().size());
+    settings
+        .compaction()
+        .options()
+        .forEach((name, value) -> {
+          putText(out, name);
+          putText(out, value);
+        });
+    out.putInt(generation);
+    out.putInt(files.size());
+    for (Listed file : files) {
+      out.putLong(file.number());
+      out.putLong(file.minToken());
+      out.putLong(file.maxToken());
+      out.putByte(file.level());
+      out.putByte(file.quarantined() ? 1 : 0);
+    }
+    FORMAT.write(fileSystem, directory.resolve(FILE_NAME), out.buffer());
+  }
+
+  private static void putText(ByteWriter out, String text) {
+    byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+    out.putLengthPrefixed(bytes, 0, bytes.length);
+  }
+
+  private static String readText(ByteReader in) {
+    return new String(in.readBytes(in.readLength()), StandardCharsets.UTF_8);
+  }
+
+  private static CompactionSettings compaction(ByteReader in) {
+    Map<String, String> options = new TreeMap<>();
+    for (int i = in.readInt(); i > 0; i--) {
+      options.put(readText(in), readText(in));
+    }
+    return new CompactionSettings(options);
+  }
+
+  public static TableManifest load(FileSystem fileSystem, Path directory) throws IOException {
+    Path path = directory.resolve(FILE_NAME);
+    ByteReader in = ByteReader.of(FORMAT.read(fileSystem, path).body());
+    UUID tableId = new UUID(in.readLong(), in.readLong());
+    double bloomChance = Double.longBitsToDouble(in.readLong());
+    Compression compression = Compression.ofCode(in.readByte());
+    if (compression == null) {
+      throw new CorruptFileException(path, "its compression is unknown");
+    }
+    int blockBytes = in.readInt();
+    long gcGraceSeconds = in.readLong();
+    int durability = in.readByte();
+    SyncMode syncMode = durability == 0 ? SyncMode.DEFAULT : SyncMode.ofCode(durability - 1);
+    if (syncMode == null) {
+      throw new CorruptFileException(path, "its durability is unknown");
+    }
+    TableSettings settings =
+        new TableSettings(
+            bloomChance,
+            compression,
+            blockBytes,
+            gcGraceSeconds,
+            durability != 0,
+            syncMode,
+            compaction(in));
+    int generation = in.readInt();
+    List<Listed> files = new ArrayList<>();
+    for (int i = in.readInt(); i > 0; i--) {
+      files.add(
+          new Listed(
+              in.readLong(), in.readLong(), in.readLong(), in.readByte(), in.readByte() == 1));
+    }
+    return new TableManifest(tableId, settings, generation, files);
+  }
+}

@@ -1,0 +1,99 @@
+package io.quorate.sstable.table;
+
+import io.quorate.sstable.commitlog.SyncMode;
+import io.quorate.sstable.compaction.CompactionSettings;
+import io.quorate.sstable.file.Compression;
+import io.quorate.sstable.file.SSTableSettings;
+
+/**
+ * The settings of a table that the engine uses.
+ *
+ * @param bloomFalsePositiveChance share of the SSTables without a partition that a read of it
+ *     searches all the same, 0 to 1
+ * @param blockBytes target size of a data block before compression
+ * @param gcGraceSeconds time for which a tombstone is kept, so that it reaches every replica
+ * @param durableWrites whether writes go to the commit log. If not, a crash loses all writes that
+ *     were not flushed
+ * @param syncMode when a write counts as durable, if writes go to the commit log
+ */
+public record TableSettings(
+    double bloomFalsePositiveChance,
+    Compression compression,
+    int blockBytes,
+    long gcGraceSeconds,
+    boolean durableWrites,
+    SyncMode syncMode,
+    CompactionSettings compaction) {
+
+  public static final TableSettings DEFAULT =
+      new TableSettings(
+          0.01,
+          Compression.LZ4,
+          4 << 10,
+          864_000,
+          true,
+          SyncMode.DEFAULT,
+          CompactionSettings.DEFAULT);
+
+  public TableSettings {
+    require(bloomFalsePositiveChance > 0 && bloomFalsePositiveChance <= 1, "bloom filter chance");
+    require(blockBytes >= 256 && blockBytes <= 1 << 24, "block size");
+    require(gcGraceSeconds >= 0, "gc grace");
+    syncMode = durableWrites ? syncMode : SyncMode.DEFAULT;
+  }
+
+  private static void require(boolean holds, String what) {
+    if (!holds) {
+      throw new IllegalArgumentException(what + " is out of range");
+    }
+  }
+
+  /** The settings that decide how the table's SSTables are written. */
+  public SSTableSettings sstable() {
+    return new SSTableSettings(compression, blockBytes, bloomFalsePositiveChance);
+  }
+
+  public TableSettings withoutDurableWrites() {
+    return new TableSettings(
+        bloomFalsePositiveChance,
+        compression,
+        blockBytes,
+        gcGraceSeconds,
+        false,
+        SyncMode.DEFAULT,
+        compaction);
+  }
+
+  public TableSettings withSyncMode(SyncMode next) {
+    return new TableSettings(
+        bloomFalsePositiveChance,
+        compression,
+        blockBytes,
+        gcGraceSeconds,
+        durableWrites,
+        next,
+        compaction);
+  }
+
+  public TableSettings withGcGraceSeconds(long seconds) {
+    return new TableSettings(
+        bloomFalsePositiveChance,
+        compression,
+        blockBytes,
+        seconds,
+        durableWrites,
+        syncMode,
+        compaction);
+  }
+
+  public TableSettings withCompaction(CompactionSettings next) {
+    return new TableSettings(
+        bloomFalsePositiveChance,
+        compression,
+        blockBytes,
+        gcGraceSeconds,
+        durableWrites,
+        syncMode,
+        next);
+  }
+}

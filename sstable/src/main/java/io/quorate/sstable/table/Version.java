@@ -1,0 +1,107 @@
+package io.quorate.sstable.table;
+
+import io.quorate.sstable.file.SSTable;
+import io.quorate.sstable.file.SSTableStatistics;
+import io.quorate.sstable.row.TokenRange;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The SSTables of a table at one moment. Immutable; each change creates a new version.
+ *
+ * @param tables open SSTables, newest last
+ * @param quarantined damaged SSTables; a read that may need one of them is refused
+ */
+public record Version(List<SSTable> tables, List<TableManifest.Listed> quarantined) {
+  public static final Version EMPTY = new Version(List.of(), List.of());
+
+  public Version {
+    tables = List.copyOf(tables);
+    quarantined = List.copyOf(quarantined);
+  }
+
+  Version with(List<SSTable> removed, List<SSTable> added) {
+    List<SSTable> next = new ArrayList<>(tables);
+    next.removeAll(new HashSet<>(removed));
+    next.addAll(added);
+    return new Version(next, quarantined);
+  }
+
+  boolean hasAll(List<SSTable> some) {
+    return new HashSet<>(tables).containsAll(some);
+  }
+
+  Version quarantining(SSTable table) {
+    List<SSTable> left = new ArrayList<>(tables);
+    left.remove(table);
+    List<TableManifest.Listed> aside = new ArrayList<>(quarantined);
+    aside.add(listed(table, true));
+    return new Version(left, aside);
+  }
+
+  /** Replaces a damaged SSTable, quarantined or not, by its readable rows. */
+  Version salvaging(long number, List<SSTable> added, List<TableManifest.Listed> lost) {
+    List<SSTable> next = new ArrayList<>(tables);
+    next.removeIf(table -> table.number() == number);
+    next.addAll(added);
+    List<TableManifest.Listed> aside = new ArrayList<>(quarantined);
+    aside.removeIf(listed -> listed.number() == number);
+    aside.addAll(lost);
+    return new Version(next, aside);
+  }
+
+  /** Forgets quarantined SSTables. */
+  Version without(Set<Long> numbers) {
+    return new Version(
+        tables, quarantined.stream().filter(aside -> !numbers.contains(aside.number())).toList());
+  }
+
+  /** Returns the tokens of the quarantined SSTables, without overlaps and in order. */
+  public List<TokenRange> damagedTokens() {
+    List<TokenRange> ranges = new ArrayList<>();
+    List<TableManifest.Listed> sorted = new ArrayList<>(quarantined);
+    sorted.sort(Comparator.comparingLong(TableManifest.Listed::minToken));
+    for (TableManifest.Listed aside : sorted) {
+      TokenRange last = ranges.isEmpty() ? null : ranges.getLast();
+      if (last != null && aside.minToken() <= last.last()) {
+        ranges.removeLast();
+        ranges.add(new TokenRange(last.first(), Math.max(last.last(), aside.maxToken())));
+      } else {
+        ranges.add(new TokenRange(aside.minToken(), aside.maxToken()));
+      }
+    }
+    return ranges;
+  }
+
+  public boolean isDamagedAt(long token) {
+    return damagedBetween(token, token) != null;
+  }
+
+  /** A quarantined SSTable that may hold some of these tokens; null when there is none. */
+  public TableManifest.@Nullable Listed damagedBetween(long minToken, long maxToken) {
+    for (int i = 0; i < quarantined.size(); i++) {
+      TableManifest.Listed aside = quarantined.get(i);
+      if (aside.minToken() <= maxToken && aside.maxToken() >= minToken) {
+        return aside;
+      }
+    }
+    return null;
+  }
+
+  public List<TableManifest.Listed> listed() {
+    List<TableManifest.Listed> all = new ArrayList<>();
+    tables.forEach(table -> all.add(listed(table, false)));
+    all.addAll(quarantined);
+    return all;
+  }
+
+  private static TableManifest.Listed listed(SSTable table, boolean aside) {
+    SSTableStatistics statistics = table.statistics();
+    return new TableManifest.Listed(
+        table.number(), statistics.minToken(), statistics.maxToken(), table.level(), aside);
+  }
+}

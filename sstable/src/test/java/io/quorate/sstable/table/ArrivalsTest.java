@@ -1,0 +1,41 @@
+package io.quorate.sstable.table;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.environment.simulated.SimulatedFileSystem;
+import io.quorate.environment.simulated.SimulatedWorld;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** If this breaks, replicas do not compare all rows that one of them may lack. */
+class ArrivalsTest {
+  private static final Path DIRECTORY = Path.of("/data");
+  private static final UUID TABLE = new UUID(0, 1);
+  private static final UUID OTHER = new UUID(0, 2);
+
+  private final SimulatedFileSystem files =
+      new SimulatedFileSystem(new SimulatedWorld(1).random(), "node");
+
+  @Test
+  void aReportCountsUntilItIsAcknowledgedAlsoAfterARestart() throws IOException {
+    files.createDirectories(DIRECTORY);
+    Arrivals arrivals = Arrivals.load(files, DIRECTORY);
+    assertThat(arrivals.report()).isEmpty();
+    arrivals.add(TABLE, 100);
+    arrivals.add(TABLE, 40);
+    arrivals.add(TABLE, 170);
+    assertThat(arrivals.report()).isEqualTo(Map.of(TABLE, 40L));
+    arrivals.add(TABLE, 251);
+    arrivals.add(OTHER, 7);
+
+    files.losePower();
+    Arrivals afterwards = Arrivals.load(files, DIRECTORY);
+    assertThat(afterwards.report()).isEqualTo(Map.of(TABLE, 40L, OTHER, 7L));
+    afterwards.add(TABLE, 300);
+    afterwards.acknowledge();
+    assertThat(afterwards.report()).isEqualTo(Map.of(TABLE, 300L));
+  }
+}
