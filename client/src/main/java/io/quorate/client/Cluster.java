@@ -3,7 +3,7 @@ package io.quorate.client;
 import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
-import io.quorate.client.Topology.Node;
+import io.quorate.client.TokenMap.Node;
 import io.quorate.protocol.Request;
 import io.quorate.protocol.Response;
 import java.net.InetSocketAddress;
@@ -37,7 +37,7 @@ final class Cluster {
   private final AtomicInteger turn = new AtomicInteger();
   private final RepeatBudget repeatBudget = new RepeatBudget(turn);
   private final AtomicBoolean refreshScheduled = new AtomicBoolean();
-  private volatile Routes routes = new Routes(Topology.NONE, "", Map.of());
+  private volatile Routes routes = new Routes(TokenMap.NONE, "", Map.of());
   private final NodePool.Observer observer = new PoolObserver();
   private final DownReports downReports = new DownReports();
   private final ContactLookup contactLookup;
@@ -50,7 +50,7 @@ final class Cluster {
     this.config = config;
     this.contactLookup = new ContactLookup(config.contactPoints());
     int threads = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
-    this.loops = Transport.loops(threads, new DefaultThreadFactory("quorate-client", true));
+    this.loops = NettyTransport.loops(threads, new DefaultThreadFactory("quorate-client", true));
   }
 
   /**
@@ -82,7 +82,7 @@ final class Cluster {
 
   private void joinThrough(InetSocketAddress contact) {
     NodePool pool = pool(contact);
-    routes = new Routes(Topology.NONE, "", pools);
+    routes = new Routes(TokenMap.NONE, "", pools);
     CompletableFuture<Boolean> opened = new CompletableFuture<>();
     pool.open(error -> {
       if (error == null) {

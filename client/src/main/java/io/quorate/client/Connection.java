@@ -247,7 +247,7 @@ final class Connection {
     Bootstrap bootstrap =
         new Bootstrap()
             .group(loop)
-            .channel(Transport.sockets())
+            .channel(NettyTransport.sockets())
             .option(ChannelOption.TCP_NODELAY, true)
             .option(
                 ChannelOption.CONNECT_TIMEOUT_MILLIS,
@@ -266,7 +266,7 @@ final class Connection {
             return;
           }
           channel = future.channel();
-          Encryption encryption = config.encryption();
+          SessionTls encryption = config.encryption();
           if (encryption == null) {
             startup(config, opened, ready);
             return;
@@ -280,7 +280,7 @@ final class Connection {
                 } else {
                   fail(
                       opened,
-                      "cannot be reached with TLS: " + Encryption.reason(handshake.cause()));
+                      "cannot be reached with TLS: " + SessionTls.reason(handshake.cause()));
                 }
               });
         });
@@ -352,7 +352,7 @@ final class Connection {
   }
 
   private void logIn(SessionConfig config, Callback opened, Consumer<Connection> ready) {
-    Login login = config.login();
+    PasswordLogin login = config.login();
     if (login == null) {
       close();
       String message = text(address) + " requires a login: give the name and password of a role";

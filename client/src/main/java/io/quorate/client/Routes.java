@@ -1,7 +1,7 @@
 package io.quorate.client;
 
-import io.quorate.client.Topology.Node;
-import io.quorate.client.Topology.Replication;
+import io.quorate.client.TokenMap.Node;
+import io.quorate.client.TokenMap.Replication;
 import io.quorate.protocol.BoundValues;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
@@ -52,7 +52,7 @@ final class Routes {
    *
    * @param pools the connection pools by address; nodes without a pool are ignored
    */
-  Routes(Topology topology, String datacenter, Map<InetSocketAddress, NodePool> pools) {
+  Routes(TokenMap topology, String datacenter, Map<InetSocketAddress, NodePool> pools) {
     List<NodePool> local = new ArrayList<>();
     List<NodePool> others = new ArrayList<>();
     TreeMap<Long, Owner> ring = new TreeMap<>();

@@ -43,8 +43,8 @@ public final class SessionBuilder {
   private int connectionsPerNode = 1;
   private boolean onlyContactPoints;
   private boolean compression;
-  private @Nullable Login login;
-  private @Nullable Encryption encryption;
+  private @Nullable PasswordLogin login;
+  private @Nullable SessionTls encryption;
 
   SessionBuilder() {}
 
@@ -170,7 +170,7 @@ public final class SessionBuilder {
    * network can read the password.
    */
   public SessionBuilder credentials(String user, String password) {
-    login = new Login(user, password);
+    login = new PasswordLogin(user, password);
     return this;
   }
 
@@ -182,7 +182,7 @@ public final class SessionBuilder {
    * @throws IllegalArgumentException when the file cannot be read, or has no certificate
    */
   public SessionBuilder tls(Path authorities) {
-    encryption = Encryption.trusting(authorities);
+    encryption = SessionTls.trusting(authorities);
     return this;
   }
 
@@ -191,7 +191,7 @@ public final class SessionBuilder {
    * or {@link SSLContext#getDefault} for the authorities of the JDK.
    */
   public SessionBuilder tls(SSLContext context) {
-    encryption = new Encryption(context);
+    encryption = new SessionTls(context);
     return this;
   }
 

@@ -19,8 +19,8 @@ record SessionConfig(
     int connectionsPerNode,
     boolean onlyContactPoints,
     boolean compression,
-    @Nullable Login login,
-    @Nullable Encryption encryption) {
+    @Nullable PasswordLogin login,
+    @Nullable SessionTls encryption) {
 
   SessionConfig {
     contactPoints = List.copyOf(contactPoints);

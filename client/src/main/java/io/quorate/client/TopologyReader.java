@@ -1,7 +1,7 @@
 package io.quorate.client;
 
-import io.quorate.client.Topology.Node;
-import io.quorate.client.Topology.Replication;
+import io.quorate.client.TokenMap.Node;
+import io.quorate.client.TokenMap.Replication;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Request;
@@ -43,7 +43,7 @@ final class TopologyReader {
   }
 
   /** The topology and the local data centre. */
-  record Read(Topology topology, String datacenter) {}
+  record Read(TokenMap topology, String datacenter) {}
 
   private static Read combine(
       InetSocketAddress address,
@@ -76,7 +76,7 @@ final class TopologyReader {
         replications.put(String.valueOf(row.getString("keyspace_name")), replication);
       }
     }
-    return new Read(new Topology(nodes, replications), counted);
+    return new Read(new TokenMap(nodes, replications), counted);
   }
 
   private static @Nullable Replication replication(

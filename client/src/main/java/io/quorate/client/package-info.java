@@ -16,10 +16,10 @@
  *   <li>{@link io.quorate.client.NodeListener}: is told when nodes go up or down. {@code
  *       DownReports} derives this from the reports of the nodes.
  *   <li>{@code Cluster}: the nodes that the session has found. {@code NodePool}, {@code
- *       Connection}: the connections to them. {@code Topology}, {@code Routes}: the nodes to try
+ *       Connection}: the connections to them. {@code TokenMap}, {@code Routes}: the nodes to try
  *       for a statement. {@code ContactLookup}: finds the contact points again when all nodes have
- *       new addresses. {@code Encryption}, {@code Login}: the first steps of a connection. {@code
- *       Transport}: the event loops and sockets of Netty.
+ *       new addresses. {@code SessionTls}, {@code PasswordLogin}: the first steps of a connection.
+ *       {@code NettyTransport}: the event loops and sockets of Netty.
  *   <li>{@code Execution}: the execution of a statement, with retries on other nodes. {@code
  *       Backoff}: the pauses between retries. {@code RepeatBudget}: limits them. {@code
  *       TimestampGenerator}: the timestamps of idempotent writes, which are the same in each retry.

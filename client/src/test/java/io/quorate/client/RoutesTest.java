@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
-import io.quorate.client.Topology.Node;
-import io.quorate.client.Topology.Replication;
+import io.quorate.client.TokenMap.Node;
+import io.quorate.client.TokenMap.Replication;
 import io.quorate.protocol.Md5;
 import io.quorate.protocol.Response;
 import io.quorate.protocol.ResultMetadata;
@@ -28,7 +28,7 @@ class RoutesTest {
   private final Routes routes = new Routes(topology(), "dc1", pools);
 
   /** Four nodes, each with one token, and one in another data centre. A row has three replicas. */
-  private Topology topology() {
+  private TokenMap topology() {
     List<Node> nodes = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
       InetSocketAddress address = InetSocketAddress.createUnresolved("n" + i, 9042);
@@ -38,7 +38,7 @@ class RoutesTest {
     InetSocketAddress far = InetSocketAddress.createUnresolved("far", 9042);
     pools.put(far, pool(far));
     nodes.add(new Node(far, "dc2", "r1", List.of()));
-    return new Topology(nodes, Map.of("ks", new Replication(3, true)));
+    return new TokenMap(nodes, Map.of("ks", new Replication(3, true)));
   }
 
   private NodePool pool(InetSocketAddress address) {

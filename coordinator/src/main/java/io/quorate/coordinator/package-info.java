@@ -52,12 +52,12 @@
  * <ul>
  *   <li>{@code SerialService}: connects the following. {@code SerialCoordination}: one statement of
  *       a client, which is sent to the proposer of its partition.
- *   <li>{@code PaxosProposer}: has a {@code PaxosQueue} for each partition. {@code Submission}: a
- *       statement in a queue. {@code PaxosTurn}: evaluates the statements that are decided
+ *   <li>{@code Proposer}: has a {@code PaxosQueue} for each partition. {@code Submission}: a
+ *       statement in a queue. {@code StatementBatch}: evaluates the statements that are decided
  *       together.
  *   <li>{@code PaxosRound}: one request to all replicas. {@code PaxosRepair}: makes sure that a
  *       majority has the rows. {@code PaxosCommit}: applies an update everywhere.
- *   <li>{@code PaxosReplica}: answers proposers. {@code HeldRegisters}: its registers in memory.
+ *   <li>{@code Acceptor}: answers proposers. {@code HeldRegisters}: its registers in memory.
  *   <li>{@code OpenProposals}: has proposals completed whose proposer has failed. {@code
  *       RegisterSweep}: finds them after a restart, and deletes registers that nobody uses. {@code
  *       RegisterFloor}: replaces the promises of deleted registers.
@@ -88,7 +88,7 @@
  *       owner.
  *   <li>{@link io.quorate.coordinator.repair.TableRepair}: compares the replicas of a table, and
  *       repairs them. {@code RepairService} asks them for checksums of their rows ({@code
- *       RangeSummation}).
+ *       RangeChecksum}).
  *   <li>{@link io.quorate.coordinator.replica.PurgeHorizon}: the tombstones that all replicas have.
  *   <li>{@link io.quorate.coordinator.request.MetadataRing}: the metadata of the cluster, as
  *       requests use them. {@code metadata} has the metadata themselves.

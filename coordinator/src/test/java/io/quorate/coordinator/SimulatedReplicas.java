@@ -14,7 +14,7 @@ import io.quorate.coordinator.paxos.SwapStatement;
 import io.quorate.coordinator.quorum.HintedMutation;
 import io.quorate.coordinator.replica.AwaitedRange;
 import io.quorate.coordinator.replica.LocalReplica;
-import io.quorate.coordinator.replica.Refusal;
+import io.quorate.coordinator.replica.ReplicaRefusal;
 import io.quorate.coordinator.replica.ReplicaService;
 import io.quorate.coordinator.request.Coordinator.PartitionRows;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
@@ -155,7 +155,7 @@ public final class SimulatedReplicas {
     }
 
     @Override
-    public void fetched(PartitionRows fetched, Answer<Done, Refusal> answer) {
+    public void fetched(PartitionRows fetched, Answer<Done, ReplicaRefusal> answer) {
       registers.fetched(fetched, answer);
     }
 
@@ -165,7 +165,7 @@ public final class SimulatedReplicas {
     }
 
     @Override
-    public void await(AwaitedRange range, Answer<?, Refusal> answer, Runnable read) {
+    public void await(AwaitedRange range, Answer<?, ReplicaRefusal> answer, Runnable read) {
       if (readsWait) {
         registers.await(range, answer, read);
       } else {
@@ -523,7 +523,7 @@ public final class SimulatedReplicas {
   }
 
   /** An answer of a replica that must not refuse. */
-  private static <T> Answer<T, Refusal> taking(Consumer<T> taker) {
+  private static <T> Answer<T, ReplicaRefusal> taking(Consumer<T> taker) {
     return Answer.of(
         taker,
         refusal -> {

@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Describes a batch that a client has sent as several statements. */
-record BatchText(List<PreparedStatement> statements) implements ExecutedStatement {
+record BatchText(List<PlannedStatement> statements) implements ExecutedStatement {
   /** A batch can have thousands of statements. */
   private static final int SHOWN = 10;
 
@@ -35,7 +35,7 @@ record BatchText(List<PreparedStatement> statements) implements ExecutedStatemen
     String shown =
         statements.stream()
             .limit(SHOWN)
-            .map(PreparedStatement::text)
+            .map(PlannedStatement::text)
             .map(text -> text.substring(0, Math.min(SHOWN_LENGTH, text.length())))
             .collect(Collectors.joining("; "));
     return "batch of " + statements.size() + " statements: " + shown;

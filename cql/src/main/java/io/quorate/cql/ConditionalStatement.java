@@ -3,7 +3,7 @@ package io.quorate.cql;
 import io.quorate.coordinator.request.Coordinator.TableMutation;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
-import io.quorate.cql.parser.Statement.Conditions.Kind;
+import io.quorate.cql.parser.ParsedStatement.Conditions.Kind;
 import io.quorate.cql.request.ChangeSize;
 import io.quorate.cql.request.ElementIds;
 import io.quorate.cql.request.ExecutionContext;
@@ -58,7 +58,7 @@ import org.jspecify.annotations.Nullable;
  * uuid()}, which have another value at each evaluation.
  */
 final class ConditionalStatement implements SerialStatement {
-  private final List<PreparedStatement> statements;
+  private final List<PlannedStatement> statements;
   private final List<BoundValues> values;
   private final ExecutionContext context;
   private final byte[] key;
@@ -81,7 +81,7 @@ final class ConditionalStatement implements SerialStatement {
    * @throws RequestException if the statements cannot be decided together
    */
   ConditionalStatement(
-      List<PreparedStatement> statements,
+      List<PlannedStatement> statements,
       List<BoundValues> values,
       ExecutionContext context,
       byte[] key) {
@@ -131,7 +131,7 @@ final class ConditionalStatement implements SerialStatement {
     }
   }
 
-  static List<ModificationPlan> modifications(PreparedStatement statement) {
+  static List<ModificationPlan> modifications(PlannedStatement statement) {
     return switch (statement.plan()) {
       case Plan.Write write -> List.of(write.modification());
       case Plan.WriteBatch batch -> batch.modifications();
@@ -147,7 +147,7 @@ final class ConditionalStatement implements SerialStatement {
    * @throws RequestException if they are for different tables or partitions
    */
   static byte[] keyOf(
-      List<PreparedStatement> statements, List<BoundValues> values, ExecutionContext context) {
+      List<PlannedStatement> statements, List<BoundValues> values, ExecutionContext context) {
     byte[] key = null;
     TableMetadata table = null;
     for (int i = 0; i < statements.size(); i++) {

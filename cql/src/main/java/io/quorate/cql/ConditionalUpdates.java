@@ -36,7 +36,7 @@ final class ConditionalUpdates {
    * @param isBatch whether the client has sent a batch, whose answer has more columns
    */
   void decide(
-      List<PreparedStatement> statements,
+      List<PlannedStatement> statements,
       List<BoundValues> values,
       boolean isBatch,
       ExecutionContext context,

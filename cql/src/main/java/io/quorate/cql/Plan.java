@@ -1,6 +1,6 @@
 package io.quorate.cql;
 
-import io.quorate.cql.parser.Statement;
+import io.quorate.cql.parser.ParsedStatement;
 import io.quorate.cql.read.SelectPlan;
 import io.quorate.cql.system.VirtualTable;
 import io.quorate.cql.write.ModificationPlan;
@@ -63,7 +63,7 @@ sealed interface Plan {
    *
    * @param text the statement for logs, without its password
    */
-  record Direct(Statement statement, String text) implements Plan {
+  record Direct(ParsedStatement statement, String text) implements Plan {
     @Override
     public List<TableMetadata> tables() {
       return List.of();

@@ -5,7 +5,7 @@ import io.quorate.cql.expression.ExpressionBuilder;
 import io.quorate.cql.expression.Markers;
 import io.quorate.cql.expression.PlanSize;
 import io.quorate.cql.parser.CqlText;
-import io.quorate.cql.parser.Statement;
+import io.quorate.cql.parser.ParsedStatement;
 import io.quorate.cql.parser.Term;
 import io.quorate.cql.read.SelectPlan;
 import io.quorate.cql.read.SelectPlanner;
@@ -37,7 +37,7 @@ final class Planner {
    *
    * @param size counts the plans of all these statements
    */
-  static PreparedStatement prepare(String query, Schema schema, PlanSize size) {
+  static PlannedStatement prepare(String query, Schema schema, PlanSize size) {
     int bytesBefore = size.bytes();
     CqlText.Parsed parsed = CqlText.parse(query, size.parser());
     if (parsed.markerCount() > MAX_MARKERS) {
@@ -46,32 +46,33 @@ final class Planner {
               .formatted(parsed.markerCount(), MAX_MARKERS));
     }
     Markers markers = new Markers(parsed.markerCount());
-    if (parsed.statement() instanceof Statement.SchemaStatement && parsed.markerCount() > 0) {
+    if (parsed.statement() instanceof ParsedStatement.SchemaStatement && parsed.markerCount() > 0) {
       throw RequestException.invalid("A change of the schema cannot have bind markers");
     }
     Plan plan = plan(parsed.statement(), query, schema, markers, size);
     TimeoutClauses timeouts = new TimeoutClauses(parsed.statement(), schema, markers, size);
     String keyspace = isQualified(parsed.statement()) ? null : schema.currentKeyspace();
     List<ColumnSpec> specs = markers.specs();
-    return new PreparedStatement(
+    return new PlannedStatement(
         schema.metadata().schemaVersion(),
         StatementId.of(query, keyspace, specs, schema.metadata()),
         query,
         keyspace,
         plan,
         timeouts,
-        PreparedStatement.userTypesOf(plan, schema.metadata()),
+        PlannedStatement.userTypesOf(plan, schema.metadata()),
         specs.isEmpty() ? ResultMetadata.EMPTY : new ResultMetadata(specs),
         partitionKeyIndexes(plan, markers),
         size.bytes() - bytesBefore);
   }
 
   /** Returns whether a statement is about rows, and names the keyspace of each of its tables. */
-  private static boolean isQualified(Statement statement) {
+  private static boolean isQualified(ParsedStatement statement) {
     return switch (statement) {
-      case Statement.Select select -> select.table().keyspace() != null;
-      case Statement.Modification modification -> modification.table().keyspace() != null;
-      case Statement.Batch batch -> batch.modifications().stream().allMatch(Planner::isQualified);
+      case ParsedStatement.Select select -> select.table().keyspace() != null;
+      case ParsedStatement.Modification modification -> modification.table().keyspace() != null;
+      case ParsedStatement.Batch batch ->
+          batch.modifications().stream().allMatch(Planner::isQualified);
       default -> false;
     };
   }
@@ -95,19 +96,20 @@ final class Planner {
   }
 
   private static Plan plan(
-      Statement statement, String query, Schema schema, Markers markers, PlanSize size) {
+      ParsedStatement statement, String query, Schema schema, Markers markers, PlanSize size) {
     return switch (statement) {
-      case Statement.Select select -> select(select, schema, markers, size);
-      case Statement.Modification modification ->
+      case ParsedStatement.Select select -> select(select, schema, markers, size);
+      case ParsedStatement.Modification modification ->
           new Plan.Write(modification(modification, schema, markers, size));
-      case Statement.Batch batch -> batch(batch, schema, markers, size);
-      case Statement.Unsupported unsupported -> throw RequestException.notYet(unsupported.what());
-      case Statement.Truncate _,
-          Statement.Use _,
-          Statement.Describe _,
-          Statement.SchemaStatement _,
-          Statement.RoleChange _,
-          Statement.RoleListing _ ->
+      case ParsedStatement.Batch batch -> batch(batch, schema, markers, size);
+      case ParsedStatement.Unsupported unsupported ->
+          throw RequestException.notYet(unsupported.what());
+      case ParsedStatement.Truncate _,
+          ParsedStatement.Use _,
+          ParsedStatement.Describe _,
+          ParsedStatement.SchemaStatement _,
+          ParsedStatement.RoleChange _,
+          ParsedStatement.RoleListing _ ->
           new Plan.Direct(statement, CqlText.withoutSecrets(query));
     };
   }
@@ -119,7 +121,7 @@ final class Planner {
   }
 
   private static Plan select(
-      Statement.Select select, Schema schema, Markers markers, PlanSize size) {
+      ParsedStatement.Select select, Schema schema, Markers markers, PlanSize size) {
     @Nullable VirtualTable virtual = schema.virtualTable(select.table());
     TableMetadata table = virtual != null ? virtual.metadata() : schema.table(select.table());
     SelectPlan plan =
@@ -129,22 +131,24 @@ final class Planner {
   }
 
   private static ModificationPlan modification(
-      Statement.Modification modification, Schema schema, Markers markers, PlanSize size) {
+      ParsedStatement.Modification modification, Schema schema, Markers markers, PlanSize size) {
     TableMetadata table = schema.table(modification.table());
     return new ModificationPlanner(table, expressions(table, schema, markers, size))
         .plan(modification);
   }
 
-  private static Plan batch(Statement.Batch batch, Schema schema, Markers markers, PlanSize size) {
+  private static Plan batch(
+      ParsedStatement.Batch batch, Schema schema, Markers markers, PlanSize size) {
     if (batch.attributes().timeToLive() != null) {
       throw RequestException.invalid("Global TTL on the BATCH statement is not supported.");
     }
     if (batch.attributes().timestamp() != null
         && batch.modifications().stream()
-            .anyMatch(each -> each.conditions().kind() != Statement.Conditions.Kind.NONE)) {
+            .anyMatch(each -> each.conditions().kind() != ParsedStatement.Conditions.Kind.NONE)) {
       throw RequestException.invalid("Cannot provide custom timestamp for conditional BATCH");
     }
-    if (batch.kind() == Statement.Batch.Kind.COUNTER && batch.attributes().timestamp() != null) {
+    if (batch.kind() == ParsedStatement.Batch.Kind.COUNTER
+        && batch.attributes().timestamp() != null) {
       throw RequestException.invalid("Cannot provide custom timestamp for counter BATCH");
     }
     if (batch.modifications().isEmpty()
@@ -152,7 +156,7 @@ final class Planner {
       markers.bind(marker, new ColumnSpec("", "", "[timestamp]", Scalar.BIGINT));
     }
     List<ModificationPlan> plans = new ArrayList<>();
-    for (Statement.Modification modification : batch.modifications()) {
+    for (ParsedStatement.Modification modification : batch.modifications()) {
       ModificationPlan plan = modification(modification, schema, markers, size);
       if (batch.attributes().timestamp() != null) {
         if (plan.table().isCounter()) {
@@ -169,9 +173,10 @@ final class Planner {
     }
     checkCounters(
         plans,
-        batch.kind() == Statement.Batch.Kind.COUNTER,
-        batch.kind() == Statement.Batch.Kind.LOGGED);
-    return new Plan.WriteBatch(List.copyOf(plans), batch.kind() == Statement.Batch.Kind.LOGGED);
+        batch.kind() == ParsedStatement.Batch.Kind.COUNTER,
+        batch.kind() == ParsedStatement.Batch.Kind.LOGGED);
+    return new Plan.WriteBatch(
+        List.copyOf(plans), batch.kind() == ParsedStatement.Batch.Kind.LOGGED);
   }
 
   /** Checks that a batch changes either counters or other columns, and has the kind for it. */
@@ -191,7 +196,11 @@ final class Planner {
   }
 
   private static Expression timestamp(
-      Statement.Batch batch, TableMetadata table, Schema schema, Markers markers, PlanSize size) {
+      ParsedStatement.Batch batch,
+      TableMetadata table,
+      Schema schema,
+      Markers markers,
+      PlanSize size) {
     return expressions(table, schema, markers, size)
         .build(
             Objects.requireNonNull(batch.attributes().timestamp()),

@@ -24,11 +24,11 @@ final class PreparedStatements {
 
   private final Coordinator coordinator;
   private final SystemTables system;
-  private final Cache<Md5, PreparedStatement> cache =
+  private final Cache<Md5, PlannedStatement> cache =
       Caffeine.newBuilder()
           .maximumWeight(MAX_BYTES)
           // A statement that is heavier than the cache could be prepared, but never executed.
-          .weigher((Md5 id, PreparedStatement each) -> Math.min(each.weightBytes(), MAX_BYTES / 2))
+          .weigher((Md5 id, PlannedStatement each) -> Math.min(each.weightBytes(), MAX_BYTES / 2))
           .executor(Runnable::run)
           .build();
 
@@ -42,8 +42,8 @@ final class PreparedStatements {
    *
    * @param keyspace of names without one
    */
-  PreparedStatement prepare(String text, @Nullable String keyspace, PlanSize size) {
-    PreparedStatement statement = Planner.prepare(text, schema(keyspace), size);
+  PlannedStatement prepare(String text, @Nullable String keyspace, PlanSize size) {
+    PlannedStatement statement = Planner.prepare(text, schema(keyspace), size);
     cache.put(statement.id(), statement);
     return statement;
   }
@@ -53,9 +53,9 @@ final class PreparedStatements {
    *
    * @throws RequestException if its markers have other types on this node
    */
-  PreparedStatement forwarded(Md5 id, String text, @Nullable String keyspace, PlanSize size) {
-    PreparedStatement known = current(id);
-    PreparedStatement statement = known != null ? known : prepare(text, keyspace, size);
+  PlannedStatement forwarded(Md5 id, String text, @Nullable String keyspace, PlanSize size) {
+    PlannedStatement known = current(id);
+    PlannedStatement statement = known != null ? known : prepare(text, keyspace, size);
     if (!statement.id().equals(id)) {
       throw RequestException.invalid(
           "The types of the columns have changed while the statement was executed. It was not"
@@ -72,13 +72,13 @@ final class PreparedStatements {
    * Returns the statement with an id, or null if it is unknown. It is planned again if the schema
    * has changed. If its markers have changed, it is removed, so that the client prepares it again.
    */
-  private @Nullable PreparedStatement current(Md5 id) {
-    PreparedStatement statement = cache.getIfPresent(id);
+  private @Nullable PlannedStatement current(Md5 id) {
+    PlannedStatement statement = cache.getIfPresent(id);
     ClusterMetadata metadata = coordinator.metadata();
     if (statement == null || statement.isOf(metadata)) {
       return statement;
     }
-    PreparedStatement renewed = statement.under(metadata);
+    PlannedStatement renewed = statement.under(metadata);
     if (renewed == null) {
       // A long statement must not be planned on a shard. When the client prepares it again, another
       // thread plans it.
@@ -101,8 +101,8 @@ final class PreparedStatements {
    *
    * @throws RequestException if it is unknown, so that the client prepares it again
    */
-  PreparedStatement known(Md5 id) {
-    PreparedStatement statement = current(id);
+  PlannedStatement known(Md5 id) {
+    PlannedStatement statement = current(id);
     if (statement == null) {
       throw new RequestException(
           ErrorCode.UNPREPARED,
@@ -122,8 +122,8 @@ final class PreparedStatements {
    *
    * @param executions number of earlier executions on the connection
    */
-  PreparedStatement known(Md5 id, long executions) {
-    PreparedStatement statement =
+  PlannedStatement known(Md5 id, long executions) {
+    PlannedStatement statement =
         executions % RECORDED_SHARE == 0 ? null : cache.policy().getIfPresentQuietly(id);
     return statement != null && statement.isOf(coordinator.metadata()) ? statement : known(id);
   }

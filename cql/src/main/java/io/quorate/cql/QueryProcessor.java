@@ -5,8 +5,8 @@ import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.cql.expression.PlanSize;
 import io.quorate.cql.functions.TimeUuids;
+import io.quorate.cql.parser.ParsedStatement;
 import io.quorate.cql.parser.ParserMemory;
-import io.quorate.cql.parser.Statement;
 import io.quorate.cql.read.Reads;
 import io.quorate.cql.request.ClientState;
 import io.quorate.cql.request.Errors;
@@ -203,10 +203,10 @@ public final class QueryProcessor {
         statements -> batch(request, statements, client, answer));
   }
 
-  private List<PreparedStatement> statements(
+  private List<PlannedStatement> statements(
       Request.Batch request, @Nullable String keyspace, PlanSize size) {
 
-    List<PreparedStatement> statements = new ArrayList<>(request.statements().size());
+    List<PlannedStatement> statements = new ArrayList<>(request.statements().size());
 
     for (Request.Batch.Statement part : request.statements()) {
       statements.add(
@@ -220,13 +220,13 @@ public final class QueryProcessor {
 
   private void batch(
       Request.Batch request,
-      List<PreparedStatement> statements,
+      List<PlannedStatement> statements,
       ClientState client,
       ResponseReceiver answer) {
     answer.executes(statements.size() == 1 ? statements.getFirst() : new BatchText(statements));
     ExecutionContext context = context(request.parameters(), client, answer);
     List<ModificationPlan> modifications = new ArrayList<>(statements.size());
-    for (PreparedStatement statement : statements) {
+    for (PlannedStatement statement : statements) {
       if (!(statement.plan() instanceof Plan.Write write)) {
         throw RequestException.invalid(
             "Invalid statement in batch: only UPDATE, INSERT and DELETE statements are allowed.");
@@ -308,7 +308,7 @@ public final class QueryProcessor {
     return new Schema(coordinator.metadata(), system, keyspace);
   }
 
-  private static BoundValues checked(PreparedStatement statement, BoundValues values) {
+  private static BoundValues checked(PlannedStatement statement, BoundValues values) {
     int markers = statement.markers().columns().size();
     if (values.names() != null) {
       return values.inOrderOf(
@@ -332,7 +332,7 @@ public final class QueryProcessor {
   }
 
   private void run(
-      PreparedStatement statement,
+      PlannedStatement statement,
       QueryParameters given,
       @Nullable Md5 knownMetadata,
       ClientState client,
@@ -370,7 +370,7 @@ public final class QueryProcessor {
 
   // ---- conditional updates
 
-  private static boolean isConditional(PreparedStatement statement) {
+  private static boolean isConditional(PlannedStatement statement) {
     return switch (statement.plan()) {
       case Plan.Write write -> write.modification().isConditional();
       case Plan.WriteBatch batch ->
@@ -380,7 +380,7 @@ public final class QueryProcessor {
   }
 
   private void decide(
-      List<PreparedStatement> statements,
+      List<PlannedStatement> statements,
       List<BoundValues> values,
       boolean isBatch,
       ExecutionContext context,
@@ -434,8 +434,8 @@ public final class QueryProcessor {
   }
 
   /** Returns the plans of forwarded statements, which are kept like prepared ones. */
-  private List<PreparedStatement> planned(ConditionalStatement.Received received, PlanSize size) {
-    List<PreparedStatement> statements = new ArrayList<>();
+  private List<PlannedStatement> planned(ConditionalStatement.Received received, PlanSize size) {
+    List<PlannedStatement> statements = new ArrayList<>();
     for (int i = 0; i < received.keyspaces().size(); i++) {
       if (!(received.batch().statements().get(i) instanceof Request.Batch.Text text)) {
         throw RequestException.invalid("A forwarded statement has no text");
@@ -448,38 +448,38 @@ public final class QueryProcessor {
   }
 
   private void direct(
-      Statement statement,
+      ParsedStatement statement,
       Schema schema,
       ExecutionContext context,
       ClientState client,
       ResponseReceiver answer) {
     switch (statement) {
-      case Statement.Use use -> {
+      case ParsedStatement.Use use -> {
         if (!schema.hasKeyspace(use.keyspace())) {
           throw RequestException.invalid("Keyspace '" + use.keyspace() + "' does not exist");
         }
         client.use(use.keyspace());
         answer.accept(new Response.SetKeyspace(use.keyspace()));
       }
-      case Statement.Truncate truncate -> {
+      case ParsedStatement.Truncate truncate -> {
         TableMetadata table = schema.table(truncate.table());
         Permissions.require(context.access(), Permission.MODIFY, table);
         writes.truncate(table, context);
       }
-      case Statement.Describe describe ->
+      case ParsedStatement.Describe describe ->
           answer.accept(Descriptions.describe(describe, schema, context));
-      case Statement.SchemaStatement change ->
+      case ParsedStatement.SchemaStatement change ->
           schemaChanges.run(
               change, schema, client, context.deadlineNanos(timeouts.schemaMillis()), answer);
-      case Statement.RoleChange change ->
+      case ParsedStatement.RoleChange change ->
           roleChanges.run(
               change, schema, client, context.deadlineNanos(timeouts.schemaMillis()), answer);
-      case Statement.RoleListing listing ->
+      case ParsedStatement.RoleListing listing ->
           answer.accept(new RoleListings(schema, context.access()).list(listing));
-      case Statement.Select select -> throw planned();
-      case Statement.Modification modification -> throw planned();
-      case Statement.Batch batch -> throw planned();
-      case Statement.Unsupported unsupported -> throw planned();
+      case ParsedStatement.Select select -> throw planned();
+      case ParsedStatement.Modification modification -> throw planned();
+      case ParsedStatement.Batch batch -> throw planned();
+      case ParsedStatement.Unsupported unsupported -> throw planned();
     }
   }
 

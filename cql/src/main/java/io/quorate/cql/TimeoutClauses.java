@@ -4,8 +4,8 @@ import io.quorate.cql.expression.Expression;
 import io.quorate.cql.expression.ExpressionBuilder;
 import io.quorate.cql.expression.Markers;
 import io.quorate.cql.expression.PlanSize;
+import io.quorate.cql.parser.ParsedStatement;
 import io.quorate.cql.parser.QualifiedName;
-import io.quorate.cql.parser.Statement;
 import io.quorate.cql.parser.Term;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.RequestException;
@@ -30,11 +30,11 @@ final class TimeoutClauses {
 
   private final List<Expression> durations = new ArrayList<>(0);
 
-  TimeoutClauses(Statement statement, Schema schema, Markers markers, PlanSize size) {
+  TimeoutClauses(ParsedStatement statement, Schema schema, Markers markers, PlanSize size) {
     add(statement, schema, markers, size);
   }
 
-  private void add(Statement statement, Schema schema, Markers markers, PlanSize size) {
+  private void add(ParsedStatement statement, Schema schema, Markers markers, PlanSize size) {
     Term term = termOf(statement);
     if (term != null) {
       QualifiedName table = tableOf(statement);
@@ -43,29 +43,29 @@ final class TimeoutClauses {
           new ExpressionBuilder(markers, size, schema.userTypes(keyspace), List.of())
               .build(term, new ColumnSpec(keyspace, table.name(), "[timeout]", Scalar.DURATION)));
     }
-    if (statement instanceof Statement.Batch batch) {
+    if (statement instanceof ParsedStatement.Batch batch) {
       batch.modifications().forEach(each -> add(each, schema, markers, size));
     }
   }
 
-  private static @Nullable Term termOf(Statement statement) {
+  private static @Nullable Term termOf(ParsedStatement statement) {
     return switch (statement) {
-      case Statement.Select select -> select.timeout();
-      case Statement.Modification modification -> modification.attributes().timeout();
-      case Statement.Batch batch -> batch.attributes().timeout();
-      case Statement.Truncate truncate -> truncate.timeout();
+      case ParsedStatement.Select select -> select.timeout();
+      case ParsedStatement.Modification modification -> modification.attributes().timeout();
+      case ParsedStatement.Batch batch -> batch.attributes().timeout();
+      case ParsedStatement.Truncate truncate -> truncate.timeout();
       default -> null;
     };
   }
 
   /** Returns the table that the marker of a timeout names. */
-  private static QualifiedName tableOf(Statement statement) {
+  private static QualifiedName tableOf(ParsedStatement statement) {
     return switch (statement) {
-      case Statement.Select select -> select.table();
-      case Statement.Modification modification -> modification.table();
-      case Statement.Batch batch when !batch.modifications().isEmpty() ->
+      case ParsedStatement.Select select -> select.table();
+      case ParsedStatement.Modification modification -> modification.table();
+      case ParsedStatement.Batch batch when !batch.modifications().isEmpty() ->
           batch.modifications().getFirst().table();
-      case Statement.Truncate truncate -> truncate.table();
+      case ParsedStatement.Truncate truncate -> truncate.table();
       default -> new QualifiedName("", "");
     };
   }

@@ -5,9 +5,8 @@
  * <ul>
  *   <li>{@link io.quorate.cql.QueryProcessor}: the entry point; one per node.
  *   <li>{@code Planner}: checks a statement against the schema and creates a {@code Plan}. {@code
- *       PreparedStatements} caches it in a {@code PreparedStatement}, under its {@code
- *       StatementId}. {@code PlanText} and {@code BatchText} describe statements for traces and
- *       logs.
+ *       PreparedStatements} caches it in a {@code PlannedStatement}, under its {@code StatementId}.
+ *       {@code PlanText} and {@code BatchText} describe statements for traces and logs.
  *   <li>{@link io.quorate.cql.Rehearsal}: loads the parser and the planner while the node starts.
  *   <li>{@code TimeoutClauses}: {@code USING TIMEOUT}.
  *   <li>{@code Authorization}: the permissions that a plan needs.

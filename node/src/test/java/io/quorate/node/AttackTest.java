@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.cql.parser.CqlText;
-import io.quorate.cql.parser.Statement;
+import io.quorate.cql.parser.ParsedStatement;
 import io.quorate.environment.real.CertificateAuthority;
 import io.quorate.environment.real.CertifiedKey;
 import io.quorate.environment.real.PemFiles;
@@ -90,10 +90,10 @@ class AttackTest {
   /** The kinds of statements that every role may send. */
   private static final Set<Class<?>> HARMLESS =
       Set.of(
-          Statement.Use.class,
-          Statement.Describe.class,
-          Statement.ListUsers.class, // shows only the own role
-          Statement.Unsupported.class);
+          ParsedStatement.Use.class,
+          ParsedStatement.Describe.class,
+          ParsedStatement.ListUsers.class, // shows only the own role
+          ParsedStatement.Unsupported.class);
 
   @TempDir static Path directory;
   private static LocalCluster cluster;
@@ -238,7 +238,7 @@ class AttackTest {
     }
     assertThat(tried)
         .as("a new kind of statement needs an attempt")
-        .containsAll(kinds(Statement.class));
+        .containsAll(kinds(ParsedStatement.class));
   }
 
   private static List<Class<?>> kinds(Class<?> type) {

@@ -17,7 +17,7 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Request;
 import io.quorate.protocol.Response;
-import io.quorate.raft.Role;
+import io.quorate.raft.RaftRole;
 import io.quorate.sstable.StorageEngine;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -161,7 +161,7 @@ final class SimulatedNode {
   }
 
   private boolean leads() {
-    return running().raft().status().role() == Role.LEADER;
+    return running().raft().status().role() == RaftRole.LEADER;
   }
 
   private void flush() {

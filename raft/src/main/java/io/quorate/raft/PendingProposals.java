@@ -61,7 +61,7 @@ final class PendingProposals {
   }
 
   /** Adds a proposal. If it waits already, one answer serves both callers. */
-  Pending add(Proposal proposal, long deadlineNanos, Consumer<ProposalOutcome> callback) {
+  Pending add(RaftProposal proposal, long deadlineNanos, Consumer<ProposalOutcome> callback) {
     Pending pending =
         byId.computeIfAbsent(
             proposal.id(), id -> new Pending(id, proposal.encode(), deadlineNanos));

@@ -48,7 +48,7 @@ final class Proposals {
    */
   boolean accept(
       @Nullable RaftCore running,
-      Proposal proposal,
+      RaftProposal proposal,
       long deadlineNanos,
       long tick,
       Consumer<ProposalOutcome> callback) {
@@ -110,12 +110,12 @@ final class Proposals {
 
   /** Handles a proposal that another member forwarded to the leader. */
   void onForward(RaftCore running, byte[] encoded) {
-    int commandBytes = encoded.length - Proposal.HEADER_BYTES;
+    int commandBytes = encoded.length - RaftProposal.HEADER_BYTES;
     if (commandBytes < 0 || commandBytes > config.maxCommandBytes()) {
       log.warn("a forwarded proposal is dropped: {} bytes are not a valid size", encoded.length);
       return;
     }
-    Proposal proposal = Proposal.decode(encoded);
+    RaftProposal proposal = RaftProposal.decode(encoded);
     ProposalId id = proposal.id();
     if (!running.isLeader() || inLog.contains(id) || state.find(id) != null) {
       return; // its member offers it again, or sees it in the log
@@ -137,7 +137,7 @@ final class Proposals {
   }
 
   /** Applies a committed proposal, and answers it if it was made here. */
-  void apply(long index, Proposal proposal) {
+  void apply(long index, RaftProposal proposal) {
     inLog.remove(proposal.id());
     Applied application = state.apply(index, proposal);
     Pending pending = waiting.remove(proposal.id());

@@ -77,7 +77,7 @@ public class RaftCore {
   private final Randomness random;
   private final RaftLog log;
 
-  private Role role;
+  private RaftRole role;
   private long term;
   private @Nullable PeerId vote;
   private @Nullable PeerId leader;
@@ -129,13 +129,13 @@ public class RaftCore {
         log.lastTerm() <= term, "no entry is later than the term", log.lastTerm(), term);
     drawElectionTimeout();
     // A learner asks for the log on its first tick.
-    this.electionElapsedTicks = role == Role.LEARNER ? config.electionTicks() - 1 : 0;
+    this.electionElapsedTicks = role == RaftRole.LEARNER ? config.electionTicks() - 1 : 0;
   }
 
   // ---------------------------------------------------------------------------------------------
   // State
 
-  public Role role() {
+  public RaftRole role() {
     return role;
   }
 
@@ -149,7 +149,7 @@ public class RaftCore {
   }
 
   public boolean isLeader() {
-    return role == Role.LEADER;
+    return role == RaftRole.LEADER;
   }
 
   /** The number of elections that this member has started since it was created. */
@@ -274,7 +274,7 @@ public class RaftCore {
   /** Tells the core that everything in {@code ready} is on disk. */
   public void advance(Ready ready) {
     outbox.done(ready, log);
-    if (role == Role.CANDIDATE && outbox.persistedTerm() == term) {
+    if (role == RaftRole.CANDIDATE && outbox.persistedTerm() == term) {
       countVote(self, true);
     }
     if (leadership != null && !ready.entries().isEmpty()) {
@@ -382,7 +382,7 @@ public class RaftCore {
    * for another leader: there is none.
    */
   private boolean foundsAlone() {
-    return role == Role.FOLLOWER && log.last() == 0 && electorate().isMajority(self::equals);
+    return role == RaftRole.FOLLOWER && log.last() == 0 && electorate().isMajority(self::equals);
   }
 
   /**
@@ -441,7 +441,7 @@ public class RaftCore {
       case ReadIndexRequest m -> whenLeading(leading -> leading.read(from, m.context()));
       case Subscribe m -> onSubscribe(from, m.subscriber(), m.lastIndex());
       case TimeoutNow m -> {
-        if (role == Role.FOLLOWER) {
+        if (role == RaftRole.FOLLOWER) {
           campaign(true);
         }
       }
@@ -557,16 +557,16 @@ public class RaftCore {
    * The role of a member that neither leads nor stands for election. A voter that is being removed
    * remains a voter until its removal is committed, because its vote may be needed (section 4.2.2).
    */
-  private Role waitingRole() {
+  private RaftRole waitingRole() {
     boolean mayStand =
         log.configuration().isVoter(self) || log.configurationAt(log.commit()).isVoter(self);
-    return mayStand && !withholdsVote ? Role.FOLLOWER : Role.LEARNER;
+    return mayStand && !withholdsVote ? RaftRole.FOLLOWER : RaftRole.LEARNER;
   }
 
   /** Sets whether this member must neither vote nor stand for election. */
   void withholdVote(boolean yes) {
     withholdsVote = yes;
-    if (yes && (role == Role.PRE_CANDIDATE || role == Role.CANDIDATE)) {
+    if (yes && (role == RaftRole.PRE_CANDIDATE || role == RaftRole.CANDIDATE)) {
       becomeFollower(term, null);
     }
     logChanged();
@@ -574,7 +574,7 @@ public class RaftCore {
 
   /** Updates the role after the log or the commit index has changed. */
   private void logChanged() {
-    if (role == Role.FOLLOWER || role == Role.LEARNER) {
+    if (role == RaftRole.FOLLOWER || role == RaftRole.LEARNER) {
       role = waitingRole();
     }
   }
@@ -615,7 +615,7 @@ public class RaftCore {
   private void preCampaign() {
     // A pre-candidate changes neither its term nor its vote.
     reset(term);
-    role = Role.PRE_CANDIDATE;
+    role = RaftRole.PRE_CANDIDATE;
     for (PeerId voter : electorate().members()) {
       if (!voter.equals(self)) {
         send(voter, new PreVoteRequest(term + 1, log.last(), log.lastTerm()));
@@ -627,7 +627,7 @@ public class RaftCore {
   private void campaign(boolean transfer) {
     electionCount++;
     reset(term + 1);
-    role = Role.CANDIDATE;
+    role = RaftRole.CANDIDATE;
     vote = self;
     for (PeerId voter : electorate().members()) {
       if (!voter.equals(self)) {
@@ -640,7 +640,7 @@ public class RaftCore {
   private void countVote(PeerId from, boolean granted) {
     votes.putIfAbsent(from, granted);
     if (electorate().isMajority(voter -> votes.getOrDefault(voter, false))) {
-      if (role == Role.PRE_CANDIDATE) {
+      if (role == RaftRole.PRE_CANDIDATE) {
         campaign(false);
       } else {
         becomeLeader();
@@ -666,7 +666,7 @@ public class RaftCore {
   }
 
   private void onPreVoteReply(PeerId from, PreVoteReply m) {
-    if (role == Role.PRE_CANDIDATE && (!m.granted() || m.term() == term + 1)) {
+    if (role == RaftRole.PRE_CANDIDATE && (!m.granted() || m.term() == term + 1)) {
       countVote(from, m.granted());
     }
   }
@@ -710,15 +710,15 @@ public class RaftCore {
   }
 
   private void onVoteReply(PeerId from, VoteReply m) {
-    if (role == Role.CANDIDATE) {
+    if (role == RaftRole.CANDIDATE) {
       countVote(from, m.granted());
     }
   }
 
   private void becomeLeader() {
-    Invariant.check(role == Role.CANDIDATE, "only a candidate is elected");
+    Invariant.check(role == RaftRole.CANDIDATE, "only a candidate is elected");
     reset(term);
-    role = Role.LEADER;
+    role = RaftRole.LEADER;
     leader = self;
     leadership = new Leadership(this, config, log);
   }
@@ -736,7 +736,7 @@ public class RaftCore {
 
   private void follow(PeerId from) {
     Invariant.check(!isLeader(), "one leader a term");
-    if (role == Role.FOLLOWER || role == Role.LEARNER) {
+    if (role == RaftRole.FOLLOWER || role == RaftRole.LEARNER) {
       electionElapsedTicks = 0;
       leader = from;
     } else {

@@ -267,7 +267,8 @@ public final class RaftNode {
   public void propose(
       ProposalId id, byte[] command, long deadlineNanos, Consumer<ProposalOutcome> callback) {
     onShard(() -> {
-      if (proposals.accept(running(), new Proposal(id, command), deadlineNanos, tick, callback)) {
+      if (proposals.accept(
+          running(), new RaftProposal(id, command), deadlineNanos, tick, callback)) {
         pumpSoon();
       }
     });
@@ -663,7 +664,7 @@ public final class RaftNode {
 
   private void apply(Entry entry) {
     if (entry.kind() == Entry.Kind.COMMAND && !entry.isNoOp()) {
-      proposals.apply(entry.index(), Proposal.decode(entry.command()));
+      proposals.apply(entry.index(), RaftProposal.decode(entry.command()));
     }
     state.reached(entry.index());
   }
@@ -788,7 +789,7 @@ public final class RaftNode {
     boolean isRunning = known != null && life == Life.RUNNING;
     Configuration configuration =
         known == null ? Configuration.of(config.initialVoters()) : known.configuration();
-    Role idle = configuration.isVoter(config.self()) ? Role.FOLLOWER : Role.LEARNER;
+    RaftRole idle = configuration.isVoter(config.self()) ? RaftRole.FOLLOWER : RaftRole.LEARNER;
     return new RaftStatus(
         config.self(),
         ring,

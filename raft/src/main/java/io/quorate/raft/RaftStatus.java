@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public record RaftStatus(
     PeerId self,
     Ring ring,
-    Role role,
+    RaftRole role,
     long term,
     @Nullable PeerId leader,
     long commitIndex,

@@ -44,7 +44,7 @@ final class ReplicatedState {
   }
 
   /** Applies a command once. Returns null when it may have been applied and forgotten. */
-  @Nullable Applied apply(long at, Proposal proposal) {
+  @Nullable Applied apply(long at, RaftProposal proposal) {
     Applied application = applied.find(proposal.id());
     if (application == null && !applied.mayBeForgotten(proposal.id())) {
       application = new Applied(at, machine.apply(at, proposal.command()));
@@ -55,7 +55,7 @@ final class ReplicatedState {
   }
 
   /** Returns whether a proposal of another member can be applied. */
-  boolean accepts(Proposal proposal) {
+  boolean accepts(RaftProposal proposal) {
     return machine.accepts(proposal.command());
   }
 

@@ -64,12 +64,12 @@ class BlankMemberTest {
     for (int tick = 0; tick < 100; tick++) {
       core.tick();
     }
-    assertThat(core.role()).isEqualTo(Role.LEARNER);
+    assertThat(core.role()).isEqualTo(RaftRole.LEARNER);
     assertThat(answers(core))
         .contains(new VoteReply(2, false))
         .noneMatch(answer -> answer instanceof PreVoteReply reply && reply.granted());
     core.withholdVote(false);
-    assertThat(core.role()).isEqualTo(Role.FOLLOWER);
+    assertThat(core.role()).isEqualTo(RaftRole.FOLLOWER);
   }
 
   /** Otherwise the leader waits forever for entries that only the lost log had. */

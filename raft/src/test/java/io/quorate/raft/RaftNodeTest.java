@@ -81,7 +81,7 @@ class RaftNodeTest {
       assertThat(member.machine.words).as(member.id.name()).containsExactly("a", "b", "c");
     }
     assertThat(leader.status().peers()).hasSize(3).allMatch(peer -> peer.lag() == 0);
-    assertThat(ring.member("l1").status().role()).isEqualTo(Role.LEARNER);
+    assertThat(ring.member("l1").status().role()).isEqualTo(RaftRole.LEARNER);
   }
 
   @Test
@@ -210,7 +210,7 @@ class RaftNodeTest {
     leader.node().transferLeadership(next.id);
     ring.world.runFor(200 * MILLI);
 
-    assertThat(next.status().role()).isEqualTo(Role.LEADER);
+    assertThat(next.status().role()).isEqualTo(RaftRole.LEADER);
     assertThat(propose(ring, leader, "after")).isInstanceOf(Committed.class);
   }
 
@@ -262,7 +262,7 @@ class RaftNodeTest {
     ring.world.runFor(5 * SECOND);
     for (Member member : ring.members()) {
       assertThat(member.machine.words).as(member.id.name()).isEqualTo(words);
-      assertThat(member.status().role() == Role.LEARNER)
+      assertThat(member.status().role() == RaftRole.LEARNER)
           .as(member.id.name())
           .isEqualTo(member.id.name().startsWith("n"));
     }
@@ -352,7 +352,7 @@ class RaftNodeTest {
     ring.world.runFor(SECOND);
     leader.machine.isStalled = true;
     ring.world.runFor(5 * SECOND);
-    assertThat(leader.status().role()).as("nothing waits").isEqualTo(Role.LEADER);
+    assertThat(leader.status().role()).as("nothing waits").isEqualTo(RaftRole.LEADER);
 
     assertThat(propose(ring, leader, "hangs")).isInstanceOf(Committed.class);
     ring.world.runFor(2 * SECOND);

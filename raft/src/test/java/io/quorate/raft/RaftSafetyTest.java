@@ -67,7 +67,7 @@ class RaftSafetyTest {
                     : config,
             checker::onApply);
     TestRing.Member stranger = ring.member(new PeerId("l1"));
-    assertThat(stranger.core().role()).isEqualTo(Role.FOLLOWER);
+    assertThat(stranger.core().role()).isEqualTo(RaftRole.FOLLOWER);
     // No member has a log yet, and the two listed voters do not vote for it.
     tick(ring, stranger, 60);
     assertThat(stranger.core().isLeader()).isFalse();
@@ -79,7 +79,7 @@ class RaftSafetyTest {
     tick(ring, n3, 4);
     assertThat(stranger.core().lastIndex()).isEqualTo(n3.core().lastIndex());
     // It has learned the real voters from the log.
-    assertThat(stranger.core().role()).isEqualTo(Role.LEARNER);
+    assertThat(stranger.core().role()).isEqualTo(RaftRole.LEARNER);
     n3.crash();
     tick(ring, stranger, 60);
     assertThat(stranger.core().isLeader()).isFalse();

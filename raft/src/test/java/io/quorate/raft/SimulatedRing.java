@@ -204,7 +204,7 @@ final class SimulatedRing {
             () -> {
               found.clear();
               for (Member member : members.values()) {
-                if (member.host.isUp() && member.status().role() == Role.LEADER) {
+                if (member.host.isUp() && member.status().role() == RaftRole.LEADER) {
                   found.add(member);
                 }
               }

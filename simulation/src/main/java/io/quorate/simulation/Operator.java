@@ -15,8 +15,8 @@ import io.quorate.metadata.Transition;
 import io.quorate.node.NodeState;
 import io.quorate.raft.PeerId;
 import io.quorate.raft.RaftNode;
+import io.quorate.raft.RaftRole;
 import io.quorate.raft.RaftStatus;
-import io.quorate.raft.Role;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -435,7 +435,7 @@ final class Operator {
     List<SimulatedHost> serving = cluster.hosts().stream().filter(cluster::serves).toList();
     for (SimulatedHost host : serving) {
       RaftNode raft = cluster.node(host).raft();
-      if (raft.status().role() == Role.LEADER) {
+      if (raft.status().role() == RaftRole.LEADER) {
         SimulatedHost to = serving.get(random.nextInt(serving.size()));
         story.tell("operator: leadership from " + host.name() + " to " + to.name());
         raft.transferLeadership(peer(to));

@@ -13,7 +13,7 @@ import io.quorate.node.NodeState;
 import io.quorate.node.RunningNode;
 import io.quorate.node.metadata.VoterPolicy;
 import io.quorate.protocol.ConsistencyLevel;
-import io.quorate.raft.Role;
+import io.quorate.raft.RaftRole;
 import io.quorate.raft.SafetyChecker;
 import io.quorate.simulation.FlawedMessaging.Flaw;
 import io.quorate.simulation.History.Kind;
@@ -362,7 +362,7 @@ public final class ShapeSimulation {
   private boolean hasLeader() {
     for (SimulatedHost host : cluster.hosts()) {
       RunningNode node = cluster.process(host);
-      if (node != null && node.raft().status().role() == Role.LEADER) {
+      if (node != null && node.raft().status().role() == RaftRole.LEADER) {
         return true;
       }
     }

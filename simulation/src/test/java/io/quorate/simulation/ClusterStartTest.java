@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.Feature;
-import io.quorate.raft.Role;
+import io.quorate.raft.RaftRole;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -124,6 +124,6 @@ class ClusterStartTest {
   private static boolean leads(SimulatedCluster cluster) {
     return cluster.hosts().stream()
         .filter(cluster::serves)
-        .anyMatch(host -> cluster.node(host).raft().status().role() == Role.LEADER);
+        .anyMatch(host -> cluster.node(host).raft().status().role() == RaftRole.LEADER);
   }
 }

@@ -14,7 +14,7 @@ import io.quorate.metadata.Transition;
 import io.quorate.metadata.Transition.Step;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.raft.RaftNode;
-import io.quorate.raft.Role;
+import io.quorate.raft.RaftRole;
 import io.quorate.simulation.FlawedMessaging.Flaw;
 import io.quorate.simulation.History.Outcome;
 import java.util.ArrayList;
@@ -100,7 +100,7 @@ final class OwnershipRun {
     for (SimulatedHost host : cluster.hosts()) {
       var process = cluster.process(host);
       RaftNode raft = process == null ? null : process.raft();
-      if (raft != null && raft.status().role() == Role.LEADER) {
+      if (raft != null && raft.status().role() == RaftRole.LEADER) {
         return host;
       }
     }

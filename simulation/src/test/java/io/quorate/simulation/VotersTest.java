@@ -12,8 +12,8 @@ import io.quorate.metadata.Transition;
 import io.quorate.node.NodeState;
 import io.quorate.node.metadata.VoterPolicy;
 import io.quorate.raft.PeerId;
+import io.quorate.raft.RaftRole;
 import io.quorate.raft.RaftStatus;
-import io.quorate.raft.Role;
 import io.quorate.simulation.History.Outcome;
 import java.util.List;
 import java.util.Objects;
@@ -150,7 +150,7 @@ class VotersTest {
     cluster.start(behind);
     cluster.start(blank);
     world.runFor(TimeUnit.SECONDS.toNanos(60));
-    assertThat(statuses()).noneMatch(status -> status.role() == Role.LEADER);
+    assertThat(statuses()).noneMatch(status -> status.role() == RaftRole.LEADER);
 
     cluster.start(leader);
     await(
@@ -216,7 +216,7 @@ class VotersTest {
     cluster.start(behind);
     cluster.start(dead);
     world.runFor(TimeUnit.SECONDS.toNanos(60));
-    assertThat(statuses()).noneMatch(status -> status.role() == Role.LEADER);
+    assertThat(statuses()).noneMatch(status -> status.role() == RaftRole.LEADER);
 
     cluster.start(leader);
     await(
@@ -258,7 +258,7 @@ class VotersTest {
   }
 
   private boolean leads(SimulatedHost host) {
-    return cluster.node(host).raft().status().role() == Role.LEADER;
+    return cluster.node(host).raft().status().role() == RaftRole.LEADER;
   }
 
   /** If this breaks, the metadata ring has no leader for a second during each planned restart. */
@@ -292,7 +292,7 @@ class VotersTest {
       List<SimulatedHost> voters = four.hosts().subList(0, 3);
       SimulatedHost leader =
           voters.stream()
-              .filter(host -> four.node(host).raft().status().role() == Role.LEADER)
+              .filter(host -> four.node(host).raft().status().role() == RaftRole.LEADER)
               .findFirst()
               .orElseThrow();
       List<SimulatedHost> followers = voters.stream().filter(host -> host != leader).toList();
@@ -329,7 +329,7 @@ class VotersTest {
       assertThat(voters(seven)).hasSize(5);
       List<SimulatedHost> followers =
           seven.hosts().stream()
-              .filter(host -> seven.node(host).raft().status().role() == Role.FOLLOWER)
+              .filter(host -> seven.node(host).raft().status().role() == RaftRole.FOLLOWER)
               .toList();
       SimulatedHost leaver = followers.getFirst();
       UUID id = seven.node(leaver).coordinator().localHostId();

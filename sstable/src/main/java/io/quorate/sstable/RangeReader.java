@@ -5,7 +5,7 @@ import io.quorate.environment.Shard;
 import io.quorate.sstable.file.BlockBuffers;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableStatistics;
-import io.quorate.sstable.memtable.MemtableCopy;
+import io.quorate.sstable.memtable.CopiedEntries;
 import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.EntryCursor;
 import io.quorate.sstable.row.FragmentAssembler;
@@ -98,7 +98,7 @@ final class RangeReader {
   }
 
   private void readOnPool(List<SSTable> tables, List<EntryCursor> sources) throws IOException {
-    MemtableCopy copy = new MemtableCopy();
+    CopiedEntries copy = new CopiedEntries();
     Bound bound = copyActive(copy);
     sources.add(copy.cursor());
     Shard shard = owner.shard();
@@ -133,7 +133,7 @@ final class RangeReader {
   /**
    * Copies from the start of the page on; returns null when everything up to the end was copied.
    */
-  private @Nullable Bound copyActive(MemtableCopy copy) throws IOException {
+  private @Nullable Bound copyActive(CopiedEntries copy) throws IOException {
     EntryCursor cursor = memtables.active.cursor();
     byte[] afterRow = command.from().afterRow();
     byte[] start = startKey();
@@ -169,7 +169,7 @@ final class RangeReader {
     return null;
   }
 
-  private static byte[] copy(EntryCursor cursor, MemtableCopy copy) {
+  private static byte[] copy(EntryCursor cursor, CopiedEntries copy) {
     byte[] key =
         Arrays.copyOfRange(
             cursor.keyBytes(), cursor.keyOffset(), cursor.keyOffset() + cursor.keyLength());

@@ -2,7 +2,7 @@ package io.quorate.sstable;
 
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.compaction.CompactionSettings;
-import io.quorate.sstable.file.Compression;
+import io.quorate.sstable.file.BlockCompression;
 import io.quorate.sstable.maintenance.CompactionOptions;
 import io.quorate.sstable.table.TableSettings;
 import java.util.List;
@@ -47,7 +47,8 @@ final class RandomOptions {
   TableSettings table() {
     return new TableSettings(
         random.nextBoolean() ? 0.01 : 1.0,
-        List.of(Compression.NONE, Compression.LZ4, Compression.ZSTD).get(random.nextInt(3)),
+        List.of(BlockCompression.NONE, BlockCompression.LZ4, BlockCompression.ZSTD)
+            .get(random.nextInt(3)),
         256 << random.nextInt(5),
         purging ? random.nextInt(4) : 1_000_000_000L,
         true,

@@ -8,7 +8,7 @@ import io.quorate.environment.simulated.RecordedAnswer;
 import io.quorate.environment.simulated.SimulatedFileSystem;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.compaction.CompactionSettings;
-import io.quorate.sstable.file.Compression;
+import io.quorate.sstable.file.BlockCompression;
 import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.Mutation;
@@ -38,7 +38,7 @@ class SalvageTest {
     fixture = new EngineFixture(SMALL, 1);
   }
 
-  private void write(Compression compression) throws IOException {
+  private void write(BlockCompression compression) throws IOException {
     fixture.createTable(
         TABLE,
         new TableSettings(
@@ -119,7 +119,8 @@ class SalvageTest {
     "FOOTER, NONE",
     "ALL, LZ4",
   })
-  void damageOutsideOfTheDataLosesNoRows(Part part, Compression compression) throws IOException {
+  void damageOutsideOfTheDataLosesNoRows(Part part, BlockCompression compression)
+      throws IOException {
     write(compression);
     damage(part);
     fixture.reopen();
@@ -139,7 +140,7 @@ class SalvageTest {
   @ParameterizedTest
   @EnumSource(names = "FILTER_AND_FOOTER")
   void withoutAFooterTokensAfterTheDataStayRefused(Part part) throws IOException {
-    write(Compression.LZ4);
+    write(BlockCompression.LZ4);
     damage(part);
     fixture.reopen();
     fixture.succeed(done -> fixture.engine.maintenance().scrub(TABLE, done));
@@ -149,7 +150,7 @@ class SalvageTest {
   @ParameterizedTest
   @EnumSource(names = {"FILTER", "INDEX", "FOOTER"})
   void damagedDataLosesOneBlockOrTheRestOfTheFile(Part part) throws IOException {
-    write(Compression.LZ4);
+    write(BlockCompression.LZ4);
     damage(part);
     fixture.host.disk().flipBit(file, 8 * 8_000);
     fixture.reopen();
@@ -167,7 +168,7 @@ class SalvageTest {
   @ParameterizedTest
   @CsvSource({"0", "100", "7000"})
   void aTruncatedFileKeepsItsRemainingRows(long bytes) throws IOException {
-    write(Compression.LZ4);
+    write(BlockCompression.LZ4);
     fixture.host.disk().cutOff(file, bytes);
     fixture.reopen();
     fixture.succeed(done -> fixture.engine.maintenance().scrub(TABLE, done));

@@ -11,7 +11,7 @@ import io.quorate.environment.Shard;
 import io.quorate.environment.real.RealEnvironment;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.compaction.CompactionSettings;
-import io.quorate.sstable.file.Compression;
+import io.quorate.sstable.file.BlockCompression;
 import io.quorate.sstable.row.ApplyOutcome;
 import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.FragmentWriter;
@@ -152,7 +152,7 @@ class StorageEngineThreadsTest {
       TableSettings settings =
           new TableSettings(
               0.01,
-              Compression.LZ4,
+              BlockCompression.LZ4,
               512,
               864_000,
               true,

@@ -30,20 +30,20 @@ public final class AdminClient {
   private final String host;
   private final int port;
   private final int readMillis;
-  private final Credentials credentials;
+  private final ClientCredentials credentials;
 
   /** The JDK reuses a connection only for requests with the same factory. */
   private final @Nullable SSLSocketFactory tlsSockets;
 
   /** A client without a login and without TLS. */
   public AdminClient(String host, int port, int readMillis) {
-    this(host, port, readMillis, Credentials.NONE);
+    this(host, port, readMillis, ClientCredentials.NONE);
   }
 
   /**
    * @param readMillis read timeout; requests that run a long compaction need a long one
    */
-  public AdminClient(String host, int port, int readMillis, Credentials credentials) {
+  public AdminClient(String host, int port, int readMillis, ClientCredentials credentials) {
     this.host = host;
     this.port = port;
     this.readMillis = readMillis;
@@ -57,7 +57,7 @@ public final class AdminClient {
     return new AdminClient(otherHost, port, otherReadMillis, credentials);
   }
 
-  public Credentials credentials() {
+  public ClientCredentials credentials() {
     return credentials;
   }
 

@@ -88,7 +88,7 @@ public final class CredentialOptions {
    * @param local the login and the authority of a cluster on this machine, which apply unless the
    *     user names others; or else {@link LocalLogin#NONE}
    */
-  public Credentials resolve(LocalLogin local) {
+  public ClientCredentials resolve(LocalLogin local) {
     String name = user == null ? variable("QUORATE_USERNAME") : user;
     String token = user == null ? variable("QUORATE_TOKEN") : null;
     Path ownCertificate = path(certificate, "QUORATE_CERTIFICATE_FILE");
@@ -98,14 +98,14 @@ public final class CredentialOptions {
         if (name.isEmpty()) {
           throw new CommandFailed("-u takes the name of a role");
         }
-        return new Credentials(name, password(name, passwordFile), token, tls);
+        return new ClientCredentials(name, password(name, passwordFile), token, tls);
       }
       if (password != null || passwordFile != null) {
         throw new CommandFailed("a password needs the name of its role: add -u ROLE");
       }
       return token == null && ownCertificate == null
           ? local.with(tls)
-          : new Credentials(null, "", token, tls);
+          : new ClientCredentials(null, "", token, tls);
     } catch (IOException e) {
       throw new CommandFailed(FileFailure.describe(e), e);
     }

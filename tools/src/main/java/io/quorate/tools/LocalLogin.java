@@ -19,7 +19,7 @@ public record LocalLogin(@Nullable Path passwordFile, @Nullable Path ca) {
   public static final String SUPERUSER = "admin";
 
   /** Reads the files. */
-  public Credentials credentials() {
+  public ClientCredentials credentials() {
     try {
       return with(ca == null ? null : PemFiles.clientContext(ca, null));
     } catch (IOException e) {
@@ -27,9 +27,9 @@ public record LocalLogin(@Nullable Path passwordFile, @Nullable Path ca) {
     }
   }
 
-  Credentials with(@Nullable SSLContext tls) throws IOException {
+  ClientCredentials with(@Nullable SSLContext tls) throws IOException {
     return passwordFile == null
-        ? new Credentials(null, "", null, tls)
-        : new Credentials(SUPERUSER, Files.readString(passwordFile).strip(), null, tls);
+        ? new ClientCredentials(null, "", null, tls)
+        : new ClientCredentials(SUPERUSER, Files.readString(passwordFile).strip(), null, tls);
   }
 }

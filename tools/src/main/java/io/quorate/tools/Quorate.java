@@ -43,7 +43,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       BenchCommand.class,
       DemoCommand.class,
       DrillCommand.class,
-      RestoreCommand.class,
+      PointInTimeCommand.class,
       LabCommand.class,
       SimCommand.class
     },
@@ -134,8 +134,8 @@ public final class Quorate implements Callable<Integer> {
     List<String> suggestions = List.of();
     String unknown = null;
     if (failure instanceof UnmatchedArgumentException mistake) {
-      suggestions = Suggestions.of(mistake);
-      unknown = Suggestions.unknownCommand(mistake);
+      suggestions = CommandSuggestions.of(mistake);
+      unknown = CommandSuggestions.unknownCommand(mistake);
     }
     err.println(unknown == null ? failure.getMessage() : "there is no command '" + unknown + "'");
     err.println(

@@ -3,12 +3,12 @@
  *
  * <ul>
  *   <li>{@link io.quorate.tools.Quorate}: the root command. All exceptions become one line and an
- *       exit code here. {@code Suggestions}: the names that a user may have meant.
+ *       exit code here. {@code CommandSuggestions}: the names that a user may have meant.
  *   <li>{@link io.quorate.tools.AdminClient}, {@link io.quorate.tools.Json}: client for a node's
  *       admin interface.
  *   <li>{@link io.quorate.tools.CredentialOptions}: the options for the login and for TLS. They and
- *       a {@link io.quorate.tools.LocalLogin} give the {@link io.quorate.tools.Credentials}. {@code
- *       CertificatesCommand} makes certificates.
+ *       a {@link io.quorate.tools.LocalLogin} give the {@link io.quorate.tools.ClientCredentials}.
+ *       {@code CertificatesCommand} makes certificates.
  *   <li>{@link io.quorate.tools.TextTable}, {@link io.quorate.tools.Amounts}: formatting.
  *   <li>{@link io.quorate.tools.TrainingRun}: makes the startup cache.
  *   <li>Packages: {@code cluster} ({@code up} and {@code down}), {@code nodetool}, {@code shell},

@@ -15,13 +15,13 @@ import picocli.CommandLine;
 class CredentialOptionsTest {
   @TempDir Path directory;
 
-  private static Credentials resolve(
+  private static ClientCredentials resolve(
       LocalLogin local, Map<String, String> variables, String... options) {
     return CommandLine.populateCommand(new CredentialOptions(variables), options).resolve(local);
   }
 
-  private static Credentials login(String user, String password) {
-    return new Credentials(user, password, null, null);
+  private static ClientCredentials login(String user, String password) {
+    return new ClientCredentials(user, password, null, null);
   }
 
   @Test
@@ -32,7 +32,7 @@ class CredentialOptionsTest {
     assertThat(resolve(local, anna)).isEqualTo(login("anna", "a"));
     assertThat(resolve(local, anna, "-u", "ben", "-pw", "b")).isEqualTo(login("ben", "b"));
     assertThat(resolve(local, Map.of("QUORATE_TOKEN", "t")))
-        .isEqualTo(new Credentials(null, "", "t", null));
+        .isEqualTo(new ClientCredentials(null, "", "t", null));
   }
 
   @Test
@@ -54,7 +54,7 @@ class CredentialOptionsTest {
 
   @Test
   void aTokenDoesNotLeaveThisMachineWithoutTls() {
-    Credentials token = new Credentials(null, "", "secret", null);
+    ClientCredentials token = new ClientCredentials(null, "", "secret", null);
     assertThatThrownBy(() -> new AdminClient("192.0.2.1", 7080, 1, token).json("/v1/info"))
         .hasMessage("a token is sent to 192.0.2.1 only with TLS: add --ssl");
   }

@@ -3,7 +3,7 @@ package io.quorate.tools;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cql.parser.CqlText;
-import io.quorate.cql.parser.Statement;
+import io.quorate.cql.parser.ParsedStatement;
 import io.quorate.metadata.IndexMetadata;
 import io.quorate.metadata.KeyspaceMetadata;
 import io.quorate.protocol.ConsistencyLevel;
@@ -64,20 +64,20 @@ class EveryFeatureCoverageTest {
   void everyKindOfSchemaChangeIsMadeAfterTheBackup() {
     Set<Class<?>> made = new HashSet<>();
     for (String text : EveryFeature.CHANGES) {
-      Statement statement = CqlText.parse(text).statement();
+      ParsedStatement statement = CqlText.parse(text).statement();
       made.add(statement.getClass());
-      if (statement instanceof Statement.AlterTable alter) {
+      if (statement instanceof ParsedStatement.AlterTable alter) {
         made.add(alter.change().getClass());
-      } else if (statement instanceof Statement.AlterType alter) {
+      } else if (statement instanceof ParsedStatement.AlterType alter) {
         made.add(alter.change().getClass());
       }
     }
 
     assertThat(
             Stream.of(
-                    Statement.SchemaStatement.class,
-                    Statement.TableChange.class,
-                    Statement.TypeChange.class)
+                    ParsedStatement.SchemaStatement.class,
+                    ParsedStatement.TableChange.class,
+                    ParsedStatement.TypeChange.class)
                 .flatMap(kinds -> Stream.of(kinds.getPermittedSubclasses()))
                 .filter(kind -> !made.contains(kind))
                 .map(Class::getSimpleName))

@@ -182,8 +182,8 @@ class QuorateTest {
     assertThat(out.toString().strip())
         .startsWith("restored 0 writes up to " + time)
         .hasLineCount(1);
-    assertThat(RestoreCommand.micros(time)).isEqualTo(1_795_266_000_000_000L);
-    assertThat(RestoreCommand.micros("1795266000000001")).isEqualTo(1_795_266_000_000_001L);
+    assertThat(PointInTimeCommand.micros(time)).isEqualTo(1_795_266_000_000_000L);
+    assertThat(PointInTimeCommand.micros("1795266000000001")).isEqualTo(1_795_266_000_000_001L);
   }
 
   @Test

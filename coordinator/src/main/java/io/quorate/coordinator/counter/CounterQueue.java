@@ -6,7 +6,7 @@ import io.quorate.coordinator.quorum.Replanning;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.replica.AwaitedUpdates;
-import io.quorate.coordinator.replica.Refusal;
+import io.quorate.coordinator.replica.ReplicaRefusal;
 import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.write.WriteCoordination;
@@ -210,7 +210,7 @@ final class CounterQueue {
           });
     }
 
-    private void failAll(Refusal refusal) {
+    private void failAll(ReplicaRefusal refusal) {
       if (refusal.isStale()) {
         increments.forEach(increment -> refuse(increment, refusal.why()));
       } else {

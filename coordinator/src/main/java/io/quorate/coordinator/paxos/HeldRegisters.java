@@ -1,7 +1,7 @@
 package io.quorate.coordinator.paxos;
 
 import io.quorate.coordinator.paxos.PaxosRequest.Partition;
-import io.quorate.coordinator.replica.Refusal;
+import io.quorate.coordinator.replica.ReplicaRefusal;
 import io.quorate.environment.Answer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,11 +24,11 @@ final class HeldRegisters {
 
   /** Reads a register from the storage engine. */
   interface Reader {
-    void read(Partition partition, Answer<PaxosRegister, Refusal> answer);
+    void read(Partition partition, Answer<PaxosRegister, ReplicaRefusal> answer);
   }
 
   /** A request that needs a register. */
-  private record Waiting(Answer<?, Refusal> answer, Consumer<PaxosRegister> then) {}
+  private record Waiting(Answer<?, ReplicaRefusal> answer, Consumer<PaxosRegister> then) {}
 
   private static final class Held {
     PaxosRegister register = PaxosRegister.EMPTY;
@@ -60,7 +60,7 @@ final class HeldRegisters {
   private final Map<Long, List<Partition>> byToken = new HashMap<>();
 
   private long heldBytes;
-  private @Nullable Refusal refusal;
+  private @Nullable ReplicaRefusal refusal;
 
   HeldRegisters(Reader reader) {
     this.reader = reader;
@@ -72,7 +72,7 @@ final class HeldRegisters {
   }
 
   /** Calls {@code then} with a register, at once if it is in memory. */
-  void use(Partition partition, Answer<?, Refusal> answer, Consumer<PaxosRegister> then) {
+  void use(Partition partition, Answer<?, ReplicaRefusal> answer, Consumer<PaxosRegister> then) {
     if (refusal != null) {
       answer.failed(refusal);
       return;
@@ -167,7 +167,7 @@ final class HeldRegisters {
   }
 
   /** Forgets all registers, and refuses all requests until {@link #resume}. */
-  void suspend(Refusal why) {
+  void suspend(ReplicaRefusal why) {
     refusal = why;
     forgetAll();
   }

@@ -2,7 +2,7 @@ package io.quorate.coordinator.paxos;
 
 import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.replica.AwaitedRange;
-import io.quorate.coordinator.replica.Refusal;
+import io.quorate.coordinator.replica.ReplicaRefusal;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Shard;
@@ -49,11 +49,11 @@ final class OpenProposals {
 
   private static final int MAX_OPEN = 100_000;
 
-  private static final Refusal TOO_MANY_READS =
-      new Refusal("too many reads wait for the outcome of conditional updates");
+  private static final ReplicaRefusal TOO_MANY_READS =
+      new ReplicaRefusal("too many reads wait for the outcome of conditional updates");
 
-  private static final Refusal SKIPPED =
-      new Refusal("this replica has just missed conditional updates of these rows");
+  private static final ReplicaRefusal SKIPPED =
+      new ReplicaRefusal("this replica has just missed conditional updates of these rows");
 
   private final Clock clock;
   private final Shard shard;
@@ -73,7 +73,7 @@ final class OpenProposals {
    */
   private @Nullable List<EarlyRead> early = new ArrayList<>();
 
-  private record EarlyRead(Answer<?, Refusal> answer, Runnable await) {}
+  private record EarlyRead(Answer<?, ReplicaRefusal> answer, Runnable await) {}
 
   private boolean isPlanned;
 
@@ -89,12 +89,13 @@ final class OpenProposals {
 
   private static final class WaitingRead {
     final AwaitedRange range;
-    final Answer<?, Refusal> answer;
+    final Answer<?, ReplicaRefusal> answer;
     final Runnable read;
     final long sinceNanos;
     final List<Open> awaited = new ArrayList<>();
 
-    WaitingRead(AwaitedRange range, Answer<?, Refusal> answer, Runnable read, long sinceNanos) {
+    WaitingRead(
+        AwaitedRange range, Answer<?, ReplicaRefusal> answer, Runnable read, long sinceNanos) {
       this.range = range;
       this.answer = answer;
       this.read = read;
@@ -123,7 +124,7 @@ final class OpenProposals {
   }
 
   /** Refuses the reads that wait for {@link #allNoted}, because the disk cannot be read. */
-  void refuseEarlyReads(Refusal refusal) {
+  void refuseEarlyReads(ReplicaRefusal refusal) {
     List<EarlyRead> waiting = early;
     if (waiting != null) {
       early = new ArrayList<>();
@@ -177,7 +178,7 @@ final class OpenProposals {
     }
   }
 
-  private void run(AwaitedRange range, Answer<?, Refusal> answer, Runnable read) {
+  private void run(AwaitedRange range, Answer<?, ReplicaRefusal> answer, Runnable read) {
     if (skipped.concern(range)) {
       answer.failed(SKIPPED);
     } else {
@@ -191,7 +192,7 @@ final class OpenProposals {
    *
    * @param answer gets a refusal if that takes too long, or if the rows may lack a proposal
    */
-  void await(AwaitedRange range, Answer<?, Refusal> answer, Runnable read) {
+  void await(AwaitedRange range, Answer<?, ReplicaRefusal> answer, Runnable read) {
     List<EarlyRead> earlier = early;
     if (earlier != null) {
       if (earlier.size() < MAX_READS) {
@@ -278,7 +279,8 @@ final class OpenProposals {
     for (WaitingRead each : old) {
       reads.remove(each);
       each.awaited.forEach(open -> open.reads.remove(each));
-      each.answer.failed(new Refusal("the outcome of a conditional update is not known yet"));
+      each.answer.failed(
+          new ReplicaRefusal("the outcome of a conditional update is not known yet"));
     }
   }
 }

@@ -4,7 +4,7 @@ import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.quorum.QuorumTracker;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
-import io.quorate.coordinator.replica.Refusal;
+import io.quorate.coordinator.replica.ReplicaRefusal;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.metadata.NodeInfo;
@@ -77,7 +77,7 @@ final class PaxosCommit {
     }
   }
 
-  void send(PaxosReplica local, List<NodeInfo> targets, long deadlineNanos) {
+  void send(Acceptor local, List<NodeInfo> targets, long deadlineNanos) {
     PaxosRequest.Commit commit = new PaxosRequest.Commit(partition, chosen, !waiting.isEmpty());
     for (NodeInfo replica : targets) {
       if (replicas.isAlive(replica)) {
@@ -109,7 +109,7 @@ final class PaxosCommit {
     }
   }
 
-  private final class Applied implements Answer<PaxosReply, Refusal> {
+  private final class Applied implements Answer<PaxosReply, ReplicaRefusal> {
     private final NodeInfo replica;
 
     Applied(NodeInfo replica) {
@@ -126,7 +126,7 @@ final class PaxosCommit {
     }
 
     @Override
-    public void failed(Refusal refusal) {
+    public void failed(ReplicaRefusal refusal) {
       if (refusal.isStale()) {
         replicas.internode().refusedAsStale(refusal.neededEpoch());
       }

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>prepare</b>, if it has no term: a majority of the replicas promises to follow its new
  *       term. If one of them has an open proposal, that is completed first.
  *   <li><b>read</b>: this node reads the rows that the waiting statements need.
- *   <li><b>evaluate</b>: a {@link PaxosTurn} evaluates the statements.
+ *   <li><b>evaluate</b>: a {@link StatementBatch} evaluates the statements.
  *   <li><b>accept</b>: a majority accepts the update that results. From then on it is decided. A
  *       replica refuses it if it has other rows than this node. If nothing changes, a majority only
  *       checks that it has the same rows.
@@ -65,7 +65,7 @@ final class PaxosQueue {
   /** Space in a replica's register for everything but the keys, the update and the outcomes. */
   private static final int REGISTER_BYTES = 4_096;
 
-  private final PaxosProposer.Services node;
+  private final Proposer.Services node;
   private final Shard shard;
   private final Partition partition;
   private final Consumer<PaxosQueue> idle;
@@ -96,7 +96,7 @@ final class PaxosQueue {
   private boolean differs;
 
   /** The next turn has no more statements than this. */
-  private int maxStatements = PaxosTurn.MAX_STATEMENTS;
+  private int maxStatements = StatementBatch.MAX_STATEMENTS;
 
   /** The greatest term that is known. */
   private Term highest = Term.NONE;
@@ -112,8 +112,7 @@ final class PaxosQueue {
   /**
    * @param idle called when the queue is empty again
    */
-  PaxosQueue(
-      PaxosProposer.Services node, Shard shard, Partition partition, Consumer<PaxosQueue> idle) {
+  PaxosQueue(Proposer.Services node, Shard shard, Partition partition, Consumer<PaxosQueue> idle) {
     this.node = node;
     this.shard = shard;
     this.partition = partition;
@@ -213,7 +212,7 @@ final class PaxosQueue {
     } catch (RuntimeException e) {
       current = null;
       term = null;
-      failAll(PaxosTurn.NOT_EVALUATED);
+      failAll(StatementBatch.NOT_EVALUATED);
       shard.execute(() -> {
         throw e;
       });
@@ -309,8 +308,8 @@ final class PaxosQueue {
     shard.schedule(MIN_PAUSE_NANOS + node.random().nextLong(longest), this::turn);
   }
 
-  private Ballot predecessor() {
-    return chosen == null ? Ballot.NONE : chosen.ballot();
+  private ProposalNumber predecessor() {
+    return chosen == null ? ProposalNumber.NONE : chosen.ballot();
   }
 
   private Term term() {
@@ -371,7 +370,7 @@ final class PaxosQueue {
     if (chosen != null) {
       now = Math.max(now, chosen.nowSeconds());
     }
-    PaxosTurn turn = PaxosTurn.next(partition, queue, maxStatements, now);
+    StatementBatch turn = StatementBatch.next(partition, queue, maxStatements, now);
     if (!turn.fitsIntoMessage()) {
       turn.refuseAsTooLarge();
       failRefused(turn);
@@ -398,12 +397,12 @@ final class PaxosQueue {
                 refusal -> step(owners, () -> readMajority(owners, turn))));
   }
 
-  private void evaluateOwn(Owners owners, PaxosTurn turn, PaxosReply.Rows own) {
+  private void evaluateOwn(Owners owners, StatementBatch turn, PaxosReply.Rows own) {
     Evidence evidence = new Evidence(turn.rows(), turn.ids(), own.digest());
     evaluate(owners, turn, own.result(), own.outcomes(), evidence);
   }
 
-  private void readMajority(Owners owners, PaxosTurn turn) {
+  private void readMajority(Owners owners, StatementBatch turn) {
     ask(
         owners,
         new PaxosRequest.Read(partition, term(), predecessor(), turn.rows(), turn.ids()),
@@ -411,7 +410,7 @@ final class PaxosQueue {
   }
 
   /** Merges the rows of the replicas, and makes sure that a majority has them. */
-  private void repair(Owners owners, PaxosTurn turn, Map<NodeInfo, PaxosReply> replies) {
+  private void repair(Owners owners, StatementBatch turn, Map<NodeInfo, PaxosReply> replies) {
     List<ReadResult> results = new ArrayList<>();
     List<StatementOutcome> known = new ArrayList<>();
     for (PaxosReply reply : replies.values()) {
@@ -439,7 +438,7 @@ final class PaxosQueue {
    */
   private void evaluate(
       Owners owners,
-      PaxosTurn turn,
+      StatementBatch turn,
       ReadResult rows,
       List<StatementOutcome> known,
       @Nullable Evidence evidence) {
@@ -451,7 +450,7 @@ final class PaxosQueue {
       }
       turn.refuseAsTooLarge();
     } else {
-      maxStatements = PaxosTurn.MAX_STATEMENTS;
+      maxStatements = StatementBatch.MAX_STATEMENTS;
       int maxBytes =
           node.replica().maxMutationBytes() - REGISTER_BYTES - 2 * partition.key().length;
       if (!turn.evaluate(rows, known, node.timestamps()::nextMicros, maxBytes)) {
@@ -485,7 +484,7 @@ final class PaxosQueue {
     }
   }
 
-  private void failRefused(PaxosTurn turn) {
+  private void failRefused(StatementBatch turn) {
     turn.refused.forEach((statement, failure) -> {
       queue.remove(statement);
       statement.fail(failure);
@@ -501,8 +500,8 @@ final class PaxosQueue {
 
   // ---- accept and commit
 
-  private Ballot nextBallot() {
-    return new Ballot(term(), ++sequence);
+  private ProposalNumber nextBallot() {
+    return new ProposalNumber(term(), ++sequence);
   }
 
   private void propose(

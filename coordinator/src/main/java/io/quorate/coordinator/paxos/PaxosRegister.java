@@ -44,7 +44,7 @@ public record PaxosRegister(
    * Returns whether a proposal is the last one, as far as this replica knows. A replica that knows
    * none may have deleted its register before the others.
    */
-  public boolean endsWith(Ballot last) {
+  public boolean endsWith(ProposalNumber last) {
     return open() == null && (committed == null || committed.ballot().equals(last));
   }
 
@@ -59,12 +59,12 @@ public record PaxosRegister(
         accepted == null ? 0 : accepted.epoch(), committed == null ? 0 : committed.epoch());
   }
 
-  public Ballot acceptedBallot() {
-    return accepted == null ? Ballot.NONE : accepted.ballot();
+  public ProposalNumber acceptedBallot() {
+    return accepted == null ? ProposalNumber.NONE : accepted.ballot();
   }
 
-  public Ballot committedBallot() {
-    return committed == null ? Ballot.NONE : committed.ballot();
+  public ProposalNumber committedBallot() {
+    return committed == null ? ProposalNumber.NONE : committed.ballot();
   }
 
   /**
@@ -76,7 +76,7 @@ public record PaxosRegister(
   }
 
   /** Returns whether a proposal can be accepted, as far as its ballot is concerned. */
-  public boolean mayAccept(Ballot ballot) {
+  public boolean mayAccept(ProposalNumber ballot) {
     return follows(ballot.term())
         && ballot.compareTo(acceptedBallot()) > 0
         && ballot.compareTo(committedBallot()) > 0;
@@ -95,8 +95,8 @@ public record PaxosRegister(
    * Returns the open proposal if a chosen ballot shows that it was chosen too; otherwise null. In
    * one term, a proposer makes the next proposal only after the previous one was chosen.
    */
-  public @Nullable Proposal openUpTo(Ballot chosen) {
-    Ballot ballot = acceptedBallot();
+  public @Nullable Proposal openUpTo(ProposalNumber chosen) {
+    ProposalNumber ballot = acceptedBallot();
     return ballot.term().equals(chosen.term()) && ballot.compareTo(chosen) <= 0 ? open() : null;
   }
 

@@ -2,7 +2,7 @@ package io.quorate.coordinator.paxos;
 
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
-import io.quorate.coordinator.replica.Refusal;
+import io.quorate.coordinator.replica.ReplicaRefusal;
 import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
@@ -24,7 +24,7 @@ final class PaxosRepair {
   private final RequestQuorum quorum;
   private final PartitionRead read;
   private final long deadlineNanos;
-  private final Answer<Done, Refusal> answer;
+  private final Answer<Done, ReplicaRefusal> answer;
   private final List<NodeInfo> spare = new ArrayList<>();
   private boolean ended;
 
@@ -37,7 +37,7 @@ final class PaxosRepair {
       RequestQuorum quorum,
       PartitionRead read,
       long deadlineNanos,
-      Answer<Done, Refusal> answer) {
+      Answer<Done, ReplicaRefusal> answer) {
     this.replicas = replicas;
     this.quorum = quorum;
     this.read = read;
@@ -80,7 +80,7 @@ final class PaxosRepair {
           }
 
           @Override
-          public void failed(Refusal refusal) {
+          public void failed(ReplicaRefusal refusal) {
             lacks(replica, refusal, rows);
           }
         });
@@ -93,7 +93,7 @@ final class PaxosRepair {
     }
   }
 
-  private void lacks(NodeInfo replica, Refusal refusal, byte[] rows) {
+  private void lacks(NodeInfo replica, ReplicaRefusal refusal, byte[] rows) {
     if (quorum.refused(replica) && !ended) {
       ended = true;
       answer.failed(refusal);

@@ -14,7 +14,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message of a proposer to a replica. {@link PaxosReplica} says how it is answered.
+ * A message of a proposer to a replica. {@link Acceptor} says how it is answered.
  *
  * <pre>
  *   request   := kind u8 | partition | body
@@ -69,7 +69,11 @@ public sealed interface PaxosRequest {
    * @param statements the statements whose outcomes are wanted, if they are known
    */
   record Read(
-      Partition partition, Term term, Ballot predecessor, ReadLimits rows, List<UUID> statements)
+      Partition partition,
+      Term term,
+      ProposalNumber predecessor,
+      ReadLimits rows,
+      List<UUID> statements)
       implements PaxosRequest {}
 
   /**
@@ -95,7 +99,8 @@ public sealed interface PaxosRequest {
    *
    * @param evidence null if the replica is the proposer itself
    */
-  record Check(Partition partition, Term term, Ballot predecessor, @Nullable Evidence evidence)
+  record Check(
+      Partition partition, Term term, ProposalNumber predecessor, @Nullable Evidence evidence)
       implements PaxosRequest {}
 
   /**
@@ -113,7 +118,8 @@ public sealed interface PaxosRequest {
    *
    * @param isFinal true after all replicas have confirmed that it is the last one
    */
-  record Forget(Partition partition, Ballot last, boolean isFinal) implements PaxosRequest {}
+  record Forget(Partition partition, ProposalNumber last, boolean isFinal)
+      implements PaxosRequest {}
 
   /**
    * Returns whether the request is refused if the table was truncated since it was planned: its

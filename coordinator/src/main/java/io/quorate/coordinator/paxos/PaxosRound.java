@@ -8,7 +8,7 @@ import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
-import io.quorate.coordinator.replica.Refusal;
+import io.quorate.coordinator.replica.ReplicaRefusal;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Timer;
@@ -51,7 +51,7 @@ public final class PaxosRound extends TimeoutWheel.Entry {
   }
 
   private final Replicas replicas;
-  private final PaxosReplica local;
+  private final Acceptor local;
   private final Shard shard;
   private final RequestQuorum quorum;
   private final PaxosRequest request;
@@ -81,7 +81,7 @@ public final class PaxosRound extends TimeoutWheel.Entry {
    */
   PaxosRound(
       Replicas replicas,
-      PaxosReplica local,
+      Acceptor local,
       Shard shard,
       RequestQuorum quorum,
       PaxosRequest request,
@@ -139,12 +139,12 @@ public final class PaxosRound extends TimeoutWheel.Entry {
   /** Sends a request to a replica, which may be this node. */
   static void send(
       Replicas replicas,
-      PaxosReplica local,
+      Acceptor local,
       NodeInfo replica,
       PaxosRequest request,
       long epoch,
       long deadlineNanos,
-      Answer<PaxosReply, Refusal> answer) {
+      Answer<PaxosReply, ReplicaRefusal> answer) {
     if (replicas.isLocal(replica)) {
       if (replicas.isStale(epoch)
           || (request.isFenced()
@@ -169,9 +169,9 @@ public final class PaxosRound extends TimeoutWheel.Entry {
   }
 
   private static final class Response extends Internode.Pending {
-    private final Answer<PaxosReply, Refusal> answer;
+    private final Answer<PaxosReply, ReplicaRefusal> answer;
 
-    Response(Answer<PaxosReply, Refusal> answer) {
+    Response(Answer<PaxosReply, ReplicaRefusal> answer) {
       this.answer = answer;
     }
 
@@ -180,17 +180,17 @@ public final class PaxosRound extends TimeoutWheel.Entry {
       if (status == Status.OK) {
         answer.succeeded(Internode.decode(payload, PaxosReply::read));
       } else {
-        answer.failed(new Refusal(Internode.text(payload)));
+        answer.failed(new ReplicaRefusal(Internode.text(payload)));
       }
     }
 
     @Override
     public void expired() {
-      answer.failed(new Refusal("no answer in time"));
+      answer.failed(new ReplicaRefusal("no answer in time"));
     }
   }
 
-  private final class Reply implements Answer<PaxosReply, Refusal> {
+  private final class Reply implements Answer<PaxosReply, ReplicaRefusal> {
     private final NodeInfo replica;
     private final boolean prepares;
 
@@ -249,7 +249,7 @@ public final class PaxosRound extends TimeoutWheel.Entry {
     }
 
     @Override
-    public void failed(Refusal refusal) {
+    public void failed(ReplicaRefusal refusal) {
       if (refusal.isStale()) {
         replicas.internode().refusedAsStale(refusal.neededEpoch());
       }

@@ -16,8 +16,8 @@ import java.util.List;
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record Proposal(
-    Ballot ballot,
-    Ballot predecessor,
+    ProposalNumber ballot,
+    ProposalNumber predecessor,
     long epoch,
     long nowSeconds,
     List<StatementOutcome> outcomes,
@@ -37,7 +37,7 @@ public record Proposal(
   }
 
   /** Returns the same update under another ballot. Used to complete it in a later term. */
-  public Proposal under(Ballot other, Ballot itsPredecessor) {
+  public Proposal under(ProposalNumber other, ProposalNumber itsPredecessor) {
     return new Proposal(other, itsPredecessor, epoch, nowSeconds, outcomes, mutation);
   }
 }

@@ -36,13 +36,13 @@ public final class ProposalCodec {
     return new Term(micros, readUuid(in));
   }
 
-  public static void writeBallot(ByteBuf out, Ballot ballot) {
+  public static void writeBallot(ByteBuf out, ProposalNumber ballot) {
     writeTerm(out, ballot.term());
     out.writeInt(ballot.sequence());
   }
 
-  public static Ballot readBallot(ByteBuf in) {
-    return new Ballot(readTerm(in), in.readInt());
+  public static ProposalNumber readBallot(ByteBuf in) {
+    return new ProposalNumber(readTerm(in), in.readInt());
   }
 
   public static void write(ByteBuf out, Proposal proposal) {

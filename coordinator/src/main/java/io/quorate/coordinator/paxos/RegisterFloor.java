@@ -1,7 +1,7 @@
 package io.quorate.coordinator.paxos;
 
 import io.quorate.coordinator.paxos.PaxosRequest.Partition;
-import io.quorate.coordinator.replica.Refusal;
+import io.quorate.coordinator.replica.ReplicaRefusal;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Done;
@@ -64,7 +64,7 @@ public final class RegisterFloor {
   }
 
   /** Gives the floor to the calling shard, at once if it is in memory. */
-  void read(Shard caller, Answer<Term, Refusal> answer) {
+  void read(Shard caller, Answer<Term, ReplicaRefusal> answer) {
     Term known = floor;
     if (known != null) {
       answer.succeeded(known);
@@ -78,7 +78,7 @@ public final class RegisterFloor {
   }
 
   /** Reads the floor from the storage engine. Called on the owner. */
-  private void load(Answer<Term, Refusal> answer) {
+  private void load(Answer<Term, ReplicaRefusal> answer) {
     byte[] registerKey = PARTITION.registerKey();
     engine.read(
         new ReadCommand(
@@ -95,7 +95,7 @@ public final class RegisterFloor {
             rows ->
                 answer.succeeded(
                     raised(RegisterRows.register(rows.fragment(), registerKey).promised())),
-            failure -> answer.failed(new Refusal(failure.message()))));
+            failure -> answer.failed(new ReplicaRefusal(failure.message()))));
   }
 
   private Term raised(Term to) {
@@ -127,7 +127,7 @@ public final class RegisterFloor {
   }
 
   /** Raises the floor to a term or above it. Answers the calling shard when that is on disk. */
-  void raise(Term to, Shard caller, Answer<Done, Refusal> answer) {
+  void raise(Term to, Shard caller, Answer<Done, ReplicaRefusal> answer) {
     if (covers(to)) {
       answer.succeeded(Done.DONE);
     } else {
@@ -135,7 +135,7 @@ public final class RegisterFloor {
     }
   }
 
-  private void store(Term to, Shard caller, Answer<Done, Refusal> answer) {
+  private void store(Term to, Shard caller, Answer<Done, ReplicaRefusal> answer) {
     // Above all terms of that microsecond: the deletion of a register also hides later cells with
     // this timestamp.
     long micros = Math.max(to.micros(), clock.wallMicros() - AGE_MICROS);
@@ -155,7 +155,7 @@ public final class RegisterFloor {
             raised(next);
             caller.execute(() -> answer.succeeded(Done.DONE));
           } else {
-            caller.execute(() -> answer.failed(new Refusal("the floor cannot be stored")));
+            caller.execute(() -> answer.failed(new ReplicaRefusal("the floor cannot be stored")));
           }
         });
   }

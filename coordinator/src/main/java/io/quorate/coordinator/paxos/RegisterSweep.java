@@ -5,7 +5,7 @@ import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.replica.LocalReplica;
-import io.quorate.coordinator.replica.Refusal;
+import io.quorate.coordinator.replica.ReplicaRefusal;
 import io.quorate.coordinator.request.Coordinator.PartitionRows;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.MetadataRing;
@@ -62,7 +62,7 @@ final class RegisterSweep {
   private final MetadataRing ring;
   private final LocalReplica local;
   private final Replicas replicas;
-  private final PaxosReplica replica;
+  private final Acceptor replica;
 
   RegisterSweep(
       Clock clock,
@@ -70,7 +70,7 @@ final class RegisterSweep {
       MetadataRing ring,
       LocalReplica local,
       Replicas replicas,
-      PaxosReplica replica) {
+      Acceptor replica) {
     this.clock = clock;
     this.shard = shard;
     this.ring = ring;
@@ -121,7 +121,7 @@ final class RegisterSweep {
     }
   }
 
-  private void noteLater(RangePosition from, Refusal refusal) {
+  private void noteLater(RangePosition from, ReplicaRefusal refusal) {
     log.warn("cannot read the open conditional updates: {}", refusal.why());
     replica.refuseEarlyReads(refusal);
     shard.schedule(RETRY_NANOS, () -> noteOpen(from));

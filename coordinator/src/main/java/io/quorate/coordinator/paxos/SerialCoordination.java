@@ -38,7 +38,7 @@ public final class SerialCoordination extends TimeoutWheel.Entry {
 
   private final Replicas replicas;
   private final MetadataRing ring;
-  private final PaxosProposer proposer;
+  private final Proposer proposer;
   private final UUID id;
   private final boolean isRepeatable;
   private final SerialStatement statement;
@@ -62,7 +62,7 @@ public final class SerialCoordination extends TimeoutWheel.Entry {
   SerialCoordination(
       Replicas replicas,
       MetadataRing ring,
-      PaxosProposer proposer,
+      Proposer proposer,
       UUID id,
       boolean isRepeatable,
       SerialStatement statement,

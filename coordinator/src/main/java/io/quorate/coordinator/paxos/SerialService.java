@@ -9,7 +9,7 @@ import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.replica.LocalReplica;
-import io.quorate.coordinator.replica.Refusal;
+import io.quorate.coordinator.replica.ReplicaRefusal;
 import io.quorate.coordinator.replica.ReplicaService;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.coordinator.request.PartitionRead;
@@ -33,8 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Conditional updates and SERIAL reads on this node. {@link SerialCoordination} sends a client's
- * statement to the {@link PaxosProposer} of its partition, which decides it with the {@link
- * PaxosReplica}s.
+ * statement to the {@link Proposer} of its partition, which decides it with the {@link Acceptor}s.
  *
  * <p>Safe for use from every shard.
  */
@@ -47,8 +46,8 @@ public final class SerialService {
   private final Environment environment;
   private final MetadataRing ring;
   private final Replicas replicas;
-  private final PaxosReplica replica;
-  private final PaxosProposer proposer;
+  private final Acceptor replica;
+  private final Proposer proposer;
   private final RegisterSweep sweep;
   private final AtomicLong forwardedBytes = new AtomicLong();
 
@@ -72,15 +71,15 @@ public final class SerialService {
     this.ring = ring;
     this.replicas = replicas;
     this.replica =
-        new PaxosReplica(
+        new Acceptor(
             environment.clock(),
             environment.shards(),
             local.engine(),
             partition -> isKnownReplica(ring.metadata(), hostId, partition));
     local.use(replica);
     this.proposer =
-        new PaxosProposer(
-            new PaxosProposer.Services(
+        new Proposer(
+            new Proposer.Services(
                 hostId,
                 environment.clock(),
                 environment.random(),
@@ -124,11 +123,11 @@ public final class SerialService {
             .anyMatch(replica -> replica.hostId().equals(hostId));
   }
 
-  PaxosProposer proposer() {
+  Proposer proposer() {
     return proposer;
   }
 
-  public PaxosReplica replica() {
+  public Acceptor replica() {
     return replica;
   }
 
@@ -279,7 +278,8 @@ public final class SerialService {
     return replicas.localDatacenter(); // this node does not know the new one yet
   }
 
-  private record Replied(Reply reply, boolean isAwaited) implements Answer<PaxosReply, Refusal> {
+  private record Replied(Reply reply, boolean isAwaited)
+      implements Answer<PaxosReply, ReplicaRefusal> {
     @Override
     public void succeeded(PaxosReply answer) {
       ByteBuf message = reply.begin(Status.OK, answer.sizeBytes());
@@ -292,7 +292,7 @@ public final class SerialService {
     }
 
     @Override
-    public void failed(Refusal refusal) {
+    public void failed(ReplicaRefusal refusal) {
       reply.failed(refusal.why());
     }
   }

@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.Internode.MalformedPayload;
 import io.quorate.coordinator.internode.Internode.Status;
-import io.quorate.coordinator.replica.Refusal;
+import io.quorate.coordinator.replica.ReplicaRefusal;
 import io.quorate.environment.Answer;
 import io.quorate.metadata.NodeInfo;
 
@@ -13,13 +13,13 @@ public final class ReplicaResponse<T> extends Internode.Pending {
   private final NodeInfo replica;
   private final CoordinationTrace trace;
   private final Internode.Decoder<T> decoder;
-  private final Answer<T, Refusal> answer;
+  private final Answer<T, ReplicaRefusal> answer;
 
   public ReplicaResponse(
       NodeInfo replica,
       CoordinationTrace trace,
       Internode.Decoder<T> decoder,
-      Answer<T, Refusal> answer) {
+      Answer<T, ReplicaRefusal> answer) {
     this.replica = replica;
     this.trace = trace;
     this.decoder = decoder;
@@ -31,7 +31,7 @@ public final class ReplicaResponse<T> extends Internode.Pending {
     if (status == Status.OK) {
       answer.succeeded(Internode.decode(payload, decoder));
     } else {
-      answer.failed(new Refusal(Internode.text(payload)));
+      answer.failed(new ReplicaRefusal(Internode.text(payload)));
     }
   }
 

@@ -7,7 +7,7 @@ import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.replica.AwaitedUpdates;
 import io.quorate.coordinator.replica.IndexRequest;
 import io.quorate.coordinator.replica.LocalReplica;
-import io.quorate.coordinator.replica.Refusal;
+import io.quorate.coordinator.replica.ReplicaRefusal;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.coordinator.request.PartitionRead;
@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Replicas {
   /** The reason for which this node refuses its own part of a request that it coordinates. */
-  public static final Refusal STALE =
-      new Refusal("ownership has changed since the request was planned");
+  public static final ReplicaRefusal STALE =
+      new ReplicaRefusal("ownership has changed since the request was planned");
 
   /**
    * The least time after which another replica is asked without a permit. When all replicas are
@@ -149,7 +149,7 @@ public final class Replicas {
     return Math.clamp(internode.readTimes().percentile95Nanos(), minNanos, MAX_OVERDUE_NANOS);
   }
 
-  public void applyLocally(Mutation mutation, long epoch, Answer<Done, Refusal> answer) {
+  public void applyLocally(Mutation mutation, long epoch, Answer<Done, ReplicaRefusal> answer) {
     local.apply(mutation, epoch, answer);
   }
 
@@ -182,7 +182,7 @@ public final class Replicas {
   }
 
   public void readLocally(
-      PartitionRead read, AwaitedUpdates updates, Answer<ReadResult, Refusal> answer) {
+      PartitionRead read, AwaitedUpdates updates, Answer<ReadResult, ReplicaRefusal> answer) {
     local.read(
         new ReadCommand(
             read.table().id(), read.token(), read.key(), read.limits(), trace.readObserver()),
@@ -191,7 +191,7 @@ public final class Replicas {
   }
 
   public void readRangeLocally(
-      RangeRead read, AwaitedUpdates updates, Answer<RangeRows, Refusal> answer) {
+      RangeRead read, AwaitedUpdates updates, Answer<RangeRows, ReplicaRefusal> answer) {
     local.readRange(
         LocalReplica.rangeCommand(
             read.table().id(),
@@ -204,7 +204,7 @@ public final class Replicas {
         answer);
   }
 
-  public void searchLocally(IndexRequest request, Answer<Candidates, Refusal> answer) {
+  public void searchLocally(IndexRequest request, Answer<Candidates, ReplicaRefusal> answer) {
     local.search(request, answer);
   }
 
@@ -220,7 +220,7 @@ public final class Replicas {
       byte[] missing,
       long epoch,
       long deadlineNanos,
-      Answer<Done, Refusal> answer) {
+      Answer<Done, ReplicaRefusal> answer) {
     repairs.increment();
     trace.repairs(replica, missing);
     Mutation mutation = Mutation.of(read.table().id(), read.token(), read.key(), missing);
@@ -257,9 +257,9 @@ public final class Replicas {
   }
 
   private static final class RepairResponse extends Internode.Pending {
-    private final Answer<Done, Refusal> answer;
+    private final Answer<Done, ReplicaRefusal> answer;
 
-    RepairResponse(Answer<Done, Refusal> answer) {
+    RepairResponse(Answer<Done, ReplicaRefusal> answer) {
       this.answer = answer;
     }
 
@@ -268,13 +268,13 @@ public final class Replicas {
       if (status == Status.OK) {
         answer.succeeded(Done.DONE);
       } else {
-        answer.failed(new Refusal(Internode.text(payload)));
+        answer.failed(new ReplicaRefusal(Internode.text(payload)));
       }
     }
 
     @Override
     public void expired() {
-      answer.failed(new Refusal("no answer in time"));
+      answer.failed(new ReplicaRefusal("no answer in time"));
     }
   }
 

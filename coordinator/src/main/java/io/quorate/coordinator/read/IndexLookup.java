@@ -10,7 +10,7 @@ import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.replica.AwaitedUpdates;
 import io.quorate.coordinator.replica.IndexRequest;
-import io.quorate.coordinator.replica.Refusal;
+import io.quorate.coordinator.replica.ReplicaRefusal;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.metadata.ClusterMetadata;
@@ -199,7 +199,7 @@ public final class IndexLookup extends TimeoutWheel.Entry {
             request.pieces.stream()
                 .map(piece -> piece.quorum.awaitedUpdates(timeoutNanos))
                 .reduce(AwaitedUpdates.NONE, AwaitedUpdates::or));
-    Answer<Candidates, Refusal> taker =
+    Answer<Candidates, ReplicaRefusal> taker =
         Answer.of(
             candidates -> addAnswer(request, candidates),
             refusal -> handleRefusal(request, refusal.why()));

@@ -1,6 +1,6 @@
 package io.quorate.coordinator.read;
 
-import io.quorate.coordinator.replica.Refusal;
+import io.quorate.coordinator.replica.ReplicaRefusal;
 import io.quorate.environment.Answer;
 import io.quorate.sstable.row.ReadResult;
 import org.jspecify.annotations.Nullable;
@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Owned by the calling shard.
  */
-public final class LocalRead implements Answer<ReadResult, Refusal> {
+public final class LocalRead implements Answer<ReadResult, ReplicaRefusal> {
   private @Nullable ReadResult result;
-  private @Nullable Refusal refusal;
-  private @Nullable Answer<ReadResult, Refusal> successor;
+  private @Nullable ReplicaRefusal refusal;
+  private @Nullable Answer<ReadResult, ReplicaRefusal> successor;
 
   /** Returns the rows; null if there are none yet. */
   public @Nullable ReadResult result() {
@@ -27,7 +27,7 @@ public final class LocalRead implements Answer<ReadResult, Refusal> {
   }
 
   /** Forwards the answer to another receiver, now or when it arrives. */
-  void takeOver(Answer<ReadResult, Refusal> other) {
+  void takeOver(Answer<ReadResult, ReplicaRefusal> other) {
     successor = other;
     if (result != null) {
       other.succeeded(result);
@@ -46,7 +46,7 @@ public final class LocalRead implements Answer<ReadResult, Refusal> {
   }
 
   @Override
-  public void failed(Refusal reason) {
+  public void failed(ReplicaRefusal reason) {
     if (successor == null) {
       refusal = reason;
     } else {

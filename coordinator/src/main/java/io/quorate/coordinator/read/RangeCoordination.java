@@ -11,7 +11,7 @@ import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.replica.AwaitedUpdates;
 import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.coordinator.replica.Reconciliation;
-import io.quorate.coordinator.replica.Refusal;
+import io.quorate.coordinator.replica.ReplicaRefusal;
 import io.quorate.coordinator.request.Coordinator.PartitionRows;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.PartitionRead;
@@ -297,7 +297,7 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
 
     private void contact(NodeInfo replica) {
       replicas.trace().asksForRange(replica, piece);
-      Answer<RangeRows, Refusal> taker =
+      Answer<RangeRows, ReplicaRefusal> taker =
           new Answer<>() {
             @Override
             public void succeeded(RangeRows value) {
@@ -305,7 +305,7 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
             }
 
             @Override
-            public void failed(Refusal refusal) {
+            public void failed(ReplicaRefusal refusal) {
               handleRefusal(replica, refusal.why());
             }
           };
@@ -385,8 +385,8 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
         }
       }
       Merged merged = new Merged(end);
-      Repairs<NodeInfo> repairs =
-          new Repairs<>(Answer.of(done -> repaired(merged), this::replaceRefusing));
+      ReadRepairs<NodeInfo> repairs =
+          new ReadRepairs<>(Answer.of(done -> repaired(merged), this::replaceRefusing));
       // Partitions behind a cut are read again. They are repaired now, so that this happens once.
       for (var entry : byPosition.entrySet()) {
         mergePartition(entry.getKey(), entry.getValue(), merged, repairs);
@@ -413,7 +413,7 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
         Position position,
         List<@Nullable PartitionRows> versions,
         Merged merged,
-        Repairs<NodeInfo> repairs) {
+        ReadRepairs<NodeInfo> repairs) {
       RangePosition end = merged.end;
       byte[] boundary =
           end != null && position.isAt(end.token(), end.key()) ? end.afterRow() : null;
@@ -459,7 +459,7 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
     }
 
     /** Uses another replica instead of one that refused its repair. */
-    private void replaceRefusing(Repairs.Refused<NodeInfo> refused) {
+    private void replaceRefusing(ReadRepairs.Refused<NodeInfo> refused) {
       if (done) {
         return;
       }

@@ -12,7 +12,7 @@ import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.replica.AwaitedUpdates;
 import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.coordinator.replica.Reconciliation;
-import io.quorate.coordinator.replica.Refusal;
+import io.quorate.coordinator.replica.ReplicaRefusal;
 import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
@@ -374,8 +374,8 @@ public final class ReadCoordination extends TimeoutWheel.Entry {
     }
     repairing = true;
     replicas.internode().timeouts().enter(this, deadlineNanos);
-    Repairs<Contact> repairs =
-        new Repairs<>(Answer.of(done -> repaired(merged.result()), this::replaceRefusing));
+    ReadRepairs<Contact> repairs =
+        new ReadRepairs<>(Answer.of(done -> repaired(merged.result()), this::replaceRefusing));
     for (Contact contact : complete) {
       byte[] missing =
           contact.result == null
@@ -399,7 +399,7 @@ public final class ReadCoordination extends TimeoutWheel.Entry {
   }
 
   /** Uses another replica instead of one that refused its repair. */
-  private void replaceRefusing(Repairs.Refused<Contact> refusal) {
+  private void replaceRefusing(ReadRepairs.Refused<Contact> refusal) {
     if (!repairing) {
       return;
     }
@@ -477,7 +477,7 @@ public final class ReadCoordination extends TimeoutWheel.Entry {
   }
 
   /** One replica's part in this read. */
-  private final class Contact implements Answer<ReadResult, Refusal> {
+  private final class Contact implements Answer<ReadResult, ReplicaRefusal> {
     private final NodeInfo replica;
     private boolean rowsWanted;
     private boolean refused;
@@ -560,7 +560,7 @@ public final class ReadCoordination extends TimeoutWheel.Entry {
     }
 
     @Override
-    public void failed(Refusal refusal) {
+    public void failed(ReplicaRefusal refusal) {
       ReadCoordination.this.refused(this, refusal.why());
     }
 
@@ -574,7 +574,7 @@ public final class ReadCoordination extends TimeoutWheel.Entry {
       @Override
       public void responded(Status status, ByteBuf payload) throws MalformedPayload {
         if (status != Status.OK) {
-          failed(new Refusal(Internode.text(payload)));
+          failed(new ReplicaRefusal(Internode.text(payload)));
           return;
         }
         long now = replicas.nowNanos();

@@ -11,7 +11,7 @@ import io.quorate.coordinator.replica.AwaitedUpdates;
 import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.coordinator.replica.Reconciliation;
-import io.quorate.coordinator.replica.Refusal;
+import io.quorate.coordinator.replica.ReplicaRefusal;
 import io.quorate.coordinator.request.Coordinator.PartitionRows;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.environment.Answer;
@@ -273,7 +273,7 @@ public final class RangeFetch {
       open = partitions.size() + 1;
       withoutRoom = new ArrayList<>();
       for (PartitionRows partition : partitions) {
-        Answer<Done, Refusal> answer =
+        Answer<Done, ReplicaRefusal> answer =
             Answer.of(done -> applied(), refusal -> refused(partition, refusal));
         if (ofRegisters) {
           local.applyRegisters(partition, answer);
@@ -294,7 +294,7 @@ public final class RangeFetch {
       answered();
     }
 
-    private void refused(PartitionRows partition, Refusal refusal) {
+    private void refused(PartitionRows partition, ReplicaRefusal refusal) {
       if (refusal.isOverload() && clock.nanos() - progressNanos < PAGE_TIMEOUT_NANOS) {
         withoutRoom.add(partition);
       } else {
@@ -317,7 +317,8 @@ public final class RangeFetch {
     }
   }
 
-  private void applyMissing(PartitionRows partition, long epoch, Answer<Done, Refusal> applied) {
+  private void applyMissing(
+      PartitionRows partition, long epoch, Answer<Done, ReplicaRefusal> applied) {
     ReadLimits all = ReadLimits.all(clock.wallSeconds());
     local.read(
         new ReadCommand(table, partition.token(), partition.key(), all),

@@ -6,8 +6,8 @@ import io.quorate.coordinator.internode.Internode.Reply;
 import io.quorate.coordinator.internode.Internode.Status;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.quorum.Replicas;
-import io.quorate.coordinator.repair.RangeSummation.Request;
-import io.quorate.coordinator.repair.RangeSummation.Result;
+import io.quorate.coordinator.repair.RangeChecksum.Request;
+import io.quorate.coordinator.repair.RangeChecksum.Result;
 import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.replica.ReplicaService;
 import io.quorate.environment.Answer;
@@ -61,14 +61,14 @@ public final class RepairService {
             refusal -> {
               running.decrementAndGet();
               // A late answer is no refusal. The other node notices the timeout by itself.
-              if (refusal.kind() != SumRefusal.Kind.LATE) {
+              if (refusal.kind() != ChecksumRefusal.Kind.LATE) {
                 reply.failed(refusal.why());
               }
             }));
   }
 
-  private void sum(Request request, long deadlineNanos, Answer<Result, SumRefusal> answer) {
-    RangeSummation.start(clock, shards.currentOrFirst(), local, request, deadlineNanos, answer);
+  private void sum(Request request, long deadlineNanos, Answer<Result, ChecksumRefusal> answer) {
+    RangeChecksum.start(clock, shards.currentOrFirst(), local, request, deadlineNanos, answer);
   }
 
   /**
@@ -81,7 +81,7 @@ public final class RepairService {
       Request request,
       long epoch,
       long deadlineNanos,
-      Answer<Result, SumRefusal> answer) {
+      Answer<Result, ChecksumRefusal> answer) {
     if (replicas.isLocal(replica)) {
       sum(request, deadlineNanos, answer);
       return;
@@ -100,9 +100,9 @@ public final class RepairService {
   }
 
   private static final class SumResponse extends Internode.Pending {
-    private final Answer<Result, SumRefusal> answer;
+    private final Answer<Result, ChecksumRefusal> answer;
 
-    SumResponse(Answer<Result, SumRefusal> answer) {
+    SumResponse(Answer<Result, ChecksumRefusal> answer) {
       this.answer = answer;
     }
 
@@ -113,14 +113,15 @@ public final class RepairService {
       } else {
         boolean isBusy = status == Status.OVERLOADED;
         answer.failed(
-            new SumRefusal(
-                isBusy ? SumRefusal.Kind.BUSY : SumRefusal.Kind.REFUSED, Internode.text(payload)));
+            new ChecksumRefusal(
+                isBusy ? ChecksumRefusal.Kind.BUSY : ChecksumRefusal.Kind.REFUSED,
+                Internode.text(payload)));
       }
     }
 
     @Override
     public void expired() {
-      answer.failed(new SumRefusal(SumRefusal.Kind.LATE, "no answer in time"));
+      answer.failed(new ChecksumRefusal(ChecksumRefusal.Kind.LATE, "no answer in time"));
     }
   }
 }

@@ -2,8 +2,8 @@ package io.quorate.coordinator.repair;
 
 import io.quorate.coordinator.RingCoordinator;
 import io.quorate.coordinator.read.RangeCoordination;
-import io.quorate.coordinator.repair.RangeSummation.Request;
-import io.quorate.coordinator.repair.RangeSummation.Result;
+import io.quorate.coordinator.repair.RangeChecksum.Request;
+import io.quorate.coordinator.repair.RangeChecksum.Result;
 import io.quorate.coordinator.replica.PurgeHorizon;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.MetadataRing;
@@ -323,7 +323,7 @@ public final class TableRepair {
     private int open;
 
     /** The worst refusal; null if there is none. */
-    private @Nullable SumRefusal refusal;
+    private @Nullable ChecksumRefusal refusal;
 
     Piece(
         ClusterMetadata metadata,
@@ -365,13 +365,13 @@ public final class TableRepair {
                   answered();
                 },
                 why -> {
-                  refused(new SumRefusal(why.kind(), replica.internode() + ": " + why.why()));
+                  refused(new ChecksumRefusal(why.kind(), replica.internode() + ": " + why.why()));
                   answered();
                 }));
       }
     }
 
-    private void refused(SumRefusal next) {
+    private void refused(ChecksumRefusal next) {
       if (refusal == null || next.kind().compareTo(refusal.kind()) > 0) {
         refusal = next;
       }
@@ -431,16 +431,16 @@ public final class TableRepair {
           : Math.min(PIECE_BYTES, PIECE_SECONDS * scope.bytesPerSecond);
     }
 
-    private void tryAgain(SumRefusal why) {
+    private void tryAgain(ChecksumRefusal why) {
       long pause = PAUSE_NANOS + random.nextLong(PAUSE_NANOS);
-      boolean isBusy = why.kind() == SumRefusal.Kind.BUSY;
+      boolean isBusy = why.kind() == ChecksumRefusal.Kind.BUSY;
       if (isBusy ? ++timesBusy < MAX_BUSY : ++attempts < MAX_ATTEMPTS) {
-        if (why.kind() == SumRefusal.Kind.LATE) {
+        if (why.kind() == ChecksumRefusal.Kind.LATE) {
           double tokensHere = tokens.last() - (double) tokens.first();
           width = Math.max(1, Math.min(width, tokensHere) / GROWTH);
         }
         shard.schedule(pause, () -> compareFrom(tokens.first()));
-      } else if (why.kind() == SumRefusal.Kind.LATE) {
+      } else if (why.kind() == ChecksumRefusal.Kind.LATE) {
         // One partition can have too many rows for one checksum. A read gets them page by page.
         read(RangePosition.startOf(tokens.first()), tokens.last(), () -> done(tokens, 0));
       } else {

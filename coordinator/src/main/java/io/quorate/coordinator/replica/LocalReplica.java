@@ -52,7 +52,7 @@ public final class LocalReplica {
      *
      * @param answer told when they are in use
      */
-    void fetched(PartitionRows registers, Answer<Done, Refusal> answer);
+    void fetched(PartitionRows registers, Answer<Done, ReplicaRefusal> answer);
 
     /** See {@link LocalReplica#forgetRegisters}. */
     void forgetAll(Runnable done);
@@ -69,7 +69,7 @@ public final class LocalReplica {
      *
      * @param answer gets a refusal if that takes too long
      */
-    void await(AwaitedRange range, Answer<?, Refusal> answer, Runnable read);
+    void await(AwaitedRange range, Answer<?, ReplicaRefusal> answer, Runnable read);
   }
 
   private static final class NoRegisters implements Registers {
@@ -79,7 +79,7 @@ public final class LocalReplica {
     }
 
     @Override
-    public void fetched(PartitionRows registers, Answer<Done, Refusal> answer) {
+    public void fetched(PartitionRows registers, Answer<Done, ReplicaRefusal> answer) {
       answer.succeeded(Done.DONE);
     }
 
@@ -89,7 +89,7 @@ public final class LocalReplica {
     }
 
     @Override
-    public void await(AwaitedRange range, Answer<?, Refusal> answer, Runnable read) {
+    public void await(AwaitedRange range, Answer<?, ReplicaRefusal> answer, Runnable read) {
       read.run();
     }
   }
@@ -109,9 +109,9 @@ public final class LocalReplica {
   }
 
   /** Applies registers of conditional updates that another owner has sent. */
-  public void applyRegisters(PartitionRows fetched, Answer<Done, Refusal> answer) {
+  public void applyRegisters(PartitionRows fetched, Answer<Done, ReplicaRefusal> answer) {
     Shard caller = shards.currentOrFirst();
-    Answer<Done, Refusal> back =
+    Answer<Done, ReplicaRefusal> back =
         Answer.of(
             done -> caller.execute(() -> answer.succeeded(done)),
             refusal -> caller.execute(() -> answer.failed(refusal)));
@@ -142,7 +142,7 @@ public final class LocalReplica {
   }
 
   /** Applies a mutation to a table that only this node has. */
-  public void apply(Mutation mutation, Answer<Done, Refusal> answer) {
+  public void apply(Mutation mutation, Answer<Done, ReplicaRefusal> answer) {
     apply(mutation, Long.MAX_VALUE, answer);
   }
 
@@ -150,56 +150,57 @@ public final class LocalReplica {
    * @param epoch of the metadata with which the mutation was planned; if the table was truncated
    *     since, the mutation is refused
    */
-  public void apply(Mutation mutation, long epoch, Answer<Done, Refusal> answer) {
+  public void apply(Mutation mutation, long epoch, Answer<Done, ReplicaRefusal> answer) {
     // Queued even if this is the calling shard: requests to other nodes are sent first.
     Shard owner = shards.owner(mutation.token());
     Shard caller = shards.currentOrFirst();
     owner.execute(() -> engine.apply(mutation, epoch, caller, outcome -> applied(outcome, answer)));
   }
 
-  private static void applied(ApplyOutcome outcome, Answer<Done, Refusal> answer) {
+  private static void applied(ApplyOutcome outcome, Answer<Done, ReplicaRefusal> answer) {
     switch (outcome) {
       case ApplyOutcome.Applied applied -> answer.succeeded(Done.DONE);
       case ApplyOutcome.UnknownTable unknown ->
-          answer.failed(new Refusal("table " + unknown.tableId() + " is unknown"));
+          answer.failed(new ReplicaRefusal("table " + unknown.tableId() + " is unknown"));
       case ApplyOutcome.Truncated truncated ->
           answer.failed(
-              new Refusal(
+              new ReplicaRefusal(
                   "the table was truncated at epoch " + truncated.truncatedAt(),
                   truncated.truncatedAt()));
       case ApplyOutcome.TooLarge large ->
           answer.failed(
-              new Refusal(
+              new ReplicaRefusal(
                   "a mutation of "
                       + large.sizeBytes()
                       + " bytes is larger than "
                       + large.limitBytes()));
       case ApplyOutcome.Overloaded overloaded ->
-          answer.failed(new Refusal(overloaded.reason(), 0, true));
-      case ApplyOutcome.Unavailable unavailable -> answer.failed(new Refusal(unavailable.reason()));
+          answer.failed(new ReplicaRefusal(overloaded.reason(), 0, true));
+      case ApplyOutcome.Unavailable unavailable ->
+          answer.failed(new ReplicaRefusal(unavailable.reason()));
     }
   }
 
   /** Reads the rows as they are now. */
-  public void read(ReadCommand command, Answer<ReadResult, Refusal> answer) {
+  public void read(ReadCommand command, Answer<ReadResult, ReplicaRefusal> answer) {
     read(command, AwaitedUpdates.NONE, answer);
   }
 
   /** Reads the rows once they have the conditional updates that this node has accepted. */
   public void read(
-      ReadCommand command, AwaitedUpdates updates, Answer<ReadResult, Refusal> answer) {
+      ReadCommand command, AwaitedUpdates updates, Answer<ReadResult, ReplicaRefusal> answer) {
     Shard owner = shards.owner(command.token());
     if (owner.isCurrent()) {
       readHere(command, updates, answer);
       return;
     }
     Shard caller = shards.currentOrFirst();
-    Answer<ReadResult, Refusal> back = new Back<>(caller, answer, ReadResult::sizeBytes);
+    Answer<ReadResult, ReplicaRefusal> back = new Back<>(caller, answer, ReadResult::sizeBytes);
     owner.execute(() -> runWithinBudget(owner, () -> readHere(command, updates, back)));
   }
 
   private void readHere(
-      ReadCommand command, AwaitedUpdates updates, Answer<ReadResult, Refusal> answer) {
+      ReadCommand command, AwaitedUpdates updates, Answer<ReadResult, ReplicaRefusal> answer) {
     if (updates.isNone() || registers.areApplied(command.token())) {
       engine.read(command, new EngineAnswer(answer));
     } else {
@@ -210,7 +211,7 @@ public final class LocalReplica {
     }
   }
 
-  private record EngineAnswer(Answer<ReadResult, Refusal> answer)
+  private record EngineAnswer(Answer<ReadResult, ReplicaRefusal> answer)
       implements Answer<ReadResult, ReadFailure> {
     @Override
     public void succeeded(ReadResult result) {
@@ -220,7 +221,7 @@ public final class LocalReplica {
     @Override
     public void failed(ReadFailure failure) {
       boolean isOverload = failure.reason() == ReadFailure.Reason.OVERLOADED;
-      answer.failed(new Refusal(failure.message(), 0, isOverload));
+      answer.failed(new ReplicaRefusal(failure.message(), 0, isOverload));
     }
   }
 
@@ -237,12 +238,12 @@ public final class LocalReplica {
   }
 
   /** Returns rows to the calling shard, and accounts for large ones while they are in transit. */
-  private final class Back<T> implements Answer<T, Refusal> {
+  private final class Back<T> implements Answer<T, ReplicaRefusal> {
     private final Shard caller;
-    private final Answer<T, Refusal> answer;
+    private final Answer<T, ReplicaRefusal> answer;
     private final ToLongFunction<T> sizeBytes;
 
-    Back(Shard caller, Answer<T, Refusal> answer, ToLongFunction<T> sizeBytes) {
+    Back(Shard caller, Answer<T, ReplicaRefusal> answer, ToLongFunction<T> sizeBytes) {
       this.caller = caller;
       this.answer = answer;
       this.sizeBytes = sizeBytes;
@@ -263,7 +264,7 @@ public final class LocalReplica {
     }
 
     @Override
-    public void failed(Refusal refusal) {
+    public void failed(ReplicaRefusal refusal) {
       caller.execute(() -> answer.failed(refusal));
     }
   }
@@ -300,7 +301,7 @@ public final class LocalReplica {
   }
 
   /** Reads partitions of any part of the ring as they are now. */
-  public void readRange(RangeCommand command, Answer<RangeRows, Refusal> answer) {
+  public void readRange(RangeCommand command, Answer<RangeRows, ReplicaRefusal> answer) {
     readRange(command, AwaitedUpdates.NONE, answer);
   }
 
@@ -309,8 +310,8 @@ public final class LocalReplica {
    * updates that this node has accepted.
    */
   public void readRange(
-      RangeCommand command, AwaitedUpdates updates, Answer<RangeRows, Refusal> answer) {
-    Answer<RangeRows, Refusal> back =
+      RangeCommand command, AwaitedUpdates updates, Answer<RangeRows, ReplicaRefusal> answer) {
+    Answer<RangeRows, ReplicaRefusal> back =
         new Back<>(shards.currentOrFirst(), answer, RangeRows::sizeBytes);
     new RangeWalk(command, updates, back).read();
   }
@@ -319,18 +320,19 @@ public final class LocalReplica {
    * Searches a secondary index in any part of the ring, shard by shard, once the rows have the
    * conditional updates that this node has accepted.
    */
-  public void search(IndexRequest request, Answer<Candidates, Refusal> answer) {
-    Answer<Candidates, Refusal> back = new Back<>(shards.currentOrFirst(), answer, found -> 0);
+  public void search(IndexRequest request, Answer<Candidates, ReplicaRefusal> answer) {
+    Answer<Candidates, ReplicaRefusal> back =
+        new Back<>(shards.currentOrFirst(), answer, found -> 0);
     new IndexWalk(request, back).search();
   }
 
   private final class IndexWalk implements Answer<Candidates, ReadFailure> {
     private final AwaitedUpdates updates;
-    private final Answer<Candidates, Refusal> answer;
+    private final Answer<Candidates, ReplicaRefusal> answer;
     private final List<RangePosition> found = new ArrayList<>();
     private IndexCommand rest;
 
-    IndexWalk(IndexRequest request, Answer<Candidates, Refusal> answer) {
+    IndexWalk(IndexRequest request, Answer<Candidates, ReplicaRefusal> answer) {
       this.updates = request.updates();
       this.answer = answer;
       this.rest = request.command();
@@ -367,19 +369,20 @@ public final class LocalReplica {
 
     @Override
     public void failed(ReadFailure failure) {
-      answer.failed(new Refusal(failure.message()));
+      answer.failed(new ReplicaRefusal(failure.message()));
     }
   }
 
   private final class RangeWalk implements Answer<RangePage, ReadFailure> {
     private final RangeCommand whole;
     private final AwaitedUpdates updates;
-    private final Answer<RangeRows, Refusal> answer;
+    private final Answer<RangeRows, ReplicaRefusal> answer;
     private final List<PartitionRows> found = new ArrayList<>();
     private int rowsLeft;
     private RangePosition from;
 
-    RangeWalk(RangeCommand whole, AwaitedUpdates updates, Answer<RangeRows, Refusal> answer) {
+    RangeWalk(
+        RangeCommand whole, AwaitedUpdates updates, Answer<RangeRows, ReplicaRefusal> answer) {
       this.whole = whole;
       this.updates = updates;
       this.rowsLeft = whole.limits().liveRows();
@@ -406,7 +409,7 @@ public final class LocalReplica {
 
     @Override
     public void failed(ReadFailure failure) {
-      answer.failed(new Refusal(failure.message()));
+      answer.failed(new ReplicaRefusal(failure.message()));
     }
 
     @Override

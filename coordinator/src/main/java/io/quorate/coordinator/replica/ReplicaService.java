@@ -373,7 +373,7 @@ public final class ReplicaService {
     }
   }
 
-  private final class Written implements Answer<Done, Refusal> {
+  private final class Written implements Answer<Done, ReplicaRefusal> {
     private final Reply reply;
     private final long deadlineNanos;
 
@@ -392,7 +392,7 @@ public final class ReplicaService {
      * answer carries its epoch, and the coordinator catches up with that.
      */
     @Override
-    public void failed(Refusal refusal) {
+    public void failed(ReplicaRefusal refusal) {
       if (refusal.isStale()) {
         ring.whenApplied(
             refusal.neededEpoch(),
@@ -404,7 +404,7 @@ public final class ReplicaService {
     }
   }
 
-  private record Rows(Reply reply, boolean digest) implements Answer<ReadResult, Refusal> {
+  private record Rows(Reply reply, boolean digest) implements Answer<ReadResult, ReplicaRefusal> {
     @Override
     public void succeeded(ReadResult result) {
       if (digest) {
@@ -422,13 +422,13 @@ public final class ReplicaService {
     }
 
     @Override
-    public void failed(Refusal refusal) {
+    public void failed(ReplicaRefusal refusal) {
       reply.failed(refusal.why());
     }
   }
 
   private record Encoded<T>(Reply reply, BiConsumer<ByteBuf, T> encoder)
-      implements Answer<T, Refusal> {
+      implements Answer<T, ReplicaRefusal> {
     @Override
     public void succeeded(T value) {
       ByteBuf response = reply.begin(Status.OK, 1024);
@@ -437,7 +437,7 @@ public final class ReplicaService {
     }
 
     @Override
-    public void failed(Refusal refusal) {
+    public void failed(ReplicaRefusal refusal) {
       reply.failed(refusal.why());
     }
   }

@@ -4,7 +4,7 @@ import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.replica.PurgeHorizon;
-import io.quorate.coordinator.replica.Refusal;
+import io.quorate.coordinator.replica.ReplicaRefusal;
 import io.quorate.coordinator.request.Coordinator.PartitionRows;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.MetadataRing;
@@ -197,7 +197,7 @@ public final class BatchLog {
   }
 
   /** Stores an entry on this node. */
-  void store(BatchEntry entry, Answer<Done, Refusal> answer) {
+  void store(BatchEntry entry, Answer<Done, ReplicaRefusal> answer) {
     local.apply(entry.mutation(), answer);
   }
 
@@ -334,7 +334,7 @@ public final class BatchLog {
    *
    * <p>Owned by the calling shard.
    */
-  private final class Replay implements Answer<RangeRows, Refusal> {
+  private final class Replay implements Answer<RangeRows, ReplicaRefusal> {
     private final MutationWriter write;
     private final Predicate<BatchEntry> isDue;
     private final long deadlineNanos;
@@ -394,7 +394,7 @@ public final class BatchLog {
     }
 
     @Override
-    public void failed(Refusal refusal) {
+    public void failed(ReplicaRefusal refusal) {
       log.warn("cannot read the batch log; its replay is retried later: {}", refusal.why());
       ended.accept(found + 1); // there may be more
     }

@@ -10,7 +10,7 @@ import io.quorate.coordinator.quorum.Hints;
 import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.replica.PurgeHorizon;
 import io.quorate.coordinator.replica.ReadCodec;
-import io.quorate.coordinator.replica.Refusal;
+import io.quorate.coordinator.replica.ReplicaRefusal;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
@@ -251,7 +251,7 @@ public final class HintDelivery {
   }
 
   /** Acknowledges when all nodes have acknowledged. */
-  private static final class AllOf implements Answer<Done, Refusal> {
+  private static final class AllOf implements Answer<Done, ReplicaRefusal> {
     private final Consumer<Boolean> acknowledged;
     private int open;
 
@@ -271,7 +271,7 @@ public final class HintDelivery {
     }
 
     @Override
-    public void failed(Refusal refusal) {
+    public void failed(ReplicaRefusal refusal) {
       if (open > 0) {
         open = -1;
         acknowledged.accept(false);
@@ -291,13 +291,13 @@ public final class HintDelivery {
       if (status == Status.OK) {
         all.succeeded(Done.DONE);
       } else {
-        all.failed(new Refusal(Internode.text(payload)));
+        all.failed(new ReplicaRefusal(Internode.text(payload)));
       }
     }
 
     @Override
     public void expired() {
-      all.failed(new Refusal("no answer in time"));
+      all.failed(new ReplicaRefusal("no answer in time"));
     }
   }
 }

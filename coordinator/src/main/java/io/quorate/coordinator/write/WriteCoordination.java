@@ -8,7 +8,7 @@ import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.quorum.QuorumTracker;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
-import io.quorate.coordinator.replica.Refusal;
+import io.quorate.coordinator.replica.ReplicaRefusal;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
@@ -204,7 +204,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
         RequestFailure.writeTimeout(tracker.level(), tracker.received(), tracker.required(), kind));
   }
 
-  private final class OwnCopy implements Answer<Done, Refusal> {
+  private final class OwnCopy implements Answer<Done, ReplicaRefusal> {
     private final NodeInfo replica;
 
     OwnCopy(NodeInfo replica) {
@@ -218,7 +218,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
     }
 
     @Override
-    public void failed(Refusal refusal) {
+    public void failed(ReplicaRefusal refusal) {
       if (refusal.isStale()) {
         replicas.internode().refusedAsStale(refusal.neededEpoch());
       }

@@ -7,7 +7,7 @@ import io.quorate.coordinator.SimulatedReplicas.Peer;
 import io.quorate.coordinator.paxos.PaxosRequest.Accept;
 import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.repair.RangeFetch;
-import io.quorate.coordinator.replica.Refusal;
+import io.quorate.coordinator.replica.ReplicaRefusal;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.environment.simulated.RecordedAnswer;
@@ -56,8 +56,10 @@ class ForgottenRegistersTest {
 
   /** Sends an old proposal to a replica. */
   private PaxosReply acceptLate(Peer peer, Term term) {
-    Proposal old = new Proposal(new Ballot(term, 1), Ballot.NONE, 0, 0, List.of(), new byte[0]);
-    RecordedAnswer<PaxosReply, Refusal> reply = new RecordedAnswer<>();
+    Proposal old =
+        new Proposal(
+            new ProposalNumber(term, 1), ProposalNumber.NONE, 0, 0, List.of(), new byte[0]);
+    RecordedAnswer<PaxosReply, ReplicaRefusal> reply = new RecordedAnswer<>();
     peer.onShard(
         () -> peer.coordinator.serial().replica().handle(new Accept(PARTITION, null, old), reply));
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS);
@@ -89,7 +91,7 @@ class ForgottenRegistersTest {
     for (Peer proposer : nodes.peers) {
       long value = proposer.host.name().hashCode();
       assertThat(swap(proposer, 0, value)).isTrue();
-      Ballot last = register(proposer).committedBallot();
+      ProposalNumber last = register(proposer).committedBallot();
       nodes.run(TimeUnit.MINUTES.toNanos(30));
       assertThat(proposer.registers()).doesNotContainKey(KEY);
       assertThat(swap(proposer, -1, 1)).isFalse();
@@ -133,8 +135,8 @@ class ForgottenRegistersTest {
     assertThat(swap(nodes.peer(1), 0, 1)).isTrue();
     Term term = register(nodes.peer(1)).promised();
     Peer old = nodes.peer(1);
-    RecordedAnswer<PaxosReply, Refusal> forgotten = new RecordedAnswer<>();
-    Ballot last = register(old).committedBallot();
+    RecordedAnswer<PaxosReply, ReplicaRefusal> forgotten = new RecordedAnswer<>();
+    ProposalNumber last = register(old).committedBallot();
     old.onShard(() ->
         old.coordinator
             .serial()
@@ -147,7 +149,7 @@ class ForgottenRegistersTest {
     fetchRegisters(next, old, List.of(new UUID(9, 9)));
     Partition other =
         new Partition(PARTITION.table(), SimulatedReplicas.token(2), SimulatedReplicas.key(2), "");
-    RecordedAnswer<PaxosReply, Refusal> reply = new RecordedAnswer<>();
+    RecordedAnswer<PaxosReply, ReplicaRefusal> reply = new RecordedAnswer<>();
     next.onShard(() ->
         next.coordinator.serial().replica().handle(new PaxosRequest.Prepare(other, term), reply));
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS);

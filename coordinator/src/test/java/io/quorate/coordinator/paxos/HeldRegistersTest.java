@@ -3,7 +3,7 @@ package io.quorate.coordinator.paxos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.paxos.PaxosRequest.Partition;
-import io.quorate.coordinator.replica.Refusal;
+import io.quorate.coordinator.replica.ReplicaRefusal;
 import io.quorate.environment.Answer;
 import io.quorate.environment.simulated.RecordedAnswer;
 import java.util.ArrayList;
@@ -14,11 +14,11 @@ import org.junit.jupiter.api.Test;
 class HeldRegistersTest {
   private static final Partition PARTITION = new Partition(new UUID(1, 2), 7, new byte[] {1}, "");
 
-  private final List<Answer<PaxosRegister, Refusal>> reads = new ArrayList<>();
+  private final List<Answer<PaxosRegister, ReplicaRefusal>> reads = new ArrayList<>();
   private final HeldRegisters registers =
       new HeldRegisters((partition, answer) -> reads.add(answer));
   private final List<PaxosRegister> used = new ArrayList<>();
-  private final RecordedAnswer<Object, Refusal> refused = new RecordedAnswer<>();
+  private final RecordedAnswer<Object, ReplicaRefusal> refused = new RecordedAnswer<>();
 
   private static PaxosRegister promised(long micros) {
     return PaxosRegister.EMPTY.withPromised(new Term(micros, new UUID(0, 1)));
@@ -54,7 +54,7 @@ class HeldRegistersTest {
   @Test
   void theirSizeIsThatOfTheRegistersInMemory() {
     registers.use(PARTITION, refused, used::add);
-    registers.suspend(new Refusal("no disk"));
+    registers.suspend(new ReplicaRefusal("no disk"));
     reads.get(0).succeeded(promised(1));
     assertThat(refused.failure().why()).isEqualTo("no disk");
     assertThat(registers.sizeBytes()).isZero();

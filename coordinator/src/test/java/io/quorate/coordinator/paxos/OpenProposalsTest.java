@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.SimulatedReplicas;
 import io.quorate.coordinator.SimulatedReplicas.Peer;
-import io.quorate.coordinator.replica.Refusal;
+import io.quorate.coordinator.replica.ReplicaRefusal;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.simulated.RecordedAnswer;
 import io.quorate.metadata.NodeInfo;
@@ -28,7 +28,7 @@ class OpenProposalsTest {
 
   /** Returns the value that a replica has itself. */
   private static long value(SimulatedReplicas nodes, Peer peer) {
-    RecordedAnswer<ReadResult, Refusal> rows = new RecordedAnswer<>();
+    RecordedAnswer<ReadResult, ReplicaRefusal> rows = new RecordedAnswer<>();
     ReadCommand read =
         new ReadCommand(
             SimulatedReplicas.TABLE_ID, SimulatedReplicas.token(1), SimulatedReplicas.key(1), ALL);

@@ -20,7 +20,7 @@ class PaxosRequestTest {
     ByteBuf out = Unpooled.buffer();
     new Commit(
             partition,
-            new Proposal(Ballot.NONE, Ballot.NONE, 1, 1, List.of(), new byte[0]),
+            new Proposal(ProposalNumber.NONE, ProposalNumber.NONE, 1, 1, List.of(), new byte[0]),
             isAwaited)
         .write(out);
     return out;

@@ -144,7 +144,7 @@ class PaxosRoundsTest {
         proposer.coordinator.decide(
             new UUID(2, 2),
             false,
-            new PaxosTurnTest.ManyRows(70_000),
+            new StatementBatchTest.ManyRows(70_000),
             ConsistencyLevel.SERIAL,
             ConsistencyLevel.QUORUM,
             proposer.deadline(),

@@ -208,7 +208,7 @@ class PaxosRulesTest {
     if (rule) {
       a.onShard(() -> a.coordinator.serial().sweep().sweep(0, () -> {}));
     } else {
-      Ballot last =
+      ProposalNumber last =
           Objects.requireNonNull(
                   a.registers().get(new RegisterRows.Key(SimulatedReplicas.TABLE_ID, "")))
               .committedBallot();

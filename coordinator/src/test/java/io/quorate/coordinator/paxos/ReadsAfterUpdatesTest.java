@@ -6,7 +6,7 @@ import io.quorate.coordinator.SimulatedReplicas;
 import io.quorate.coordinator.SimulatedReplicas.Peer;
 import io.quorate.coordinator.replica.AwaitedUpdates;
 import io.quorate.coordinator.replica.LocalReplica;
-import io.quorate.coordinator.replica.Refusal;
+import io.quorate.coordinator.replica.ReplicaRefusal;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
@@ -105,7 +105,7 @@ class ReadsAfterUpdatesTest {
   void aRangeThatEndsBeforeItsBeginIsEmpty() {
     updateAndLoseProposer();
     Peer peer = others.get(0);
-    RecordedAnswer<RangeRows, Refusal> rows = new RecordedAnswer<>();
+    RecordedAnswer<RangeRows, ReplicaRefusal> rows = new RecordedAnswer<>();
     RangeCommand range =
         LocalReplica.rangeCommand(
             SimulatedReplicas.TABLE_ID,

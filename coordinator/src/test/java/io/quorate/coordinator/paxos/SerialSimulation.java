@@ -157,7 +157,8 @@ final class SerialSimulation {
   }
 
   static PaxosRequest withoutPredecessor(PaxosRequest request) {
-    return withProposal(request, proposal -> proposal.under(proposal.ballot(), Ballot.NONE));
+    return withProposal(
+        request, proposal -> proposal.under(proposal.ballot(), ProposalNumber.NONE));
   }
 
   private static PaxosRequest withProposal(PaxosRequest request, UnaryOperator<Proposal> change) {

@@ -8,7 +8,7 @@ import io.quorate.coordinator.paxos.PaxosRequest.Commit;
 import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.paxos.PaxosRequest.Prepare;
 import io.quorate.coordinator.replica.AwaitedUpdates;
-import io.quorate.coordinator.replica.Refusal;
+import io.quorate.coordinator.replica.ReplicaRefusal;
 import io.quorate.coordinator.request.Coordinator;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
@@ -126,7 +126,7 @@ class SkippedProposalsTest {
   }
 
   private boolean refuses(int partition, int timeoutMillis) {
-    RecordedAnswer<ReadResult, Refusal> rows = new RecordedAnswer<>();
+    RecordedAnswer<ReadResult, ReplicaRefusal> rows = new RecordedAnswer<>();
     ReadCommand read =
         new ReadCommand(
             SimulatedReplicas.TABLE_ID,
@@ -176,7 +176,7 @@ class SkippedProposalsTest {
             SimulatedReplicas.key(key),
             "");
     swap(a, Y, 0, 7);
-    Ballot last = held.getLast().proposal().ballot();
+    ProposalNumber last = held.getLast().proposal().ballot();
     tellB(new Prepare(partition, new Term(last.term().micros() + 1, c.info.hostId())));
     nodes.alteration = (from, to, request) -> request;
     nodes.run(TimeUnit.SECONDS.toNanos(3));

@@ -100,7 +100,8 @@ public class WaitingRequestsTest {
         nodes.valueBytes = LARGE_BYTES;
         new PaxosRequest.Commit(
                 new PaxosRequest.Partition(SimulatedReplicas.TABLE_ID, token, key, ""),
-                new Proposal(Ballot.NONE, Ballot.NONE, 1, 1, List.of(), nodes.mutation(KEY)),
+                new Proposal(
+                    ProposalNumber.NONE, ProposalNumber.NONE, 1, 1, List.of(), nodes.mutation(KEY)),
                 true)
             .write(out);
       }

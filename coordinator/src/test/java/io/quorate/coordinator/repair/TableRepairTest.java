@@ -235,12 +235,12 @@ class TableRepairTest {
     for (int key = 0; key < 10; key++) {
       nodes.put(key, first);
     }
-    List<SumRefusal> refusals = new ArrayList<>();
-    RangeSummation.Request slow =
-        new RangeSummation.Request(
+    List<ChecksumRefusal> refusals = new ArrayList<>();
+    RangeChecksum.Request slow =
+        new RangeChecksum.Request(
             SimulatedReplicas.TABLE_ID, TokenRange.ALL, 1_800_000_000L, Purge.NONE, 1);
     first.onShard(() ->
-        RangeSummation.start(
+        RangeChecksum.start(
             first.environment.clock(),
             first.firstShard(),
             first.local,
@@ -249,7 +249,9 @@ class TableRepairTest {
             Answer.of(result -> {}, refusals::add)));
     nodes.run(TimeUnit.SECONDS.toNanos(1));
 
-    assertThat(refusals).extracting(SumRefusal::kind).containsExactly(SumRefusal.Kind.LATE);
+    assertThat(refusals)
+        .extracting(ChecksumRefusal::kind)
+        .containsExactly(ChecksumRefusal.Kind.LATE);
   }
 
   @Test

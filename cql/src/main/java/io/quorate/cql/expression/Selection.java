@@ -1,7 +1,7 @@
 package io.quorate.cql.expression;
 
+import io.quorate.cql.parser.ParsedStatement;
 import io.quorate.cql.parser.Selector;
-import io.quorate.cql.parser.Statement;
 import io.quorate.cql.parser.Term;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.ValueSlot;
@@ -49,7 +49,7 @@ public record Selection(
 
   public static Selection of(
       TableMetadata table,
-      Statement.Select select,
+      ParsedStatement.Select select,
       RowBuffer.Layout layout,
       ExpressionBuilder expressions) {
     ColumnValueBuilder builder = new ColumnValueBuilder(table, layout, expressions);

@@ -19,7 +19,7 @@ public final class CqlText {
    *
    * @param markerCount the number of bind markers, with and without names
    */
-  public record Parsed(Statement statement, int markerCount) {}
+  public record Parsed(ParsedStatement statement, int markerCount) {}
 
   /** Parses a statement that is alone in its request. */
   public static Parsed parse(String text) {

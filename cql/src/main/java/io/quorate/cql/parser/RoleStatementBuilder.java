@@ -1,7 +1,7 @@
 package io.quorate.cql.parser;
 
-import io.quorate.cql.parser.Statement.Password;
-import io.quorate.cql.parser.Statement.RoleOptions;
+import io.quorate.cql.parser.ParsedStatement.Password;
+import io.quorate.cql.parser.ParsedStatement.RoleOptions;
 import io.quorate.metadata.roles.Permission;
 import io.quorate.metadata.roles.Resource;
 import java.util.EnumSet;
@@ -16,40 +16,41 @@ import org.jspecify.annotations.Nullable;
 final class RoleStatementBuilder {
   private RoleStatementBuilder() {}
 
-  static Statement statement(CqlParser.RoleStatementContext tree) {
+  static ParsedStatement statement(CqlParser.RoleStatementContext tree) {
     return switch (tree) {
       case CqlParser.CreateRoleContext create ->
-          new Statement.CreateRole(
+          new ParsedStatement.CreateRole(
               name(create.roleName()), create.ifNotExists() != null, options(create.roleOption()));
       case CqlParser.AlterRoleContext alter ->
-          new Statement.AlterRole(
+          new ParsedStatement.AlterRole(
               name(alter.roleName()), alter.ifExists() != null, options(alter.roleOption()));
       case CqlParser.CreateUserContext create ->
-          new Statement.CreateRole(
+          new ParsedStatement.CreateRole(
               name(create.userName()),
               create.ifNotExists() != null,
               options(create.userOptions(), true));
       case CqlParser.AlterUserContext alter ->
-          new Statement.AlterRole(
+          new ParsedStatement.AlterRole(
               name(alter.userName()), alter.ifExists() != null, options(alter.userOptions(), null));
       case CqlParser.DropRoleContext drop ->
-          new Statement.DropRole(name(drop.roleName()), drop.ifExists() != null);
+          new ParsedStatement.DropRole(name(drop.roleName()), drop.ifExists() != null);
       case CqlParser.DropUserContext drop ->
-          new Statement.DropRole(name(drop.userName()), drop.ifExists() != null);
+          new ParsedStatement.DropRole(name(drop.userName()), drop.ifExists() != null);
       case CqlParser.GrantRoleContext grant ->
-          new Statement.GrantRole(grant.GRANT() != null, name(grant.role), name(grant.grantee));
+          new ParsedStatement.GrantRole(
+              grant.GRANT() != null, name(grant.role), name(grant.grantee));
       case CqlParser.GrantPermissionsContext grant -> grant(grant);
       case CqlParser.AddIdentityContext add ->
-          new Statement.AddIdentity(
+          new ParsedStatement.AddIdentity(
               text(add.STRING()), name(add.userName()), add.ifNotExists() != null);
       case CqlParser.DropIdentityContext drop ->
-          new Statement.DropIdentity(text(drop.STRING()), drop.ifExists() != null);
+          new ParsedStatement.DropIdentity(text(drop.STRING()), drop.ifExists() != null);
       case CqlParser.ListRolesContext list ->
-          new Statement.ListRoles(
+          new ParsedStatement.ListRoles(
               list.roleName() == null ? null : name(list.roleName()), list.NORECURSIVE() == null);
-      case CqlParser.ListUsersContext list -> new Statement.ListUsers();
+      case CqlParser.ListUsersContext list -> new ParsedStatement.ListUsers();
       case CqlParser.ListPermissionsContext list ->
-          new Statement.ListPermissions(
+          new ParsedStatement.ListPermissions(
               permissions(list.permissions()),
               list.resource() == null ? null : resource(list.resource()),
               list.roleName() == null ? null : name(list.roleName()),
@@ -131,7 +132,7 @@ final class RoleStatementBuilder {
         : tree.STRING().stream().map(RoleStatementBuilder::text).toList();
   }
 
-  private static Statement grant(CqlParser.GrantPermissionsContext tree) {
+  private static ParsedStatement grant(CqlParser.GrantPermissionsContext tree) {
     Resource resource = resource(tree.resource());
     Set<Permission> permissions = permissions(tree.permissions());
     permissions.retainAll(resource.applicable());
@@ -140,7 +141,7 @@ final class RoleStatementBuilder {
           "This resource does not support any of the requested permissions. It supports "
               + resource.applicable());
     }
-    return new Statement.GrantPermissions(
+    return new ParsedStatement.GrantPermissions(
         tree.GRANT() != null,
         permissions,
         tree.permissions().ALL() != null,

@@ -1,11 +1,11 @@
 package io.quorate.cql.parser;
 
-import io.quorate.cql.parser.Statement.Assignment;
-import io.quorate.cql.parser.Statement.Attributes;
-import io.quorate.cql.parser.Statement.ColumnDefinition;
-import io.quorate.cql.parser.Statement.Describe;
-import io.quorate.cql.parser.Statement.Modification;
-import io.quorate.cql.parser.Statement.Ordering;
+import io.quorate.cql.parser.ParsedStatement.Assignment;
+import io.quorate.cql.parser.ParsedStatement.Attributes;
+import io.quorate.cql.parser.ParsedStatement.ColumnDefinition;
+import io.quorate.cql.parser.ParsedStatement.Describe;
+import io.quorate.cql.parser.ParsedStatement.Modification;
+import io.quorate.cql.parser.ParsedStatement.Ordering;
 import io.quorate.protocol.types.CqlType.Scalar;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.antlr.v4.runtime.ParserRuleContext;
 import org.jspecify.annotations.Nullable;
 
-/** Converts a parse tree to a {@link Statement}. Used for one statement. */
+/** Converts a parse tree to a {@link ParsedStatement}. Used for one statement. */
 final class StatementBuilder {
   private final TermBuilder terms;
 
@@ -25,7 +25,7 @@ final class StatementBuilder {
     this.terms = terms;
   }
 
-  Statement statement(CqlParser.StatementContext tree) {
+  ParsedStatement statement(CqlParser.StatementContext tree) {
     ParserRuleContext child = (ParserRuleContext) tree.getChild(0);
     return switch (child.getRuleIndex()) {
       case CqlParser.RULE_selectStatement -> select(tree.selectStatement());
@@ -34,32 +34,32 @@ final class StatementBuilder {
       case CqlParser.RULE_deleteStatement -> delete(tree.deleteStatement());
       case CqlParser.RULE_batchStatement -> batch(tree.batchStatement());
       case CqlParser.RULE_useStatement ->
-          new Statement.Use(TermBuilder.name(tree.useStatement().identifier()));
+          new ParsedStatement.Use(TermBuilder.name(tree.useStatement().identifier()));
       case CqlParser.RULE_truncateStatement ->
-          new Statement.Truncate(
+          new ParsedStatement.Truncate(
               table(tree.truncateStatement().tableName()),
               timeout(tree.truncateStatement().usingTimeout()));
       case CqlParser.RULE_createKeyspaceStatement -> createKeyspace(tree.createKeyspaceStatement());
       case CqlParser.RULE_alterKeyspaceStatement -> alterKeyspace(tree.alterKeyspaceStatement());
       case CqlParser.RULE_dropKeyspaceStatement ->
-          new Statement.DropKeyspace(
+          new ParsedStatement.DropKeyspace(
               TermBuilder.name(tree.dropKeyspaceStatement().identifier()),
               tree.dropKeyspaceStatement().ifExists() != null);
       case CqlParser.RULE_createTableStatement -> createTable(tree.createTableStatement());
       case CqlParser.RULE_alterTableStatement -> alterTable(tree.alterTableStatement());
       case CqlParser.RULE_dropTableStatement ->
-          new Statement.DropTable(
+          new ParsedStatement.DropTable(
               table(tree.dropTableStatement().tableName()),
               tree.dropTableStatement().ifExists() != null);
       case CqlParser.RULE_createTypeStatement -> createType(tree.createTypeStatement());
       case CqlParser.RULE_alterTypeStatement -> alterType(tree.alterTypeStatement());
       case CqlParser.RULE_dropTypeStatement ->
-          new Statement.DropType(
+          new ParsedStatement.DropType(
               table(tree.dropTypeStatement().tableName()),
               tree.dropTypeStatement().ifExists() != null);
       case CqlParser.RULE_createIndexStatement -> createIndex(tree.createIndexStatement());
       case CqlParser.RULE_dropIndexStatement ->
-          new Statement.DropIndex(
+          new ParsedStatement.DropIndex(
               table(tree.dropIndexStatement().tableName()),
               tree.dropIndexStatement().ifExists() != null);
       case CqlParser.RULE_dropUnsupportedStatement ->
@@ -84,9 +84,9 @@ final class StatementBuilder {
 
   // ---- SELECT
 
-  private Statement select(CqlParser.SelectStatementContext tree) {
+  private ParsedStatement select(CqlParser.SelectStatementContext tree) {
     if (tree.ordering().stream().anyMatch(ordering -> ordering.ANN() != null)) {
-      return new Statement.Unsupported("Vector search (ORDER BY ... ANN OF)");
+      return new ParsedStatement.Unsupported("Vector search (ORDER BY ... ANN OF)");
     }
     SelectorBuilder selection = new SelectorBuilder(terms);
     List<Selector> selectors = new ArrayList<>();
@@ -98,7 +98,7 @@ final class StatementBuilder {
     }
     List<Term> groupBy = new ArrayList<>();
     tree.groupBy.forEach(selector -> groupBy.add(selection.selector(selector)));
-    return new Statement.Select(
+    return new ParsedStatement.Select(
         table(tree.tableName()),
         tree.JSON() != null,
         tree.DISTINCT() != null,
@@ -130,19 +130,19 @@ final class StatementBuilder {
   // ---- INSERT, UPDATE, DELETE
 
   private Modification insert(CqlParser.InsertStatementContext tree) {
-    Statement.Conditions conditions =
+    ParsedStatement.Conditions conditions =
         tree.IF() == null
-            ? Statement.Conditions.NONE
-            : new Statement.Conditions(Statement.Conditions.Kind.NOT_EXISTS, List.of());
+            ? ParsedStatement.Conditions.NONE
+            : new ParsedStatement.Conditions(ParsedStatement.Conditions.Kind.NOT_EXISTS, List.of());
     if (tree.JSON() != null) {
-      return new Statement.InsertJson(
+      return new ParsedStatement.InsertJson(
           table(tree.tableName()),
           terms.json(tree.jsonValue()),
           tree.UNSET() != null,
           conditions,
           attributes(tree.usingClause()));
     }
-    return new Statement.Insert(
+    return new ParsedStatement.Insert(
         table(tree.tableName()),
         names(tree.identifier()),
         tree.term().stream().map(terms::term).toList(),
@@ -178,10 +178,10 @@ final class StatementBuilder {
     return later;
   }
 
-  private Statement.Update update(CqlParser.UpdateStatementContext tree) {
+  private ParsedStatement.Update update(CqlParser.UpdateStatementContext tree) {
     List<Assignment> assignments = new ArrayList<>();
     tree.assignment().forEach(assignment -> assignments.add(assignment(assignment)));
-    return new Statement.Update(
+    return new ParsedStatement.Update(
         table(tree.tableName()),
         attributes(tree.usingClause()),
         List.copyOf(assignments),
@@ -189,14 +189,14 @@ final class StatementBuilder {
         conditions(tree.ifClause()));
   }
 
-  private Statement.Conditions conditions(CqlParser.@Nullable IfClauseContext tree) {
+  private ParsedStatement.Conditions conditions(CqlParser.@Nullable IfClauseContext tree) {
     if (tree == null) {
-      return Statement.Conditions.NONE;
+      return ParsedStatement.Conditions.NONE;
     }
     return tree.EXISTS() != null
-        ? new Statement.Conditions(Statement.Conditions.Kind.EXISTS, List.of())
-        : new Statement.Conditions(
-            Statement.Conditions.Kind.COLUMNS,
+        ? new ParsedStatement.Conditions(ParsedStatement.Conditions.Kind.EXISTS, List.of())
+        : new ParsedStatement.Conditions(
+            ParsedStatement.Conditions.Kind.COLUMNS,
             tree.condition().stream().map(terms::condition).toList());
   }
 
@@ -261,7 +261,7 @@ final class StatementBuilder {
     }
   }
 
-  private Statement.Delete delete(CqlParser.DeleteStatementContext tree) {
+  private ParsedStatement.Delete delete(CqlParser.DeleteStatementContext tree) {
     Attributes attributes = attributes(tree.usingClause());
     if (attributes.timeToLive() != null) {
       throw new SyntaxException("TTL cannot be used with DELETE");
@@ -273,22 +273,22 @@ final class StatementBuilder {
             > 1) {
       throw new SyntaxException("A DELETE has only one TIMESTAMP");
     }
-    List<Statement.Deletion> deletions = new ArrayList<>();
+    List<ParsedStatement.Deletion> deletions = new ArrayList<>();
     for (CqlParser.DeletionContext deletion : tree.deletion()) {
       deletions.add(
           switch (deletion) {
             case CqlParser.ColumnDeletionContext column ->
-                new Statement.Deletion(TermBuilder.name(column.identifier()), null, null);
+                new ParsedStatement.Deletion(TermBuilder.name(column.identifier()), null, null);
             case CqlParser.ElementDeletionContext element ->
-                new Statement.Deletion(
+                new ParsedStatement.Deletion(
                     TermBuilder.name(element.identifier()), terms.term(element.term()), null);
             case CqlParser.FieldDeletionContext field ->
-                new Statement.Deletion(
+                new ParsedStatement.Deletion(
                     TermBuilder.name(field.identifier(0)), null, TermBuilder.name(field.field));
             default -> throw new IllegalStateException("unknown form of deletion");
           });
     }
-    return new Statement.Delete(
+    return new ParsedStatement.Delete(
         table(tree.tableName()),
         List.copyOf(deletions),
         attributes,
@@ -308,26 +308,26 @@ final class StatementBuilder {
         : delete(tree.deleteStatement());
   }
 
-  private Statement batch(CqlParser.BatchStatementContext tree) {
+  private ParsedStatement batch(CqlParser.BatchStatementContext tree) {
     List<Modification> modifications = tree.batchEntry().stream().map(this::entry).toList();
-    Statement.Batch.Kind kind =
+    ParsedStatement.Batch.Kind kind =
         tree.kind == null
-            ? Statement.Batch.Kind.LOGGED
-            : Statement.Batch.Kind.valueOf(tree.kind.getText().toUpperCase(Locale.ROOT));
-    return new Statement.Batch(kind, attributes(tree.usingClause()), modifications);
+            ? ParsedStatement.Batch.Kind.LOGGED
+            : ParsedStatement.Batch.Kind.valueOf(tree.kind.getText().toUpperCase(Locale.ROOT));
+    return new ParsedStatement.Batch(kind, attributes(tree.usingClause()), modifications);
   }
 
   // ---- schema
 
-  private static Statement createKeyspace(CqlParser.CreateKeyspaceStatementContext tree) {
-    return new Statement.CreateKeyspace(
+  private static ParsedStatement createKeyspace(CqlParser.CreateKeyspaceStatementContext tree) {
+    return new ParsedStatement.CreateKeyspace(
         TermBuilder.name(tree.identifier()),
         tree.ifNotExists() != null,
         properties(tree.properties().property()));
   }
 
-  private static Statement alterKeyspace(CqlParser.AlterKeyspaceStatementContext tree) {
-    return new Statement.AlterKeyspace(
+  private static ParsedStatement alterKeyspace(CqlParser.AlterKeyspaceStatementContext tree) {
+    return new ParsedStatement.AlterKeyspace(
         TermBuilder.name(tree.identifier()),
         tree.ifExists() != null,
         properties(tree.properties().property()));
@@ -348,15 +348,15 @@ final class StatementBuilder {
     return properties;
   }
 
-  private static Statement createIndex(CqlParser.CreateIndexStatementContext tree) {
-    List<Statement.IndexTarget> targets = new ArrayList<>();
+  private static ParsedStatement createIndex(CqlParser.CreateIndexStatementContext tree) {
+    List<ParsedStatement.IndexTarget> targets = new ArrayList<>();
     for (CqlParser.IndexTargetContext target : tree.indexTarget()) {
       targets.add(
-          new Statement.IndexTarget(
+          new ParsedStatement.IndexTarget(
               TermBuilder.name(target.identifier()),
               target.part == null ? null : target.part.getText()));
     }
-    return new Statement.CreateIndex(
+    return new ParsedStatement.CreateIndex(
         tree.name == null ? null : TermBuilder.name(tree.name),
         table(tree.tableName()),
         List.copyOf(targets),
@@ -377,9 +377,9 @@ final class StatementBuilder {
     return map;
   }
 
-  private Statement createTable(CqlParser.CreateTableStatementContext tree) {
+  private ParsedStatement createTable(CqlParser.CreateTableStatementContext tree) {
     if (tree.source != null) {
-      return new Statement.CreateTableLike(
+      return new ParsedStatement.CreateTableLike(
           table(tree.name),
           table(tree.source),
           tree.ifNotExists() != null,
@@ -422,7 +422,7 @@ final class StatementBuilder {
         compact = true;
       }
     }
-    return new Statement.CreateTable(
+    return new ParsedStatement.CreateTable(
         table(tree.name),
         tree.ifNotExists() != null,
         List.copyOf(columns),
@@ -471,14 +471,14 @@ final class StatementBuilder {
         || Stream.of(Scalar.values()).anyMatch(scalar -> type.equalsIgnoreCase(scalar.toString()));
   }
 
-  private Statement alterTable(CqlParser.AlterTableStatementContext tree) {
+  private ParsedStatement alterTable(CqlParser.AlterTableStatementContext tree) {
     boolean ifColumnExists =
         tree.ifExists().size() > 1
             || (tree.ifExists().size() == 1
                 && tree.ifExists(0).getStart().getTokenIndex()
                     > tree.tableName().getStart().getTokenIndex());
     boolean ifTableExists = tree.ifExists().size() > (ifColumnExists ? 1 : 0);
-    Statement.TableChange change;
+    ParsedStatement.TableChange change;
     if (tree.ADD() != null) {
       List<ColumnDefinition> columns = new ArrayList<>();
       for (CqlParser.ColumnToAddContext column : tree.columnToAdd()) {
@@ -489,7 +489,7 @@ final class StatementBuilder {
                 column.STATIC() != null,
                 terms.mask(column.mask())));
       }
-      change = new Statement.AddColumns(tree.ifNotExists() != null, List.copyOf(columns));
+      change = new ParsedStatement.AddColumns(tree.ifNotExists() != null, List.copyOf(columns));
     } else if (tree.altered != null) {
       String column = TermBuilder.name(tree.altered);
       if (tree.TYPE() != null) {
@@ -497,18 +497,18 @@ final class StatementBuilder {
       }
       change =
           tree.TYPE() != null
-              ? new Statement.AlterColumnType(column)
-              : new Statement.MaskColumn(ifColumnExists, column, terms.mask(tree.mask()));
+              ? new ParsedStatement.AlterColumnType(column)
+              : new ParsedStatement.MaskColumn(ifColumnExists, column, terms.mask(tree.mask()));
     } else if (tree.DROP() != null) {
       Long timestampMicros =
           tree.INTEGER() == null ? null : timestampMicros(tree.INTEGER().getText());
-      change = new Statement.DropColumns(ifColumnExists, names(tree.drop), timestampMicros);
+      change = new ParsedStatement.DropColumns(ifColumnExists, names(tree.drop), timestampMicros);
     } else if (tree.RENAME() != null) {
-      change = new Statement.RenameColumns(ifColumnExists, renamings(tree.renaming()));
+      change = new ParsedStatement.RenameColumns(ifColumnExists, renamings(tree.renaming()));
     } else {
-      change = new Statement.SetOptions(properties(tree.properties().property()));
+      change = new ParsedStatement.SetOptions(properties(tree.properties().property()));
     }
-    return new Statement.AlterTable(table(tree.tableName()), ifTableExists, change);
+    return new ParsedStatement.AlterTable(table(tree.tableName()), ifTableExists, change);
   }
 
   private static long timestampMicros(String text) {
@@ -519,9 +519,10 @@ final class StatementBuilder {
     }
   }
 
-  private static List<Statement.Renaming> renamings(List<CqlParser.RenamingContext> trees) {
+  private static List<ParsedStatement.Renaming> renamings(List<CqlParser.RenamingContext> trees) {
     return trees.stream()
-        .map(tree -> new Statement.Renaming(TermBuilder.name(tree.from), TermBuilder.name(tree.to)))
+        .map(tree ->
+            new ParsedStatement.Renaming(TermBuilder.name(tree.from), TermBuilder.name(tree.to)))
         .toList();
   }
 
@@ -530,34 +531,35 @@ final class StatementBuilder {
         TermBuilder.name(tree.identifier()), type(tree.type()), false, null);
   }
 
-  private static Statement createType(CqlParser.CreateTypeStatementContext tree) {
+  private static ParsedStatement createType(CqlParser.CreateTypeStatementContext tree) {
     String name = tree.tableName().name.getText();
     if (isNative(name) || name.matches("(?i)byte|complex|enum|interval|macaddr|bitstring")) {
       throw new SyntaxException("Invalid (reserved) user type name " + name);
     }
-    return new Statement.CreateType(
+    return new ParsedStatement.CreateType(
         table(tree.tableName()),
         tree.ifNotExists() != null,
         tree.fieldDefinition().stream().map(StatementBuilder::field).toList());
   }
 
-  private static Statement alterType(CqlParser.AlterTypeStatementContext tree) {
+  private static ParsedStatement alterType(CqlParser.AlterTypeStatementContext tree) {
     boolean ifExists =
         !tree.ifExists().isEmpty()
             && tree.ifExists(0).getStart().getTokenIndex()
                 < tree.tableName().getStart().getTokenIndex();
-    Statement.TypeChange change;
+    ParsedStatement.TypeChange change;
     if (tree.ADD() != null) {
-      change = new Statement.AddField(tree.ifNotExists() != null, field(tree.fieldDefinition()));
+      change =
+          new ParsedStatement.AddField(tree.ifNotExists() != null, field(tree.fieldDefinition()));
     } else if (tree.RENAME() != null) {
       change =
-          new Statement.RenameFields(
+          new ParsedStatement.RenameFields(
               tree.ifExists().size() > (ifExists ? 1 : 0), renamings(tree.renaming()));
     } else {
       type(tree.type());
-      change = new Statement.AlterFieldType(TermBuilder.name(tree.identifier()));
+      change = new ParsedStatement.AlterFieldType(TermBuilder.name(tree.identifier()));
     }
-    return new Statement.AlterType(table(tree.tableName()), ifExists, change);
+    return new ParsedStatement.AlterType(table(tree.tableName()), ifExists, change);
   }
 
   // ---- DESCRIBE, unsupported statements
@@ -607,7 +609,7 @@ final class StatementBuilder {
         tree.INTERNALS() != null);
   }
 
-  private static Statement dropUnsupported(CqlParser.DropUnsupportedStatementContext tree) {
+  private static ParsedStatement dropUnsupported(CqlParser.DropUnsupportedStatementContext tree) {
     String kind;
     if (tree.TRIGGER() != null) {
       kind = "Trigger '" + TermBuilder.name(tree.identifier()) + "' on";
@@ -617,7 +619,7 @@ final class StatementBuilder {
       kind = tree.FUNCTION() != null ? "Function" : "Aggregate";
     }
     List<String> types = tree.type().stream().map(StatementBuilder::type).toList();
-    return new Statement.DropUnsupported(
+    return new ParsedStatement.DropUnsupported(
         kind,
         table(tree.tableName()),
         tree.signature == null ? "" : "(" + String.join(", ", types) + ")",
@@ -625,9 +627,9 @@ final class StatementBuilder {
   }
 
   /** Returns the words that name the statement, such as {@code CREATE MATERIALIZED VIEW}. */
-  private static Statement unsupported(CqlParser.UnsupportedStatementContext tree) {
+  private static ParsedStatement unsupported(CqlParser.UnsupportedStatementContext tree) {
     if (tree.STORAGE() != null) {
-      return new Statement.Unsupported("DROP COMPACT STORAGE");
+      return new ParsedStatement.Unsupported("DROP COMPACT STORAGE");
     }
     StringBuilder words = new StringBuilder();
     for (int i = 0; i < tree.getChildCount(); i++) {
@@ -637,6 +639,6 @@ final class StatementBuilder {
       String word = tree.getChild(i).getText().toUpperCase(Locale.ROOT);
       words.append(words.isEmpty() ? "" : " ").append(word);
     }
-    return new Statement.Unsupported(words.toString());
+    return new ParsedStatement.Unsupported(words.toString());
   }
 }

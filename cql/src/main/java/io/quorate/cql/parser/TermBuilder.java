@@ -314,19 +314,19 @@ final class TermBuilder {
     };
   }
 
-  Statement.Condition condition(CqlParser.ConditionContext tree) {
+  ParsedStatement.Condition condition(CqlParser.ConditionContext tree) {
     String column = name(tree.column);
     Term element = tree.element == null ? null : term(tree.element);
     String field = tree.field == null ? null : name(tree.field);
     if (tree.inValues() != null) {
-      return new Statement.Condition(
+      return new ParsedStatement.Condition(
           column, element, field, Relation.Operator.IN, inValues(tree.inValues()));
     }
     Relation.Operator operator =
         tree.comparison() != null
             ? operator(tree.comparison())
             : tree.KEY() != null ? Relation.Operator.CONTAINS_KEY : Relation.Operator.CONTAINS;
-    return new Statement.Condition(column, element, field, operator, term(tree.value));
+    return new ParsedStatement.Condition(column, element, field, operator, term(tree.value));
   }
 
   private static List<String> names(List<CqlParser.IdentifierContext> trees) {

@@ -29,9 +29,9 @@ final class TreePruning implements ParseTreeListener {
 
   /** A statement of a batch in the place of its subtree. */
   static final class BuiltEntry extends CqlParser.BatchEntryContext {
-    final Statement.Modification modification;
+    final ParsedStatement.Modification modification;
 
-    private BuiltEntry(ParserRuleContext batch, Statement.Modification modification) {
+    private BuiltEntry(ParserRuleContext batch, ParsedStatement.Modification modification) {
       super(batch, -1);
       this.modification = modification;
     }

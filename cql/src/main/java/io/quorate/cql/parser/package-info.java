@@ -1,10 +1,11 @@
 /**
  * The CQL parser. {@link io.quorate.cql.parser.CqlText} applies the grammar (Cql.g4) and returns a
- * {@link io.quorate.cql.parser.Statement}, which consists of {@link io.quorate.cql.parser.Term}s,
- * {@link io.quorate.cql.parser.Relation}s and {@link io.quorate.cql.parser.Selector}s. A selection
- * and all other values share the terms, but not the rules of the grammar. The parser does not know
- * the schema: names and types are text. All values are immutable. {@link
- * io.quorate.cql.parser.ExpectedTokens} lists what can follow an incomplete statement.
+ * {@link io.quorate.cql.parser.ParsedStatement}, which consists of {@link
+ * io.quorate.cql.parser.Term}s, {@link io.quorate.cql.parser.Relation}s and {@link
+ * io.quorate.cql.parser.Selector}s. A selection and all other values share the terms, but not the
+ * rules of the grammar. The parser does not know the schema: names and types are text. All values
+ * are immutable. {@link io.quorate.cql.parser.ExpectedTokens} lists what can follow an incomplete
+ * statement.
  *
  * <p>A statement may have several megabytes. {@code Characters} and {@code Tokens} read it without
  * a copy, and {@code TreePruning} converts its parts as soon as they are parsed. {@link

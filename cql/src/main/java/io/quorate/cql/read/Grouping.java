@@ -4,7 +4,7 @@ import io.quorate.cql.expression.ColumnValue;
 import io.quorate.cql.expression.ColumnValueBuilder;
 import io.quorate.cql.expression.ExpressionBuilder;
 import io.quorate.cql.expression.RowBuffer;
-import io.quorate.cql.parser.Statement;
+import io.quorate.cql.parser.ParsedStatement;
 import io.quorate.cql.parser.Term;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.where.Restrictions;
@@ -42,7 +42,7 @@ record Grouping(List<ColumnValue> key) {
    */
   static Grouping of(
       TableMetadata table,
-      Statement.Select select,
+      ParsedStatement.Select select,
       Restrictions restrictions,
       RowBuffer.Layout layout,
       ExpressionBuilder expressions) {

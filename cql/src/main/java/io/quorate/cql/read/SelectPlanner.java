@@ -4,7 +4,7 @@ import io.quorate.cql.expression.ColumnSlots;
 import io.quorate.cql.expression.ExpressionBuilder;
 import io.quorate.cql.expression.RowBuffer;
 import io.quorate.cql.expression.Selection;
-import io.quorate.cql.parser.Statement;
+import io.quorate.cql.parser.ParsedStatement;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Schema;
 import io.quorate.cql.where.IndexChoice;
@@ -25,7 +25,7 @@ public final class SelectPlanner {
 
   public static SelectPlan plan(
       TableMetadata table,
-      Statement.Select select,
+      ParsedStatement.Select select,
       ExpressionBuilder expressions,
       boolean isVirtual) {
     // The order of the checks decides which of two faults is named. It is that of Cassandra.
@@ -97,7 +97,7 @@ public final class SelectPlanner {
 
   private static void checkDistinct(
       TableMetadata table,
-      Statement.Select select,
+      ParsedStatement.Select select,
       Selection selection,
       Restrictions restrictions) {
     if (select.perPartitionLimit() != null) {
@@ -151,7 +151,7 @@ public final class SelectPlanner {
 
   /** Returns whether ORDER BY reverses the stored order; null if there is no ORDER BY. */
   private static @Nullable Boolean order(
-      TableMetadata table, Statement.Select select, Restrictions restrictions) {
+      TableMetadata table, ParsedStatement.Select select, Restrictions restrictions) {
     if (select.orderBy().isEmpty()) {
       return null;
     }
@@ -165,7 +165,7 @@ public final class SelectPlanner {
     }
     Boolean reversed = null;
     int expected = 0;
-    for (Statement.Ordering ordering : select.orderBy()) {
+    for (ParsedStatement.Ordering ordering : select.orderBy()) {
       ColumnMetadata column = Schema.column(table, ordering.column());
       if (column.kind() != Kind.CLUSTERING) {
         throw RequestException.invalid(

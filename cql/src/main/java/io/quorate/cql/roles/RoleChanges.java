@@ -3,8 +3,8 @@ package io.quorate.cql.roles;
 import io.quorate.coordinator.request.Coordinator;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.cql.expression.ResultRows;
-import io.quorate.cql.parser.Statement;
-import io.quorate.cql.parser.Statement.Password;
+import io.quorate.cql.parser.ParsedStatement;
+import io.quorate.cql.parser.ParsedStatement.Password;
 import io.quorate.cql.request.ClientState;
 import io.quorate.cql.request.Errors;
 import io.quorate.cql.request.RequestException;
@@ -66,7 +66,7 @@ public final class RoleChanges {
   }
 
   public void run(
-      Statement.RoleChange statement,
+      ParsedStatement.RoleChange statement,
       Schema schema,
       ClientState client,
       long deadlineNanos,
@@ -97,7 +97,7 @@ public final class RoleChanges {
 
   /** One statement. Owned by the shard of its connection. */
   private final class Execution {
-    private final Statement.RoleChange statement;
+    private final ParsedStatement.RoleChange statement;
     private final Schema firstSchema;
     private final ClientState client;
     private final long deadlineNanos;
@@ -110,7 +110,7 @@ public final class RoleChanges {
     private String tokenHash = "";
 
     Execution(
-        Statement.RoleChange statement,
+        ParsedStatement.RoleChange statement,
         Schema firstSchema,
         ClientState client,
         long deadlineNanos,
@@ -124,11 +124,11 @@ public final class RoleChanges {
 
     void start() {
       plan(); // a client without the permission must not be able to occupy the thread for hashes
-      if (statement instanceof Statement.AlterRole alter
+      if (statement instanceof ParsedStatement.AlterRole alter
           && alter.name().equals(client.access(coordinator.metadata().roles()).name())) {
         countOwnChange(alter.name());
       }
-      if (statement instanceof Statement.RoleDefinition definition) {
+      if (statement instanceof ParsedStatement.RoleDefinition definition) {
         if (Boolean.TRUE.equals(definition.options().hasToken())) {
           tokenHash = Passwords.fastHash(generate("generated_token"));
         }

@@ -1,7 +1,7 @@
 package io.quorate.cql.roles;
 
 import io.quorate.cql.expression.ResultRows;
-import io.quorate.cql.parser.Statement;
+import io.quorate.cql.parser.ParsedStatement;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Schema;
 import io.quorate.metadata.roles.Access;
@@ -53,13 +53,13 @@ public record RoleListings(Schema schema, Access client) {
             .toList());
   }
 
-  public Response list(Statement.RoleListing statement) {
+  public Response list(ParsedStatement.RoleListing statement) {
     return switch (statement) {
-      case Statement.ListRoles list ->
+      case ParsedStatement.ListRoles list ->
           rows(ROLES, visible(list.of(), list.isRecursive()).stream().map(this::role).toList());
-      case Statement.ListUsers list ->
+      case ParsedStatement.ListUsers list ->
           rows(USERS, visible(null, true).stream().filter(Role::canLogin).map(this::user).toList());
-      case Statement.ListPermissions list -> permissions(list);
+      case ParsedStatement.ListPermissions list -> permissions(list);
     };
   }
 
@@ -121,7 +121,7 @@ public record RoleListings(Schema schema, Access client) {
     return names.isEmpty() ? "ALL" : String.join(", ", names);
   }
 
-  private Response permissions(Statement.ListPermissions list) {
+  private Response permissions(ParsedStatement.ListPermissions list) {
     String of = list.of();
     if (!maySee(of)) {
       throw RequestException.unauthorized(
@@ -144,7 +144,7 @@ public record RoleListings(Schema schema, Access client) {
   }
 
   /** Returns a resource, and without NORECURSIVE also the resources above it. */
-  private List<Resource> levels(Resource named, Statement.ListPermissions list) {
+  private List<Resource> levels(Resource named, ParsedStatement.ListPermissions list) {
     Resource resource = schema.qualified(named);
     if (!schema.has(resource)) {
       throw RequestException.invalid(resource + " doesn't exist");

@@ -1,7 +1,7 @@
 package io.quorate.cql.roles;
 
-import io.quorate.cql.parser.Statement;
-import io.quorate.cql.parser.Statement.RoleOptions;
+import io.quorate.cql.parser.ParsedStatement;
+import io.quorate.cql.parser.ParsedStatement.RoleOptions;
 import io.quorate.cql.request.Permissions;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Schema;
@@ -53,20 +53,20 @@ final class RolePlanner {
    * @param tokenHash the same for a token
    * @throws RequestException if the statement is invalid or not permitted
    */
-  Planned plan(Statement.RoleChange statement, String passwordHash, String tokenHash) {
+  Planned plan(ParsedStatement.RoleChange statement, String passwordHash, String tokenHash) {
     switch (statement) {
-      case Statement.CreateRole create -> create(create, passwordHash, tokenHash);
-      case Statement.AlterRole alter -> alter(alter, passwordHash, tokenHash);
-      case Statement.DropRole drop -> drop(drop);
-      case Statement.GrantRole grant -> grant(grant);
-      case Statement.GrantPermissions grant -> grant(grant);
-      case Statement.AddIdentity add -> addIdentity(add);
-      case Statement.DropIdentity drop -> dropIdentity(drop);
+      case ParsedStatement.CreateRole create -> create(create, passwordHash, tokenHash);
+      case ParsedStatement.AlterRole alter -> alter(alter, passwordHash, tokenHash);
+      case ParsedStatement.DropRole drop -> drop(drop);
+      case ParsedStatement.GrantRole grant -> grant(grant);
+      case ParsedStatement.GrantPermissions grant -> grant(grant);
+      case ParsedStatement.AddIdentity add -> addIdentity(add);
+      case ParsedStatement.DropIdentity drop -> dropIdentity(drop);
     }
     return new Planned(new ChangeRoles(schema.metadata().epoch(), stored, dropped), warnings);
   }
 
-  private void create(Statement.CreateRole create, String passwordHash, String tokenHash) {
+  private void create(ParsedStatement.CreateRole create, String passwordHash, String tokenHash) {
     require(Permission.CREATE, Resource.ALL_ROLES);
     if (Boolean.TRUE.equals(create.options().superuser())) {
       requireSuperuser("Only superusers can create a role with superuser status");
@@ -94,7 +94,7 @@ final class RolePlanner {
         what + " must have at most " + MAX_NAME_LENGTH + " characters, and no control characters");
   }
 
-  private void alter(Statement.AlterRole alter, String passwordHash, String tokenHash) {
+  private void alter(ParsedStatement.AlterRole alter, String passwordHash, String tokenHash) {
     RoleOptions options = alter.options();
     refuseUnless(!options.equals(RoleOptions.NONE), "ALTER [ROLE|USER] can't be empty");
     if (options.superuser() != null) {
@@ -126,7 +126,7 @@ final class RolePlanner {
     stored.add(RoleSettings.apply(options, role, passwordHash, tokenHash, schema.metadata()));
   }
 
-  private void drop(Statement.DropRole drop) {
+  private void drop(ParsedStatement.DropRole drop) {
     require(Permission.DROP, Resource.role(drop.name()));
     Role role = roles.named(drop.name());
     if (role == null) {
@@ -138,7 +138,7 @@ final class RolePlanner {
     dropped.add(role.name());
   }
 
-  private void grant(Statement.GrantRole grant) {
+  private void grant(ParsedStatement.GrantRole grant) {
     require(Permission.AUTHORIZE, Resource.role(grant.role()));
     Role role = existing(grant.role(), "");
     Role grantee = existing(grant.grantee(), "");
@@ -159,7 +159,7 @@ final class RolePlanner {
         !roles.held(member).containsKey(of.name()), member.name() + " is a member of " + of.name());
   }
 
-  private void grant(Statement.GrantPermissions grant) {
+  private void grant(ParsedStatement.GrantPermissions grant) {
     Resource resource = schema.qualified(grant.resource());
     Permissions.require(client, Permission.AUTHORIZE, resource);
     grant.permissions().forEach(permission -> Permissions.require(client, permission, resource));
@@ -181,7 +181,7 @@ final class RolePlanner {
   }
 
   /** An identity is a way to log in, so it needs the same permission as a new password. */
-  private void addIdentity(Statement.AddIdentity add) {
+  private void addIdentity(ParsedStatement.AddIdentity add) {
     Role role = roles.named(add.role());
     if (role != null) {
       protectSuperuser(role, "bind identities to");
@@ -204,7 +204,7 @@ final class RolePlanner {
     stored.add(role.with(role.credentials().withIdentities(identities)));
   }
 
-  private void dropIdentity(Statement.DropIdentity drop) {
+  private void dropIdentity(ParsedStatement.DropIdentity drop) {
     Role role = roles.withIdentity(drop.identity());
     require(Permission.ALTER, role == null ? Resource.ALL_ROLES : Resource.role(role.name()));
     if (role == null) {

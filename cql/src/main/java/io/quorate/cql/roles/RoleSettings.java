@@ -2,8 +2,8 @@ package io.quorate.cql.roles;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.quorate.cql.parser.Statement.Password;
-import io.quorate.cql.parser.Statement.RoleOptions;
+import io.quorate.cql.parser.ParsedStatement.Password;
+import io.quorate.cql.parser.ParsedStatement.RoleOptions;
 import io.quorate.cql.request.RequestException;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;

@@ -2,8 +2,8 @@ package io.quorate.cql.schema;
 
 import io.quorate.cql.expression.Masks;
 import io.quorate.cql.expression.ResultRows;
+import io.quorate.cql.parser.ParsedStatement.Describe;
 import io.quorate.cql.parser.QualifiedName;
-import io.quorate.cql.parser.Statement.Describe;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Schema;

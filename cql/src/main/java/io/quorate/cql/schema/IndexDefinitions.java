@@ -1,7 +1,7 @@
 package io.quorate.cql.schema;
 
-import io.quorate.cql.parser.Statement.CreateIndex;
-import io.quorate.cql.parser.Statement.IndexTarget;
+import io.quorate.cql.parser.ParsedStatement.CreateIndex;
+import io.quorate.cql.parser.ParsedStatement.IndexTarget;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Schema;
 import io.quorate.cql.where.TypedRelation;

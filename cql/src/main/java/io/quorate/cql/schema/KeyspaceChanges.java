@@ -1,7 +1,7 @@
 package io.quorate.cql.schema;
 
 import io.quorate.coordinator.request.Coordinator;
-import io.quorate.cql.parser.Statement;
+import io.quorate.cql.parser.ParsedStatement;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Schema;
 import io.quorate.cql.system.SystemTables;
@@ -29,7 +29,7 @@ final class KeyspaceChanges {
   }
 
   PlannedChange createKeyspace(
-      Statement.CreateKeyspace create, Schema schema, OptionWarnings warnings) {
+      ParsedStatement.CreateKeyspace create, Schema schema, OptionWarnings warnings) {
     if (schema.system().isSystem(create.name())) {
       throw RequestException.invalid(
           "System keyspace '" + create.name() + "' is not user-modifiable");
@@ -55,7 +55,7 @@ final class KeyspaceChanges {
   }
 
   @Nullable PlannedChange alterKeyspace(
-      Statement.AlterKeyspace alter, Schema schema, OptionWarnings warnings) {
+      ParsedStatement.AlterKeyspace alter, Schema schema, OptionWarnings warnings) {
     if (SystemTables.REPLICATED_IN_CASSANDRA.contains(alter.name())) {
       alter.properties().keySet().stream()
           .limit(3)
@@ -121,7 +121,7 @@ final class KeyspaceChanges {
     }
   }
 
-  PlannedChange dropKeyspace(Statement.DropKeyspace drop, Schema schema) {
+  PlannedChange dropKeyspace(ParsedStatement.DropKeyspace drop, Schema schema) {
     schema.checkModifiable(drop.name());
     return new PlannedChange(
         new MetadataChange.DropKeyspace(drop.name(), drop.ifExists()),

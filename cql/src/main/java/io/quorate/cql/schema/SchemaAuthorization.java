@@ -5,8 +5,8 @@ import static io.quorate.metadata.roles.Permission.CREATE;
 import static io.quorate.metadata.roles.Permission.DROP;
 import static io.quorate.metadata.roles.Permission.SELECT;
 
+import io.quorate.cql.parser.ParsedStatement;
 import io.quorate.cql.parser.QualifiedName;
-import io.quorate.cql.parser.Statement;
 import io.quorate.cql.request.Permissions;
 import io.quorate.cql.request.Schema;
 import io.quorate.metadata.TableMetadata;
@@ -22,35 +22,35 @@ final class SchemaAuthorization {
    *
    * @throws RequestException if a permission is missing
    */
-  static void check(Statement.SchemaStatement statement, Schema schema, Access access) {
+  static void check(ParsedStatement.SchemaStatement statement, Schema schema, Access access) {
     switch (statement) {
-      case Statement.CreateKeyspace create ->
+      case ParsedStatement.CreateKeyspace create ->
           Permissions.require(access, CREATE, Resource.ALL_KEYSPACES);
-      case Statement.AlterKeyspace alter ->
+      case ParsedStatement.AlterKeyspace alter ->
           Permissions.require(access, ALTER, Resource.keyspace(alter.name()));
-      case Statement.DropKeyspace drop ->
+      case ParsedStatement.DropKeyspace drop ->
           Permissions.require(access, DROP, Resource.keyspace(drop.name()));
-      case Statement.CreateTable create ->
+      case ParsedStatement.CreateTable create ->
           Permissions.require(access, CREATE, beside(create.table(), schema));
-      case Statement.CreateTableLike like -> {
+      case ParsedStatement.CreateTableLike like -> {
         Permissions.require(access, SELECT, table(like.source(), schema));
         Permissions.require(access, CREATE, beside(like.table(), schema));
       }
-      case Statement.AlterTable alter ->
+      case ParsedStatement.AlterTable alter ->
           Permissions.require(access, ALTER, table(alter.table(), schema));
-      case Statement.DropTable drop ->
+      case ParsedStatement.DropTable drop ->
           Permissions.require(access, DROP, table(drop.table(), schema));
-      case Statement.CreateType create ->
+      case ParsedStatement.CreateType create ->
           Permissions.require(access, CREATE, beside(create.type(), schema));
-      case Statement.AlterType alter ->
+      case ParsedStatement.AlterType alter ->
           Permissions.require(access, ALTER, beside(alter.type(), schema));
-      case Statement.DropType drop ->
+      case ParsedStatement.DropType drop ->
           Permissions.require(access, DROP, beside(drop.type(), schema));
-      case Statement.CreateIndex create ->
+      case ParsedStatement.CreateIndex create ->
           Permissions.require(access, ALTER, table(create.table(), schema));
-      case Statement.DropUnsupported drop ->
+      case ParsedStatement.DropUnsupported drop ->
           Permissions.require(access, DROP, beside(drop.name(), schema));
-      case Statement.DropIndex drop -> {
+      case ParsedStatement.DropIndex drop -> {
         TableMetadata table = schema.tableOfIndex(drop.index());
         if (table != null) {
           Permissions.require(access, ALTER, table);

@@ -2,7 +2,7 @@ package io.quorate.cql.schema;
 
 import io.quorate.coordinator.request.Coordinator;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.cql.parser.Statement;
+import io.quorate.cql.parser.ParsedStatement;
 import io.quorate.cql.request.ClientState;
 import io.quorate.cql.request.Errors;
 import io.quorate.cql.request.RequestException;
@@ -38,7 +38,7 @@ public final class SchemaChanges {
   }
 
   public void run(
-      Statement.SchemaStatement statement,
+      ParsedStatement.SchemaStatement statement,
       Schema schema,
       ClientState client,
       long deadlineNanos,
@@ -47,7 +47,7 @@ public final class SchemaChanges {
   }
 
   private void attempt(
-      Statement.SchemaStatement statement,
+      ParsedStatement.SchemaStatement statement,
       Schema schema,
       ClientState client,
       long deadlineNanos,
@@ -126,18 +126,19 @@ public final class SchemaChanges {
 
   /** Computes the change. Returns null when there is nothing to do. */
   private @Nullable PlannedChange plan(
-      Statement.SchemaStatement statement, Schema schema, OptionWarnings warnings) {
+      ParsedStatement.SchemaStatement statement, Schema schema, OptionWarnings warnings) {
     return switch (statement) {
-      case Statement.CreateKeyspace create -> keyspaces.createKeyspace(create, schema, warnings);
-      case Statement.AlterKeyspace alter -> keyspaces.alterKeyspace(alter, schema, warnings);
-      case Statement.DropKeyspace drop -> keyspaces.dropKeyspace(drop, schema);
-      case Statement.CreateTable create -> tables.createTable(create, schema, warnings);
-      case Statement.CreateTableLike like -> tables.createTableLike(like, schema, warnings);
-      case Statement.AlterTable alter -> tables.alterTable(alter, schema, warnings);
-      case Statement.DropTable drop -> tables.dropTable(drop, schema);
-      case Statement.CreateIndex create -> tables.createIndex(create, schema, warnings);
-      case Statement.DropIndex drop -> tables.dropIndex(drop, schema);
-      case Statement.DropUnsupported drop -> {
+      case ParsedStatement.CreateKeyspace create ->
+          keyspaces.createKeyspace(create, schema, warnings);
+      case ParsedStatement.AlterKeyspace alter -> keyspaces.alterKeyspace(alter, schema, warnings);
+      case ParsedStatement.DropKeyspace drop -> keyspaces.dropKeyspace(drop, schema);
+      case ParsedStatement.CreateTable create -> tables.createTable(create, schema, warnings);
+      case ParsedStatement.CreateTableLike like -> tables.createTableLike(like, schema, warnings);
+      case ParsedStatement.AlterTable alter -> tables.alterTable(alter, schema, warnings);
+      case ParsedStatement.DropTable drop -> tables.dropTable(drop, schema);
+      case ParsedStatement.CreateIndex create -> tables.createIndex(create, schema, warnings);
+      case ParsedStatement.DropIndex drop -> tables.dropIndex(drop, schema);
+      case ParsedStatement.DropUnsupported drop -> {
         String name =
             schema.modifiableKeyspaceOf(drop.name()) + "." + drop.name().name() + drop.signature();
         if (!drop.ifExists()) {
@@ -145,9 +146,9 @@ public final class SchemaChanges {
         }
         yield null;
       }
-      case Statement.CreateType create -> TypeChanges.createType(create, schema);
-      case Statement.AlterType alter -> TypeChanges.alterType(alter, schema);
-      case Statement.DropType drop -> TypeChanges.dropType(drop, schema);
+      case ParsedStatement.CreateType create -> TypeChanges.createType(create, schema);
+      case ParsedStatement.AlterType alter -> TypeChanges.alterType(alter, schema);
+      case ParsedStatement.DropType drop -> TypeChanges.dropType(drop, schema);
     };
   }
 }

@@ -1,8 +1,8 @@
 package io.quorate.cql.schema;
 
 import io.quorate.coordinator.request.Coordinator;
+import io.quorate.cql.parser.ParsedStatement;
 import io.quorate.cql.parser.QualifiedName;
-import io.quorate.cql.parser.Statement;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Schema;
 import io.quorate.environment.Randomness;
@@ -34,7 +34,7 @@ final class TableChanges {
   }
 
   @Nullable PlannedChange createTable(
-      Statement.CreateTable create, Schema schema, OptionWarnings warnings) {
+      ParsedStatement.CreateTable create, Schema schema, OptionWarnings warnings) {
     String keyspace = schema.modifiableKeyspaceOf(create.table());
     SchemaLimits.checkTableName(keyspace, create.table().name());
     if (schema.metadata().keyspace(keyspace) == null) {
@@ -53,7 +53,7 @@ final class TableChanges {
   }
 
   PlannedChange createTableLike(
-      Statement.CreateTableLike like, Schema schema, OptionWarnings warnings) {
+      ParsedStatement.CreateTableLike like, Schema schema, OptionWarnings warnings) {
     String keyspace = schema.modifiableKeyspaceOf(like.table());
     SchemaLimits.checkTableName(keyspace, like.table().name());
     String sourceKeyspace = schema.modifiableKeyspaceOf(like.source());
@@ -104,7 +104,7 @@ final class TableChanges {
   }
 
   @Nullable PlannedChange alterTable(
-      Statement.AlterTable alter, Schema schema, OptionWarnings warnings) {
+      ParsedStatement.AlterTable alter, Schema schema, OptionWarnings warnings) {
     String keyspace = schema.modifiableKeyspaceOf(alter.table());
     TableMetadata before = schema.metadata().table(keyspace, alter.table().name());
     if (before == null) {
@@ -116,20 +116,20 @@ final class TableChanges {
     }
     TableMetadata after =
         switch (alter.change()) {
-          case Statement.AddColumns add ->
+          case ParsedStatement.AddColumns add ->
               TableColumns.added(
                   before,
                   add,
                   schema.userTypes(keyspace),
                   schema.metadata().isKnownToAll(Feature.SCHEMA_KEEPS_ROWS));
-          case Statement.DropColumns drop ->
+          case ParsedStatement.DropColumns drop ->
               TableColumns.dropped(before, drop, droppedAtMicros(drop));
-          case Statement.RenameColumns rename -> TableColumns.renamed(before, rename);
-          case Statement.AlterColumnType type ->
+          case ParsedStatement.RenameColumns rename -> TableColumns.renamed(before, rename);
+          case ParsedStatement.AlterColumnType type ->
               throw RequestException.invalid("Altering column types is no longer supported");
-          case Statement.MaskColumn mask ->
+          case ParsedStatement.MaskColumn mask ->
               TableColumns.masked(before, mask, schema.userTypes(keyspace));
-          case Statement.SetOptions set -> {
+          case ParsedStatement.SetOptions set -> {
             if (set.properties().containsKey("id")) {
               throw RequestException.config("Cannot alter table id.");
             }
@@ -184,7 +184,7 @@ final class TableChanges {
    *
    * @throws RequestException when this node's clock is wrong and the statement has no timestamp
    */
-  private long droppedAtMicros(Statement.DropColumns drop) {
+  private long droppedAtMicros(ParsedStatement.DropColumns drop) {
     Long given = drop.timestampMicros();
     long micros = given == null ? coordinator.nextTimestampMicros() : given;
     if (given == null && micros == QueryParameters.NO_TIMESTAMP) {
@@ -193,7 +193,7 @@ final class TableChanges {
     return micros;
   }
 
-  PlannedChange dropTable(Statement.DropTable drop, Schema schema) {
+  PlannedChange dropTable(ParsedStatement.DropTable drop, Schema schema) {
     String keyspace = schema.modifiableKeyspaceOf(drop.table());
     return new PlannedChange(
         new MetadataChange.DropTable(keyspace, drop.table().name(), drop.ifExists()),
@@ -203,7 +203,7 @@ final class TableChanges {
   // ---- indexes
 
   @Nullable PlannedChange createIndex(
-      Statement.CreateIndex create, Schema schema, OptionWarnings warnings) {
+      ParsedStatement.CreateIndex create, Schema schema, OptionWarnings warnings) {
     String keyspaceName = schema.modifiableKeyspaceOf(create.table());
     KeyspaceMetadata keyspace = schema.metadata().keyspace(keyspaceName);
     if (keyspace == null) {
@@ -220,7 +220,7 @@ final class TableChanges {
     return altering(table, IndexDefinitions.added(keyspace, table, create, warnings));
   }
 
-  @Nullable PlannedChange dropIndex(Statement.DropIndex drop, Schema schema) {
+  @Nullable PlannedChange dropIndex(ParsedStatement.DropIndex drop, Schema schema) {
     String keyspace = schema.modifiableKeyspaceOf(drop.index());
     TableMetadata table = schema.tableOfIndex(drop.index());
     if (table == null && !drop.ifExists()) {

@@ -1,7 +1,7 @@
 package io.quorate.cql.schema;
 
 import io.quorate.cql.expression.Masks;
-import io.quorate.cql.parser.Statement;
+import io.quorate.cql.parser.ParsedStatement;
 import io.quorate.cql.parser.Term;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Schema;
@@ -30,12 +30,12 @@ final class TableColumns {
   private TableColumns() {}
 
   static List<ColumnMetadata> of(
-      Statement.CreateTable create, String keyspace, TypeParser.UserTypes userTypes) {
+      ParsedStatement.CreateTable create, String keyspace, TypeParser.UserTypes userTypes) {
     Map<String, CqlType> types = new LinkedHashMap<>();
     Map<String, Boolean> statics = new LinkedHashMap<>();
     String table = create.table().name();
     long size = 0;
-    for (Statement.ColumnDefinition column : create.columns()) {
+    for (ParsedStatement.ColumnDefinition column : create.columns()) {
       CqlType type = TypeParser.parse(column.type(), userTypes);
       size += TypeSize.of(type);
       SchemaLimits.checkSize("Table " + keyspace + "." + table, size);
@@ -83,7 +83,7 @@ final class TableColumns {
     return columns;
   }
 
-  private static void checkPrimaryKey(Statement.CreateTable create) {
+  private static void checkPrimaryKey(ParsedStatement.CreateTable create) {
     String table = create.table().name();
     if (create.primaryKeyCount() != 1) {
       throw RequestException.invalid(
@@ -105,9 +105,9 @@ final class TableColumns {
     }
   }
 
-  private static Map<String, Boolean> clusteringOrder(Statement.CreateTable create) {
+  private static Map<String, Boolean> clusteringOrder(ParsedStatement.CreateTable create) {
     Map<String, Boolean> descending = new LinkedHashMap<>();
-    for (Statement.Ordering ordering : create.clusteringOrder()) {
+    for (ParsedStatement.Ordering ordering : create.clusteringOrder()) {
       if (descending.put(ordering.column(), ordering.descending()) != null) {
         throw RequestException.invalid(
             "Duplicate column '%s' in CLUSTERING ORDER BY clause for table '%s'"
@@ -190,12 +190,12 @@ final class TableColumns {
    */
   static TableMetadata added(
       TableMetadata before,
-      Statement.AddColumns add,
+      ParsedStatement.AddColumns add,
       TypeParser.UserTypes userTypes,
       boolean keepsRows) {
     TableMetadata after = before;
     long size = before.columns().stream().mapToLong(column -> TypeSize.of(column.type())).sum();
-    for (Statement.ColumnDefinition column : add.columns()) {
+    for (ParsedStatement.ColumnDefinition column : add.columns()) {
       if (after.column(column.name()) != null) {
         if (add.ifNotExists()) {
           continue;
@@ -237,7 +237,10 @@ final class TableColumns {
               : after.withColumn(column.name(), type, kind);
       if (column.mask() != null) {
         after =
-            masked(after, new Statement.MaskColumn(false, column.name(), column.mask()), userTypes);
+            masked(
+                after,
+                new ParsedStatement.MaskColumn(false, column.name(), column.mask()),
+                userTypes);
       }
     }
     return after;
@@ -245,7 +248,7 @@ final class TableColumns {
 
   /** Sets or removes the mask of a column. */
   static TableMetadata masked(
-      TableMetadata before, Statement.MaskColumn change, TypeParser.UserTypes userTypes) {
+      TableMetadata before, ParsedStatement.MaskColumn change, TypeParser.UserTypes userTypes) {
     ColumnMetadata column = before.column(change.column());
     if (column == null) {
       if (change.ifExists()) {
@@ -290,7 +293,7 @@ final class TableColumns {
    * @param droppedAtMicros the time up to which the cells of the columns are hidden
    */
   static TableMetadata dropped(
-      TableMetadata before, Statement.DropColumns drop, long droppedAtMicros) {
+      TableMetadata before, ParsedStatement.DropColumns drop, long droppedAtMicros) {
     TableMetadata after = before;
     for (String name : new LinkedHashSet<>(drop.columns())) {
       ColumnMetadata column = after.column(name);
@@ -316,9 +319,9 @@ final class TableColumns {
     return after;
   }
 
-  static TableMetadata renamed(TableMetadata before, Statement.RenameColumns rename) {
+  static TableMetadata renamed(TableMetadata before, ParsedStatement.RenameColumns rename) {
     TableMetadata after = before;
-    for (Statement.Renaming renaming : rename.renamings()) {
+    for (ParsedStatement.Renaming renaming : rename.renamings()) {
       if (rename.ifExists() && after.column(renaming.from()) == null) {
         continue;
       }

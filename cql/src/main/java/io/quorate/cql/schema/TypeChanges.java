@@ -1,6 +1,6 @@
 package io.quorate.cql.schema;
 
-import io.quorate.cql.parser.Statement;
+import io.quorate.cql.parser.ParsedStatement;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Schema;
 import io.quorate.metadata.ColumnMetadata;
@@ -27,13 +27,13 @@ import org.jspecify.annotations.Nullable;
 final class TypeChanges {
   private TypeChanges() {}
 
-  static PlannedChange createType(Statement.CreateType create, Schema schema) {
+  static PlannedChange createType(ParsedStatement.CreateType create, Schema schema) {
     String keyspace = schema.modifiableKeyspaceOf(create.type());
     SchemaLimits.checkTypeName(create.type().name());
     List<String> names = new ArrayList<>();
     List<CqlType> types = new ArrayList<>();
     long size = 0;
-    for (Statement.ColumnDefinition field : create.fields()) {
+    for (ParsedStatement.ColumnDefinition field : create.fields()) {
       if (names.contains(field.name())) {
         throw RequestException.invalid(
             "Duplicate field name '" + field.name() + "' in type '" + create.type().name() + "'");
@@ -61,7 +61,7 @@ final class TypeChanges {
   }
 
   private static CqlType fieldType(
-      Statement.ColumnDefinition field, TypeParser.UserTypes userTypes) {
+      ParsedStatement.ColumnDefinition field, TypeParser.UserTypes userTypes) {
     CqlType type = TypeParser.parse(field.type(), userTypes);
     if (type == Scalar.COUNTER) {
       throw RequestException.invalid("A user type cannot contain counters");
@@ -72,7 +72,7 @@ final class TypeChanges {
     return type;
   }
 
-  static @Nullable PlannedChange alterType(Statement.AlterType alter, Schema schema) {
+  static @Nullable PlannedChange alterType(ParsedStatement.AlterType alter, Schema schema) {
     String keyspace = schema.modifiableKeyspaceOf(alter.type());
     KeyspaceMetadata found = schema.metadata().keyspace(keyspace);
     UserType before = found == null ? null : found.type(alter.type().name());
@@ -86,7 +86,7 @@ final class TypeChanges {
     List<String> names = new ArrayList<>(before.fieldNames());
     List<CqlType> types = new ArrayList<>(before.fieldTypes());
     switch (alter.change()) {
-      case Statement.AddField add -> {
+      case ParsedStatement.AddField add -> {
         if (names.contains(add.field().name())) {
           if (add.ifNotExists()) {
             return null;
@@ -121,8 +121,8 @@ final class TypeChanges {
         names.add(SchemaLimits.checkedField(add.field().name()));
         types.add(type);
       }
-      case Statement.RenameFields rename -> {
-        for (Statement.Renaming renaming : rename.renamings()) {
+      case ParsedStatement.RenameFields rename -> {
+        for (ParsedStatement.Renaming renaming : rename.renamings()) {
           int at = before.fieldIndex(renaming.from());
           if (at >= 0) {
             names.set(at, SchemaLimits.checkedField(renaming.to()));
@@ -142,7 +142,7 @@ final class TypeChanges {
           return null;
         }
       }
-      case Statement.AlterFieldType field ->
+      case ParsedStatement.AlterFieldType field ->
           throw RequestException.invalid("Altering field types is no longer supported");
     }
     boolean isGrowable =
@@ -194,7 +194,7 @@ final class TypeChanges {
                     + ". Copy their rows to tables with a new type"));
   }
 
-  static PlannedChange dropType(Statement.DropType drop, Schema schema) {
+  static PlannedChange dropType(ParsedStatement.DropType drop, Schema schema) {
     String keyspace = schema.modifiableKeyspaceOf(drop.type());
     return new PlannedChange(
         new MetadataChange.DropType(keyspace, drop.type().name(), drop.ifExists()),

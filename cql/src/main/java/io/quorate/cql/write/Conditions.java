@@ -6,9 +6,9 @@ import io.quorate.cql.expression.ExpressionBuilder;
 import io.quorate.cql.expression.Markers;
 import io.quorate.cql.expression.RowBuffer;
 import io.quorate.cql.expression.RowSource;
+import io.quorate.cql.parser.ParsedStatement;
+import io.quorate.cql.parser.ParsedStatement.Conditions.Kind;
 import io.quorate.cql.parser.Relation.Operator;
-import io.quorate.cql.parser.Statement;
-import io.quorate.cql.parser.Statement.Conditions.Kind;
 import io.quorate.cql.parser.Term;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.RequestException;
@@ -103,16 +103,16 @@ public record Conditions(
   // ---- planning
 
   static List<Condition> onColumns(
-      TableMetadata table, Statement.Conditions parsed, ExpressionBuilder expressions) {
+      TableMetadata table, ParsedStatement.Conditions parsed, ExpressionBuilder expressions) {
     List<Condition> columns = new ArrayList<>();
-    for (Statement.Condition condition : parsed.columns()) {
+    for (ParsedStatement.Condition condition : parsed.columns()) {
       columns.add(condition(table, condition, expressions));
     }
     return List.copyOf(columns);
   }
 
   private static Condition condition(
-      TableMetadata table, Statement.Condition parsed, ExpressionBuilder expressions) {
+      TableMetadata table, ParsedStatement.Condition parsed, ExpressionBuilder expressions) {
     ColumnMetadata column = Schema.column(table, parsed.column());
     if (column.isPrimaryKey()) {
       throw RequestException.invalid(

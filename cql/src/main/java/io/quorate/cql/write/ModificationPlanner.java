@@ -3,9 +3,9 @@ package io.quorate.cql.write;
 import io.quorate.cql.expression.Expression;
 import io.quorate.cql.expression.ExpressionBuilder;
 import io.quorate.cql.expression.JsonRow;
+import io.quorate.cql.parser.ParsedStatement;
+import io.quorate.cql.parser.ParsedStatement.Assignment;
 import io.quorate.cql.parser.Relation;
-import io.quorate.cql.parser.Statement;
-import io.quorate.cql.parser.Statement.Assignment;
 import io.quorate.cql.parser.SyntaxException;
 import io.quorate.cql.parser.Term;
 import io.quorate.cql.request.RequestException;
@@ -49,19 +49,20 @@ public final class ModificationPlanner {
   }
 
   /** Plans the parts in the order of Cassandra, which decides which of two faults is named. */
-  public ModificationPlan plan(Statement.Modification statement) {
-    Statement.Attributes attributes = statement.attributes();
+  public ModificationPlan plan(ParsedStatement.Modification statement) {
+    ParsedStatement.Attributes attributes = statement.attributes();
     timestamp = attribute(attributes.timestamp(), "[timestamp]", Scalar.BIGINT);
     timeToLive = attribute(attributes.timeToLive(), "[ttl]", Scalar.INT);
-    if (statement.conditions().kind() != Statement.Conditions.Kind.NONE && timestamp != null) {
+    if (statement.conditions().kind() != ParsedStatement.Conditions.Kind.NONE
+        && timestamp != null) {
       throw RequestException.invalid("Cannot provide custom timestamp for conditional updates");
     }
     columnConditions = Conditions.onColumns(table, statement.conditions(), expressions);
     return switch (statement) {
-      case Statement.Insert insert -> insert(insert);
-      case Statement.InsertJson insert -> insertJson(insert);
-      case Statement.Update update -> update(update);
-      case Statement.Delete delete -> delete(delete);
+      case ParsedStatement.Insert insert -> insert(insert);
+      case ParsedStatement.InsertJson insert -> insertJson(insert);
+      case ParsedStatement.Update update -> update(update);
+      case ParsedStatement.Delete delete -> delete(delete);
     };
   }
 
@@ -96,8 +97,8 @@ public final class ModificationPlanner {
       Restrictions restrictions,
       boolean marksRow,
       Target target,
-      Statement.Modification statement) {
-    Statement.Attributes attributes = statement.attributes();
+      ParsedStatement.Modification statement) {
+    ParsedStatement.Attributes attributes = statement.attributes();
     if (table.isCounter() && attributes.timestamp() != null) {
       throw RequestException.invalid("Cannot provide custom timestamp for counter updates");
     }
@@ -126,9 +127,9 @@ public final class ModificationPlanner {
   }
 
   private static void checkConditional(
-      Restrictions restrictions, Statement.Modification statement) {
+      Restrictions restrictions, ParsedStatement.Modification statement) {
 
-    String what = statement instanceof Statement.Delete ? "deletions" : "updates";
+    String what = statement instanceof ParsedStatement.Delete ? "deletions" : "updates";
     if (restrictions.partitionKey().values().stream().anyMatch(values -> !values.isOne())) {
       throw RequestException.invalid(
           "IN on the partition key is not supported with conditional " + what);
@@ -149,7 +150,7 @@ public final class ModificationPlanner {
     }
   }
 
-  private ModificationPlan insertJson(Statement.InsertJson insert) {
+  private ModificationPlan insertJson(ParsedStatement.InsertJson insert) {
     refuseCounters();
     ColumnSpec text = new ColumnSpec(table.keyspace(), table.name(), "[json]", Scalar.TEXT);
     JsonRow row = new JsonRow(table, expressions.build(insert.json(), text), insert.keepsOmitted());
@@ -181,7 +182,7 @@ public final class ModificationPlanner {
     return new AllowedValues.One(column.name(), value(row, column));
   }
 
-  private ModificationPlan insert(Statement.Insert insert) {
+  private ModificationPlan insert(ParsedStatement.Insert insert) {
     refuseCounters();
     if (insert.columns().size() != insert.values().size()) {
       throw RequestException.invalid("Unmatched column names/values");
@@ -211,7 +212,7 @@ public final class ModificationPlanner {
 
   // ---- UPDATE
 
-  private ModificationPlan update(Statement.Update update) {
+  private ModificationPlan update(ParsedStatement.Update update) {
     // The markers are numbered already. This order only decides which error is reported first.
     Set<List<String>> fields = new HashSet<>();
     for (Assignment assignment : update.assignments()) {
@@ -228,18 +229,18 @@ public final class ModificationPlanner {
   }
 
   /** Returns whether a statement on single columns neither changes nor checks any row. */
-  private boolean isOnlyStatic(Statement.Modification statement) {
+  private boolean isOnlyStatic(ParsedStatement.Modification statement) {
     return rowOperations.isEmpty() && !staticOperations.isEmpty() && !hasRowConditions(statement);
   }
 
-  private boolean hasRowConditions(Statement.Modification statement) {
+  private boolean hasRowConditions(ParsedStatement.Modification statement) {
     return statement.conditions().columns().stream()
         .anyMatch(each -> Schema.column(table, each.column()).kind() != Kind.STATIC);
   }
 
   // ---- DELETE
 
-  private ModificationPlan delete(Statement.Delete delete) {
+  private ModificationPlan delete(ParsedStatement.Delete delete) {
     List<ColumnOperation> deletions = delete.deletions().stream().map(operations::of).toList();
     // The deletion of a whole column makes the others of that column needless.
     Set<ColumnMetadata> deleted = new HashSet<>();
@@ -255,8 +256,8 @@ public final class ModificationPlanner {
   }
 
   /** A conditional deletion is about one row, or about static columns. */
-  private void checkWholeKey(Statement.Delete delete, Restrictions restrictions) {
-    if (delete.conditions().kind() == Statement.Conditions.Kind.NONE) {
+  private void checkWholeKey(ParsedStatement.Delete delete, Restrictions restrictions) {
+    if (delete.conditions().kind() == ParsedStatement.Conditions.Kind.NONE) {
       return;
     }
     boolean deletesRows = staticOperations.isEmpty() || !rowOperations.isEmpty();
@@ -269,7 +270,7 @@ public final class ModificationPlanner {
     }
   }
 
-  private Target target(Statement.Delete delete, Restrictions restrictions) {
+  private Target target(ParsedStatement.Delete delete, Restrictions restrictions) {
     if (delete.deletions().isEmpty()) {
       return restrictions.clustering().isEmpty() ? Target.DELETED_PARTITION : Target.DELETED_ROWS;
     }

@@ -4,8 +4,8 @@ import io.quorate.cql.expression.Expression;
 import io.quorate.cql.expression.ExpressionBuilder;
 import io.quorate.cql.expression.TermTypes;
 import io.quorate.cql.functions.Match;
-import io.quorate.cql.parser.Statement;
-import io.quorate.cql.parser.Statement.Assignment;
+import io.quorate.cql.parser.ParsedStatement;
+import io.quorate.cql.parser.ParsedStatement.Assignment;
 import io.quorate.cql.parser.Term;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Schema;
@@ -202,7 +202,7 @@ final class OperationBuilder {
 
   // ---- DELETE
 
-  ColumnOperation of(Statement.Deletion deletion) {
+  ColumnOperation of(ParsedStatement.Deletion deletion) {
     ColumnMetadata column = Schema.column(table, deletion.column());
     if (column.isPrimaryKey()) {
       throw RequestException.invalid(

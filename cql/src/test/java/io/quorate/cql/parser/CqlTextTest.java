@@ -67,7 +67,7 @@ class CqlTextTest {
         "/* a block */ SELECT * FROM t",
       })
   void validStatementsAreAccepted(String text) {
-    assertThat(CqlText.parse(text).statement()).isNotInstanceOf(Statement.Unsupported.class);
+    assertThat(CqlText.parse(text).statement()).isNotInstanceOf(ParsedStatement.Unsupported.class);
   }
 
   @ParameterizedTest
@@ -97,14 +97,14 @@ class CqlTextTest {
         "CREATE OR REPLACE AGGREGATE replace (int) | CREATE OR REPLACE AGGREGATE",
       })
   void unsupportedFeaturesAreNamed(String text, String what) {
-    assertThat(CqlText.parse(text).statement()).isEqualTo(new Statement.Unsupported(what));
+    assertThat(CqlText.parse(text).statement()).isEqualTo(new ParsedStatement.Unsupported(what));
   }
 
   @Test
   void markersAreNumberedInOrder() {
     CqlText.Parsed parsed =
         CqlText.parse("SELECT * FROM t WHERE a = ? AND b = :x PER PARTITION LIMIT ? LIMIT ?");
-    Statement.Select select = (Statement.Select) parsed.statement();
+    ParsedStatement.Select select = (ParsedStatement.Select) parsed.statement();
     assertThat(parsed.markerCount()).isEqualTo(4);
     assertThat(select.where().get(0).value()).isEqualTo(new Term.Marker(0, null));
     assertThat(select.where().get(1).value()).isEqualTo(new Term.Marker(1, "x"));
@@ -114,8 +114,8 @@ class CqlTextTest {
 
   @Test
   void unquotedNamesBecomeLowerCase() {
-    Statement.Select select =
-        (Statement.Select)
+    ParsedStatement.Select select =
+        (ParsedStatement.Select)
             CqlText.parse("SELECT Abc, \"Abc\", \"a\"\"b\" FROM Ks.\"T\"").statement();
     assertThat(select.selectors())
         .extracting(selector -> selector.term().toString())

@@ -54,7 +54,7 @@ final class ThreadedBackground implements Background {
   @Override
   public byte[] outputOf(String command, Path directory, Duration limit, int maxBytes)
       throws IOException {
-    return ShellCommand.output(command, directory, limit, maxBytes);
+    return ExternalCommand.output(command, directory, limit, maxBytes);
   }
 
   @Override

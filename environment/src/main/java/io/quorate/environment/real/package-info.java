@@ -13,7 +13,7 @@
  *       io.quorate.environment.real.CertifiedKey}. {@link io.quorate.environment.real.PemFiles}
  *       reads and writes them.
  *   <li>{@code NioFileSystem}: files.
- *   <li>{@code ShellCommand}: commands of the operator.
+ *   <li>{@code ExternalCommand}: commands of the operator.
  * </ul>
  */
 @NullMarked

@@ -8,7 +8,7 @@ import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.raft.RaftNode;
-import io.quorate.raft.Role;
+import io.quorate.raft.RaftRole;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -61,7 +61,7 @@ public final class FeatureSwitch {
   }
 
   private void look() {
-    if (proposing || raft.status().role() != Role.LEADER) {
+    if (proposing || raft.status().role() != RaftRole.LEADER) {
       return;
     }
     // The next feature follows when this one is enabled.

@@ -8,8 +8,8 @@ import io.quorate.metadata.Transition;
 import io.quorate.raft.ConfigurationOutcome;
 import io.quorate.raft.PeerId;
 import io.quorate.raft.RaftNode;
+import io.quorate.raft.RaftRole;
 import io.quorate.raft.RaftStatus;
-import io.quorate.raft.Role;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -88,7 +88,7 @@ public final class MetadataVoters {
 
   private void look() {
     RaftStatus status = raft.status();
-    if (status == null || status.role() != Role.LEADER) {
+    if (status == null || status.role() != RaftRole.LEADER) {
       missedSinceNanos.clear();
       considered = Set.of();
       return;

@@ -11,7 +11,7 @@ import io.quorate.sstable.row.MalformedException;
  * @param filterChance share of the partitions missing in an SSTable that its filter lets through, 0
  *     to 1
  */
-public record SSTableSettings(Compression compression, int blockBytes, double filterChance) {
+public record SSTableSettings(BlockCompression compression, int blockBytes, double filterChance) {
 
   void write(ByteWriter out) {
     out.putByte(compression.code());
@@ -20,7 +20,7 @@ public record SSTableSettings(Compression compression, int blockBytes, double fi
   }
 
   static SSTableSettings read(ByteReader in) {
-    Compression compression = Compression.ofCode(in.readByte());
+    BlockCompression compression = BlockCompression.ofCode(in.readByte());
     if (compression == null) {
       throw new MalformedException("its compression is unknown");
     }

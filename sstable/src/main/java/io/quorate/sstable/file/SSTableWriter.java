@@ -196,7 +196,7 @@ public final class SSTableWriter {
     appendFilter(built, footer);
     ByteWriter content = new ByteWriter(4 << 10);
     written.write(content);
-    appendBlock(content, Compression.NONE, footer);
+    appendBlock(content, BlockCompression.NONE, footer);
     appendBlock(index, settings.compression(), footer);
     if (postings.isEmpty()) {
       footer.putShort(SSTableFormat.VERSION);
@@ -227,13 +227,13 @@ public final class SSTableWriter {
       }
     }
     int contentLength = (int) (writtenBytes + waiting.length() - position);
-    StoredBlock.appendTrailer(waiting, contentLength, Compression.NONE, crc);
+    StoredBlock.appendTrailer(waiting, contentLength, BlockCompression.NONE, crc);
     footer.putLong(position);
     footer.putInt(contentLength + StoredBlock.TRAILER_BYTES);
   }
 
   /** Appends a block, and writes its position and its length to {@code positions}. */
-  private void appendBlock(ByteWriter content, Compression compression, ByteWriter positions) {
+  private void appendBlock(ByteWriter content, BlockCompression compression, ByteWriter positions) {
     positions.putLong(writtenBytes + waiting.length());
     positions.putInt(StoredBlock.append(waiting, content.bytes(), content.length(), compression));
   }

@@ -34,15 +34,15 @@ final class StoredBlock {
   private StoredBlock() {}
 
   /** Appends a block to {@code out} and returns its stored length. */
-  static int append(ByteWriter out, byte[] content, int contentLength, Compression wanted) {
+  static int append(ByteWriter out, byte[] content, int contentLength, BlockCompression wanted) {
     int start = out.length();
-    Compression used = wanted;
-    if (wanted != Compression.NONE
+    BlockCompression used = wanted;
+    if (wanted != BlockCompression.NONE
         && wanted.compress(content, contentLength, out) >= contentLength - contentLength / 8) {
       out.setLength(start);
-      used = Compression.NONE;
+      used = BlockCompression.NONE;
     }
-    if (used == Compression.NONE) {
+    if (used == BlockCompression.NONE) {
       out.put(content, 0, contentLength);
     }
     CRC32C crc = new CRC32C();
@@ -56,7 +56,7 @@ final class StoredBlock {
    *
    * @param crc the checksum of the content as stored
    */
-  static void appendTrailer(ByteWriter out, int contentLength, Compression used, CRC32C crc) {
+  static void appendTrailer(ByteWriter out, int contentLength, BlockCompression used, CRC32C crc) {
     int start = out.length();
     out.putInt(contentLength);
     out.putByte(used.code());
@@ -67,7 +67,7 @@ final class StoredBlock {
   /** Verifies a stored block and returns its content. */
   static byte[] content(Path file, long position, byte[] stored, int offset, int length)
       throws IOException {
-    Compression compression = verify(file, position, stored, offset, length);
+    BlockCompression compression = verify(file, position, stored, offset, length);
     byte[] content = new byte[contentLength(stored, offset, length)];
     decompress(compression, file, position, stored, offset, length, content, content.length);
     return content;
@@ -77,7 +77,7 @@ final class StoredBlock {
   static void content(
       Path file, long position, byte[] stored, int offset, int length, ByteWriter out)
       throws IOException {
-    Compression compression = verify(file, position, stored, offset, length);
+    BlockCompression compression = verify(file, position, stored, offset, length);
     int contentLength = contentLength(stored, offset, length);
     out.clear();
     out.reserve(contentLength);
@@ -91,7 +91,7 @@ final class StoredBlock {
   }
 
   private static void decompress(
-      Compression compression,
+      BlockCompression compression,
       Path file,
       long position,
       byte[] stored,
@@ -107,8 +107,8 @@ final class StoredBlock {
     }
   }
 
-  private static Compression verify(Path file, long position, byte[] stored, int offset, int length)
-      throws IOException {
+  private static BlockCompression verify(
+      Path file, long position, byte[] stored, int offset, int length) throws IOException {
     if (length < TRAILER_BYTES) {
       throw new CorruptFileException(file, "block of " + length + " bytes at " + position);
     }
@@ -123,7 +123,7 @@ final class StoredBlock {
    * @param length of the stored block
    * @param crc the checksum of the content as stored
    */
-  private static Compression verifyTrailer(
+  private static BlockCompression verifyTrailer(
       Path file, long position, int length, byte[] bytes, int trailer, CRC32C crc)
       throws CorruptFileException {
     crc.update(bytes, trailer, TRAILER_BYTES - 4);
@@ -131,9 +131,9 @@ final class StoredBlock {
       throw new CorruptFileException(file, "checksum of the block at " + position + " is wrong");
     }
     int contentLength = ByteReader.intAt(bytes, trailer);
-    Compression compression = Compression.ofCode(bytes[trailer + 4]);
+    BlockCompression compression = BlockCompression.ofCode(bytes[trailer + 4]);
     boolean plausible =
-        compression == Compression.NONE
+        compression == BlockCompression.NONE
             ? contentLength == length - TRAILER_BYTES
             : contentLength > 0 && contentLength <= MAX_CONTENT_BYTES;
     if (compression == null || !plausible) {
@@ -178,7 +178,7 @@ final class StoredBlock {
     ByteBuffer trailer = ByteBuffer.wrap(piece, 0, TRAILER_BYTES);
     readFully(path, file, position, trailer, position + contentLength);
     int length = contentLength + TRAILER_BYTES;
-    if (verifyTrailer(path, position, length, piece, 0, crc) != Compression.NONE) {
+    if (verifyTrailer(path, position, length, piece, 0, crc) != BlockCompression.NONE) {
       throw new CorruptFileException(path, "the block at " + position + " is compressed");
     }
   }

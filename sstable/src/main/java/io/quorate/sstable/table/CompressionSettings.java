@@ -1,7 +1,7 @@
 package io.quorate.sstable.table;
 
 import io.quorate.sstable.compaction.OptionReader;
-import io.quorate.sstable.file.Compression;
+import io.quorate.sstable.file.BlockCompression;
 import java.util.Map;
 
 /**
@@ -9,7 +9,7 @@ import java.util.Map;
  *
  * @param blockBytes target size of a data block before compression
  */
-public record CompressionSettings(Compression compression, int blockBytes) {
+public record CompressionSettings(BlockCompression compression, int blockBytes) {
   private static final int DEFAULT_BLOCK_KIB = 4;
   private static final int MAX_BLOCK_KIB = 1 << 14;
 
@@ -39,15 +39,15 @@ public record CompressionSettings(Compression compression, int blockBytes) {
 
     in.end();
     return new CompressionSettings(
-        enabled ? compressionOf(compressor) : Compression.NONE, kib << 10);
+        enabled ? compressionOf(compressor) : BlockCompression.NONE, kib << 10);
   }
 
   /** The compression for the name of a Cassandra class, or the most similar one. */
-  private static Compression compressionOf(String name) {
+  private static BlockCompression compressionOf(String name) {
     return switch (name.substring(name.lastIndexOf('.') + 1)) {
-      case "", "NoopCompressor" -> Compression.NONE;
-      case "LZ4Compressor", "SnappyCompressor" -> Compression.LZ4;
-      case "ZstdCompressor", "DeflateCompressor" -> Compression.ZSTD;
+      case "", "NoopCompressor" -> BlockCompression.NONE;
+      case "LZ4Compressor", "SnappyCompressor" -> BlockCompression.LZ4;
+      case "ZstdCompressor", "DeflateCompressor" -> BlockCompression.ZSTD;
       default ->
           throw new IllegalArgumentException(
               "Could not find compressor '"

@@ -6,7 +6,7 @@ import io.quorate.environment.FileSystem;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.compaction.CompactionCandidate;
 import io.quorate.sstable.compaction.CompactionSettings;
-import io.quorate.sstable.file.Compression;
+import io.quorate.sstable.file.BlockCompression;
 import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.ByteWriter;
 import java.io.IOException;
@@ -105,7 +105,7 @@ public record TableManifest(
     ByteReader in = ByteReader.of(FORMAT.read(fileSystem, path).body());
     UUID tableId = new UUID(in.readLong(), in.readLong());
     double bloomChance = Double.longBitsToDouble(in.readLong());
-    Compression compression = Compression.ofCode(in.readByte());
+    BlockCompression compression = BlockCompression.ofCode(in.readByte());
     if (compression == null) {
       throw new CorruptFileException(path, "its compression is unknown");
     }

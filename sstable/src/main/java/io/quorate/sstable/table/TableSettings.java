@@ -2,7 +2,7 @@ package io.quorate.sstable.table;
 
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.compaction.CompactionSettings;
-import io.quorate.sstable.file.Compression;
+import io.quorate.sstable.file.BlockCompression;
 import io.quorate.sstable.file.SSTableSettings;
 
 /**
@@ -18,7 +18,7 @@ import io.quorate.sstable.file.SSTableSettings;
  */
 public record TableSettings(
     double bloomFalsePositiveChance,
-    Compression compression,
+    BlockCompression compression,
     int blockBytes,
     long gcGraceSeconds,
     boolean durableWrites,
@@ -28,7 +28,7 @@ public record TableSettings(
   public static final TableSettings DEFAULT =
       new TableSettings(
           0.01,
-          Compression.LZ4,
+          BlockCompression.LZ4,
           4 << 10,
           864_000,
           true,

@@ -30,7 +30,7 @@ public final class BlockLimit {
     for (int at = 0; at < plain.length; at += BLOCK_BYTES) {
       byte[] block = Arrays.copyOfRange(plain, at, Math.min(plain.length, at + BLOCK_BYTES));
       blockLengths[at / BLOCK_BYTES] =
-          StoredBlock.append(blocks, block, block.length, Compression.LZ4);
+          StoredBlock.append(blocks, block, block.length, BlockCompression.LZ4);
     }
     return blocks.length();
   }

@@ -81,7 +81,8 @@ class SSTableTest {
 
   private static SSTableSettings settings(Random random) {
     return new SSTableSettings(
-        List.of(Compression.NONE, Compression.LZ4, Compression.ZSTD).get(random.nextInt(3)),
+        List.of(BlockCompression.NONE, BlockCompression.LZ4, BlockCompression.ZSTD)
+            .get(random.nextInt(3)),
         256 << random.nextInt(5),
         0.01);
   }
@@ -126,7 +127,7 @@ class SSTableTest {
             super.write(file, source, position);
           }
         };
-    SSTableSettings precise = new SSTableSettings(Compression.LZ4, 4 << 10, Double.MIN_NORMAL);
+    SSTableSettings precise = new SSTableSettings(BlockCompression.LZ4, 4 << 10, Double.MIN_NORMAL);
     NavigableMap<byte[], byte[]> entries = write(observed, new Random(1), 15_000, precise);
     SSTable table = SSTable.open(observed, FILE, 1, 0, cache, PARTITIONER);
     assertThat(table.indexBytes()).isGreaterThan(1 << 20);
@@ -149,7 +150,7 @@ class SSTableTest {
             return super.read(file, target, position);
           }
         };
-    SSTableSettings oneBlock = new SSTableSettings(Compression.LZ4, 1 << 20, 0.01);
+    SSTableSettings oneBlock = new SSTableSettings(BlockCompression.LZ4, 1 << 20, 0.01);
     byte[] last = write(new Random(1), 100, oneBlock).lastKey();
     SSTable table = SSTable.open(observed, FILE, 1, 0, new BlockCache(0), PARTITIONER);
     EntryCursor cursor = table.cursor(new BlockBuffers());
@@ -168,7 +169,7 @@ class SSTableTest {
   @Test
   void readsOnAShardDoNotWaitForTheDisk() throws IOException {
     NavigableMap<byte[], byte[]> entries =
-        write(new Random(1), 500, new SSTableSettings(Compression.LZ4, 4 << 10, 0.01));
+        write(new Random(1), 500, new SSTableSettings(BlockCompression.LZ4, 4 << 10, 0.01));
     SSTable table = SSTable.open(files, FILE, 77, 0, new BlockCache(0), PARTITIONER);
     byte[] key = entries.firstKey();
     int found = 0;
@@ -190,7 +191,7 @@ class SSTableTest {
   @Test
   void cachedBlocksNeedNoFile() throws IOException {
     NavigableMap<byte[], byte[]> entries =
-        write(new Random(1), 500, new SSTableSettings(Compression.LZ4, 4 << 10, 0.01));
+        write(new Random(1), 500, new SSTableSettings(BlockCompression.LZ4, 4 << 10, 0.01));
     SSTable table = SSTable.open(files, FILE, 77, 0, cache, PARTITIONER);
     byte[] key = entries.firstKey();
     assertThat(table.cursor(new BlockBuffers()).seekAtOrAfter(key, key.length)).isTrue();
@@ -204,7 +205,7 @@ class SSTableTest {
   void aThreadDoesNotKeepTheArraysOfALargeRow() throws IOException {
     files.createDirectories(Path.of("/data"));
     ByteWriter stored = new ByteWriter(16);
-    int length = StoredBlock.append(stored, new byte[1 << 20], 1 << 20, Compression.NONE);
+    int length = StoredBlock.append(stored, new byte[1 << 20], 1 << 20, BlockCompression.NONE);
     try (FileSystem.StoredFile file = files.open(FILE, FileSystem.Mode.CREATE)) {
       file.write(stored.buffer(), 0);
       for (boolean unpacks : new boolean[] {true, false}) {
@@ -264,7 +265,7 @@ class SSTableTest {
   @Test
   void indexAndFilterAreFreedWithTheLastReference() throws IOException {
     NavigableMap<byte[], byte[]> entries =
-        write(new Random(1), 500, new SSTableSettings(Compression.LZ4, 4 << 10, 0.01));
+        write(new Random(1), 500, new SSTableSettings(BlockCompression.LZ4, 4 << 10, 0.01));
     SSTable table = SSTable.open(files, FILE, 77, 0, cache, PARTITIONER);
     long token = StoreKey.token(entries.firstKey(), 0);
     table.retain();

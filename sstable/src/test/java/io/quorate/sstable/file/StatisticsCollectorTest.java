@@ -66,7 +66,7 @@ class StatisticsCollectorTest {
   }
 
   private SSTableStatistics statistics() {
-    return collector.statistics(new SSTableSettings(Compression.LZ4, 4 << 10, 0.01), 0);
+    return collector.statistics(new SSTableSettings(BlockCompression.LZ4, 4 << 10, 0.01), 0);
   }
 
   private static long items(SSTableStatistics statistics) {

@@ -8,7 +8,7 @@ import io.quorate.environment.simulated.SimulatedFileSystem;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.compaction.CompactionSettings;
-import io.quorate.sstable.file.Compression;
+import io.quorate.sstable.file.BlockCompression;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,7 +28,8 @@ class TableManifestTest {
         new CompactionSettings(
             Map.of("class", "LeveledCompactionStrategy", "sstable_size_in_mb", "12"));
     TableSettings settings =
-        new TableSettings(0.2, Compression.ZSTD, 64 << 10, 77, true, SyncMode.PERIODIC, compaction);
+        new TableSettings(
+            0.2, BlockCompression.ZSTD, 64 << 10, 77, true, SyncMode.PERIODIC, compaction);
     TableManifest manifest =
         new TableManifest(
             new UUID(1, 2),

@@ -5,9 +5,9 @@ import io.quorate.client.Session;
 import io.quorate.client.SessionBuilder;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.tools.Amounts;
+import io.quorate.tools.ClientCredentials;
 import io.quorate.tools.CommandFailed;
 import io.quorate.tools.CredentialOptions;
-import io.quorate.tools.Credentials;
 import io.quorate.tools.HostPort;
 import io.quorate.tools.cluster.Contact;
 import io.quorate.tools.cluster.Suspension;
@@ -216,7 +216,7 @@ public final class BenchCommand implements Callable<Integer> {
     return List.of(contact.host() + ":" + contact.nativePort());
   }
 
-  Credentials credentials(InetSocketAddress server) {
+  ClientCredentials credentials(InetSocketAddress server) {
     return login.resolve(Contact.loginAt(null, server.getHostString(), server.getPort()));
   }
 
@@ -229,8 +229,8 @@ public final class BenchCommand implements Callable<Integer> {
     }
     List<InetSocketAddress> servers =
         contacts(hosts).stream().map(host -> HostPort.parse(host, DEFAULT_PORT)).toList();
-    Credentials credentials = credentials(servers.getFirst());
-    if (stalled > 0 && !credentials.equals(Credentials.NONE)) {
+    ClientCredentials credentials = credentials(servers.getFirst());
+    if (stalled > 0 && !credentials.equals(ClientCredentials.NONE)) {
       throw new CommandFailed("--stalled works only without a login and without TLS");
     }
     SessionBuilder builder =

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import io.quorate.client.Row;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
+import io.quorate.tools.ClientCredentials;
 import io.quorate.tools.CommandFailed;
-import io.quorate.tools.Credentials;
 import io.quorate.tools.HostPort;
 import io.quorate.tools.cluster.Contact;
 import java.io.IOException;
@@ -97,7 +97,7 @@ final class SchemaBenchCommand implements Callable<Integer> {
     List<Session> nodes = new ArrayList<>();
     try {
       List<String> contacts = BenchCommand.contacts(hosts);
-      Credentials credentials =
+      ClientCredentials credentials =
           bench.credentials(HostPort.parse(contacts.getFirst(), DEFAULT_PORT));
       for (String host : contacts) {
         nodes.add(

@@ -56,7 +56,7 @@ final class Tour implements AutoCloseable {
 
   void run() {
     levels();
-    new ConditionalUpdates(everywhere, output).run();
+    new ContentionChapter(everywhere, output).run();
     killedNode();
     hints();
     staleReplica();

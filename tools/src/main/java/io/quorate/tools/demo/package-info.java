@@ -6,7 +6,7 @@
  *   <li>{@link io.quorate.tools.demo.DemoCommand}: starts a cluster, runs the tour, stops the
  *       cluster.
  *   <li>{@link io.quorate.tools.demo.Tour}: the chapters.
- *   <li>{@code ConditionalUpdates}: the chapter about locks, unique names and a stock.
+ *   <li>{@code ContentionChapter}: the chapter about locks, unique names and a stock.
  *   <li>{@link io.quorate.tools.demo.TourOutput}: prints the tour and collects failed claims.
  *   <li>{@link io.quorate.tools.demo.SteadyLoad}: writes and reads in the background.
  * </ul>

@@ -25,7 +25,7 @@ final class AllKilled implements Drill {
   @Override
   public void run(Stage stage) {
     Report report = stage.report();
-    Load load = stage.load();
+    DrillWorkload load = stage.load();
     stage.warmUp();
     stage.hold();
     String before = metadata(stage.nodes().getFirst());

@@ -43,8 +43,8 @@ final class Cut implements Drill {
     Report report = stage.report();
     NodeDirectory cut = stage.leader();
     List<NodeDirectory> majority = stage.others(cut);
-    Load inMajority = stage.load("majority", majority.stream().map(stage::only).toList());
-    Load driver = stage.load();
+    DrillWorkload inMajority = stage.load("majority", majority.stream().map(stage::only).toList());
+    DrillWorkload driver = stage.load();
     Session minority = stage.only(cut);
     stage.warmUp();
     stage.makeLeader(cut);
@@ -90,7 +90,7 @@ final class Cut implements Drill {
     Stage.pause(2_000);
     stage.stepHints(healedAgain, "the second heal");
     stage.verifyWrites(healedAgain);
-    Load.Figures figures = inMajority.figures();
+    DrillWorkload.Figures figures = inMajority.figures();
     report.promise(
         figures.failed() + figures.unknown() == 0,
         String.format(
@@ -132,7 +132,7 @@ final class Cut implements Drill {
       long begin = System.nanoTime();
       try {
         minority.execute(
-            Statement.of("SELECT v FROM " + Load.TABLE + " WHERE id = " + i)
+            Statement.of("SELECT v FROM " + DrillWorkload.TABLE + " WHERE id = " + i)
                 .withConsistency(ConsistencyLevel.QUORUM));
         said = "an answer";
       } catch (RequestError e) {

@@ -206,9 +206,9 @@ public final class DrillCommand implements Callable<Integer> {
     for (Report report : reports) {
       table.row(
           report.drill(),
-          report.total(Load.Figures::requests),
-          report.total(Load.Figures::failed),
-          report.total(Load.Figures::unknown),
+          report.total(DrillWorkload.Figures::requests),
+          report.total(DrillWorkload.Figures::failed),
+          report.total(DrillWorkload.Figures::unknown),
           report.isSkipped() ? "" : report.lost(),
           report.isSkipped() ? "skipped" : report.broken().isEmpty() ? "held" : "BROKEN");
     }

@@ -24,7 +24,7 @@ final class LeaderKilled implements Drill {
   @Override
   public void run(Stage stage) {
     Report report = stage.report();
-    Load load = stage.load();
+    DrillWorkload load = stage.load();
     stage.warmUp();
     NodeDirectory leader = stage.leader();
     report.progress(

@@ -22,7 +22,7 @@ final class Report {
   private final long beginNanos = System.nanoTime();
   private final List<Step> steps = new ArrayList<>();
   private final List<Promise> promises = new ArrayList<>();
-  private final List<Load.Figures> loads = new ArrayList<>();
+  private final List<DrillWorkload.Figures> loads = new ArrayList<>();
   private final Map<String, Object> facts = new LinkedHashMap<>();
   private @Nullable String skipped;
 
@@ -83,7 +83,7 @@ final class Report {
     promises.add(new Promise(isKept, true, text));
   }
 
-  void load(Load.Figures figures) {
+  void load(DrillWorkload.Figures figures) {
     loads.add(figures);
   }
 
@@ -127,7 +127,7 @@ final class Report {
     return broken.isEmpty() ? "held" : "BROKEN: " + String.join("; ", broken);
   }
 
-  long total(java.util.function.ToLongFunction<Load.Figures> figure) {
+  long total(java.util.function.ToLongFunction<DrillWorkload.Figures> figure) {
     return loads.stream().mapToLong(figure).sum();
   }
 
@@ -147,7 +147,7 @@ final class Report {
     text.append('\n').append(timeline);
     TextTable table =
         new TextTable("load", "requests", "failed", "unknown", "p50 ms", "p99 ms", "max ms");
-    for (Load.Figures load : loads) {
+    for (DrillWorkload.Figures load : loads) {
       table.row(
           load.name(),
           String.format(Locale.ROOT, "%,d", load.requests()),
@@ -190,7 +190,7 @@ final class Report {
     json.put("timeline", timeline);
     json.putAll(facts);
     List<Object> all = new ArrayList<>();
-    for (Load.Figures load : loads) {
+    for (DrillWorkload.Figures load : loads) {
       Map<String, Object> entry = new LinkedHashMap<>();
       entry.put("load", load.name());
       entry.put("requests", load.requests());

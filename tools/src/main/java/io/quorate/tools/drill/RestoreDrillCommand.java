@@ -5,9 +5,9 @@ import io.quorate.node.config.NodeConfig;
 import io.quorate.protocol.types.Identifiers;
 import io.quorate.tools.AdminClient;
 import io.quorate.tools.Amounts;
+import io.quorate.tools.ClientCredentials;
 import io.quorate.tools.CommandFailed;
 import io.quorate.tools.CredentialOptions;
-import io.quorate.tools.Credentials;
 import io.quorate.tools.HostPort;
 import io.quorate.tools.Json;
 import io.quorate.tools.TextTable;
@@ -115,7 +115,7 @@ final class RestoreDrillCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     Contact contact = host == null ? Contact.of(null) : new Contact(host, CQL_PORT, ADMIN_PORT);
-    Credentials credentials =
+    ClientCredentials credentials =
         login.resolve(Contact.loginAt(null, contact.host(), contact.adminPort()));
     AdminClient live =
         new AdminClient(contact.host(), contact.adminPort(), ANSWER_MILLIS, credentials);

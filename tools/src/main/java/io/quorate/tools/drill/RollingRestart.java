@@ -21,7 +21,7 @@ final class RollingRestart implements Drill {
   @Override
   public void run(Stage stage) {
     Report report = stage.report();
-    Load load = stage.load();
+    DrillWorkload load = stage.load();
     stage.warmUp();
     NodeDirectory leader = stage.leader();
     long begin = System.nanoTime();

@@ -33,8 +33,9 @@ final class SlowNode implements Drill {
   @Override
   public void run(Stage stage) {
     NodeDirectory slow = stage.leader();
-    Load others = stage.load("others", stage.others(slow).stream().map(stage::only).toList());
-    Load driver = stage.load();
+    DrillWorkload others =
+        stage.load("others", stage.others(slow).stream().map(stage::only).toList());
+    DrillWorkload driver = stage.load();
     stage.warmUp();
     stage.makeLeader(slow);
     pauseShortly(stage, slow, others);
@@ -44,7 +45,7 @@ final class SlowNode implements Drill {
   }
 
   /** Compares the latency through the other nodes before the pauses and during them. */
-  private static void pauseShortly(Stage stage, NodeDirectory slow, Load others) {
+  private static void pauseShortly(Stage stage, NodeDirectory slow, DrillWorkload others) {
     Report report = stage.report();
     others.measure();
     stage.hold();
@@ -77,7 +78,8 @@ final class SlowNode implements Drill {
             during));
   }
 
-  private static void stutter(Stage stage, NodeDirectory slow, Load others, Load driver) {
+  private static void stutter(
+      Stage stage, NodeDirectory slow, DrillWorkload others, DrillWorkload driver) {
     Report report = stage.report();
     report.progress(
         String.format(
@@ -124,7 +126,7 @@ final class SlowNode implements Drill {
             terms));
   }
 
-  private static void standStill(Stage stage, NodeDirectory slow, Load driver) {
+  private static void standStill(Stage stage, NodeDirectory slow, DrillWorkload driver) {
     Report report = stage.report();
     stage.makeLeader(slow);
     report.progress(slow.name() + " is suspended");

@@ -50,7 +50,7 @@ final class Stage implements AutoCloseable {
   private final EventLog eventLog = new EventLog();
   private final List<NodeObserver> observers = new ArrayList<>();
   private final List<Session> sessions = new ArrayList<>();
-  private final List<Load> loads = new ArrayList<>();
+  private final List<DrillWorkload> loads = new ArrayList<>();
   private final Session driver;
 
   /**
@@ -84,7 +84,7 @@ final class Stage implements AutoCloseable {
     driver.execute(
         "CREATE KEYSPACE drill WITH replication ="
             + " {'class': 'NetworkTopologyStrategy', 'datacenter1': 3}");
-    driver.execute("CREATE TABLE " + Load.TABLE + " (id bigint PRIMARY KEY, v text)");
+    driver.execute("CREATE TABLE " + DrillWorkload.TABLE + " (id bigint PRIMARY KEY, v text)");
     driver.addListener(
         new NodeListener() {
           @Override
@@ -214,14 +214,14 @@ final class Stage implements AutoCloseable {
   }
 
   /** Starts a load on the session that connects to all nodes. */
-  Load load() {
+  DrillWorkload load() {
     return load("driver", List.of(driver));
   }
 
   /** Starts a load on the given sessions, which are used in turn. */
-  Load load(String name, List<Session> by) {
+  DrillWorkload load(String name, List<Session> by) {
     long firstKey = (loads.size() + 1) * 1_000_000_000L;
-    Load load = new Load(name, by, perSecond, firstKey, eventLog);
+    DrillWorkload load = new DrillWorkload(name, by, perSecond, firstKey, eventLog);
     loads.add(load);
     return load;
   }
@@ -243,7 +243,7 @@ final class Stage implements AutoCloseable {
             "load at QUORUM, RF 3: %d requests a second, half of them writes",
             perSecond));
     pause(Math.min(3_000, holdMillis));
-    loads.forEach(Load::measure);
+    loads.forEach(DrillWorkload::measure);
   }
 
   static void pause(long millis) {
@@ -334,7 +334,7 @@ final class Stage implements AutoCloseable {
   }
 
   /** Records the step "route": the last request of a load that failed or was slow. */
-  void stepRoute(Load load, long sinceNanos) {
+  void stepRoute(DrillWorkload load, long sinceNanos) {
     List<Event> trouble =
         eventLog.all(
             sinceNanos,
@@ -390,9 +390,9 @@ final class Stage implements AutoCloseable {
    * @param sinceNanos end of the last fault
    */
   void verifyWrites(long sinceNanos) {
-    loads.forEach(Load::close);
+    loads.forEach(DrillWorkload::close);
     List<Long> keys = new ArrayList<>();
-    for (Load load : loads) {
+    for (DrillWorkload load : loads) {
       report.load(load.figures());
       keys.addAll(load.acknowledged());
     }
@@ -428,14 +428,15 @@ final class Stage implements AutoCloseable {
     report.promise(
         lost == 0 && !keys.isEmpty(),
         String.format(Locale.ROOT, "%,d acknowledged writes, %,d lost", keys.size(), lost));
-    long staleReads = report.total(Load.Figures::staleReads);
+    long staleReads = report.total(DrillWorkload.Figures::staleReads);
     report.promise(
         staleReads == 0,
         String.format(Locale.ROOT, "%,d reads did not return an acknowledged write", staleReads));
   }
 
   private static List<Long> missing(Session session, ConsistencyLevel level, List<Long> keys) {
-    PreparedStatement read = session.prepare("SELECT v FROM " + Load.TABLE + " WHERE id = ?");
+    PreparedStatement read =
+        session.prepare("SELECT v FROM " + DrillWorkload.TABLE + " WHERE id = ?");
     List<Long> missing = new ArrayList<>();
     Semaphore free = new Semaphore(CONCURRENT_READS);
     for (long key : keys) {
@@ -444,7 +445,7 @@ final class Stage implements AutoCloseable {
       session
           .executeAsync(statement)
           .whenComplete((@Nullable ResultPage page, @Nullable Throwable failure) -> {
-            if (failure != null || !Load.hasRow(page, key)) {
+            if (failure != null || !DrillWorkload.hasRow(page, key)) {
               synchronized (missing) {
                 missing.add(key);
               }
@@ -460,19 +461,20 @@ final class Stage implements AutoCloseable {
 
   /** Adds the guarantee that no request failed. */
   void promiseNoFailure() {
-    long failed = report.total(Load.Figures::failed) + report.total(Load.Figures::unknown);
+    long failed =
+        report.total(DrillWorkload.Figures::failed) + report.total(DrillWorkload.Figures::unknown);
     report.promise(
         failed == 0,
         String.format(
             Locale.ROOT,
             "%,d of %,d requests at QUORUM failed",
             failed,
-            report.total(Load.Figures::requests)));
+            report.total(DrillWorkload.Figures::requests)));
   }
 
   @Override
   public void close() {
-    loads.forEach(Load::close);
+    loads.forEach(DrillWorkload::close);
     observers.forEach(NodeObserver::close);
     sessions.forEach(Session::close);
   }

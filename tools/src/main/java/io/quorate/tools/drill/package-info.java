@@ -8,7 +8,7 @@
  *   <li>{@code Drill}: {@code LeaderKilled}, {@code Cut}, {@code SlowNode}, {@code RollingRestart},
  *       {@code AllKilled}.
  *   <li>{@code Stage}: the cluster of a drill, and the steps that several drills share.
- *   <li>{@code Load}: sends requests at a steady rate and counts the results.
+ *   <li>{@code DrillWorkload}: sends requests at a steady rate and counts the results.
  *   <li>{@code NodeObserver}: polls a node for its view of the others; {@code EventLog}: the log of
  *       all events.
  *   <li>{@code NodeNetwork}: network namespaces in which nodes can be cut off from each other.

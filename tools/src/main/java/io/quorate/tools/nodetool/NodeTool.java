@@ -1,9 +1,9 @@
 package io.quorate.tools.nodetool;
 
 import io.quorate.tools.AdminClient;
+import io.quorate.tools.ClientCredentials;
 import io.quorate.tools.CommandFailed;
 import io.quorate.tools.CredentialOptions;
-import io.quorate.tools.Credentials;
 import io.quorate.tools.Json;
 import io.quorate.tools.cluster.Contact;
 import java.io.PrintWriter;
@@ -89,7 +89,7 @@ public final class NodeTool implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
   /** Null until the first request, so that the password is asked for once. */
-  private @Nullable Credentials credentials;
+  private @Nullable ClientCredentials credentials;
 
   @Override
   public Integer call() {

@@ -103,8 +103,8 @@ final class CopyFrom {
         refusedRows(file + ".unknown", charset, header, "may have been written: ");
     try (refused;
         unknown) {
-      RowWriter writer =
-          new RowWriter(command, columns, session, consistency, refused, unknown, progress);
+      RowImporter writer =
+          new RowImporter(command, columns, session, consistency, refused, unknown, progress);
       long rows = Math.max(copy(in, writer), command.number(CopyOption.SKIPROWS));
       report(rows, writer.isStopped(), missing(refused, unknown));
     }
@@ -124,7 +124,7 @@ final class CopyFrom {
   }
 
   /** Returns the number of rows that were read, including those that were skipped. */
-  private long copy(CsvReader in, RowWriter writer) throws IOException {
+  private long copy(CsvReader in, RowImporter writer) throws IOException {
     long skipped = command.number(CopyOption.SKIPROWS);
     long maxRows = command.number(CopyOption.MAXROWS);
     long last = maxRows < 0 ? Long.MAX_VALUE : skipped + maxRows;

@@ -13,7 +13,7 @@
  *       io.quorate.tools.shell.TracePrinter} prints the trace of a statement.
  *   <li>{@link io.quorate.tools.shell.CopyCommand}: a parsed {@code COPY}. {@link
  *       io.quorate.tools.shell.CopyTo} and {@link io.quorate.tools.shell.CopyFrom} run it, {@link
- *       io.quorate.tools.shell.RowWriter} keeps many rows in flight, and {@link
+ *       io.quorate.tools.shell.RowImporter} keeps many rows in flight, and {@link
  *       io.quorate.tools.shell.CsvValues} converts values. {@code CsvReader} reads the rows of a
  *       file, in the {@code CsvFormat} that the command names or that {@code FormatGuess} finds.
  *   <li>{@link io.quorate.tools.shell.Completions}: tab completion. {@link

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.Session;
 import io.quorate.tools.AdminClient;
-import io.quorate.tools.Credentials;
+import io.quorate.tools.ClientCredentials;
 import io.quorate.tools.LocalLogin;
 import io.quorate.tools.Quorate;
 import io.quorate.tools.drill.TestLauncher;
@@ -138,8 +138,9 @@ class SecureClusterTest {
     assertThat(run(1, "nodetool", "-h", FIRST, "--ca", ca, "info")).contains("needs a login");
     run(0, "nodetool", "-h", FIRST, "--ca", ca, "-u", "anna", "-pw", password, "info");
     assertThat(asOwner(1, "nodetool", "flush", "-u", "anna", "-pw", password)).contains("MODIFY");
-    Credentials byToken =
-        new Credentials(null, "", token, new LocalLogin(null, Path.of(ca)).credentials().tls());
+    ClientCredentials byToken =
+        new ClientCredentials(
+            null, "", token, new LocalLogin(null, Path.of(ca)).credentials().tls());
     assertThat(new AdminClient(FIRST, 7080, 30_000, byToken).json("/v1/info").text("state"))
         .isEqualTo("NORMAL");
 

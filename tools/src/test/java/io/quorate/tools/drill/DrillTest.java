@@ -97,14 +97,14 @@ class DrillTest {
         stage.makeLeader(node);
         assertThat(stage.leader().name()).isEqualTo(node.name());
       }
-      Load load = stage.load();
+      DrillWorkload load = stage.load();
       stage.warmUp();
       load.close();
       long key = load.acknowledged().getFirst();
       stage
           .driver()
           .execute(
-              Statement.of("DELETE FROM " + Load.TABLE + " WHERE id = " + key)
+              Statement.of("DELETE FROM " + DrillWorkload.TABLE + " WHERE id = " + key)
                   .withConsistency(ConsistencyLevel.ALL));
       stage.verifyWrites(System.nanoTime());
     } finally {

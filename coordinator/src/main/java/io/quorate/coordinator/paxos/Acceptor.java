@@ -4,7 +4,7 @@ import io.quorate.coordinator.paxos.PaxosRequest.Evidence;
 import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.replica.AwaitedRange;
 import io.quorate.coordinator.replica.LocalReplica;
-import io.quorate.coordinator.replica.Refusal;
+import io.quorate.coordinator.replica.ReplicaRefusal;
 import io.quorate.coordinator.request.Coordinator.PartitionRows;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Requests arrive on any shard. The shard that owns the partition answers them one after the
  * other, from the registers in memory ({@link HeldRegisters}).
  */
-final class PaxosReplica implements LocalReplica.Registers {
+final class Acceptor implements LocalReplica.Registers {
   private static final long RETRY_NANOS = 1_000_000_000;
 
   private final Clock clock;
@@ -63,7 +63,7 @@ final class PaxosReplica implements LocalReplica.Registers {
    * @param takesPart whether this node may decide on a partition. A new owner may not before all
    *     nodes know of it: they could delete registers without asking it
    */
-  PaxosReplica(Clock clock, Shards shards, StorageEngine engine, Predicate<Partition> takesPart) {
+  Acceptor(Clock clock, Shards shards, StorageEngine engine, Predicate<Partition> takesPart) {
     this.takesPart = takesPart;
     this.clock = clock;
     this.shards = shards;
@@ -73,7 +73,7 @@ final class PaxosReplica implements LocalReplica.Registers {
   }
 
   @Override
-  public void fetched(PartitionRows fetched, Answer<Done, Refusal> answer) {
+  public void fetched(PartitionRows fetched, Answer<Done, ReplicaRefusal> answer) {
     long token = fetched.token();
     if (token == RegisterFloor.PARTITION.token()) {
       floor.reload(() -> parts.forEach(part -> part.shard.execute(part.registers::forgetAll)));
@@ -122,7 +122,7 @@ final class PaxosReplica implements LocalReplica.Registers {
   }
 
   @Override
-  public void await(AwaitedRange range, Answer<?, Refusal> answer, Runnable read) {
+  public void await(AwaitedRange range, Answer<?, ReplicaRefusal> answer, Runnable read) {
     parts.get(shards.owner(range.firstToken()).index()).open.await(range, answer, read);
   }
 
@@ -138,7 +138,7 @@ final class PaxosReplica implements LocalReplica.Registers {
       @Nullable Proposal predecessor,
       ReadLimits rows,
       List<UUID> statements,
-      Answer<PaxosReply, Refusal> answer) {
+      Answer<PaxosReply, ReplicaRefusal> answer) {
     parts
         .get(shards.owner(partition.token()).index())
         .readOwn(partition, predecessor, rows, statements, answer);
@@ -157,7 +157,7 @@ final class PaxosReplica implements LocalReplica.Registers {
    *
    * @param answer told on the shard that owns the partition
    */
-  void look(Partition partition, Answer<Done, Refusal> answer) {
+  void look(Partition partition, Answer<Done, ReplicaRefusal> answer) {
     Shard owner = shards.owner(partition.token());
     owner.execute(() -> parts.get(owner.index()).look(List.of(partition), answer));
   }
@@ -169,7 +169,7 @@ final class PaxosReplica implements LocalReplica.Registers {
   }
 
   /** Refuses reads that have to wait for {@link #allNoted}. Called on any shard. */
-  void refuseEarlyReads(Refusal refusal) {
+  void refuseEarlyReads(ReplicaRefusal refusal) {
     parts.forEach(part -> part.shard.execute(() -> part.open.refuseEarlyReads(refusal)));
   }
 
@@ -190,9 +190,9 @@ final class PaxosReplica implements LocalReplica.Registers {
   }
 
   /** Answers a request on the calling shard. */
-  void handle(PaxosRequest request, Answer<PaxosReply, Refusal> answer) {
+  void handle(PaxosRequest request, Answer<PaxosReply, ReplicaRefusal> answer) {
     if (!(request instanceof PaxosRequest.Commit) && !takesPart.test(request.partition())) {
-      answer.failed(new Refusal("some nodes do not know yet that this node is a replica"));
+      answer.failed(new ReplicaRefusal("some nodes do not know yet that this node is a replica"));
       return;
     }
     Shard owner = shards.owner(request.partition().token());
@@ -204,15 +204,15 @@ final class PaxosReplica implements LocalReplica.Registers {
     owner.execute(() -> parts.get(owner.index()).handle(request, new Back(caller, answer)));
   }
 
-  private record Back(Shard caller, Answer<PaxosReply, Refusal> answer)
-      implements Answer<PaxosReply, Refusal> {
+  private record Back(Shard caller, Answer<PaxosReply, ReplicaRefusal> answer)
+      implements Answer<PaxosReply, ReplicaRefusal> {
     @Override
     public void succeeded(PaxosReply reply) {
       caller.execute(() -> answer.succeeded(reply));
     }
 
     @Override
-    public void failed(Refusal refusal) {
+    public void failed(ReplicaRefusal refusal) {
       caller.execute(() -> answer.failed(refusal));
     }
   }
@@ -235,7 +235,7 @@ final class PaxosReplica implements LocalReplica.Registers {
     }
 
     /** Looks whether partitions have open proposals. */
-    void look(List<Partition> partitions, Answer<Done, Refusal> answer) {
+    void look(List<Partition> partitions, Answer<Done, ReplicaRefusal> answer) {
       if (partitions.isEmpty()) {
         answer.succeeded(Done.DONE);
         return;
@@ -254,7 +254,7 @@ final class PaxosReplica implements LocalReplica.Registers {
           });
     }
 
-    void handle(PaxosRequest request, Answer<PaxosReply, Refusal> answer) {
+    void handle(PaxosRequest request, Answer<PaxosReply, ReplicaRefusal> answer) {
       registers.use(
           request.partition(),
           answer,
@@ -270,13 +270,13 @@ final class PaxosReplica implements LocalReplica.Registers {
           });
     }
 
-    /** See {@link PaxosReplica#readOwn}. */
+    /** See {@link Acceptor#readOwn}. */
     void readOwn(
         Partition partition,
         @Nullable Proposal predecessor,
         ReadLimits rows,
         List<UUID> statements,
-        Answer<PaxosReply, Refusal> answer) {
+        Answer<PaxosReply, ReplicaRefusal> answer) {
       registers.use(
           partition,
           answer,
@@ -292,7 +292,9 @@ final class PaxosReplica implements LocalReplica.Registers {
     // ---- the requests
 
     private void prepare(
-        PaxosRegister register, PaxosRequest.Prepare prepare, Answer<PaxosReply, Refusal> answer) {
+        PaxosRegister register,
+        PaxosRequest.Prepare prepare,
+        Answer<PaxosReply, ReplicaRefusal> answer) {
       if (!register.mayPromise(prepare.term())) {
         answer.succeeded(new PaxosReply.Higher(register.promised()));
         return;
@@ -302,7 +304,7 @@ final class PaxosReplica implements LocalReplica.Registers {
     }
 
     private void read(
-        PaxosRegister register, PaxosRequest.Read read, Answer<PaxosReply, Refusal> answer) {
+        PaxosRegister register, PaxosRequest.Read read, Answer<PaxosReply, ReplicaRefusal> answer) {
       if (isReady(register, read.partition(), read.term(), read.predecessor(), answer)) {
         rows(
             read.partition(),
@@ -314,7 +316,9 @@ final class PaxosReplica implements LocalReplica.Registers {
     }
 
     private void check(
-        PaxosRegister register, PaxosRequest.Check check, Answer<PaxosReply, Refusal> answer) {
+        PaxosRegister register,
+        PaxosRequest.Check check,
+        Answer<PaxosReply, ReplicaRefusal> answer) {
       if (isReady(register, check.partition(), check.term(), check.predecessor(), answer)) {
         compare(
             check.partition(),
@@ -329,7 +333,10 @@ final class PaxosReplica implements LocalReplica.Registers {
      * may have come from the disk, and another term may have begun meanwhile.
      */
     private void confirm(
-        Partition partition, Term term, Answer<PaxosReply, Refusal> answer, PaxosReply reply) {
+        Partition partition,
+        Term term,
+        Answer<PaxosReply, ReplicaRefusal> answer,
+        PaxosReply reply) {
       registers.use(
           partition,
           answer,
@@ -344,9 +351,11 @@ final class PaxosReplica implements LocalReplica.Registers {
     }
 
     private void accept(
-        PaxosRegister register, PaxosRequest.Accept accept, Answer<PaxosReply, Refusal> answer) {
+        PaxosRegister register,
+        PaxosRequest.Accept accept,
+        Answer<PaxosReply, ReplicaRefusal> answer) {
       Partition partition = accept.partition();
-      Ballot ballot = accept.proposal().ballot();
+      ProposalNumber ballot = accept.proposal().ballot();
       if (ballot.equals(register.acceptedBallot())) {
         open.note(partition, register); // the register may have been restored from another replica
 
@@ -363,9 +372,11 @@ final class PaxosReplica implements LocalReplica.Registers {
     }
 
     private void store(
-        PaxosRegister register, PaxosRequest.Accept accept, Answer<PaxosReply, Refusal> answer) {
+        PaxosRegister register,
+        PaxosRequest.Accept accept,
+        Answer<PaxosReply, ReplicaRefusal> answer) {
       if (!open.hasRoomFor(accept.partition())) {
-        answer.failed(new Refusal("too many conditional updates have no known outcome"));
+        answer.failed(new ReplicaRefusal("too many conditional updates have no known outcome"));
       } else if (register.mayAccept(accept.proposal().ballot())) {
         store(
             accept.partition(),
@@ -379,7 +390,9 @@ final class PaxosReplica implements LocalReplica.Registers {
     }
 
     private void commit(
-        PaxosRegister register, PaxosRequest.Commit commit, Answer<PaxosReply, Refusal> answer) {
+        PaxosRegister register,
+        PaxosRequest.Commit commit,
+        Answer<PaxosReply, ReplicaRefusal> answer) {
       if (apply(register, commit.partition(), commit.proposal(), answer)) {
         SyncStart start = commit.isAwaited() ? SyncStart.AT_ONCE : SyncStart.SHARED;
         engine.whenSynced(
@@ -388,7 +401,9 @@ final class PaxosReplica implements LocalReplica.Registers {
     }
 
     private void forget(
-        PaxosRegister register, PaxosRequest.Forget forget, Answer<PaxosReply, Refusal> answer) {
+        PaxosRegister register,
+        PaxosRequest.Forget forget,
+        Answer<PaxosReply, ReplicaRefusal> answer) {
       Partition partition = forget.partition();
       if (!register.endsWith(forget.last())) {
         answer.succeeded(
@@ -412,7 +427,7 @@ final class PaxosReplica implements LocalReplica.Registers {
         Partition partition,
         PaxosRegister register,
         Predicate<PaxosRegister> isUnused,
-        Answer<PaxosReply, Refusal> answer) {
+        Answer<PaxosReply, ReplicaRefusal> answer) {
       floor.raise(
           register.latestTerm(),
           shard,
@@ -432,7 +447,7 @@ final class PaxosReplica implements LocalReplica.Registers {
     }
 
     private void delete(
-        Partition partition, PaxosRegister register, Answer<PaxosReply, Refusal> answer) {
+        Partition partition, PaxosRegister register, Answer<PaxosReply, ReplicaRefusal> answer) {
       Mutation deletion =
           RegisterRows.deletion(
               partition.token(),
@@ -447,9 +462,10 @@ final class PaxosReplica implements LocalReplica.Registers {
       }
     }
 
-    /** See {@link PaxosReplica#drop}. */
+    /** See {@link Acceptor#drop}. */
     void drop(Partition partition) {
-      Answer<PaxosReply, Refusal> unawaited = Answer.ended(() -> {}); // the next sweep tries again
+      Answer<PaxosReply, ReplicaRefusal> unawaited =
+          Answer.ended(() -> {}); // the next sweep tries again
       registers.use(
           partition, unawaited, register -> delete(partition, register, now -> true, unawaited));
     }
@@ -464,8 +480,8 @@ final class PaxosReplica implements LocalReplica.Registers {
         PaxosRegister register,
         Partition partition,
         Term term,
-        Ballot predecessor,
-        Answer<PaxosReply, Refusal> answer) {
+        ProposalNumber predecessor,
+        Answer<PaxosReply, ReplicaRefusal> answer) {
       // The predecessor comes first. After a promise to a proposer that has failed, this replica
       // refuses all requests of the present term, and would never learn about its open proposal.
       if (register.committedBallot().compareTo(predecessor) < 0) {
@@ -493,7 +509,7 @@ final class PaxosReplica implements LocalReplica.Registers {
         PaxosRegister register,
         Partition partition,
         Proposal chosen,
-        Answer<PaxosReply, Refusal> answer) {
+        Answer<PaxosReply, ReplicaRefusal> answer) {
       Proposal earlier = register.openUpTo(chosen.predecessor());
       PaxosRegister between = earlier == null ? register : register.withCommitted(earlier);
       if ((earlier != null && !write(register, partition, earlier, answer))
@@ -511,7 +527,7 @@ final class PaxosReplica implements LocalReplica.Registers {
         PaxosRegister register,
         Partition partition,
         Proposal chosen,
-        Answer<PaxosReply, Refusal> answer) {
+        Answer<PaxosReply, ReplicaRefusal> answer) {
       boolean changesRows = !chosen.isEmpty();
       if (changesRows && !write(Mutation.of(chosen.mutation()), chosen.epoch(), answer)) {
         return false;
@@ -540,24 +556,25 @@ final class PaxosReplica implements LocalReplica.Registers {
      * was written. Whoever answers a request waits for the sync with {@link
      * StorageEngine#whenSynced}.
      */
-    private boolean write(Mutation mutation, long epoch, Answer<PaxosReply, Refusal> answer) {
+    private boolean write(
+        Mutation mutation, long epoch, Answer<PaxosReply, ReplicaRefusal> answer) {
       Written written = new Written();
       engine.apply(mutation, epoch, SyncStart.SHARED, shard, written);
       return isWritten(written, answer);
     }
 
     /** Writes what belongs to the mutation before it; see {@link StorageEngine#applySecond}. */
-    private boolean writeSecond(Mutation mutation, Answer<PaxosReply, Refusal> answer) {
+    private boolean writeSecond(Mutation mutation, Answer<PaxosReply, ReplicaRefusal> answer) {
       Written written = new Written();
       engine.applySecond(mutation, SyncStart.SHARED, shard, written);
       return isWritten(written, answer);
     }
 
-    private boolean isWritten(Written written, Answer<PaxosReply, Refusal> answer) {
+    private boolean isWritten(Written written, Answer<PaxosReply, ReplicaRefusal> answer) {
       written.returned = true;
       String refusal = written.refusal;
       if (refusal != null) {
-        answer.failed(new Refusal(refusal));
+        answer.failed(new ReplicaRefusal(refusal));
         return false;
       }
       return true;
@@ -567,7 +584,7 @@ final class PaxosReplica implements LocalReplica.Registers {
         Partition partition,
         PaxosRegister before,
         PaxosRegister after,
-        Answer<PaxosReply, Refusal> answer,
+        Answer<PaxosReply, ReplicaRefusal> answer,
         PaxosReply reply) {
       if (write(change(partition, before, after, List.of()), Long.MAX_VALUE, answer)) {
         registers.replace(partition, after);
@@ -592,10 +609,10 @@ final class PaxosReplica implements LocalReplica.Registers {
     }
 
     /** Sends a reply once all that it depends on is on disk. */
-    private ApplyCallback synced(Answer<PaxosReply, Refusal> answer, PaxosReply reply) {
+    private ApplyCallback synced(Answer<PaxosReply, ReplicaRefusal> answer, PaxosReply reply) {
       return outcome -> {
         if (outcome instanceof ApplyOutcome.Unavailable unavailable) {
-          answer.failed(new Refusal(unavailable.reason()));
+          answer.failed(new ReplicaRefusal(unavailable.reason()));
         } else {
           answer.succeeded(reply);
         }
@@ -606,7 +623,7 @@ final class PaxosReplica implements LocalReplica.Registers {
     private void compare(
         Partition partition,
         @Nullable Evidence evidence,
-        Answer<PaxosReply, Refusal> answer,
+        Answer<PaxosReply, ReplicaRefusal> answer,
         Runnable equal) {
       if (evidence == null) {
         equal.run();
@@ -631,7 +648,7 @@ final class PaxosReplica implements LocalReplica.Registers {
         Partition partition,
         ReadLimits limits,
         List<UUID> statements,
-        Answer<PaxosReply, Refusal> answer,
+        Answer<PaxosReply, ReplicaRefusal> answer,
         Consumer<PaxosReply.Rows> then) {
       ReadCommand rows =
           new ReadCommand(partition.table(), partition.token(), partition.key(), limits);
@@ -657,14 +674,16 @@ final class PaxosReplica implements LocalReplica.Registers {
           new ReadLimits(slices, false, false, Integer.MAX_VALUE, clock.wallSeconds()));
     }
 
-    private void read(ReadCommand command, Answer<?, Refusal> answer, Consumer<ReadResult> then) {
+    private void read(
+        ReadCommand command, Answer<?, ReplicaRefusal> answer, Consumer<ReadResult> then) {
       engine.read(
-          command, Answer.of(then, failure -> answer.failed(new Refusal(failure.message()))));
+          command,
+          Answer.of(then, failure -> answer.failed(new ReplicaRefusal(failure.message()))));
     }
 
-    private void load(Partition partition, Answer<PaxosRegister, Refusal> answer) {
+    private void load(Partition partition, Answer<PaxosRegister, ReplicaRefusal> answer) {
       if (isDamaged(RegisterFloor.PARTITION.token())) {
-        answer.failed(new Refusal("the registers of conditional updates are damaged"));
+        answer.failed(new ReplicaRefusal("the registers of conditional updates are damaged"));
         return;
       }
       byte[] registerKey = partition.registerKey();
@@ -686,7 +705,8 @@ final class PaxosReplica implements LocalReplica.Registers {
       if (!isInDoubt) {
         isInDoubt = true;
         registers.suspend(
-            new Refusal("this node could not write to its disk, and is checking what it has"));
+            new ReplicaRefusal(
+                "this node could not write to its disk, and is checking what it has"));
         flush();
       }
     }

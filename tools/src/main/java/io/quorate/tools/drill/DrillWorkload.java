@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A thread of its own sends the requests; responses are counted on the driver's event loops.
  */
-final class Load implements AutoCloseable {
+final class DrillWorkload implements AutoCloseable {
   static final String TABLE = "drill.rows";
 
   /** A successful request that takes longer than this is recorded as an event. */
@@ -62,7 +62,8 @@ final class Load implements AutoCloseable {
    * @param sessions used in turn
    * @param firstKey keys from here on are reserved for this load
    */
-  Load(String name, List<Session> sessions, int perSecond, long firstKey, EventLog eventLog) {
+  DrillWorkload(
+      String name, List<Session> sessions, int perSecond, long firstKey, EventLog eventLog) {
     this.name = name;
     this.firstKey = firstKey;
     this.everyNanos = TimeUnit.SECONDS.toNanos(1) / perSecond;

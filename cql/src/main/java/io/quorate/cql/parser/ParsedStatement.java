@@ -8,7 +8,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A parsed statement. */
-public sealed interface Statement {
+public sealed interface ParsedStatement {
 
   /** A SELECT statement. {@code selectors} is empty for {@code *}. */
   record Select(
@@ -23,12 +23,12 @@ public sealed interface Statement {
       @Nullable Term limit,
       boolean allowFiltering,
       @Nullable Term timeout)
-      implements Statement {}
+      implements ParsedStatement {}
 
   record Ordering(String column, boolean descending) {}
 
   /** An INSERT, UPDATE or DELETE. */
-  sealed interface Modification extends Statement {
+  sealed interface Modification extends ParsedStatement {
     QualifiedName table();
 
     Attributes attributes();
@@ -127,7 +127,7 @@ public sealed interface Statement {
   record Deletion(String column, @Nullable Term element, @Nullable String field) {}
 
   record Batch(Batch.Kind kind, Attributes attributes, List<Modification> modifications)
-      implements Statement {
+      implements ParsedStatement {
 
     /** The kind of batch. */
     public enum Kind {
@@ -137,12 +137,12 @@ public sealed interface Statement {
     }
   }
 
-  record Truncate(QualifiedName table, @Nullable Term timeout) implements Statement {}
+  record Truncate(QualifiedName table, @Nullable Term timeout) implements ParsedStatement {}
 
-  record Use(String keyspace) implements Statement {}
+  record Use(String keyspace) implements ParsedStatement {}
 
   /** A change of the schema. */
-  sealed interface SchemaStatement extends Statement {}
+  sealed interface SchemaStatement extends ParsedStatement {}
 
   record CreateKeyspace(String name, boolean ifNotExists, Map<String, Object> properties)
       implements SchemaStatement {}
@@ -276,7 +276,7 @@ public sealed interface Statement {
    * @param withInternals whether tables are shown with their ids and their dropped columns
    */
   record Describe(Subject subject, @Nullable QualifiedName name, boolean withInternals)
-      implements Statement {
+      implements ParsedStatement {
 
     /** The kind of object to describe. */
     public enum Subject {
@@ -301,7 +301,7 @@ public sealed interface Statement {
   }
 
   /** A change of roles or permissions. */
-  sealed interface RoleChange extends Statement {}
+  sealed interface RoleChange extends ParsedStatement {}
 
   /** A statement that sets the options of a role. */
   sealed interface RoleDefinition extends RoleChange {
@@ -369,7 +369,7 @@ public sealed interface Statement {
   record DropIdentity(String identity, boolean ifExists) implements RoleChange {}
 
   /** A LIST statement. */
-  sealed interface RoleListing extends Statement {}
+  sealed interface RoleListing extends ParsedStatement {}
 
   record ListRoles(@Nullable String of, boolean isRecursive) implements RoleListing {}
 
@@ -383,5 +383,5 @@ public sealed interface Statement {
       implements RoleListing {}
 
   /** A known statement that is not supported yet. */
-  record Unsupported(String what) implements Statement {}
+  record Unsupported(String what) implements ParsedStatement {}
 }

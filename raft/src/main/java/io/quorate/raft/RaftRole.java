@@ -1,7 +1,7 @@
 package io.quorate.raft;
 
 /** The role of a member in its current term. */
-public enum Role {
+public enum RaftRole {
   /** Receives the log, has no vote and never stands for election (section 4.2.1). */
   LEARNER,
   FOLLOWER,

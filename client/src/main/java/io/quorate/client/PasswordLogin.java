@@ -4,9 +4,9 @@ import io.quorate.protocol.Request;
 import java.nio.charset.StandardCharsets;
 
 /** The name and the password of a role. {@code toString} does not show the password. */
-record Login(String user, String password) {
+record PasswordLogin(String user, String password) {
 
-  Login {
+  PasswordLogin {
     if (user.isEmpty() || user.indexOf(0) >= 0 || password.indexOf(0) >= 0) {
       throw new IllegalArgumentException("a login needs a name, and has no character NUL");
     }

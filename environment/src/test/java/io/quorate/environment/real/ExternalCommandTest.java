@@ -9,10 +9,10 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, a bad key command hangs a node, or its partial output is taken for the keys. */
-class ShellCommandTest {
+class ExternalCommandTest {
 
   private static byte[] run(String command, int seconds) throws IOException {
-    return ShellCommand.output(command, Path.of("/"), Duration.ofSeconds(seconds), 100);
+    return ExternalCommand.output(command, Path.of("/"), Duration.ofSeconds(seconds), 100);
   }
 
   @Test

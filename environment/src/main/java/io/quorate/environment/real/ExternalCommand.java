@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Runs a command of the operator. Its error output is discarded, since it may have secrets. */
-final class ShellCommand {
-  private ShellCommand() {}
+final class ExternalCommand {
+  private ExternalCommand() {}
 
   /** See {@link io.quorate.environment.Background#outputOf}. */
   static byte[] output(String command, Path directory, Duration limit, int maxBytes)

@@ -6,7 +6,7 @@ import io.quorate.sstable.row.EntryCursor;
  * Entries copied out of a memtable, for a read that continues while the shard changes the memtable.
  * Owned by the thread that reads.
  */
-public final class MemtableCopy {
+public final class CopiedEntries {
   private final EntryTree tree = new EntryTree(new Entries());
 
   /** Adds an entry whose key was not added before. */

@@ -37,7 +37,7 @@ import picocli.CommandLine.Spec;
       "First replace the tables with a snapshot from before that time; see"
           + " docs/commit-log-format.md. Can be repeated safely."
     })
-public final class RestoreCommand implements Callable<Integer> {
+public final class PointInTimeCommand implements Callable<Integer> {
   @Option(
       names = "--data",
       required = true,

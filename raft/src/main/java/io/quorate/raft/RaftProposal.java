@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
  * u64 most | u64 least | u64 since index | command
  * </pre>
  */
-record Proposal(ProposalId id, byte[] command) {
+record RaftProposal(ProposalId id, byte[] command) {
   static final int HEADER_BYTES = 24;
 
   byte[] encode() {
@@ -22,12 +22,12 @@ record Proposal(ProposalId id, byte[] command) {
         .array();
   }
 
-  static Proposal decode(byte[] bytes) {
+  static RaftProposal decode(byte[] bytes) {
     Invariant.check(bytes.length >= HEADER_BYTES, "a command in the log has an id");
     ByteBuffer in = ByteBuffer.wrap(bytes);
     ProposalId id = new ProposalId(in.getLong(), in.getLong(), in.getLong());
     byte[] command = new byte[in.remaining()];
     in.get(command);
-    return new Proposal(id, command);
+    return new RaftProposal(id, command);
   }
 }

@@ -5,12 +5,12 @@ package io.quorate.coordinator.paxos;
  *
  * @param sequence counts from 1
  */
-public record Ballot(Term term, int sequence) implements Comparable<Ballot> {
+public record ProposalNumber(Term term, int sequence) implements Comparable<ProposalNumber> {
   /** The ballot before all others. */
-  public static final Ballot NONE = new Ballot(Term.NONE, 0);
+  public static final ProposalNumber NONE = new ProposalNumber(Term.NONE, 0);
 
   @Override
-  public int compareTo(Ballot other) {
+  public int compareTo(ProposalNumber other) {
     int order = term.compareTo(other.term);
     return order != 0 ? order : Integer.compareUnsigned(sequence, other.sequence);
   }

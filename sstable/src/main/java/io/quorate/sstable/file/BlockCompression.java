@@ -12,7 +12,7 @@ import net.jpountz.lz4.LZ4SafeDecompressor;
 import org.jspecify.annotations.Nullable;
 
 /** The compression of a table's SSTables. */
-public enum Compression {
+public enum BlockCompression {
   NONE(0) {
     @Override
     int compress(byte[] content, int length, ByteWriter out) {
@@ -89,7 +89,7 @@ public enum Compression {
 
   private final int code;
 
-  Compression(int code) {
+  BlockCompression(int code) {
     this.code = code;
   }
 
@@ -107,7 +107,7 @@ public enum Compression {
    */
   abstract int decompress(byte[] stored, int offset, int length, byte[] content, int contentLength);
 
-  public static @Nullable Compression ofCode(int code) {
+  public static @Nullable BlockCompression ofCode(int code) {
     return switch (code) {
       case 0 -> NONE;
       case 1 -> LZ4;

@@ -1,6 +1,6 @@
 package io.quorate.cql;
 
-import io.quorate.cql.parser.Statement;
+import io.quorate.cql.parser.ParsedStatement;
 import io.quorate.cql.request.ExecutedStatement;
 import io.quorate.cql.system.SystemTables;
 import io.quorate.metadata.ClusterMetadata;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param userTypes the types of the keyspaces of its tables. A hint can name one that no column has
  * @param termBytes the estimated size of the terms in the plan
  */
-record PreparedStatement(
+record PlannedStatement(
     UUID schemaVersion,
     Md5 id,
     String query,
@@ -49,8 +49,8 @@ record PreparedStatement(
       case Plan.ReadVirtual _ -> usesAny(Set.of(SystemTables.AUTH)) ? Subject.ROWS : Subject.OTHER;
       case Plan.Direct direct ->
           switch (direct.statement()) {
-            case Statement.SchemaStatement _, Statement.Truncate _ -> Subject.SCHEMA;
-            case Statement.RoleChange _ -> Subject.ROLES;
+            case ParsedStatement.SchemaStatement _, ParsedStatement.Truncate _ -> Subject.SCHEMA;
+            case ParsedStatement.RoleChange _ -> Subject.ROLES;
             default -> Subject.OTHER;
           };
     };
@@ -88,7 +88,7 @@ record PreparedStatement(
   /**
    * Returns this statement for another schema version, or null if its tables or types have changed.
    */
-  @Nullable PreparedStatement under(ClusterMetadata metadata) {
+  @Nullable PlannedStatement under(ClusterMetadata metadata) {
     for (TableMetadata table : plan.tables()) {
       TableMetadata now = metadata.table(table.id());
       if (!table.equals(now)) {
@@ -98,7 +98,7 @@ record PreparedStatement(
     if (!userTypes.equals(userTypesOf(plan, metadata))) {
       return null;
     }
-    return new PreparedStatement(
+    return new PlannedStatement(
         metadata.schemaVersion(),
         id,
         query,
@@ -125,7 +125,7 @@ record PreparedStatement(
    *
    * @param told the version whose markers these clients know
    */
-  boolean acceptsValuesOf(PreparedStatement told) {
+  boolean acceptsValuesOf(PlannedStatement told) {
     return id.equals(told.id)
         && markers.id().equals(told.markers.id())
         && partitionKeyIndexes.equals(told.partitionKeyIndexes);

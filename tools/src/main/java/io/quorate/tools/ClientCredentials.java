@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
  * @param token a login for the admin port only
  * @param tls null for connections without TLS
  */
-public record Credentials(
+public record ClientCredentials(
     @Nullable String user, String password, @Nullable String token, @Nullable SSLContext tls) {
 
-  public static final Credentials NONE = new Credentials(null, "", null, null);
+  public static final ClientCredentials NONE = new ClientCredentials(null, "", null, null);
 
   /** Begins the settings of a CQL session with these credentials. */
   public SessionBuilder session() {

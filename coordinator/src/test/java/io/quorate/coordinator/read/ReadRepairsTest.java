@@ -2,7 +2,7 @@ package io.quorate.coordinator.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.coordinator.replica.Refusal;
+import io.quorate.coordinator.replica.ReplicaRefusal;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
 import java.util.ArrayList;
@@ -13,18 +13,18 @@ import org.junit.jupiter.api.Test;
  * If this breaks, a read is answered twice, or before its replicas are repaired, or it excludes the
  * wrong replica.
  */
-class RepairsTest {
+class ReadRepairsTest {
   private final List<String> told = new ArrayList<>();
-  private final Repairs<String> repairs =
-      new Repairs<>(
+  private final ReadRepairs<String> repairs =
+      new ReadRepairs<>(
           Answer.of(
               done -> told.add("done"),
               refused -> told.add(refused.replica() + ": " + refused.why())));
 
   @Test
   void anEarlyRefusalDoesNotEndOtherRepairs() {
-    repairs.of("first").failed(new Refusal("its disk is full"));
-    Answer<Done, Refusal> second = repairs.of("second");
+    repairs.of("first").failed(new ReplicaRefusal("its disk is full"));
+    Answer<Done, ReplicaRefusal> second = repairs.of("second");
     repairs.allSent();
     assertThat(told).as("the second has not answered").isEmpty();
     second.succeeded(Done.DONE);
@@ -33,12 +33,12 @@ class RepairsTest {
 
   @Test
   void severalRefusalsAreReportedOnce() {
-    Answer<Done, Refusal> first = repairs.of("first");
-    Answer<Done, Refusal> second = repairs.of("second");
+    Answer<Done, ReplicaRefusal> first = repairs.of("first");
+    Answer<Done, ReplicaRefusal> second = repairs.of("second");
     repairs.allSent();
-    first.failed(new Refusal("it is busy"));
+    first.failed(new ReplicaRefusal("it is busy"));
     assertThat(told).isEmpty();
-    second.failed(new Refusal("its disk is full"));
+    second.failed(new ReplicaRefusal("its disk is full"));
     assertThat(told).containsExactly("second: its disk is full");
   }
 

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * answers, which arrive on the threads of the driver. The number and the size of the rows that have
  * no answer yet are limited.
  */
-final class RowWriter {
+final class RowImporter {
   /** The size of all rows without an answer. */
   private static final int MAX_BYTES = 32 << 20;
 
@@ -78,7 +78,7 @@ final class RowWriter {
   private final AtomicInteger insertErrors = new AtomicInteger();
   private volatile boolean isStopped;
 
-  RowWriter(
+  RowImporter(
       CopyCommand command,
       List<CopyColumn> columns,
       Session session,

@@ -1,6 +1,6 @@
 package io.quorate.coordinator.read;
 
-import io.quorate.coordinator.replica.Refusal;
+import io.quorate.coordinator.replica.ReplicaRefusal;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <R> identifies a replica
  */
-final class Repairs<R> {
+final class ReadRepairs<R> {
 
   /** A replica that has refused its repair, with the reason. */
   record Refused<R>(R replica, String why) {}
@@ -28,12 +28,12 @@ final class Repairs<R> {
   /**
    * @param answer called when all repairs have ended; told the last refusal
    */
-  Repairs(Answer<Done, Refused<R>> answer) {
+  ReadRepairs(Answer<Done, Refused<R>> answer) {
     this.answer = answer;
   }
 
   /** Returns the receiver for the answer of a replica to its repair, which is about to be sent. */
-  Answer<Done, Refusal> of(R replica) {
+  Answer<Done, ReplicaRefusal> of(R replica) {
     open++;
     return new Answer<>() {
       @Override
@@ -42,7 +42,7 @@ final class Repairs<R> {
       }
 
       @Override
-      public void failed(Refusal refusal) {
+      public void failed(ReplicaRefusal refusal) {
         refused = new Refused<>(replica, refusal.why());
         ended();
       }

@@ -8,12 +8,12 @@ package io.quorate.coordinator.replica;
  *     may succeed; otherwise 0
  * @param isOverload whether this node's storage has no room for a request at the moment
  */
-public record Refusal(String why, long neededEpoch, boolean isOverload) {
-  public Refusal(String why, long neededEpoch) {
+public record ReplicaRefusal(String why, long neededEpoch, boolean isOverload) {
+  public ReplicaRefusal(String why, long neededEpoch) {
     this(why, neededEpoch, false);
   }
 
-  public Refusal(String why) {
+  public ReplicaRefusal(String why) {
     this(why, 0);
   }
 

@@ -5,7 +5,7 @@ package io.quorate.coordinator.repair;
  *
  * @param why the reason as one line of text
  */
-record SumRefusal(Kind kind, String why) {
+record ChecksumRefusal(Kind kind, String why) {
   /** The kind of refusal. A later one in this list is worse. */
   enum Kind {
     /** The replica has not answered in time. It may be down, or have too many rows in the range. */

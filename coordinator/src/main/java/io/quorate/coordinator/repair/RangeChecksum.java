@@ -3,7 +3,7 @@ package io.quorate.coordinator.repair;
 import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.replica.ReadCodec;
-import io.quorate.coordinator.replica.Refusal;
+import io.quorate.coordinator.replica.ReplicaRefusal;
 import io.quorate.coordinator.request.Coordinator.PartitionRows;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.environment.Answer;
@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Owned by the shard on which it was started.
  */
-final class RangeSummation implements Answer<RangeRows, Refusal> {
+final class RangeChecksum implements Answer<RangeRows, ReplicaRefusal> {
   private static final int PAGE_BYTES = 256 << 10;
 
   /**
@@ -104,19 +104,19 @@ final class RangeSummation implements Answer<RangeRows, Refusal> {
   private final LocalReplica local;
   private final Request request;
   private final long deadlineNanos;
-  private final Answer<Result, SumRefusal> answer;
+  private final Answer<Result, ChecksumRefusal> answer;
   private final RangeSums sums;
   private final long begunNanos;
   private RangePosition from;
   private long bytes;
 
-  private RangeSummation(
+  private RangeChecksum(
       Clock clock,
       Shard shard,
       LocalReplica local,
       Request request,
       long deadlineNanos,
-      Answer<Result, SumRefusal> answer) {
+      Answer<Result, ChecksumRefusal> answer) {
     this.clock = clock;
     this.shard = shard;
     this.local = local;
@@ -139,8 +139,8 @@ final class RangeSummation implements Answer<RangeRows, Refusal> {
       LocalReplica local,
       Request request,
       long deadlineNanos,
-      Answer<Result, SumRefusal> answer) {
-    new RangeSummation(clock, shard, local, request, deadlineNanos, answer).readPage();
+      Answer<Result, ChecksumRefusal> answer) {
+    new RangeChecksum(clock, shard, local, request, deadlineNanos, answer).readPage();
   }
 
   private void readPage() {
@@ -174,7 +174,8 @@ final class RangeSummation implements Answer<RangeRows, Refusal> {
     from = next;
     long pause = pauseNanos();
     if (clock.nanos() + pause - deadlineNanos >= 0) {
-      answer.failed(new SumRefusal(SumRefusal.Kind.LATE, "its rows could not be read in time"));
+      answer.failed(
+          new ChecksumRefusal(ChecksumRefusal.Kind.LATE, "its rows could not be read in time"));
     } else if (pause > 0) {
       shard.schedule(pause, this::readPage);
     } else {
@@ -203,7 +204,7 @@ final class RangeSummation implements Answer<RangeRows, Refusal> {
   }
 
   @Override
-  public void failed(Refusal refusal) {
-    answer.failed(new SumRefusal(SumRefusal.Kind.REFUSED, refusal.why()));
+  public void failed(ReplicaRefusal refusal) {
+    answer.failed(new ChecksumRefusal(ChecksumRefusal.Kind.REFUSED, refusal.why()));
   }
 }

@@ -9,8 +9,8 @@ import java.util.Map;
  *
  * @param replications the replication of each keyspace
  */
-record Topology(List<Node> nodes, Map<String, Replication> replications) {
-  static final Topology NONE = new Topology(List.of(), Map.of());
+record TokenMap(List<Node> nodes, Map<String, Replication> replications) {
+  static final TokenMap NONE = new TokenMap(List.of(), Map.of());
 
   /** A node with its address for clients. */
   record Node(InetSocketAddress address, String datacenter, String rack, List<Long> tokens) {}
@@ -25,7 +25,7 @@ record Topology(List<Node> nodes, Map<String, Replication> replications) {
    */
   record Replication(int factor, boolean isSimple) {}
 
-  Topology {
+  TokenMap {
     nodes = List.copyOf(nodes);
     replications = Map.copyOf(replications);
   }

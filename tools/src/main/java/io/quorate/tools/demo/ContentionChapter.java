@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 
 /** The chapter about clients that want the same lock, the same name, or the same goods. */
-final class ConditionalUpdates {
+final class ContentionChapter {
   private static final int CLIENTS = 4;
   private static final int STOCK = 100;
   private static final int SALES_PER_CLIENT = 10;
@@ -19,7 +19,7 @@ final class ConditionalUpdates {
   private final Session session;
   private final TourOutput output;
 
-  ConditionalUpdates(Session session, TourOutput output) {
+  ContentionChapter(Session session, TourOutput output) {
     this.session = session;
     this.output = output;
   }

@@ -10,7 +10,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
  * Suggests a name for a misspelt command or option. Picocli suggests every name that shares two
  * letters with the wrong one: {@code decommission} for {@code assassinate}.
  */
-final class Suggestions {
+final class CommandSuggestions {
   /**
    * Commands and options that stop a service or lose data. They are never suggested, because a user
    * may run a suggestion without a second look.
@@ -34,7 +34,7 @@ final class Suggestions {
           "--force",
           "--yes");
 
-  private Suggestions() {}
+  private CommandSuggestions() {}
 
   /** Returns the unknown command that the user typed; null if the mistake is another one. */
   static @Nullable String unknownCommand(UnmatchedArgumentException mistake) {

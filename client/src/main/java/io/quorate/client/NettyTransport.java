@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
  * both have. {@code OtherNettyTest} checks this.
  */
 @SuppressWarnings("deprecation") // Netty 4.1 lacks the successors of these event loop groups
-final class Transport {
+final class NettyTransport {
   private static final boolean USES_EPOLL = isEpollUsable();
 
-  private Transport() {}
+  private NettyTransport() {}
 
   /**
    * The application may have excluded epoll, or have it in another version than the rest of Netty.

@@ -21,10 +21,10 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManagerFactory;
 
 /** The TLS of a session's connections. Immutable. */
-record Encryption(SSLContext context) {
+record SessionTls(SSLContext context) {
 
   /** Trusts the authorities in a PEM file, and no others. */
-  static Encryption trusting(Path authorities) {
+  static SessionTls trusting(Path authorities) {
     try (InputStream pem = Files.newInputStream(authorities)) {
       KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
       store.load(null, null);
@@ -38,7 +38,7 @@ record Encryption(SSLContext context) {
       trust.init(store);
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(null, trust.getTrustManagers(), null);
-      return new Encryption(context);
+      return new SessionTls(context);
     } catch (IOException | GeneralSecurityException e) {
       throw new IllegalArgumentException(
           "cannot read certificates from " + authorities + ": " + e, e);

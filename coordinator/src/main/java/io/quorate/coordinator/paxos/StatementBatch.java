@@ -36,8 +36,8 @@ import org.slf4j.LoggerFactory;
  * <p>Example: the rows have {@code n = 1}. {@code SET n = 2 IF n = 1} is applied. So {@code SET n =
  * 3 IF n = 1} is not, although both are in the same turn.
  */
-final class PaxosTurn {
-  private static final Logger log = LoggerFactory.getLogger(PaxosTurn.class);
+final class StatementBatch {
+  private static final Logger log = LoggerFactory.getLogger(StatementBatch.class);
 
   static final RequestFailure NOT_EVALUATED =
       RequestFailure.notEvaluated(
@@ -77,7 +77,7 @@ final class PaxosTurn {
 
   private final List<byte[]> changes = new ArrayList<>();
 
-  private PaxosTurn(Partition partition, List<Submission> statements, ReadLimits rows) {
+  private StatementBatch(Partition partition, List<Submission> statements, ReadLimits rows) {
     this.partition = partition;
     this.statements = statements;
     this.rows = rows;
@@ -88,7 +88,7 @@ final class PaxosTurn {
    *
    * @param queue not empty
    */
-  static PaxosTurn next(
+  static StatementBatch next(
       Partition partition, Collection<Submission> queue, int maxStatements, long nowSeconds) {
     Submission first = queue.iterator().next();
     ReadLimits rows = first.statement.rows(nowSeconds);
@@ -118,7 +118,7 @@ final class PaxosTurn {
     if (statements.size() > 1 && !first.isRead()) {
       rows = new ReadLimits(union(slices), includeStatic, false, Integer.MAX_VALUE, nowSeconds);
     }
-    return new PaxosTurn(partition, statements, rows);
+    return new StatementBatch(partition, statements, rows);
   }
 
   private static List<Slice> union(List<Slice> slices) {

@@ -33,7 +33,7 @@ import java.util.UUID;
  *
  * <p>Safe for use from every shard.
  */
-final class PaxosProposer {
+final class Proposer {
   private static final int MAX_QUEUES = 10_000;
 
   /** A queue that takes more memory is removed as soon as it is empty. */
@@ -49,7 +49,7 @@ final class PaxosProposer {
       ClusterClock timestamps,
       MetadataRing ring,
       Replicas replicas,
-      PaxosReplica replica) {}
+      Acceptor replica) {}
 
   private final Services node;
   private final Shards shards;
@@ -63,7 +63,7 @@ final class PaxosProposer {
    */
   private final List<Map<UUID, Boolean>> arrived = new ArrayList<>();
 
-  PaxosProposer(Services node, Shards shards) {
+  Proposer(Services node, Shards shards) {
     this.node = node;
     this.shards = shards;
     for (int i = 0; i < shards.count(); i++) {

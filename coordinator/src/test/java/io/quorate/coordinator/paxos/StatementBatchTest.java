@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-class PaxosTurnTest {
+class StatementBatchTest {
   private static final Partition PARTITION =
       new Partition(
           SimulatedReplicas.TABLE_ID, SimulatedReplicas.token(1), SimulatedReplicas.key(1), "");
@@ -85,7 +85,7 @@ class PaxosTurnTest {
     for (int i = 0; i < 200; i++) {
       queue.add(submission(new ManyRows(1_000)));
     }
-    PaxosTurn turn = PaxosTurn.next(PARTITION, queue, PaxosTurn.MAX_STATEMENTS, 0);
+    StatementBatch turn = StatementBatch.next(PARTITION, queue, StatementBatch.MAX_STATEMENTS, 0);
     assertThat(turn.ids()).hasSizeBetween(2, 20);
   }
 
@@ -93,7 +93,7 @@ class PaxosTurnTest {
   @Test
   void updatesNeedAllTheirRows() {
     ManyRows three = new ManyRows(3);
-    PaxosTurn turn = PaxosTurn.next(PARTITION, List.of(submission(three)), 1, 0);
+    StatementBatch turn = StatementBatch.next(PARTITION, List.of(submission(three)), 1, 0);
     List<Slice> rows = three.rows(0).slices();
     byte[] none = {0};
     assertThat(turn.isComplete(new ReadResult(none, 3, null))).isTrue();
@@ -117,21 +117,21 @@ class PaxosTurnTest {
     return Arrays.copyOfRange(mutation.bytes(), mutation.fragmentOffset(), mutation.sizeBytes());
   }
 
-  private PaxosTurn evaluate(byte[] rows, SwapStatement... statements) {
+  private StatementBatch evaluate(byte[] rows, SwapStatement... statements) {
     List<Submission> queue = Arrays.stream(statements).map(this::submission).toList();
-    PaxosTurn turn = PaxosTurn.next(PARTITION, queue, PaxosTurn.MAX_STATEMENTS, 0);
+    StatementBatch turn = StatementBatch.next(PARTITION, queue, StatementBatch.MAX_STATEMENTS, 0);
     assertThat(turn.evaluate(new ReadResult(rows, 1, null), List.of(), () -> 1_000, MAX_BYTES))
         .isTrue();
     return turn;
   }
 
-  private static List<Boolean> applied(PaxosTurn turn) {
+  private static List<Boolean> applied(StatementBatch turn) {
     return turn.decided.stream().map(each -> each.outcome).map(Outcome::applied).toList();
   }
 
   @Test
   void eachStatementSeesTheResultOfTheOneBefore() {
-    PaxosTurn turn =
+    StatementBatch turn =
         evaluate(
             row(1, 500),
             new SwapStatement(1, 1, 2),
@@ -141,30 +141,30 @@ class PaxosTurnTest {
     assertThat(SwapStatement.value(fragment(turn))).isEqualTo(4);
   }
 
-  private static byte[] fragment(PaxosTurn turn) {
+  private static byte[] fragment(StatementBatch turn) {
     Mutation mutation = Mutation.of(turn.mutation());
     return Arrays.copyOfRange(mutation.bytes(), mutation.fragmentOffset(), mutation.sizeBytes());
   }
 
   @Test
   void anUpdateIsNewerThanTheValueThatItReplaces() {
-    PaxosTurn turn = evaluate(row(1, 5_000), new SwapStatement(1, 1, 2));
+    StatementBatch turn = evaluate(row(1, 5_000), new SwapStatement(1, 1, 2));
     assertThat(Mutation.of(turn.mutation()).newestMicros()).isEqualTo(5_001);
   }
 
   /** A replica returns 4 MiB at most. An outcome behind them would count as unknown. */
   @Test
   void theOutcomesOfATurnFitIntoOneRead() {
-    byte[] rows = row(1, 500, PaxosTurn.MAX_RECORDED_BYTES - 100);
+    byte[] rows = row(1, 500, StatementBatch.MAX_RECORDED_BYTES - 100);
     List<Submission> queue = new ArrayList<>();
-    for (int i = 0; i < PaxosTurn.MAX_STATEMENTS; i++) {
+    for (int i = 0; i < StatementBatch.MAX_STATEMENTS; i++) {
       Submission each = submission(new SwapStatement(1, 7, i));
       each.isRepetition = true;
       queue.add(each);
     }
-    PaxosTurn turn = PaxosTurn.next(PARTITION, queue, PaxosTurn.MAX_STATEMENTS, 0);
+    StatementBatch turn = StatementBatch.next(PARTITION, queue, StatementBatch.MAX_STATEMENTS, 0);
     turn.evaluate(new ReadResult(rows, 1, null), List.of(), () -> 1_000, 64 << 20);
-    assertThat(turn.outcomes).hasSize(PaxosTurn.MAX_STATEMENTS);
+    assertThat(turn.outcomes).hasSize(StatementBatch.MAX_STATEMENTS);
     assertThat(turn.outcomes.stream().mapToLong(each -> each.rows().length + 100).sum())
         .isBetween(2L << 20, (long) ReadEffort.DEFAULT.bytes());
   }
@@ -172,7 +172,7 @@ class PaxosTurnTest {
   /** The client would be told that it was applied, and nobody would ever see it. */
   @Test
   void anUpdateOfAValueWithTheGreatestTimestampIsRefused() {
-    PaxosTurn turn = evaluate(row(1, Long.MAX_VALUE), new SwapStatement(1, 1, 2));
+    StatementBatch turn = evaluate(row(1, Long.MAX_VALUE), new SwapStatement(1, 1, 2));
     assertThat(turn.decided).isEmpty();
     assertThat(turn.refused.values()).singleElement().matches(RequestFailure::hasNoEffect);
     assertThat(turn.mutation()).isEmpty();
