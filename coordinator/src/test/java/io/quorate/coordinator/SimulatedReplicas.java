@@ -245,7 +245,7 @@ public final class SimulatedReplicas {
               memory.open(),
               new Tracing(info.hostId(), generation, environment.clock(), environment.random()));
       coordinator.decodeWith(SwapStatement::decode);
-      local.use(new MaybeWaiting(coordinator.serial().replica()));
+      local.use(new MaybeWaiting(coordinator.serial().acceptor()));
       environment
           .messaging()
           .start(

@@ -97,7 +97,7 @@ class DamagedInternalTablesTest {
     return IntStream.range(0, 10)
         .boxed()
         .flatMap(register -> stored(register).values().stream())
-        .map(register -> register.promised() + " " + register.committedBallot())
+        .map(register -> register.promised() + " " + register.committedNumber())
         .toList();
   }
 

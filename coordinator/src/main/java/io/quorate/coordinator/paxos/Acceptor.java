@@ -28,14 +28,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node as a replica of conditional updates. Answers the requests of proposers from the
- * partition's {@link PaxosRegister}, and stores what has changed before it answers.
+ * This node as a Paxos acceptor. Answers the requests of proposers from the partition's {@link
+ * PaxosRegister}, and stores what has changed before it answers.
  *
  * <ul>
- *   <li><b>prepare</b>: follows the new term, unless it follows a later one.
- *   <li><b>read</b>: returns rows, if it follows the term and has the predecessor.
- *   <li><b>check</b>: compares rows, if it follows the term and has the predecessor.
- *   <li><b>accept</b>: stores the proposal, if it follows the term, has the predecessor, and has
+ *   <li><b>prepare</b>: follows the new ballot, unless it follows a later one.
+ *   <li><b>read</b>: returns rows, if it follows the ballot and has the predecessor.
+ *   <li><b>check</b>: compares rows, if it follows the ballot and has the predecessor.
+ *   <li><b>accept</b>: stores the proposal, if it follows the ballot, has the predecessor, and has
  *       the rows that the proposer has used.
  *   <li><b>commit</b>: applies the proposal to the rows, then notes it in the register.
  *   <li><b>forget</b>: deletes the register, after all replicas have applied the last proposal.
@@ -295,23 +295,24 @@ final class Acceptor implements LocalReplica.Registers {
         PaxosRegister register,
         PaxosRequest.Prepare prepare,
         Answer<PaxosReply, ReplicaRefusal> answer) {
-      if (!register.mayPromise(prepare.term())) {
+      if (!register.mayPromise(prepare.ballot())) {
         answer.succeeded(new PaxosReply.Higher(register.promised()));
         return;
       }
       PaxosReply.Promised promised = new PaxosReply.Promised(register.open(), register.committed());
-      store(prepare.partition(), register, register.withPromised(prepare.term()), answer, promised);
+      store(
+          prepare.partition(), register, register.withPromised(prepare.ballot()), answer, promised);
     }
 
     private void read(
         PaxosRegister register, PaxosRequest.Read read, Answer<PaxosReply, ReplicaRefusal> answer) {
-      if (isReady(register, read.partition(), read.term(), read.predecessor(), answer)) {
+      if (isReady(register, read.partition(), read.ballot(), read.predecessor(), answer)) {
         rows(
             read.partition(),
             read.rows(),
             read.statements(),
             answer,
-            found -> confirm(read.partition(), read.term(), answer, found));
+            found -> confirm(read.partition(), read.ballot(), answer, found));
       }
     }
 
@@ -319,29 +320,29 @@ final class Acceptor implements LocalReplica.Registers {
         PaxosRegister register,
         PaxosRequest.Check check,
         Answer<PaxosReply, ReplicaRefusal> answer) {
-      if (isReady(register, check.partition(), check.term(), check.predecessor(), answer)) {
+      if (isReady(register, check.partition(), check.ballot(), check.predecessor(), answer)) {
         compare(
             check.partition(),
             check.evidence(),
             answer,
-            () -> confirm(check.partition(), check.term(), answer, new PaxosReply.Accepted()));
+            () -> confirm(check.partition(), check.ballot(), answer, new PaxosReply.Accepted()));
       }
     }
 
     /**
-     * Sends a reply that rests on the rows of this replica, if it still follows the term: the rows
-     * may have come from the disk, and another term may have begun meanwhile.
+     * Sends a reply that rests on the rows of this replica, if it still follows the ballot: the
+     * rows may have come from the disk, and another ballot may have begun meanwhile.
      */
     private void confirm(
         Partition partition,
-        Term term,
+        Ballot ballot,
         Answer<PaxosReply, ReplicaRefusal> answer,
         PaxosReply reply) {
       registers.use(
           partition,
           answer,
           register -> {
-            if (register.follows(term)) {
+            if (register.follows(ballot)) {
               // Nobody may see rows that a power loss would take back.
               engine.whenSynced(partition.token(), SyncStart.AT_ONCE, synced(answer, reply));
             } else {
@@ -355,14 +356,14 @@ final class Acceptor implements LocalReplica.Registers {
         PaxosRequest.Accept accept,
         Answer<PaxosReply, ReplicaRefusal> answer) {
       Partition partition = accept.partition();
-      ProposalNumber ballot = accept.proposal().ballot();
-      if (ballot.equals(register.acceptedBallot())) {
+      ProposalNumber number = accept.proposal().number();
+      if (number.equals(register.acceptedNumber())) {
         open.note(partition, register); // the register may have been restored from another replica
 
         engine.whenSynced(
             partition.token(), SyncStart.AT_ONCE, synced(answer, new PaxosReply.Accepted()));
       } else if (isReady(
-          register, partition, ballot.term(), accept.proposal().predecessor(), answer)) {
+          register, partition, number.ballot(), accept.proposal().predecessor(), answer)) {
         compare(
             partition,
             accept.evidence(),
@@ -377,7 +378,7 @@ final class Acceptor implements LocalReplica.Registers {
         Answer<PaxosReply, ReplicaRefusal> answer) {
       if (!open.hasRoomFor(accept.partition())) {
         answer.failed(new ReplicaRefusal("too many conditional updates have no known outcome"));
-      } else if (register.mayAccept(accept.proposal().ballot())) {
+      } else if (register.mayAccept(accept.proposal().number())) {
         store(
             accept.partition(),
             register,
@@ -407,7 +408,7 @@ final class Acceptor implements LocalReplica.Registers {
       Partition partition = forget.partition();
       if (!register.endsWith(forget.last())) {
         answer.succeeded(
-            register.committedBallot().compareTo(forget.last()) < 0
+            register.committedNumber().compareTo(forget.last()) < 0
                 ? new PaxosReply.Missing()
                 : new PaxosReply.Higher(register.promised()));
       } else if (forget.isFinal()) {
@@ -429,7 +430,7 @@ final class Acceptor implements LocalReplica.Registers {
         Predicate<PaxosRegister> isUnused,
         Answer<PaxosReply, ReplicaRefusal> answer) {
       floor.raise(
-          register.latestTerm(),
+          register.latestBallot(),
           shard,
           Answer.of(
               done ->
@@ -437,7 +438,7 @@ final class Acceptor implements LocalReplica.Registers {
                       partition,
                       answer,
                       now -> {
-                        if (isUnused.test(now) && floor.covers(now.latestTerm())) {
+                        if (isUnused.test(now) && floor.covers(now.latestBallot())) {
                           delete(partition, now, answer);
                         } else {
                           answer.succeeded(new PaxosReply.Higher(now.promised()));
@@ -453,7 +454,7 @@ final class Acceptor implements LocalReplica.Registers {
               partition.token(),
               partition.key(),
               partition.registerKey(),
-              register.latestTerm().micros(),
+              register.latestBallot().micros(),
               clock.wallSeconds());
       if (write(deletion, Long.MAX_VALUE, answer)) {
         registers.forget(partition);
@@ -473,20 +474,20 @@ final class Acceptor implements LocalReplica.Registers {
     // ---- their parts
 
     /**
-     * Returns whether this replica follows a term and has the predecessor of its next proposal.
+     * Returns whether this replica follows a ballot and has the predecessor of its next proposal.
      * Otherwise refuses the request.
      */
     private boolean isReady(
         PaxosRegister register,
         Partition partition,
-        Term term,
+        Ballot ballot,
         ProposalNumber predecessor,
         Answer<PaxosReply, ReplicaRefusal> answer) {
       // The predecessor comes first. After a promise to a proposer that has failed, this replica
-      // refuses all requests of the present term, and would never learn about its open proposal.
-      if (register.committedBallot().compareTo(predecessor) < 0) {
+      // refuses all requests of the present ballot, and would never learn about its open proposal.
+      if (register.committedNumber().compareTo(predecessor) < 0) {
         Proposal accepted = register.accepted();
-        if (accepted == null || !accepted.ballot().equals(predecessor)) {
+        if (accepted == null || !accepted.number().equals(predecessor)) {
           answer.succeeded(new PaxosReply.Missing());
           return false;
         }
@@ -494,7 +495,7 @@ final class Acceptor implements LocalReplica.Registers {
           return false;
         }
       }
-      if (!register.follows(term)) {
+      if (!register.follows(ballot)) {
         answer.succeeded(new PaxosReply.Higher(register.promised()));
         return false;
       }

@@ -26,22 +26,22 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The statements of one partition that wait at this node, and its term as their proposer. Works in
- * turns:
+ * The statements of one partition that wait at this node, and its ballot as their proposer. Works
+ * in batches:
  *
  * <ol>
- *   <li><b>prepare</b>, if it has no term: a majority of the replicas promises to follow its new
- *       term. If one of them has an open proposal, that is completed first.
+ *   <li><b>prepare</b>, if it has no ballot: a majority of the replicas promises to follow its new
+ *       ballot. If one of them has an open proposal, that is completed first.
  *   <li><b>read</b>: this node reads the rows that the waiting statements need.
  *   <li><b>evaluate</b>: a {@link StatementBatch} evaluates the statements.
  *   <li><b>accept</b>: a majority accepts the update that results. From then on it is decided. A
  *       replica refuses it if it has other rows than this node. If nothing changes, a majority only
  *       checks that it has the same rows.
- *   <li><b>commit</b>: all replicas apply it, and the clients are answered. The next turn begins
+ *   <li><b>commit</b>: all replicas apply it, and the clients are answered. The next batch begins
  *       meanwhile.
  * </ol>
  *
- * <p>If the rows differ, the next turn reads them from a majority, and repairs those that are
+ * <p>If the rows differ, the next batch reads them from a majority, and repairs those that are
  * older. The same happens if a majority has more than two replicas: then an update that only some
  * of them have accepted would not prove that its rows are those of a majority, and the next
  * proposer could not know whether to complete it.
@@ -72,11 +72,11 @@ final class PaxosQueue {
   private final ArrayDeque<Submission> queue = new ArrayDeque<>();
   private boolean busy;
 
-  /** The replicas of the current turn; null if it has failed. */
+  /** The replicas of the current batch; null if it has failed. */
   private @Nullable Owners current;
 
-  /** The term in which this node proposes; null if it has none. */
-  private @Nullable Term term;
+  /** The ballot in which this node proposes; null if it has none. */
+  private @Nullable Ballot ballot;
 
   private int sequence;
 
@@ -87,19 +87,19 @@ final class PaxosQueue {
   private long chosenNanos;
 
   /**
-   * True once a proposal of this term was chosen. Before, an update that somebody else has begun
+   * True once a proposal of this ballot was chosen. Before, an update that somebody else has begun
    * may still be unknown to all replicas that answer.
    */
   private boolean clean;
 
-  /** Whether the next turn must read the rows from a majority, because they differ. */
+  /** Whether the next batch must read the rows from a majority, because they differ. */
   private boolean differs;
 
-  /** The next turn has no more statements than this. */
+  /** The next batch has no more statements than this. */
   private int maxStatements = StatementBatch.MAX_STATEMENTS;
 
-  /** The greatest term that is known. */
-  private Term highest = Term.NONE;
+  /** The greatest ballot that is known. */
+  private Ballot highest = Ballot.NONE;
 
   private int failures;
 
@@ -156,11 +156,11 @@ final class PaxosQueue {
     if (!busy) {
       busy = true;
       grants = 0;
-      turn();
+      batch();
     }
   }
 
-  private void turn() {
+  private void batch() {
     long now = node.clock().nanos();
     queue.removeIf(each -> {
       boolean isLate = each.deadlineNanos - now <= 0;
@@ -189,7 +189,7 @@ final class PaxosQueue {
     Optional<RequestFailure> unavailable = owners.deciding().unavailable(node.replicas()::isAlive);
     if (unavailable.isPresent()) {
       failAll(unavailable.get());
-    } else if (term == null || now - chosenNanos > MAX_CHOSEN_NANOS) {
+    } else if (ballot == null || now - chosenNanos > MAX_CHOSEN_NANOS) {
       prepare(owners);
     } else {
       read(owners);
@@ -197,11 +197,11 @@ final class PaxosQueue {
   }
 
   /**
-   * Runs a step of a turn. An exception fails all waiting statements and ends the turn and the
-   * term. Otherwise no later statement of the partition would be decided. The exception is then
+   * Runs a step of a batch. An exception fails all waiting statements and ends the batch and the
+   * ballot. Otherwise no later statement of the partition would be decided. The exception is then
    * reported as that of any other task.
    *
-   * @param owners those of the turn. The step is skipped if the turn has ended
+   * @param owners those of the batch. The step is skipped if the batch has ended
    */
   private void step(Owners owners, Runnable step) {
     if (owners != current) {
@@ -211,7 +211,7 @@ final class PaxosQueue {
       step.run();
     } catch (RuntimeException e) {
       current = null;
-      term = null;
+      ballot = null;
       failAll(StatementBatch.NOT_EVALUATED);
       shard.execute(() -> {
         throw e;
@@ -223,11 +223,11 @@ final class PaxosQueue {
     List<Submission> failed = List.copyOf(queue);
     queue.clear();
     busy = false;
-    // A proposal of an earlier turn may still be completed by another node.
+    // A proposal of an earlier batch may still be completed by another node.
     failed.forEach(each -> each.fail(each.isRepetition ? each.timeout() : failure));
   }
 
-  /** The replicas of the partition, as of the metadata with which a turn has begun. */
+  /** The replicas of the partition, as of the metadata with which a batch has begun. */
   private final class Owners {
     private final ClusterMetadata metadata;
     private final TableMetadata table;
@@ -272,7 +272,7 @@ final class PaxosQueue {
     required = deciding.required();
     new PaxosRound(
             node.replicas(),
-            node.replica(),
+            node.acceptor(),
             shard,
             deciding,
             request,
@@ -292,30 +292,30 @@ final class PaxosQueue {
               }
 
               @Override
-              public void failed(Term higher, boolean rowsDiffer) {
+              public void failed(Ballot higher, boolean rowsDiffer) {
                 differs |= rowsDiffer;
-                step(owners, () -> endTerm(higher));
+                step(owners, () -> endBallot(higher));
               }
             })
         .start();
   }
 
-  /** Begins again with a new term, after a pause in which another proposer may succeed. */
-  private void endTerm(Term higher) {
-    highest = Term.later(highest, higher);
-    term = null;
+  /** Begins again with a new ballot, after a pause in which another proposer may succeed. */
+  private void endBallot(Ballot higher) {
+    highest = Ballot.later(highest, higher);
+    ballot = null;
     long longest = MIN_PAUSE_NANOS << Math.min(failures++, MAX_DOUBLINGS);
-    shard.schedule(MIN_PAUSE_NANOS + node.random().nextLong(longest), this::turn);
+    shard.schedule(MIN_PAUSE_NANOS + node.random().nextLong(longest), this::batch);
   }
 
   private ProposalNumber predecessor() {
-    return chosen == null ? ProposalNumber.NONE : chosen.ballot();
+    return chosen == null ? ProposalNumber.NONE : chosen.number();
   }
 
-  private Term term() {
-    Term current = term;
+  private Ballot ballot() {
+    Ballot current = ballot;
     if (current == null) {
-      throw new IllegalStateException("a proposer decides in its term");
+      throw new IllegalStateException("a proposer decides in its ballot");
     }
     return current;
   }
@@ -323,7 +323,7 @@ final class PaxosQueue {
   // ---- prepare
 
   private void prepare(Owners owners) {
-    Term next = highest.next(node.clock().wallMicros(), node.hostId());
+    Ballot next = highest.next(node.clock().wallMicros(), node.hostId());
     highest = next;
     ask(
         owners,
@@ -331,8 +331,8 @@ final class PaxosQueue {
         replies -> promised(owners, next, replies));
   }
 
-  private void promised(Owners owners, Term promised, Map<NodeInfo, PaxosReply> replies) {
-    term = promised;
+  private void promised(Owners owners, Ballot promised, Map<NodeInfo, PaxosReply> replies) {
+    ballot = promised;
     sequence = 0;
     clean = false;
     Proposal before = chosen;
@@ -345,12 +345,12 @@ final class PaxosQueue {
         open = later(open, its.open());
       }
     }
-    if (before != null && open != null && before.ballot().equals(open.ballot())) {
+    if (before != null && open != null && before.number().equals(open.number())) {
       chosen = before; // the replicas do not know yet that it was chosen
     }
-    if (open != null && open.ballot().compareTo(predecessor()) > 0) {
+    if (open != null && open.number().compareTo(predecessor()) > 0) {
       // A majority may have accepted it, so it must be completed as it is.
-      propose(owners, open.under(nextBallot(), predecessor()), List.of(), null);
+      propose(owners, open.under(nextNumber(), predecessor()), List.of(), null);
     } else {
       read(owners);
     }
@@ -360,7 +360,7 @@ final class PaxosQueue {
     if (one == null || other == null) {
       return one == null ? other : one;
     }
-    return one.ballot().compareTo(other.ballot()) >= 0 ? one : other;
+    return one.number().compareTo(other.number()) >= 0 ? one : other;
   }
 
   // ---- read
@@ -370,47 +370,47 @@ final class PaxosQueue {
     if (chosen != null) {
       now = Math.max(now, chosen.nowSeconds());
     }
-    StatementBatch turn = StatementBatch.next(partition, queue, maxStatements, now);
-    if (!turn.fitsIntoMessage()) {
-      turn.refuseAsTooLarge();
-      failRefused(turn);
-      turn();
+    StatementBatch batch = StatementBatch.next(partition, queue, maxStatements, now);
+    if (!batch.fitsIntoMessage()) {
+      batch.refuseAsTooLarge();
+      failRefused(batch);
+      batch();
       return;
     }
     if (differs || !owners.areTwoEnough()) {
       differs = false;
-      readMajority(owners, turn);
+      readMajority(owners, batch);
       return;
     }
-    node.replica()
+    node.acceptor()
         .readOwn(
             partition,
             chosen,
-            turn.rows(),
-            turn.ids(),
+            batch.rows(),
+            batch.ids(),
             Answer.of(
                 reply -> {
                   if (reply instanceof PaxosReply.Rows own) {
-                    step(owners, () -> evaluateOwn(owners, turn, own));
+                    step(owners, () -> evaluateOwn(owners, batch, own));
                   }
                 },
-                refusal -> step(owners, () -> readMajority(owners, turn))));
+                refusal -> step(owners, () -> readMajority(owners, batch))));
   }
 
-  private void evaluateOwn(Owners owners, StatementBatch turn, PaxosReply.Rows own) {
-    Evidence evidence = new Evidence(turn.rows(), turn.ids(), own.digest());
-    evaluate(owners, turn, own.result(), own.outcomes(), evidence);
+  private void evaluateOwn(Owners owners, StatementBatch batch, PaxosReply.Rows own) {
+    Evidence evidence = new Evidence(batch.rows(), batch.ids(), own.digest());
+    evaluate(owners, batch, own.result(), own.outcomes(), evidence);
   }
 
-  private void readMajority(Owners owners, StatementBatch turn) {
+  private void readMajority(Owners owners, StatementBatch batch) {
     ask(
         owners,
-        new PaxosRequest.Read(partition, term(), predecessor(), turn.rows(), turn.ids()),
-        replies -> repair(owners, turn, replies));
+        new PaxosRequest.Read(partition, ballot(), predecessor(), batch.rows(), batch.ids()),
+        replies -> repair(owners, batch, replies));
   }
 
   /** Merges the rows of the replicas, and makes sure that a majority has them. */
-  private void repair(Owners owners, StatementBatch turn, Map<NodeInfo, PaxosReply> replies) {
+  private void repair(Owners owners, StatementBatch batch, Map<NodeInfo, PaxosReply> replies) {
     List<ReadResult> results = new ArrayList<>();
     List<StatementOutcome> known = new ArrayList<>();
     for (PaxosReply reply : replies.values()) {
@@ -419,15 +419,15 @@ final class PaxosQueue {
         known.addAll(rows.outcomes());
       }
     }
-    Reconciliation merged = Reconciliation.of(results, turn.rows());
+    Reconciliation merged = Reconciliation.of(results, batch.rows());
     new PaxosRepair(
             node.replicas(),
             owners.deciding(),
-            new PartitionRead(owners.table, partition.token(), partition.key(), turn.rows()),
+            new PartitionRead(owners.table, partition.token(), partition.key(), batch.rows()),
             node.clock().nanos() + ROUND_NANOS,
             Answer.of(
-                done -> step(owners, () -> evaluate(owners, turn, merged.result(), known, null)),
-                refusal -> step(owners, () -> endTerm(highest))))
+                done -> step(owners, () -> evaluate(owners, batch, merged.result(), known, null)),
+                refusal -> step(owners, () -> endBallot(highest))))
         .start(merged.everything(), replies);
   }
 
@@ -438,70 +438,70 @@ final class PaxosQueue {
    */
   private void evaluate(
       Owners owners,
-      StatementBatch turn,
+      StatementBatch batch,
       ReadResult rows,
       List<StatementOutcome> known,
       @Nullable Evidence evidence) {
-    if (!turn.isComplete(rows)) {
-      if (turn.canBeSmaller()) {
+    if (!batch.isComplete(rows)) {
+      if (batch.canBeSmaller()) {
         maxStatements = 1;
-        turn();
+        batch();
         return;
       }
-      turn.refuseAsTooLarge();
+      batch.refuseAsTooLarge();
     } else {
       maxStatements = StatementBatch.MAX_STATEMENTS;
       int maxBytes =
-          node.replica().maxMutationBytes() - REGISTER_BYTES - 2 * partition.key().length;
-      if (!turn.evaluate(rows, known, node.timestamps()::nextMicros, maxBytes)) {
+          node.acceptor().maxMutationBytes() - REGISTER_BYTES - 2 * partition.key().length;
+      if (!batch.evaluate(rows, known, node.timestamps()::nextMicros, maxBytes)) {
         failAll(RequestFailure.overloaded(node.timestamps().refusal()));
         return;
       }
     }
-    if (!turn.refused.isEmpty() && evidence != null) {
+    if (!batch.refused.isEmpty() && evidence != null) {
       differs = true; // perhaps the rows of this node are too old
-      turn();
+      batch();
       return;
     }
-    failRefused(turn);
-    if (!clean || !turn.changesNothing()) {
+    failRefused(batch);
+    if (!clean || !batch.changesNothing()) {
       Proposal proposal =
           new Proposal(
-              nextBallot(),
+              nextNumber(),
               predecessor(),
               owners.metadata.epoch(),
-              turn.rows().nowSeconds(),
-              turn.outcomes,
-              turn.mutation());
-      propose(owners, proposal, turn.decided, evidence);
-    } else if (evidence == null || turn.decided.isEmpty()) {
-      answer(turn.decided);
+              batch.rows().nowSeconds(),
+              batch.outcomes,
+              batch.mutation());
+      propose(owners, proposal, batch.decided, evidence);
+    } else if (evidence == null || batch.decided.isEmpty()) {
+      answer(batch.decided);
     } else {
       ask(
           owners,
-          new PaxosRequest.Check(partition, term(), predecessor(), evidence),
-          replies -> answer(turn.decided));
+          new PaxosRequest.Check(partition, ballot(), predecessor(), evidence),
+          replies -> answer(batch.decided));
     }
   }
 
-  private void failRefused(StatementBatch turn) {
-    turn.refused.forEach((statement, failure) -> {
+  private void failRefused(StatementBatch batch) {
+    batch.refused.forEach((statement, failure) -> {
       queue.remove(statement);
       statement.fail(failure);
     });
   }
 
-  /** Answers statements that have changed nothing, and begins the next turn. */
+  /** Answers statements that have changed nothing, and begins the next batch. */
   private void answer(List<Submission> decided) {
     queue.removeAll(decided);
     decided.forEach(Submission::succeed);
-    turn();
+    batch();
   }
 
   // ---- accept and commit
 
-  private ProposalNumber nextBallot() {
-    return new ProposalNumber(term(), ++sequence);
+  private ProposalNumber nextNumber() {
+    return new ProposalNumber(ballot(), ++sequence);
   }
 
   private void propose(
@@ -517,7 +517,7 @@ final class PaxosQueue {
           clean = true;
           queue.removeAll(decided);
           commit(owners, proposal, decided, replies.keySet());
-          turn();
+          batch();
         });
   }
 
@@ -530,6 +530,6 @@ final class PaxosQueue {
       deadlineNanos = Math.max(deadlineNanos, each.deadlineNanos);
       commit.await(owners.quorum(each.commit, each.datacenter), each);
     }
-    commit.send(node.replica(), owners.quorum(ConsistencyLevel.ALL).targets(), deadlineNanos);
+    commit.send(node.acceptor(), owners.quorum(ConsistencyLevel.ALL).targets(), deadlineNanos);
   }
 }

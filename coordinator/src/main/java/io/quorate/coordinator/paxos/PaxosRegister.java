@@ -10,34 +10,34 @@ import org.jspecify.annotations.Nullable;
  * is open: perhaps a majority has accepted it. The next proposer must complete it before it
  * proposes anything else.
  *
- * @param promised the greatest term that this replica has promised to follow
+ * @param promised the greatest ballot that this replica has promised to follow
  * @param accepted the latest proposal that it has accepted; null if there is none
  * @param committed the latest chosen proposal that it has applied to its rows; null if there is
  *     none
  */
 public record PaxosRegister(
-    Term promised, @Nullable Proposal accepted, @Nullable Proposal committed) {
+    Ballot promised, @Nullable Proposal accepted, @Nullable Proposal committed) {
 
   /** The register of a partition without conditional updates. */
-  public static final PaxosRegister EMPTY = new PaxosRegister(Term.NONE, null, null);
+  public static final PaxosRegister EMPTY = new PaxosRegister(Ballot.NONE, null, null);
 
-  /** Returns whether the replica may promise to follow a new term. */
-  public boolean mayPromise(Term term) {
-    return term.compareTo(promised) > 0;
+  /** Returns whether the replica may promise to follow a new ballot. */
+  public boolean mayPromise(Ballot ballot) {
+    return ballot.compareTo(promised) > 0;
   }
 
-  public PaxosRegister withPromised(Term term) {
-    return new PaxosRegister(term, accepted, committed);
+  public PaxosRegister withPromised(Ballot ballot) {
+    return new PaxosRegister(ballot, accepted, committed);
   }
 
-  /** Returns whether messages of a term are still answered. */
-  public boolean follows(Term term) {
-    return term.compareTo(promised) >= 0;
+  /** Returns whether messages of a ballot are still answered. */
+  public boolean follows(Ballot ballot) {
+    return ballot.compareTo(promised) >= 0;
   }
 
   /** Returns this register with the promise of this node for deleted registers. */
-  public PaxosRegister above(Term floor) {
-    return withPromised(Term.later(promised, floor));
+  public PaxosRegister above(Ballot floor) {
+    return withPromised(Ballot.later(promised, floor));
   }
 
   /**
@@ -45,12 +45,13 @@ public record PaxosRegister(
    * none may have deleted its register before the others.
    */
   public boolean endsWith(ProposalNumber last) {
-    return open() == null && (committed == null || committed.ballot().equals(last));
+    return open() == null && (committed == null || committed.number().equals(last));
   }
 
-  /** Returns the latest term that this register knows. */
-  public Term latestTerm() {
-    return Term.later(promised, Term.later(acceptedBallot().term(), committedBallot().term()));
+  /** Returns the latest ballot that this register knows. */
+  public Ballot latestBallot() {
+    return Ballot.later(
+        promised, Ballot.later(acceptedNumber().ballot(), committedNumber().ballot()));
   }
 
   /** Returns the epoch of the latest proposal; 0 if there is none. */
@@ -59,12 +60,12 @@ public record PaxosRegister(
         accepted == null ? 0 : accepted.epoch(), committed == null ? 0 : committed.epoch());
   }
 
-  public ProposalNumber acceptedBallot() {
-    return accepted == null ? ProposalNumber.NONE : accepted.ballot();
+  public ProposalNumber acceptedNumber() {
+    return accepted == null ? ProposalNumber.NONE : accepted.number();
   }
 
-  public ProposalNumber committedBallot() {
-    return committed == null ? ProposalNumber.NONE : committed.ballot();
+  public ProposalNumber committedNumber() {
+    return committed == null ? ProposalNumber.NONE : committed.number();
   }
 
   /**
@@ -72,32 +73,33 @@ public record PaxosRegister(
    * null.
    */
   public @Nullable Proposal open() {
-    return acceptedBallot().compareTo(committedBallot()) > 0 ? accepted : null;
+    return acceptedNumber().compareTo(committedNumber()) > 0 ? accepted : null;
   }
 
-  /** Returns whether a proposal can be accepted, as far as its ballot is concerned. */
-  public boolean mayAccept(ProposalNumber ballot) {
-    return follows(ballot.term())
-        && ballot.compareTo(acceptedBallot()) > 0
-        && ballot.compareTo(committedBallot()) > 0;
+  /** Returns whether a proposal can be accepted, as far as its proposal number is concerned. */
+  public boolean mayAccept(ProposalNumber number) {
+    return follows(number.ballot())
+        && number.compareTo(acceptedNumber()) > 0
+        && number.compareTo(committedNumber()) > 0;
   }
 
   public PaxosRegister withAccepted(Proposal proposal) {
-    return new PaxosRegister(Term.later(promised, proposal.ballot().term()), proposal, committed);
+    return new PaxosRegister(
+        Ballot.later(promised, proposal.number().ballot()), proposal, committed);
   }
 
   /** Returns whether a chosen proposal is later than all that were applied here. */
   public boolean isNew(Proposal chosen) {
-    return chosen.ballot().compareTo(committedBallot()) > 0;
+    return chosen.number().compareTo(committedNumber()) > 0;
   }
 
   /**
-   * Returns the open proposal if a chosen ballot shows that it was chosen too; otherwise null. In
-   * one term, a proposer makes the next proposal only after the previous one was chosen.
+   * Returns the open proposal if a chosen proposal number shows that it was chosen too; otherwise
+   * null. In one ballot, a proposer makes the next proposal only after the previous one was chosen.
    */
   public @Nullable Proposal openUpTo(ProposalNumber chosen) {
-    ProposalNumber ballot = acceptedBallot();
-    return ballot.term().equals(chosen.term()) && ballot.compareTo(chosen) <= 0 ? open() : null;
+    ProposalNumber number = acceptedNumber();
+    return number.ballot().equals(chosen.ballot()) && number.compareTo(chosen) <= 0 ? open() : null;
   }
 
   /**
@@ -106,8 +108,8 @@ public record PaxosRegister(
    */
   public boolean isSkippedBy(Proposal chosen) {
     return open() != null
-        && chosen.ballot().compareTo(acceptedBallot()) > 0
-        && chosen.predecessor().compareTo(committedBallot()) > 0;
+        && chosen.number().compareTo(acceptedNumber()) > 0
+        && chosen.predecessor().compareTo(committedNumber()) > 0;
   }
 
   public PaxosRegister withCommitted(Proposal chosen) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *   promised := 1 | has open u8 | [proposal] | has committed u8 | [proposal]
  *   rows     := 2 | outcomes | result
  *   accepted := 3
- *   higher   := 4 | term
+ *   higher   := 4 | ballot
  *   missing  := 5
  *   differs  := 6
  * </pre>
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 sealed interface PaxosReply {
 
   /**
-   * The replica follows the term from now on.
+   * The replica follows the ballot from now on.
    *
    * @param open a proposal that it has accepted, and that was perhaps chosen
    * @param committed the latest proposal that it has applied
@@ -56,8 +56,8 @@ sealed interface PaxosReply {
   /** The proposal was accepted or applied, or the rows are equal. */
   record Accepted() implements PaxosReply {}
 
-  /** A refusal: the replica follows a later term. */
-  record Higher(Term term) implements PaxosReply {}
+  /** A refusal: the replica follows a later ballot. */
+  record Higher(Ballot ballot) implements PaxosReply {}
 
   /** A refusal: the replica does not have the predecessor. The proposer has to send it first. */
   record Missing() implements PaxosReply {}
@@ -87,7 +87,7 @@ sealed interface PaxosReply {
       case Accepted accepted -> out.writeByte(3);
       case Higher higher -> {
         out.writeByte(4);
-        ProposalCodec.writeTerm(out, higher.term());
+        ProposalCodec.writeBallot(out, higher.ballot());
       }
       case Missing missing -> out.writeByte(5);
       case Differs differs -> out.writeByte(6);
@@ -107,7 +107,7 @@ sealed interface PaxosReply {
       case 1 -> new Promised(readOptional(in), readOptional(in));
       case 2 -> new Rows(ProposalCodec.readOutcomes(in), ReadCodec.readResult(in));
       case 3 -> new Accepted();
-      case 4 -> new Higher(ProposalCodec.readTerm(in));
+      case 4 -> new Higher(ProposalCodec.readBallot(in));
       case 5 -> new Missing();
       case 6 -> new Differs();
       default -> throw new IllegalArgumentException("unknown kind of reply " + kind);

@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   request   := kind u8 | partition | body
  *   partition := table 16 bytes | bytes key | bytes scope
- *   prepare   := 1 | term
- *   read      := 2 | term | predecessor ballot | limits | statement count u16 | statement 16 bytes*
+ *   prepare   := 1 | ballot
+ *   read      := 2 | ballot | predecessor number | limits | statement count u16 | statement 16 bytes*
  *   accept    := 3 | has evidence u8 | [evidence] | proposal
  *   commit    := 4 | proposal | is awaited u8
- *   check     := 5 | term | predecessor ballot | has evidence u8 | [evidence]
- *   forget    := 6 | last ballot | is final u8
+ *   check     := 5 | ballot | predecessor number | has evidence u8 | [evidence]
+ *   forget    := 6 | last number | is final u8
  *   evidence  := limits | statement count u16 | statement 16 bytes* | digest 16 bytes
  * </pre>
  */
@@ -59,8 +59,8 @@ public sealed interface PaxosRequest {
     }
   }
 
-  /** Asks the replica to follow a new term. */
-  record Prepare(Partition partition, Term term) implements PaxosRequest {}
+  /** Asks the replica to follow a new ballot. */
+  record Prepare(Partition partition, Ballot ballot) implements PaxosRequest {}
 
   /**
    * Reads rows as they are after the predecessor.
@@ -70,7 +70,7 @@ public sealed interface PaxosRequest {
    */
   record Read(
       Partition partition,
-      Term term,
+      Ballot ballot,
       ProposalNumber predecessor,
       ReadLimits rows,
       List<UUID> statements)
@@ -94,13 +94,13 @@ public sealed interface PaxosRequest {
       implements PaxosRequest {}
 
   /**
-   * Asks whether the replica still follows a term and has the same rows as the proposer, so that
+   * Asks whether the replica still follows a ballot and has the same rows as the proposer, so that
    * statements which change nothing can be answered.
    *
    * @param evidence null if the replica is the proposer itself
    */
   record Check(
-      Partition partition, Term term, ProposalNumber predecessor, @Nullable Evidence evidence)
+      Partition partition, Ballot ballot, ProposalNumber predecessor, @Nullable Evidence evidence)
       implements PaxosRequest {}
 
   /**
@@ -144,7 +144,7 @@ public sealed interface PaxosRequest {
   default PaxosRequest withoutEvidence() {
     return switch (this) {
       case Accept accept -> new Accept(accept.partition(), null, accept.proposal());
-      case Check check -> new Check(check.partition(), check.term(), check.predecessor(), null);
+      case Check check -> new Check(check.partition(), check.ballot(), check.predecessor(), null);
       case Prepare prepare -> prepare;
       case Read read -> read;
       case Commit commit -> commit;
@@ -185,12 +185,12 @@ public sealed interface PaxosRequest {
     switch (this) {
       case Prepare prepare -> {
         begin(out, 1);
-        ProposalCodec.writeTerm(out, prepare.term());
+        ProposalCodec.writeBallot(out, prepare.ballot());
       }
       case Read read -> {
         begin(out, 2);
-        ProposalCodec.writeTerm(out, read.term());
-        ProposalCodec.writeBallot(out, read.predecessor());
+        ProposalCodec.writeBallot(out, read.ballot());
+        ProposalCodec.writeNumber(out, read.predecessor());
         ReadCodec.writeLimits(out, read.rows());
         writeStatements(out, read.statements());
       }
@@ -206,13 +206,13 @@ public sealed interface PaxosRequest {
       }
       case Check check -> {
         begin(out, 5);
-        ProposalCodec.writeTerm(out, check.term());
-        ProposalCodec.writeBallot(out, check.predecessor());
+        ProposalCodec.writeBallot(out, check.ballot());
+        ProposalCodec.writeNumber(out, check.predecessor());
         writeEvidence(out, check.evidence());
       }
       case Forget forget -> {
         begin(out, 6);
-        ProposalCodec.writeBallot(out, forget.last());
+        ProposalCodec.writeNumber(out, forget.last());
         out.writeBoolean(forget.isFinal());
       }
     }
@@ -269,12 +269,12 @@ public sealed interface PaxosRequest {
     int kind = in.readByte();
     Partition partition = readPartition(in);
     return switch (kind) {
-      case 1 -> new Prepare(partition, ProposalCodec.readTerm(in));
+      case 1 -> new Prepare(partition, ProposalCodec.readBallot(in));
       case 2 ->
           new Read(
               partition,
-              ProposalCodec.readTerm(in),
               ProposalCodec.readBallot(in),
+              ProposalCodec.readNumber(in),
               ReadCodec.readLimits(in),
               readStatements(in));
       case 3 -> new Accept(partition, readEvidence(in), readProposal(in, partition));
@@ -282,10 +282,10 @@ public sealed interface PaxosRequest {
       case 5 ->
           new Check(
               partition,
-              ProposalCodec.readTerm(in),
               ProposalCodec.readBallot(in),
+              ProposalCodec.readNumber(in),
               readEvidence(in));
-      case 6 -> new Forget(partition, ProposalCodec.readBallot(in), in.readBoolean());
+      case 6 -> new Forget(partition, ProposalCodec.readNumber(in), in.readBoolean());
       default -> throw new IllegalArgumentException("unknown kind of request " + kind);
     };
   }

@@ -44,14 +44,14 @@ public final class PaxosRound extends TimeoutWheel.Entry {
     void granted(Map<NodeInfo, PaxosReply> replies);
 
     /**
-     * @param higher the greatest term that a refusing replica follows
+     * @param higher the greatest ballot that a refusing replica follows
      * @param rowsDiffer whether a replica has refused because it has other rows than the proposer
      */
-    void failed(Term higher, boolean rowsDiffer);
+    void failed(Ballot higher, boolean rowsDiffer);
   }
 
   private final Replicas replicas;
-  private final Acceptor local;
+  private final Acceptor acceptor;
   private final Shard shard;
   private final RequestQuorum quorum;
   private final PaxosRequest request;
@@ -59,14 +59,14 @@ public final class PaxosRound extends TimeoutWheel.Entry {
   private final long deadlineNanos;
   private final Listener listener;
   private final Map<NodeInfo, PaxosReply> granted = new LinkedHashMap<>();
-  private Term higher = Term.NONE;
+  private Ballot higher = Ballot.NONE;
   private boolean rowsDiffer;
 
   /** This node, if it is asked only after another replica has granted the request; else null. */
   private @Nullable NodeInfo last;
 
   /** Asks {@link #last}; null if that is not planned. */
-  private @Nullable Timer ownTurn;
+  private @Nullable Timer ownRequest;
 
   /** The number of replicas that were asked and have neither granted nor refused. */
   private int unheard;
@@ -81,7 +81,7 @@ public final class PaxosRound extends TimeoutWheel.Entry {
    */
   PaxosRound(
       Replicas replicas,
-      Acceptor local,
+      Acceptor acceptor,
       Shard shard,
       RequestQuorum quorum,
       PaxosRequest request,
@@ -89,7 +89,7 @@ public final class PaxosRound extends TimeoutWheel.Entry {
       long deadlineNanos,
       Listener listener) {
     this.replicas = replicas;
-    this.local = local;
+    this.acceptor = acceptor;
     this.shard = shard;
     this.quorum = quorum;
     this.request = request;
@@ -128,7 +128,7 @@ public final class PaxosRound extends TimeoutWheel.Entry {
   private void ask(NodeInfo replica, PaxosRequest asked, boolean prepares) {
     send(
         replicas,
-        local,
+        acceptor,
         replica,
         asked,
         quorum.epoch(),
@@ -139,7 +139,7 @@ public final class PaxosRound extends TimeoutWheel.Entry {
   /** Sends a request to a replica, which may be this node. */
   static void send(
       Replicas replicas,
-      Acceptor local,
+      Acceptor acceptor,
       NodeInfo replica,
       PaxosRequest request,
       long epoch,
@@ -151,7 +151,7 @@ public final class PaxosRound extends TimeoutWheel.Entry {
               && replicas.isTruncatedSince(epoch, request.partition().table()))) {
         answer.failed(Replicas.STALE);
       } else {
-        local.handle(request, answer);
+        acceptor.handle(request, answer);
       }
       return;
     }
@@ -210,7 +210,7 @@ public final class PaxosRound extends TimeoutWheel.Entry {
       }
       switch (reply) {
         case PaxosReply.Higher refusal -> {
-          higher = Term.later(higher, refusal.term());
+          higher = Ballot.later(higher, refusal.ballot());
           refused(replica);
         }
         case PaxosReply.Differs differs -> {
@@ -263,8 +263,8 @@ public final class PaxosRound extends TimeoutWheel.Entry {
   private void planOwn() {
     if (unheard == 0) {
       askOwn();
-    } else if (last != null && ownTurn == null) {
-      ownTurn = shard.schedule(replicas.nowNanos() - beganNanos, this::askOwn);
+    } else if (last != null && ownRequest == null) {
+      ownRequest = shard.schedule(replicas.nowNanos() - beganNanos, this::askOwn);
     }
   }
 
@@ -289,7 +289,7 @@ public final class PaxosRound extends TimeoutWheel.Entry {
   private void end() {
     ended = true;
     leaveWheel();
-    Timer planned = ownTurn;
+    Timer planned = ownRequest;
     if (planned != null) {
       planned.cancel();
     }

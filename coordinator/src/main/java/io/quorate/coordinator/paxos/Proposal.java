@@ -16,7 +16,7 @@ import java.util.List;
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record Proposal(
-    ProposalNumber ballot,
+    ProposalNumber number,
     ProposalNumber predecessor,
     long epoch,
     long nowSeconds,
@@ -36,7 +36,9 @@ public record Proposal(
     return bytes;
   }
 
-  /** Returns the same update under another ballot. Used to complete it in a later term. */
+  /**
+   * Returns the same update under another proposal number. Used to complete it in a later ballot.
+   */
   public Proposal under(ProposalNumber other, ProposalNumber itsPredecessor) {
     return new Proposal(other, itsPredecessor, epoch, nowSeconds, outcomes, mutation);
   }

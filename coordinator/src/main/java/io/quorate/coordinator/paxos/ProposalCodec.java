@@ -6,48 +6,48 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * The encoding of terms, ballots and proposals, in messages and on disk.
+ * The encoding of ballots, proposal numbers and proposals, in messages and on disk.
  *
  * <pre>
- *   term     := micros i64 | node 16 bytes
- *   ballot   := term | sequence u32
- *   proposal := ballot | predecessor ballot | epoch i64 | now in seconds i64
+ *   ballot   := micros i64 | node 16 bytes
+ *   number   := ballot | sequence u32
+ *   proposal := number | predecessor number | epoch i64 | now in seconds i64
  *             | outcome count u16 | outcome* | mutation length u32 | mutation
  *   outcome  := statement 16 bytes | applied u8 | rows length u32 | rows
  * </pre>
  */
 public final class ProposalCodec {
-  /** The year 2200. A later term is damaged; it would leave no room for the terms after it. */
+  /** The year 2200. A later ballot is damaged; it would leave no room for the ballots after it. */
   private static final long LATEST_MICROS = 7_258_118_400_000_000L;
 
   private ProposalCodec() {}
 
-  public static void writeTerm(ByteBuf out, Term term) {
-    out.writeLong(term.micros());
-    writeUuid(out, term.node());
+  public static void writeBallot(ByteBuf out, Ballot ballot) {
+    out.writeLong(ballot.micros());
+    writeUuid(out, ballot.node());
   }
 
-  /** Decodes a term, and checks its time. */
-  public static Term readTerm(ByteBuf in) {
+  /** Decodes a ballot, and checks its time. */
+  public static Ballot readBallot(ByteBuf in) {
     long micros = in.readLong();
     if (micros < 0 || micros > LATEST_MICROS) {
-      throw new IllegalArgumentException("a term at the invalid time " + micros);
+      throw new IllegalArgumentException("a ballot at the invalid time " + micros);
     }
-    return new Term(micros, readUuid(in));
+    return new Ballot(micros, readUuid(in));
   }
 
-  public static void writeBallot(ByteBuf out, ProposalNumber ballot) {
-    writeTerm(out, ballot.term());
-    out.writeInt(ballot.sequence());
+  public static void writeNumber(ByteBuf out, ProposalNumber number) {
+    writeBallot(out, number.ballot());
+    out.writeInt(number.sequence());
   }
 
-  public static ProposalNumber readBallot(ByteBuf in) {
-    return new ProposalNumber(readTerm(in), in.readInt());
+  public static ProposalNumber readNumber(ByteBuf in) {
+    return new ProposalNumber(readBallot(in), in.readInt());
   }
 
   public static void write(ByteBuf out, Proposal proposal) {
-    writeBallot(out, proposal.ballot());
-    writeBallot(out, proposal.predecessor());
+    writeNumber(out, proposal.number());
+    writeNumber(out, proposal.predecessor());
     out.writeLong(proposal.epoch());
     out.writeLong(proposal.nowSeconds());
     writeOutcomes(out, proposal.outcomes());
@@ -56,8 +56,8 @@ public final class ProposalCodec {
 
   public static Proposal read(ByteBuf in) {
     return new Proposal(
-        readBallot(in),
-        readBallot(in),
+        readNumber(in),
+        readNumber(in),
         in.readLong(),
         in.readLong(),
         readOutcomes(in),

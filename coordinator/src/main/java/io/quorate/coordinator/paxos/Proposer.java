@@ -24,11 +24,11 @@ import java.util.UUID;
  * This node as the proposer of conditional updates. All coordinators send the statements of a
  * partition to its first live replica, which keeps a {@link PaxosQueue} for each partition.
  *
- * <p>Example: 50 clients increment a number at once. The first turn of the queue has one statement.
- * The other 49 arrive meanwhile, and are decided together in the second turn.
+ * <p>Example: 50 clients increment a number at once. The first batch of the queue has one
+ * statement. The other 49 arrive meanwhile, and are decided together in the second batch.
  *
- * <p>Two nodes may propose for the same partition, when they disagree about who is alive. Then the
- * terms of each end those of the other, which costs time. A statement may also be at both; its
+ * <p>Two nodes may propose for the same partition, when they disagree about who is alive. Then each
+ * preempts the ballots of the other, which costs time. A statement may also be at both; its
  * identifier keeps it from being applied twice.
  *
  * <p>Safe for use from every shard.
@@ -49,7 +49,7 @@ final class Proposer {
       ClusterClock timestamps,
       MetadataRing ring,
       Replicas replicas,
-      Acceptor replica) {}
+      Acceptor acceptor) {}
 
   private final Services node;
   private final Shards shards;

@@ -19,12 +19,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The promise of this node for all partitions whose registers were deleted: it follows only terms
+ * The promise of this node for all partitions whose registers were deleted: it follows only ballots
  * above the floor.
  *
- * <p>Example: a replica has promised term 7 of a partition, and its register is deleted later. The
- * floor is 7 or more from then on. So a message of term 6 that arrives late is refused, as if the
- * register were still there.
+ * <p>Example: a replica has promised ballot 7 of a partition, and its register is deleted later.
+ * The floor is 7 or more from then on. So a message of ballot 6 that arrives late is refused, as if
+ * the register were still there.
  *
  * <p>The floor is stored as the promise of a register of its own, so that new owners fetch it like
  * other registers. Safe for use from every shard.
@@ -37,7 +37,7 @@ public final class RegisterFloor {
       new Partition(RegisterRows.FLOOR_TABLE, Murmur3.token(KEY), KEY, "");
 
   /**
-   * The floor is raised to the term that began this long ago at least. So one write is enough for
+   * The floor is raised to the ballot that began this long ago at least. So one write is enough for
    * many registers.
    */
   private static final long AGE_MICROS = TimeUnit.MINUTES.toMicros(9);
@@ -49,7 +49,7 @@ public final class RegisterFloor {
   private final StorageEngine engine;
 
   /** Changed by the owner only; null before it was read. */
-  private volatile @Nullable Term floor;
+  private volatile @Nullable Ballot floor;
 
   RegisterFloor(Clock clock, Shards shards, StorageEngine engine) {
     this.clock = clock;
@@ -57,15 +57,15 @@ public final class RegisterFloor {
     this.engine = engine;
   }
 
-  /** Returns whether the floor is at least a term. */
-  boolean covers(Term term) {
-    Term known = floor;
-    return known != null && known.compareTo(term) >= 0;
+  /** Returns whether the floor is at least a ballot. */
+  boolean covers(Ballot ballot) {
+    Ballot known = floor;
+    return known != null && known.compareTo(ballot) >= 0;
   }
 
   /** Gives the floor to the calling shard, at once if it is in memory. */
-  void read(Shard caller, Answer<Term, ReplicaRefusal> answer) {
-    Term known = floor;
+  void read(Shard caller, Answer<Ballot, ReplicaRefusal> answer) {
+    Ballot known = floor;
     if (known != null) {
       answer.succeeded(known);
       return;
@@ -78,7 +78,7 @@ public final class RegisterFloor {
   }
 
   /** Reads the floor from the storage engine. Called on the owner. */
-  private void load(Answer<Term, ReplicaRefusal> answer) {
+  private void load(Answer<Ballot, ReplicaRefusal> answer) {
     byte[] registerKey = PARTITION.registerKey();
     engine.read(
         new ReadCommand(
@@ -98,9 +98,9 @@ public final class RegisterFloor {
             failure -> answer.failed(new ReplicaRefusal(failure.message()))));
   }
 
-  private Term raised(Term to) {
-    Term known = floor;
-    Term next = known == null ? to : Term.later(known, to);
+  private Ballot raised(Ballot to) {
+    Ballot known = floor;
+    Ballot next = known == null ? to : Ballot.later(known, to);
     floor = next;
     return next;
   }
@@ -126,8 +126,8 @@ public final class RegisterFloor {
     });
   }
 
-  /** Raises the floor to a term or above it. Answers the calling shard when that is on disk. */
-  void raise(Term to, Shard caller, Answer<Done, ReplicaRefusal> answer) {
+  /** Raises the floor to a ballot or above it. Answers the calling shard when that is on disk. */
+  void raise(Ballot to, Shard caller, Answer<Done, ReplicaRefusal> answer) {
     if (covers(to)) {
       answer.succeeded(Done.DONE);
     } else {
@@ -135,11 +135,11 @@ public final class RegisterFloor {
     }
   }
 
-  private void store(Term to, Shard caller, Answer<Done, ReplicaRefusal> answer) {
-    // Above all terms of that microsecond: the deletion of a register also hides later cells with
+  private void store(Ballot to, Shard caller, Answer<Done, ReplicaRefusal> answer) {
+    // Above all ballots of that microsecond: the deletion of a register also hides later cells with
     // this timestamp.
     long micros = Math.max(to.micros(), clock.wallMicros() - AGE_MICROS);
-    Term next = new Term(micros, GREATEST);
+    Ballot next = new Ballot(micros, GREATEST);
     engine.apply(
         RegisterRows.change(
             PARTITION.token(),

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   register row := 0x40 | table 16 bytes | scope | 0      scope: empty for SERIAL, the name of the data
  *                                                          centre for LOCAL_SERIAL
- *     cell 0     := promised term
+ *     cell 0     := promised ballot
  *     cell 1     := accepted proposal
  *     cell 2     := committed proposal
  *   outcome row  := key of the register row | statement 16 bytes
@@ -37,10 +37,10 @@ import org.jspecify.annotations.Nullable;
  * <p>The outcome of the statement 0 records that the replica has skipped a proposal ({@link
  * #SKIPPED}).
  *
- * <p>The timestamp of a register's cell is the time of its term, and its value begins with the rest
- * of the ballot. So the ordinary merging of rows keeps the greatest term and the latest proposals,
- * whatever the order in which the cells arrive. A new owner can therefore fetch registers as it
- * fetches other rows.
+ * <p>The timestamp of a register's cell is the time of its ballot, and its value begins with the
+ * rest of the proposal number. So the ordinary merging of rows keeps the greatest ballot and the
+ * latest proposals, whatever the order in which the cells arrive. A new owner can therefore fetch
+ * registers as it fetches other rows.
  */
 public final class RegisterRows {
   /** The internal table. */
@@ -159,7 +159,7 @@ public final class RegisterRows {
     FragmentWriter writer = new FragmentWriter().begin(TABLE, token, key).beginRow(register);
     if (!after.promised().equals(before.promised())) {
       ByteBuf value = Unpooled.buffer(24);
-      ProposalCodec.writeTerm(value, after.promised());
+      ProposalCodec.writeBallot(value, after.promised());
       writer.cell(PROMISED, null, after.promised().micros(), withoutTime(value));
     }
     write(writer, ACCEPTED, before.accepted(), after.accepted());
@@ -189,7 +189,7 @@ public final class RegisterRows {
   /**
    * Returns the mutation that deletes a register.
    *
-   * @param timestampMicros not before any term of the register
+   * @param timestampMicros not before any ballot of the register
    */
   public static Mutation deletion(
       long token, byte[] key, byte[] register, long timestampMicros, long nowSeconds) {
@@ -204,14 +204,14 @@ public final class RegisterRows {
 
   private static void write(
       FragmentWriter writer, int column, @Nullable Proposal before, @Nullable Proposal after) {
-    if (after != null && (before == null || !after.ballot().equals(before.ballot()))) {
+    if (after != null && (before == null || !after.number().equals(before.number()))) {
       ByteBuf value = Unpooled.buffer(64 + after.mutation().length);
       ProposalCodec.write(value, after);
-      writer.cell(column, null, after.ballot().term().micros(), withoutTime(value));
+      writer.cell(column, null, after.number().ballot().micros(), withoutTime(value));
     }
   }
 
-  /** Removes the time of the term, which is the cell's timestamp. */
+  /** Removes the time of the ballot, which is the cell's timestamp. */
   private static byte[] withoutTime(ByteBuf value) {
     return ByteBufUtil.getBytes(value.skipBytes(Long.BYTES));
   }
@@ -298,7 +298,7 @@ public final class RegisterRows {
               Unpooled.copyLong(row.timestampMicros()),
               Unpooled.wrappedBuffer(row.bytes(), row.valueOffset(), row.valueLength()));
       switch (row.columnId()) {
-        case PROMISED -> found = found.withPromised(ProposalCodec.readTerm(value));
+        case PROMISED -> found = found.withPromised(ProposalCodec.readBallot(value));
         case ACCEPTED ->
             found =
                 new PaxosRegister(found.promised(), ProposalCodec.read(value), found.committed());

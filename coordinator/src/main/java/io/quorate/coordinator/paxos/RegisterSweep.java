@@ -62,7 +62,7 @@ final class RegisterSweep {
   private final MetadataRing ring;
   private final LocalReplica local;
   private final Replicas replicas;
-  private final Acceptor replica;
+  private final Acceptor acceptor;
 
   RegisterSweep(
       Clock clock,
@@ -70,13 +70,13 @@ final class RegisterSweep {
       MetadataRing ring,
       LocalReplica local,
       Replicas replicas,
-      Acceptor replica) {
+      Acceptor acceptor) {
     this.clock = clock;
     this.shard = shard;
     this.ring = ring;
     this.local = local;
     this.replicas = replicas;
-    this.replica = replica;
+    this.acceptor = acceptor;
   }
 
   void start() {
@@ -99,7 +99,7 @@ final class RegisterSweep {
                       }
                     });
                 RegisterRows.skipped(rows.fragment())
-                    .forEach(key -> replica.skippedBefore(partition(rows, key)));
+                    .forEach(key -> acceptor.skippedBefore(partition(rows, key)));
               }
               noteOpen(open, from, page.next());
             },
@@ -109,7 +109,7 @@ final class RegisterSweep {
   private void noteOpen(List<Partition> open, RangePosition from, @Nullable RangePosition next) {
     if (!open.isEmpty()) {
       List<Partition> others = open.subList(1, open.size());
-      replica.look(
+      acceptor.look(
           open.getFirst(),
           Answer.of(
               done -> shard.execute(() -> noteOpen(others, from, next)),
@@ -117,13 +117,13 @@ final class RegisterSweep {
     } else if (next != null) {
       noteOpen(next);
     } else {
-      replica.allNoted();
+      acceptor.allNoted();
     }
   }
 
   private void noteLater(RangePosition from, ReplicaRefusal refusal) {
     log.warn("cannot read the open conditional updates: {}", refusal.why());
-    replica.refuseEarlyReads(refusal);
+    acceptor.refuseEarlyReads(refusal);
     shard.schedule(RETRY_NANOS, () -> noteOpen(from));
   }
 
@@ -178,10 +178,10 @@ final class RegisterSweep {
     if (table == null) {
       // This node may just not know the table yet, after a restart.
       if (register.epoch() <= metadata.epoch()) {
-        replica.drop(partition);
+        acceptor.drop(partition);
       }
     } else if (register.open() != null) {
-      replica.look(partition, Answer.ended(() -> {})); // if it fails, the next sweep looks again
+      acceptor.look(partition, Answer.ended(() -> {})); // if it fails, the next sweep looks again
     } else {
       long ageMicros = clock.wallMicros() - usedMicros(register);
       if (ageMicros > idleMicros) {
@@ -220,20 +220,20 @@ final class RegisterSweep {
     long deadlineNanos = clock.nanos() + ROUND_NANOS;
     new PaxosRound(
             replicas,
-            replica,
+            acceptor,
             shard,
             all,
-            new Forget(partition, register.committedBallot(), false),
+            new Forget(partition, register.committedNumber(), false),
             register.committed(),
             deadlineNanos,
             new PaxosRound.Listener() {
               @Override
               public void granted(Map<NodeInfo, PaxosReply> replies) {
-                Forget last = new Forget(partition, register.committedBallot(), true);
+                Forget last = new Forget(partition, register.committedNumber(), true);
                 for (NodeInfo owner : owners) {
                   PaxosRound.send(
                       replicas,
-                      replica,
+                      acceptor,
                       owner,
                       last,
                       metadata.epoch(),
@@ -243,7 +243,7 @@ final class RegisterSweep {
               }
 
               @Override
-              public void failed(Term higher, boolean rowsDiffer) {
+              public void failed(Ballot higher, boolean rowsDiffer) {
                 // Somebody has used the partition, or a node is down. The next sweep tries again.
               }
             })

@@ -46,7 +46,7 @@ public final class SerialService {
   private final Environment environment;
   private final MetadataRing ring;
   private final Replicas replicas;
-  private final Acceptor replica;
+  private final Acceptor acceptor;
   private final Proposer proposer;
   private final RegisterSweep sweep;
   private final AtomicLong forwardedBytes = new AtomicLong();
@@ -70,13 +70,13 @@ public final class SerialService {
     this.environment = environment;
     this.ring = ring;
     this.replicas = replicas;
-    this.replica =
+    this.acceptor =
         new Acceptor(
             environment.clock(),
             environment.shards(),
             local.engine(),
             partition -> isKnownReplica(ring.metadata(), hostId, partition));
-    local.use(replica);
+    local.use(acceptor);
     this.proposer =
         new Proposer(
             new Proposer.Services(
@@ -86,12 +86,12 @@ public final class SerialService {
                 timestamps,
                 ring,
                 replicas,
-                replica),
+                acceptor),
             environment.shards());
-    replica.onOpen(this::settle);
+    acceptor.onOpen(this::settle);
     this.sweep =
         new RegisterSweep(
-            environment.clock(), environment.shards().get(0), ring, local, replicas, replica);
+            environment.clock(), environment.shards().get(0), ring, local, replicas, acceptor);
     sweep.start();
     requests.onPartitionRequest(
         Verb.PAXOS,
@@ -100,7 +100,7 @@ public final class SerialService {
         PaxosRequest::slices,
         PaxosRequest::isFenced,
         (from, request, deadlineNanos, reply) ->
-            replica.handle(request, new Replied(reply, request.isAwaited())));
+            acceptor.handle(request, new Replied(reply, request.isAwaited())));
     requests.onPartitionRequest(
         Verb.SERIAL_STATEMENT,
         SerialCodec::readRequest,
@@ -127,8 +127,8 @@ public final class SerialService {
     return proposer;
   }
 
-  public Acceptor replica() {
-    return replica;
+  public Acceptor acceptor() {
+    return acceptor;
   }
 
   RegisterSweep sweep() {

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * are evaluated in their order, each on the result of the one before. Does no I/O.
  *
  * <p>Example: the rows have {@code n = 1}. {@code SET n = 2 IF n = 1} is applied. So {@code SET n =
- * 3 IF n = 1} is not, although both are in the same turn.
+ * 3 IF n = 1} is not, although both are in the same batch.
  */
 final class StatementBatch {
   private static final Logger log = LoggerFactory.getLogger(StatementBatch.class);
@@ -45,7 +45,7 @@ final class StatementBatch {
 
   static final int MAX_STATEMENTS = 256;
 
-  /** More rows are left to the next turn. */
+  /** More rows are left to the next batch. */
   private static final int MAX_SLICES = 8_192;
 
   /** The number of slices that a message can contain. */
@@ -54,8 +54,8 @@ final class StatementBatch {
   private static final int OUTCOME_BYTES = 128;
 
   /**
-   * An outcome is recorded without its rows if they are larger. So the outcomes of a whole turn fit
-   * into one update, and into one read of a replica.
+   * An outcome is recorded without its rows if they are larger. So the outcomes of a whole batch
+   * fit into one update, and into one read of a replica.
    */
   static final int MAX_RECORDED_BYTES = 8 << 10;
 
@@ -84,7 +84,7 @@ final class StatementBatch {
   }
 
   /**
-   * Returns the next turn. Its first statement is the one that has waited longest.
+   * Returns the next batch. Its first statement is the one that has waited longest.
    *
    * @param queue not empty
    */
@@ -175,7 +175,7 @@ final class StatementBatch {
   }
 
   /**
-   * Evaluates the statements. Stops when the update becomes large; the next turn decides the
+   * Evaluates the statements. Stops when the update becomes large; the next batch decides the
    * others.
    *
    * @param known the outcomes of statements that were decided before
@@ -276,7 +276,7 @@ final class StatementBatch {
     return Arrays.copyOfRange(mutation.bytes(), mutation.fragmentOffset(), mutation.sizeBytes());
   }
 
-  /** An exception refuses only its statement. If it left the turn, all waiting ones would fail. */
+  /** An exception refuses only its statement. If it left the batch, all waiting ones would fail. */
   private SerialStatement.Evaluation evaluateAt(
       SerialStatement statement, byte[] found, long micros) {
     try {

@@ -3,8 +3,8 @@
  * replicas, and its updates are decided by Multi-Paxos on these registers.
  *
  * <ul>
- *   <li>{@link io.quorate.coordinator.paxos.Term}: identifies a proposer for some time. {@link
- *       io.quorate.coordinator.paxos.ProposalNumber}: the number of one proposal of a term.
+ *   <li>{@link io.quorate.coordinator.paxos.Ballot}: identifies a proposer for some time. {@link
+ *       io.quorate.coordinator.paxos.ProposalNumber}: the number of one proposal of a ballot.
  *   <li>{@link io.quorate.coordinator.paxos.Proposal}: an update that a majority accepts or not.
  *       {@link io.quorate.coordinator.paxos.StatementOutcome}: the outcome of one of its
  *       statements.

@@ -71,9 +71,9 @@ public class ConditionalUpdatesTest {
     assertThat(swap(peer, 0, 1).applied()).isTrue();
   }
 
-  /** The exception comes from the first step of a turn, and not from the evaluation. */
+  /** The exception comes from the first step of a batch, and not from the evaluation. */
   @Test
-  void aBugInTheTurnDoesNotBlockTheNextOnes() {
+  void aBugInTheBatchDoesNotBlockTheNextOnes() {
     Peer peer = nodes.peer(1);
     assertThat(swap(peer, 0, 1).applied()).isTrue();
     List<Throwable> reported = new ArrayList<>();
@@ -209,7 +209,7 @@ public class ConditionalUpdatesTest {
 
   /** Together they are larger than a mutation can be. */
   @Test
-  void largeUpdatesAreDecidedInSeveralTurns() {
+  void largeUpdatesAreDecidedInSeveralBatches() {
     int updates = 10;
     int bytes = nodes.peer(1).local.maxMutationBytes() / (updates - 2);
     List<RecordedAnswer<SerialStatement.Outcome, RequestFailure>> outcomes = new ArrayList<>();

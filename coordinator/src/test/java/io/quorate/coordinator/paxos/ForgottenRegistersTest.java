@@ -55,13 +55,13 @@ class ForgottenRegistersTest {
   }
 
   /** Sends an old proposal to a replica. */
-  private PaxosReply acceptLate(Peer peer, Term term) {
+  private PaxosReply acceptLate(Peer peer, Ballot ballot) {
     Proposal old =
         new Proposal(
-            new ProposalNumber(term, 1), ProposalNumber.NONE, 0, 0, List.of(), new byte[0]);
+            new ProposalNumber(ballot, 1), ProposalNumber.NONE, 0, 0, List.of(), new byte[0]);
     RecordedAnswer<PaxosReply, ReplicaRefusal> reply = new RecordedAnswer<>();
     peer.onShard(
-        () -> peer.coordinator.serial().replica().handle(new Accept(PARTITION, null, old), reply));
+        () -> peer.coordinator.serial().acceptor().handle(new Accept(PARTITION, null, old), reply));
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS);
     return reply.value();
   }
@@ -69,14 +69,14 @@ class ForgottenRegistersTest {
   @Test
   void registersThatNobodyUsesAreDeleted() throws IOException {
     assertThat(swap(nodes.peer(1), 0, 1)).isTrue();
-    Term term = register(nodes.peer(2)).promised();
+    Ballot ballot = register(nodes.peer(2)).promised();
     nodes.run(TimeUnit.MINUTES.toNanos(30));
     for (Peer peer : nodes.peers) {
       assertThat(peer.registers()).doesNotContainKey(KEY);
     }
     Peer restarted = nodes.peer(3).crashAndStart();
     for (Peer peer : List.of(nodes.peer(2), restarted)) {
-      assertThat(acceptLate(peer, term)).isInstanceOf(PaxosReply.Higher.class);
+      assertThat(acceptLate(peer, ballot)).isInstanceOf(PaxosReply.Higher.class);
     }
     assertThat(swap(nodes.peer(2), 0, 2)).isFalse();
     assertThat(swap(nodes.peer(2), 1, 3)).isTrue();
@@ -91,12 +91,12 @@ class ForgottenRegistersTest {
     for (Peer proposer : nodes.peers) {
       long value = proposer.host.name().hashCode();
       assertThat(swap(proposer, 0, value)).isTrue();
-      ProposalNumber last = register(proposer).committedBallot();
+      ProposalNumber last = register(proposer).committedNumber();
       nodes.run(TimeUnit.MINUTES.toNanos(30));
       assertThat(proposer.registers()).doesNotContainKey(KEY);
       assertThat(swap(proposer, -1, 1)).isFalse();
       for (Peer peer : nodes.peers) {
-        assertThat(register(peer).committedBallot()).isNotEqualTo(last);
+        assertThat(register(peer).committedNumber()).isNotEqualTo(last);
       }
       assertThat(swap(proposer, value, 0)).isTrue();
     }
@@ -133,14 +133,14 @@ class ForgottenRegistersTest {
   @Test
   void aNewOwnerTakesOverThePromisesOfDeletedRegisters() {
     assertThat(swap(nodes.peer(1), 0, 1)).isTrue();
-    Term term = register(nodes.peer(1)).promised();
+    Ballot ballot = register(nodes.peer(1)).promised();
     Peer old = nodes.peer(1);
     RecordedAnswer<PaxosReply, ReplicaRefusal> forgotten = new RecordedAnswer<>();
-    ProposalNumber last = register(old).committedBallot();
+    ProposalNumber last = register(old).committedNumber();
     old.onShard(() ->
         old.coordinator
             .serial()
-            .replica()
+            .acceptor()
             .handle(new PaxosRequest.Forget(PARTITION, last, true), forgotten));
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS);
     assertThat(forgotten.value()).isInstanceOf(PaxosReply.Accepted.class);
@@ -151,7 +151,10 @@ class ForgottenRegistersTest {
         new Partition(PARTITION.table(), SimulatedReplicas.token(2), SimulatedReplicas.key(2), "");
     RecordedAnswer<PaxosReply, ReplicaRefusal> reply = new RecordedAnswer<>();
     next.onShard(() ->
-        next.coordinator.serial().replica().handle(new PaxosRequest.Prepare(other, term), reply));
+        next.coordinator
+            .serial()
+            .acceptor()
+            .handle(new PaxosRequest.Prepare(other, ballot), reply));
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS);
     assertThat(reply.value()).isInstanceOf(PaxosReply.Higher.class);
   }
@@ -166,21 +169,22 @@ class ForgottenRegistersTest {
     fetchRegisters(next, nodes.peer(1), List.of(greatest, least));
     assertThat(next.registers()).doesNotContainKey(KEY);
     fetchRegisters(next, nodes.peer(1), List.of(greatest, PARTITION.table(), least));
-    assertThat(register(next).committedBallot())
-        .isEqualTo(register(nodes.peer(1)).committedBallot());
+    assertThat(register(next).committedNumber())
+        .isEqualTo(register(nodes.peer(1)).committedNumber());
   }
 
   /** Each register of a partition key once took a dozen frames of the stack. */
   @Test
   void aKeyMayHaveRegistersInThousandsOfTables() {
-    Term term = Term.NONE.next(1, new UUID(1, 1));
+    Ballot ballot = Ballot.NONE.next(1, new UUID(1, 1));
     List<UUID> tables = IntStream.range(1, 3_000).mapToObj(id -> new UUID(7, id)).toList();
     Peer old = nodes.peer(1);
     for (UUID table : tables) {
       PaxosRequest prepare =
           new PaxosRequest.Prepare(
-              new Partition(table, PARTITION.token(), PARTITION.key(), ""), term);
-      old.onShard(() -> old.coordinator.serial().replica().handle(prepare, new RecordedAnswer<>()));
+              new Partition(table, PARTITION.token(), PARTITION.key(), ""), ballot);
+      old.onShard(
+          () -> old.coordinator.serial().acceptor().handle(prepare, new RecordedAnswer<>()));
     }
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS / 2);
     fetchRegisters(nodes.peer(2), old, tables);

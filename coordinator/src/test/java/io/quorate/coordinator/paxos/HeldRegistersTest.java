@@ -21,7 +21,7 @@ class HeldRegistersTest {
   private final RecordedAnswer<Object, ReplicaRefusal> refused = new RecordedAnswer<>();
 
   private static PaxosRegister promised(long micros) {
-    return PaxosRegister.EMPTY.withPromised(new Term(micros, new UUID(0, 1)));
+    return PaxosRegister.EMPTY.withPromised(new Ballot(micros, new UUID(0, 1)));
   }
 
   /** A new owner would forget a promise that it has just fetched. */

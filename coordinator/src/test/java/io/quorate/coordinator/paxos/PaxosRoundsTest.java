@@ -97,7 +97,7 @@ class PaxosRoundsTest {
   void anUpdateTakesOneRoundAndItsCommit() {
     assertThat(swap(0, 1)).isTrue();
     assertThat(nodes.paxosRequests)
-        .as("the first update of a term")
+        .as("the first update of a ballot")
         .containsExactly(
             Prepare.class, Prepare.class, Accept.class, Accept.class, Commit.class, Commit.class);
     nodes.paxosRequests.clear();

@@ -102,7 +102,8 @@ class PaxosRulesTest {
   }
 
   private static void tell(Peer peer, PaxosRequest request) {
-    peer.onShard(() -> peer.coordinator.serial().replica().handle(request, Answer.ended(() -> {})));
+    peer.onShard(
+        () -> peer.coordinator.serial().acceptor().handle(request, Answer.ended(() -> {})));
   }
 
   /** Proposes {@code y = 1} at A. Only C accepts it, and the client gets a time-out. */
@@ -130,7 +131,7 @@ class PaxosRulesTest {
 
   /**
    * B has missed {@code y = 1}. It proposes {@code y = 2 IF y = 0} on its own row, and C refuses.
-   * If B had accepted its proposal already, its next term would have to complete it.
+   * If B had accepted its proposal already, its next ballot would have to complete it.
    */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
@@ -173,7 +174,7 @@ class PaxosRulesTest {
   /** A read that returns the old row must end an update that may still be completed. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void aNewTermBeginsWithAProposal(boolean rule) {
+  void aNewBallotBeginsWithAProposal(boolean rule) {
     proposeToOneReplica();
     if (!rule) {
       nodes.alteration =
@@ -182,7 +183,7 @@ class PaxosRulesTest {
                 case Accept accept when accept.proposal().isEmpty() ->
                     new Check(
                         accept.partition(),
-                        accept.proposal().ballot().term(),
+                        accept.proposal().number().ballot(),
                         accept.proposal().predecessor(),
                         accept.evidence());
                 case Commit commit when commit.proposal().isEmpty() -> null;
@@ -211,7 +212,7 @@ class PaxosRulesTest {
       ProposalNumber last =
           Objects.requireNonNull(
                   a.registers().get(new RegisterRows.Key(SimulatedReplicas.TABLE_ID, "")))
-              .committedBallot();
+              .committedNumber();
       tell(a, new Forget(partition, last, true));
       tell(b, new Forget(partition, last, true));
     }

@@ -9,15 +9,15 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 class ProposalCodecTest {
-  private static Term decoded(long micros) {
+  private static Ballot decoded(long micros) {
     ByteBuf out = Unpooled.buffer();
-    ProposalCodec.writeTerm(out, new Term(micros, new UUID(1, 2)));
-    return ProposalCodec.readTerm(out);
+    ProposalCodec.writeBallot(out, new Ballot(micros, new UUID(1, 2)));
+    return ProposalCodec.readBallot(out);
   }
 
-  /** A replica that promised the last possible term could never follow another proposer. */
+  /** A replica that promised the last possible ballot could never follow another proposer. */
   @Test
-  void aTermInTheFarFutureIsRefused() {
+  void aBallotInTheFarFutureIsRefused() {
     assertThat(decoded(1_700_000_000_000_000L).micros()).isEqualTo(1_700_000_000_000_000L);
     assertThatThrownBy(() -> decoded(Long.MAX_VALUE)).isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> decoded(-1)).isInstanceOf(IllegalArgumentException.class);

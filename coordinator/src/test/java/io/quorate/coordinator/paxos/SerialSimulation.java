@@ -150,7 +150,7 @@ final class SerialSimulation {
   /** Each proposal misses another replica, and so do most commits for which nobody waits. */
   private boolean isLost(Peer to, PaxosRequest request) {
     return switch (request) {
-      case Accept accept -> to == nodes.peer(1 + accept.proposal().ballot().sequence() % 3);
+      case Accept accept -> to == nodes.peer(1 + accept.proposal().number().sequence() % 3);
       case Commit commit -> !commit.isAwaited() && random.nextInt(3) > 0;
       default -> false;
     };
@@ -158,7 +158,7 @@ final class SerialSimulation {
 
   static PaxosRequest withoutPredecessor(PaxosRequest request) {
     return withProposal(
-        request, proposal -> proposal.under(proposal.ballot(), ProposalNumber.NONE));
+        request, proposal -> proposal.under(proposal.number(), ProposalNumber.NONE));
   }
 
   private static PaxosRequest withProposal(PaxosRequest request, UnaryOperator<Proposal> change) {
@@ -173,7 +173,7 @@ final class SerialSimulation {
 
   private static Proposal withoutOutcomes(Proposal proposal) {
     return new Proposal(
-        proposal.ballot(),
+        proposal.number(),
         proposal.predecessor(),
         proposal.epoch(),
         proposal.nowSeconds(),

@@ -81,7 +81,7 @@ class SkippedProposalsTest {
   }
 
   private void tellB(PaxosRequest request) {
-    b.onShard(() -> b.coordinator.serial().replica().handle(request, Answer.ended(() -> {})));
+    b.onShard(() -> b.coordinator.serial().acceptor().handle(request, Answer.ended(() -> {})));
     nodes.run(SHORT_NANOS);
   }
 
@@ -94,7 +94,7 @@ class SkippedProposalsTest {
     return read;
   }
 
-  /** Lets B skip the update: it hears only of the second proposal of the next term. */
+  /** Lets B skip the update: it hears only of the second proposal of the next ballot. */
   private void skip(boolean rule) {
     swap(c, Y, 0, 7);
     swap(c, Y, 7, 8);
@@ -103,7 +103,7 @@ class SkippedProposalsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void aLaterCommitOfTheSameTermAppliesTheOpenProposal(boolean rule) {
+  void aLaterCommitOfTheSameBallotAppliesTheOpenProposal(boolean rule) {
     RecordedAnswer<ReadResult, RequestFailure> read = readAtC();
     swap(a, Y, 0, 7);
     swap(a, Y, 7, 8);
@@ -166,9 +166,9 @@ class SkippedProposalsTest {
     }
   }
 
-  /** B has promised a term that never began, so it refuses all requests of A. */
+  /** B has promised a ballot that never began, so it refuses all requests of A. */
   @Test
-  void aReplicaThatFollowsALaterTermStillGetsThePredecessor() {
+  void aReplicaThatFollowsALaterBallotStillGetsThePredecessor() {
     Partition partition =
         new Partition(
             SimulatedReplicas.TABLE_ID,
@@ -176,8 +176,8 @@ class SkippedProposalsTest {
             SimulatedReplicas.key(key),
             "");
     swap(a, Y, 0, 7);
-    ProposalNumber last = held.getLast().proposal().ballot();
-    tellB(new Prepare(partition, new Term(last.term().micros() + 1, c.info.hostId())));
+    ProposalNumber last = held.getLast().proposal().number();
+    tellB(new Prepare(partition, new Ballot(last.ballot().micros() + 1, c.info.hostId())));
     nodes.alteration = (from, to, request) -> request;
     nodes.run(TimeUnit.SECONDS.toNanos(3));
     assertThat(refuses(key, 2_000)).isFalse();

@@ -80,25 +80,25 @@ class StatementBatchTest {
 
   /** A message has room for 65,535 slices. With more, no replica could read it. */
   @Test
-  void aTurnReadsALimitedNumberOfRows() {
+  void aBatchReadsALimitedNumberOfRows() {
     List<Submission> queue = new ArrayList<>();
     for (int i = 0; i < 200; i++) {
       queue.add(submission(new ManyRows(1_000)));
     }
-    StatementBatch turn = StatementBatch.next(PARTITION, queue, StatementBatch.MAX_STATEMENTS, 0);
-    assertThat(turn.ids()).hasSizeBetween(2, 20);
+    StatementBatch batch = StatementBatch.next(PARTITION, queue, StatementBatch.MAX_STATEMENTS, 0);
+    assertThat(batch.ids()).hasSizeBetween(2, 20);
   }
 
   /** Otherwise rows after the end of the answer would count as missing. */
   @Test
   void updatesNeedAllTheirRows() {
     ManyRows three = new ManyRows(3);
-    StatementBatch turn = StatementBatch.next(PARTITION, List.of(submission(three)), 1, 0);
+    StatementBatch batch = StatementBatch.next(PARTITION, List.of(submission(three)), 1, 0);
     List<Slice> rows = three.rows(0).slices();
     byte[] none = {0};
-    assertThat(turn.isComplete(new ReadResult(none, 3, null))).isTrue();
-    assertThat(turn.isComplete(new ReadResult(none, 2, rows.get(1).start()))).isFalse();
-    assertThat(turn.isComplete(new ReadResult(none, 3, rows.get(2).start()))).isTrue();
+    assertThat(batch.isComplete(new ReadResult(none, 3, null))).isTrue();
+    assertThat(batch.isComplete(new ReadResult(none, 2, rows.get(1).start()))).isFalse();
+    assertThat(batch.isComplete(new ReadResult(none, 3, rows.get(2).start()))).isTrue();
   }
 
   private static byte[] row(long value, long micros) {
@@ -119,42 +119,42 @@ class StatementBatchTest {
 
   private StatementBatch evaluate(byte[] rows, SwapStatement... statements) {
     List<Submission> queue = Arrays.stream(statements).map(this::submission).toList();
-    StatementBatch turn = StatementBatch.next(PARTITION, queue, StatementBatch.MAX_STATEMENTS, 0);
-    assertThat(turn.evaluate(new ReadResult(rows, 1, null), List.of(), () -> 1_000, MAX_BYTES))
+    StatementBatch batch = StatementBatch.next(PARTITION, queue, StatementBatch.MAX_STATEMENTS, 0);
+    assertThat(batch.evaluate(new ReadResult(rows, 1, null), List.of(), () -> 1_000, MAX_BYTES))
         .isTrue();
-    return turn;
+    return batch;
   }
 
-  private static List<Boolean> applied(StatementBatch turn) {
-    return turn.decided.stream().map(each -> each.outcome).map(Outcome::applied).toList();
+  private static List<Boolean> applied(StatementBatch batch) {
+    return batch.decided.stream().map(each -> each.outcome).map(Outcome::applied).toList();
   }
 
   @Test
   void eachStatementSeesTheResultOfTheOneBefore() {
-    StatementBatch turn =
+    StatementBatch batch =
         evaluate(
             row(1, 500),
             new SwapStatement(1, 1, 2),
             new SwapStatement(1, 1, 3),
             new SwapStatement(1, 2, 4));
-    assertThat(applied(turn)).containsExactly(true, false, true);
-    assertThat(SwapStatement.value(fragment(turn))).isEqualTo(4);
+    assertThat(applied(batch)).containsExactly(true, false, true);
+    assertThat(SwapStatement.value(fragment(batch))).isEqualTo(4);
   }
 
-  private static byte[] fragment(StatementBatch turn) {
-    Mutation mutation = Mutation.of(turn.mutation());
+  private static byte[] fragment(StatementBatch batch) {
+    Mutation mutation = Mutation.of(batch.mutation());
     return Arrays.copyOfRange(mutation.bytes(), mutation.fragmentOffset(), mutation.sizeBytes());
   }
 
   @Test
   void anUpdateIsNewerThanTheValueThatItReplaces() {
-    StatementBatch turn = evaluate(row(1, 5_000), new SwapStatement(1, 1, 2));
-    assertThat(Mutation.of(turn.mutation()).newestMicros()).isEqualTo(5_001);
+    StatementBatch batch = evaluate(row(1, 5_000), new SwapStatement(1, 1, 2));
+    assertThat(Mutation.of(batch.mutation()).newestMicros()).isEqualTo(5_001);
   }
 
   /** A replica returns 4 MiB at most. An outcome behind them would count as unknown. */
   @Test
-  void theOutcomesOfATurnFitIntoOneRead() {
+  void theOutcomesOfABatchFitIntoOneRead() {
     byte[] rows = row(1, 500, StatementBatch.MAX_RECORDED_BYTES - 100);
     List<Submission> queue = new ArrayList<>();
     for (int i = 0; i < StatementBatch.MAX_STATEMENTS; i++) {
@@ -162,19 +162,19 @@ class StatementBatchTest {
       each.isRepetition = true;
       queue.add(each);
     }
-    StatementBatch turn = StatementBatch.next(PARTITION, queue, StatementBatch.MAX_STATEMENTS, 0);
-    turn.evaluate(new ReadResult(rows, 1, null), List.of(), () -> 1_000, 64 << 20);
-    assertThat(turn.outcomes).hasSize(StatementBatch.MAX_STATEMENTS);
-    assertThat(turn.outcomes.stream().mapToLong(each -> each.rows().length + 100).sum())
+    StatementBatch batch = StatementBatch.next(PARTITION, queue, StatementBatch.MAX_STATEMENTS, 0);
+    batch.evaluate(new ReadResult(rows, 1, null), List.of(), () -> 1_000, 64 << 20);
+    assertThat(batch.outcomes).hasSize(StatementBatch.MAX_STATEMENTS);
+    assertThat(batch.outcomes.stream().mapToLong(each -> each.rows().length + 100).sum())
         .isBetween(2L << 20, (long) ReadEffort.DEFAULT.bytes());
   }
 
   /** The client would be told that it was applied, and nobody would ever see it. */
   @Test
   void anUpdateOfAValueWithTheGreatestTimestampIsRefused() {
-    StatementBatch turn = evaluate(row(1, Long.MAX_VALUE), new SwapStatement(1, 1, 2));
-    assertThat(turn.decided).isEmpty();
-    assertThat(turn.refused.values()).singleElement().matches(RequestFailure::hasNoEffect);
-    assertThat(turn.mutation()).isEmpty();
+    StatementBatch batch = evaluate(row(1, Long.MAX_VALUE), new SwapStatement(1, 1, 2));
+    assertThat(batch.decided).isEmpty();
+    assertThat(batch.refused.values()).singleElement().matches(RequestFailure::hasNoEffect);
+    assertThat(batch.mutation()).isEmpty();
   }
 }

@@ -172,7 +172,7 @@ public class WaitingRequestsTest {
             ReadEffort.DEFAULT); // no block cache
     Peer slow = replica.flushAndStart();
     slow.host.slowDisk(1_000_000);
-    for (int turn = 0; turn < 3; turn++) {
+    for (int batch = 0; batch < 3; batch++) {
       for (int key = 0; key < counters; key++) {
         slow.increment(key, 1, ConsistencyLevel.ONE);
       }
