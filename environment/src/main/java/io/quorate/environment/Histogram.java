@@ -43,7 +43,7 @@ public final class Histogram {
   }
 
   /** Returns the least value of a bucket. */
-  private static long leastOf(int bucket) {
+  public static long leastOf(int bucket) {
     return bucket < 2 ? bucket : (2L + bucket % 2) << (bucket / 2 - 1);
   }
 
@@ -74,6 +74,15 @@ public final class Histogram {
       sums[i] += other.counts[i];
     }
     return new Histogram(sums);
+  }
+
+  /** Returns a histogram with the values that were added since an earlier state of this one. */
+  public Histogram minus(Histogram earlier) {
+    long[] differences = counts.clone();
+    for (int i = 0; i < earlier.counts.length; i++) {
+      differences[i] -= earlier.counts[i];
+    }
+    return new Histogram(differences);
   }
 
   /**

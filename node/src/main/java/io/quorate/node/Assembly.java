@@ -30,28 +30,38 @@ import io.quorate.metadata.TableMetadata;
 import io.quorate.node.access.AuditLog;
 import io.quorate.node.access.Authenticator;
 import io.quorate.node.access.LoginStart;
-import io.quorate.node.admin.Encryption;
 import io.quorate.node.canary.Canaries;
 import io.quorate.node.clients.Clients;
 import io.quorate.node.clients.Queries;
 import io.quorate.node.config.AccessConfig;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.node.config.ReleaseVersion;
+import io.quorate.node.keys.Encryption;
+import io.quorate.node.keys.KeyReloader;
+import io.quorate.node.metadata.FeatureSwitch;
 import io.quorate.node.metadata.MetadataRecovery;
+import io.quorate.node.metadata.MetadataVoters;
 import io.quorate.node.metadata.RaftMetadataRing;
 import io.quorate.node.metadata.RingEvents;
 import io.quorate.node.metadata.SchemaFollower;
 import io.quorate.node.metadata.VotingRight;
+import io.quorate.node.monitor.AdministeredNode;
+import io.quorate.node.monitor.StorageWatch;
 import io.quorate.node.monitor.Tasks;
+import io.quorate.node.ownership.Joining;
 import io.quorate.node.ownership.Rebuild;
 import io.quorate.node.ownership.StreamingFactory;
+import io.quorate.node.ownership.Transitions;
 import io.quorate.node.repair.ClosedRound;
 import io.quorate.node.repair.DamagedRegisters;
 import io.quorate.node.repair.DamagedRows;
+import io.quorate.node.repair.HintedHandoff;
 import io.quorate.node.repair.LackingNodes;
 import io.quorate.node.repair.RoundMember;
 import io.quorate.node.repair.RoundServices;
 import io.quorate.node.repair.TableRepairs;
+import io.quorate.node.state.Lifecycle;
+import io.quorate.node.state.NodeService;
 import io.quorate.raft.PeerId;
 import io.quorate.raft.RaftConfig;
 import io.quorate.raft.RaftNode;
@@ -60,11 +70,13 @@ import io.quorate.sstable.ReadEffort;
 import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.commitlog.SyncMode;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -85,39 +97,83 @@ final class Assembly {
   private final Environment environment;
   private final Shard shard;
   private final NodeConfig config;
+  private final Lifecycle life;
+  private final Opened opened;
   private final NodeIdentity identity;
-  private final @Nullable Encryption encryption;
+  private final StorageEngine engine;
 
   /** This node without its tokens, which the metadata know. */
   private final NodeInfo self;
 
+  // The parts that most others use.
+  private final RaftMetadataRing ring;
+  private final Internode internode;
+  private final Membership membership;
+  private final MemoryBudget requestMemory;
+  private final LackingNodes lacking = new LackingNodes();
+
+  /**
+   * The results of the first phase of a start, in which the node reads its disk.
+   *
+   * @param clientAddress address under which clients reach this node
+   * @param superuserPassword the configured password for the first superuser; null for none
+   * @param encryption null if it is off
+   * @param lastRound the last repair round that this node has closed
+   */
+  record Opened(
+      NodeIdentity identity,
+      Endpoint clientAddress,
+      @Nullable String superuserPassword,
+      KeyReloader tlsKeys,
+      @Nullable Encryption encryption,
+      StorageEngine engine,
+      StorageWatch watch,
+      Tasks tasks,
+      ClosedRound lastRound) {}
+
+  /** The events of the parts that change the state of the whole node. Called on the first shard. */
+  interface Events extends Transitions.Owner, Joining.Listener {
+    void metadataLogRead();
+
+    /** This node's member of the metadata ring has stopped until the next start. */
+    void ringFailed(Throwable cause);
+  }
+
   /**
    * @param features features that this build supports
-   * @param clientAddress address under which clients reach this node
-   * @param encryption null if it is off
    */
   Assembly(
       Environment environment,
       NodeConfig config,
       SortedSet<String> features,
-      NodeIdentity identity,
-      Endpoint clientAddress,
-      @Nullable Encryption encryption) {
-    this.encryption = encryption;
+      Lifecycle life,
+      Opened opened) {
     this.environment = environment;
     this.shard = environment.shards().get(0);
     this.config = config;
-    this.identity = identity;
+    this.life = life;
+    this.opened = opened;
+    this.identity = opened.identity();
+    this.engine = opened.engine();
     this.self =
         new NodeInfo(
             identity.hostId(),
             config.internode(),
-            clientAddress,
+            opened.clientAddress(),
             config.datacenter(),
             config.rack(),
             ReleaseVersion.COMPATIBLE,
             List.of(),
             features);
+    RaftMetadataRing ring = new RaftMetadataRing(environment, shard, preparation());
+    this.ring = ring;
+    this.internode = new Internode(environment, () -> ring.metadata().epoch());
+    KnownAddresses known = new KnownAddresses(config);
+    ring.onMetadata(known::metadataChanged);
+    internode.acceptOnlyFrom(known);
+    internode.recogniseNodes(known::isNode);
+    this.membership = membership(known);
+    this.requestMemory = new MemoryBudget(config.requestLimits().memoryBytes());
   }
 
   /** Returns the options of the storage engine. */
@@ -135,78 +191,30 @@ final class Assembly {
         .withArchiveDirectory(config.commitLogArchiveDirectory());
   }
 
-  /**
-   * @param lastRound the last repair round that this node has closed
-   * @param superuserPassword the configured password for the first superuser; null for none
-   * @param tasks receives long-running tasks
-   */
-  NodeParts make(
-      StorageEngine engine,
-      ClosedRound lastRound,
-      @Nullable String superuserPassword,
-      Tasks tasks) {
-    RaftMetadataRing ring = new RaftMetadataRing(environment, shard, preparation(engine));
-    Internode internode = new Internode(environment, () -> ring.metadata().epoch());
-    KnownAddresses known = new KnownAddresses(config);
-    ring.onMetadata(known::metadataChanged);
-    internode.acceptOnlyFrom(known);
-    internode.recogniseNodes(known::isNode);
-    Membership membership = membership(internode, known);
-    RingEvents ringEvents = new RingEvents();
-    RaftNode raft = raft(ring, internode, membership, ringEvents);
-    ring.setRaft(raft);
-    MetadataRecovery recovery =
-        new MetadataRecovery(
-            environment,
-            shard,
-            ring,
-            raft,
-            internode,
-            RaftMetadataRing.peer(self),
-            config.seeds(),
-            membership::isAlive);
-    recovery.handleMessages();
+  NodeParts make(Events events) {
+    RaftNode raft = raft(events);
+    MetadataRecovery recovery = recovery(raft);
     IdentityFile identityFile = new IdentityFile(environment, config.dataDirectory(), identity);
 
-    MemoryBudget requestMemory = new MemoryBudget(config.requestLimits().memoryBytes());
+    // Replica and coordinator
     LocalReplica local = new LocalReplica(environment.shards(), engine, requestMemory.open());
     ReplicaService requests = new ReplicaService(self.hostId(), ring, internode, local);
     requests.handleRequests();
     ClusterClock clock =
         new ClusterClock(
             environment.clock(), shard, internode, ring, self.hostId(), membership::isAlive);
-    LackingNodes lacking = new LackingNodes();
-    HintedHandoff hints = hints(ring, internode, local, membership, lacking);
+    HintedHandoff hints = hints(local);
     PurgeHorizon purgeHorizon =
         new PurgeHorizon(self.hostId(), environment.shards(), engine::isRestored);
     ring.onMetadata(purgeHorizon::metadataChanged);
     engine.purgeBy(purgeHorizon);
-    BatchLog batchLog =
-        new BatchLog(
-            self.hostId(),
-            environment,
-            ring,
-            internode,
-            local,
-            membership::isAlive,
-            TimeUnit.MILLISECONDS.toNanos(2 * config.writeTimeoutMillis() + 5_000));
-    RingCoordinator coordinator =
-        new RingCoordinator(
-            self.hostId(),
-            identity.generation(),
-            config.datacenter(),
-            environment,
-            clock,
-            ring,
-            internode,
-            local,
-            requests,
-            batchLog,
-            hints,
-            membership::isAlive,
-            requestMemory.open(),
-            new Tracing(
-                self.hostId(), identity.generation(), environment.clock(), environment.random()));
+    BatchLog batchLog = batchLog(local);
+    RingCoordinator coordinator = coordinator(clock, local, requests, batchLog, hints);
+    LoggedBatches batches =
+        new LoggedBatches(
+            batchLog, shard, coordinator, environment.clock(), config.writeTimeoutMillis());
+
+    // Clients
     Passwords passwords =
         new Passwords(
             environment.shards(),
@@ -218,13 +226,14 @@ final class Assembly {
         access.allowsAnonymous()
             ? null
             : new Authenticator(environment, ring, config.datacenter(), passwords, audit);
+    LoginStart logins =
+        authenticator == null
+            ? null
+            : new LoginStart(
+                environment, ring, passwords, authenticator, opened.superuserPassword());
     Queries queries =
         new Queries(
-            environment,
-            ring,
-            queryProcessor(coordinator, passwords, engine),
-            authenticator,
-            audit);
+            environment, ring, queryProcessor(coordinator, passwords), authenticator, audit);
     Clients clients =
         new Clients(
             environment,
@@ -236,97 +245,173 @@ final class Assembly {
     ring.onMetadata(clients::metadataChanged);
     membership.addListener(new PeerEvents(ring, membership, hints, clock, clients));
 
-    StreamingFactory streamings =
-        new StreamingFactory(
-            environment,
-            shard,
-            engine,
-            internode,
-            local,
-            config.dataDirectory(),
-            config.streamBytesPerSecond(),
-            table -> ring.metadata().table(table) != null,
-            table -> isDurable(ring.metadata(), table),
-            environment.background().serial("streaming"),
-            tasks::add);
-    TableRepairs repairs = new TableRepairs(shard, coordinator, tasks::add);
-    RoundServices roundServices =
-        new RoundServices(
-            environment,
-            shard,
-            self.hostId(),
-            ring,
-            engine,
-            hints,
-            batchLog,
-            lacking,
-            TimeUnit.MILLISECONDS.toNanos(config.writeTimeoutMillis()),
-            TimeUnit.MILLISECONDS.toNanos(config.repairIntervalMillis()));
+    // Background services
+    StreamingFactory streamings = streamings(local);
+    Transitions transitions =
+        new Transitions(environment, shard, self.hostId(), ring, streamings, events);
+    TableRepairs repairs = new TableRepairs(shard, coordinator, opened.tasks()::add);
+    RoundServices roundServices = roundServices(hints, batchLog);
     RoundMember rounds =
         new RoundMember(
             roundServices,
             repairs,
             membership::isAlive,
             config.dataDirectory(),
-            lastRound,
-            config.streamBytesPerSecond());
-    DamagedRows damagedRows =
-        new DamagedRows(
-            environment,
-            shard,
-            self.hostId(),
-            ring,
-            engine,
-            internode,
-            local,
-            membership::isAlive,
-            coordinator::beginCounterParts,
+            opened.lastRound(),
             config.streamBytesPerSecond(),
-            tasks::add);
-    Canaries canaries = new Canaries(environment, shard, coordinator, internode);
-    return new NodeParts(
-        identity,
-        identityFile,
-        self,
-        encryption,
-        engine,
-        ring,
-        raft,
-        ringEvents,
-        new VotingRight(
-            environment,
-            shard,
+            events::refused);
+    long canaryNanos = TimeUnit.MILLISECONDS.toNanos(config.canaryIntervalMillis());
+    Canaries canaries = new Canaries(environment, shard, coordinator, internode, life, canaryNanos);
+    List<NodeService> metadataServices =
+        Stream.of(
+                logins,
+                transitions,
+                new MetadataVoters(environment, shard, ring, raft, config.voterPolicy()),
+                new FeatureSwitch(environment, shard, ring, raft, self.features()))
+            .filter(Objects::nonNull)
+            .toList();
+    List<NodeService> dataServices =
+        List.of(
+            batches,
+            rounds,
+            new DamagedRows(
+                roundServices,
+                internode,
+                local,
+                membership::isAlive,
+                coordinator::beginCounterParts,
+                config.streamBytesPerSecond(),
+                opened.tasks()::add),
+            new DamagedRegisters(roundServices, internode, local, config.streamBytesPerSecond()),
+            canaries);
+
+    AdministeredNode node =
+        new AdministeredNode(
+            config,
+            life,
             self,
-            config.replaceNode() != null,
-            config.isAlone(),
-            firstVoters(),
-            identityFile,
+            identity.generation(),
+            engine,
+            opened.watch(),
+            opened.tasks(),
             ring,
             raft,
+            votingRight(identityFile, raft, recovery),
             recovery,
-            () -> liveMembers(membership)),
+            internode,
+            membership,
+            clock,
+            coordinator,
+            hints,
+            lacking,
+            transitions,
+            new Rebuild(self.hostId(), ring, streamings, membership::isAlive),
+            repairs,
+            rounds,
+            canaries.report(),
+            clients,
+            opened.tlsKeys(),
+            opened.encryption(),
+            authenticator,
+            audit);
+    return new NodeParts(
+        node, identityFile, queries, batches, logins, metadataServices, dataServices);
+  }
+
+  private MetadataRecovery recovery(RaftNode raft) {
+    MetadataRecovery recovery =
+        new MetadataRecovery(
+            environment,
+            shard,
+            ring,
+            raft,
+            internode,
+            RaftMetadataRing.peer(self),
+            config.seeds(),
+            membership::isAlive);
+    recovery.handleMessages();
+    return recovery;
+  }
+
+  private VotingRight votingRight(
+      IdentityFile identityFile, RaftNode raft, MetadataRecovery recovery) {
+    return new VotingRight(
+        environment,
+        shard,
+        self,
+        config.replaceNode() != null,
+        config.isAlone(),
+        firstVoters(),
+        identityFile,
+        ring,
+        raft,
         recovery,
+        this::liveMembers);
+  }
+
+  private BatchLog batchLog(LocalReplica local) {
+    return new BatchLog(
+        self.hostId(),
+        environment,
+        ring,
         internode,
-        membership,
+        local,
+        membership::isAlive,
+        TimeUnit.MILLISECONDS.toNanos(2 * config.writeTimeoutMillis() + 5_000));
+  }
+
+  private RingCoordinator coordinator(
+      ClusterClock clock,
+      LocalReplica local,
+      ReplicaService requests,
+      BatchLog batchLog,
+      HintedHandoff hints) {
+    return new RingCoordinator(
+        self.hostId(),
+        identity.generation(),
+        config.datacenter(),
+        environment,
         clock,
+        ring,
+        internode,
+        local,
+        requests,
+        batchLog,
         hints,
-        coordinator,
-        new LoggedBatches(
-            batchLog, shard, coordinator, environment.clock(), config.writeTimeoutMillis()),
-        authenticator == null
-            ? null
-            : new LoginStart(environment, ring, passwords, authenticator, superuserPassword),
-        audit,
-        queries,
-        clients,
-        streamings,
-        new Rebuild(self.hostId(), ring, streamings, membership::isAlive),
-        canaries,
-        repairs,
+        membership::isAlive,
+        requestMemory.open(),
+        new Tracing(
+            self.hostId(), identity.generation(), environment.clock(), environment.random()));
+  }
+
+  private StreamingFactory streamings(LocalReplica local) {
+    return new StreamingFactory(
+        environment,
+        shard,
+        engine,
+        internode,
+        local,
+        config.dataDirectory(),
+        config.streamBytesPerSecond(),
+        table -> ring.metadata().table(table) != null,
+        table -> isDurable(ring.metadata(), table),
+        environment.background().serial("streaming"),
+        opened.tasks()::add);
+  }
+
+  private RoundServices roundServices(HintedHandoff hints, BatchLog batchLog) {
+    return new RoundServices(
+        environment,
+        shard,
+        self.hostId(),
+        life,
+        ring,
+        engine,
+        hints,
+        batchLog,
         lacking,
-        rounds,
-        damagedRows,
-        new DamagedRegisters(roundServices, internode, local, config.streamBytesPerSecond()));
+        TimeUnit.MILLISECONDS.toNanos(config.writeTimeoutMillis()),
+        TimeUnit.MILLISECONDS.toNanos(config.repairIntervalMillis()));
   }
 
   /** Returns whether a write to a table is on the disk of this node when it is acknowledged. */
@@ -339,22 +424,20 @@ final class Assembly {
   }
 
   /** A node creates tables before it publishes new metadata. A witness has no tables. */
-  private RaftMetadataRing.Preparation preparation(StorageEngine engine) {
+  private RaftMetadataRing.Preparation preparation() {
     return config.isWitness()
         ? (next, ready) -> ready.run()
         : new SchemaFollower(engine, shard)::prepare;
   }
 
-  private QueryProcessor queryProcessor(
-      RingCoordinator coordinator, Passwords passwords, StorageEngine engine) {
-    QueryProcessor queries = newQueryProcessor(coordinator, passwords, engine);
+  private QueryProcessor queryProcessor(RingCoordinator coordinator, Passwords passwords) {
+    QueryProcessor queries = newQueryProcessor(coordinator, passwords);
     queries.rehearse();
     coordinator.decodeWith(queries::decode);
     return queries;
   }
 
-  private QueryProcessor newQueryProcessor(
-      RingCoordinator coordinator, Passwords passwords, StorageEngine engine) {
+  private QueryProcessor newQueryProcessor(RingCoordinator coordinator, Passwords passwords) {
     return new QueryProcessor(
         coordinator,
         new SystemTables(coordinator, config.clusterName(), engine::estimateSize),
@@ -373,12 +456,7 @@ final class Assembly {
         config.requestLimits().guardrails());
   }
 
-  private HintedHandoff hints(
-      RaftMetadataRing ring,
-      Internode internode,
-      LocalReplica local,
-      Membership membership,
-      LackingNodes lacking) {
+  private HintedHandoff hints(LocalReplica local) {
     HintDelivery delivery =
         new HintDelivery(
             self.hostId(), environment.clock(), ring, internode, local, membership::isAlive);
@@ -388,7 +466,7 @@ final class Assembly {
             HintConfig.DEFAULT.ttlSeconds());
     HintedHandoff hints =
         new HintedHandoff(
-            Encryption.forData(environment, encryption),
+            Encryption.forData(environment, opened.encryption()),
             shard,
             config.dataDirectory().resolve("hints"),
             hintConfig,
@@ -398,22 +476,22 @@ final class Assembly {
     return hints;
   }
 
-  private RaftNode raft(
-      RaftMetadataRing ring, Internode internode, Membership membership, RingEvents events) {
+  private RaftNode raft(Events events) {
     int snapshotEntries = config.metadataSnapshotEntries();
     RaftConfig raftConfig =
         RaftConfig.of(RaftMetadataRing.peer(self), firstVoters())
             .withSnapshots(snapshotEntries, snapshotEntries / 10);
     RaftNode raft =
         new RaftNode(
-            Encryption.forData(environment, encryption),
+            Encryption.forData(environment, opened.encryption()),
             shard,
             config.dataDirectory().resolve("metadata"),
             raftConfig,
             ring,
-            (to, message) -> send(internode, to, message),
-            events);
-    raft.contacts(() -> contacts(membership));
+            this::send,
+            new RingEvents(events::metadataLogRead, events::ringFailed));
+    ring.setRaft(raft);
+    raft.contacts(this::contacts);
     internode.onOneWay(
         Verb.RAFT,
         ByteBufUtil::getBytes,
@@ -437,7 +515,7 @@ final class Assembly {
    * Sends a Raft message. The names of members are their addresses, but names from other nodes may
    * be invalid.
    */
-  private void send(Internode internode, PeerId to, byte[] message) {
+  private void send(PeerId to, byte[] message) {
     Endpoint address;
     try {
       address = Endpoint.parse(to.toString(), config.internodePort());
@@ -452,14 +530,14 @@ final class Assembly {
   }
 
   /** Returns the seeds and the live nodes known by gossip, for a Raft node that has no leader. */
-  private Set<PeerId> contacts(Membership membership) {
-    Set<PeerId> contacts = liveMembers(membership);
+  private Set<PeerId> contacts() {
+    Set<PeerId> contacts = liveMembers();
     config.seeds().forEach(seed -> contacts.add(new PeerId(seed.toString())));
     return contacts;
   }
 
   /** Returns the other nodes that are alive according to gossip. */
-  private Set<PeerId> liveMembers(Membership membership) {
+  private Set<PeerId> liveMembers() {
     Set<PeerId> live = new TreeSet<>();
     for (Member member : membership.members()) {
       if (membership.isAlive(member.hostId()) && !member.endpoint().equals(self.internode())) {
@@ -469,7 +547,7 @@ final class Assembly {
     return live;
   }
 
-  private Membership membership(Internode internode, KnownAddresses known) {
+  private Membership membership(KnownAddresses known) {
     Member member =
         new Member(
             self.hostId(),
@@ -482,7 +560,7 @@ final class Assembly {
             0,
             null,
             Member.Status.RUNNING);
-    Membership membership =
+    Membership gossip =
         new Membership(
             environment,
             shard,
@@ -495,8 +573,8 @@ final class Assembly {
         ByteBufUtil::getBytes,
         (from, message) -> {
           known.addIntroduced(from);
-          membership.receive(from, message);
+          gossip.receive(from, message);
         });
-    return membership;
+    return gossip;
   }
 }

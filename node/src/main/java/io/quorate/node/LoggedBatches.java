@@ -7,10 +7,11 @@ import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Done;
 import io.quorate.environment.Shard;
+import io.quorate.node.state.NodeService;
 import java.util.concurrent.TimeUnit;
 
 /** Replays logged batches that were interrupted by a crash of their coordinator. */
-final class LoggedBatches {
+final class LoggedBatches implements NodeService {
   private final BatchLog batchLog;
   private final Shard shard;
   private final BatchLog.MutationWriter writer;
@@ -36,7 +37,8 @@ final class LoggedBatches {
   }
 
   /** Starts the periodic replay. */
-  void start() {
+  @Override
+  public void start() {
     batchLog.startReplay(shard, writer);
   }
 

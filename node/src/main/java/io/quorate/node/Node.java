@@ -10,15 +10,18 @@ import io.quorate.environment.FileFailure;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.CanaryTable;
 import io.quorate.metadata.Feature;
-import io.quorate.node.admin.Encryption;
 import io.quorate.node.clients.MetadataEvents;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.node.config.StartupException;
+import io.quorate.node.keys.Encryption;
+import io.quorate.node.keys.KeyReloader;
 import io.quorate.node.monitor.StorageReports;
 import io.quorate.node.monitor.StorageWatch;
 import io.quorate.node.monitor.Tasks;
 import io.quorate.node.monitor.WatchedFiles;
 import io.quorate.node.repair.ClosedRound;
+import io.quorate.node.state.Lifecycle;
+import io.quorate.node.state.NodeState;
 import io.quorate.protocol.Murmur3;
 import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.commitlog.SyncMode;
@@ -51,27 +54,11 @@ public final class Node {
   private final Tasks tasks;
   private final StorageWatch watch;
   private final KeyReloader tlsKeys;
-  private volatile @Nullable String superuserPassword;
+
   private volatile @Nullable Closeable directoryLock;
   private volatile @Nullable RunningNode running;
 
-  /** Receives the result of the start. Called on any thread, once. */
-  public interface Listener {
-    /** The node is serving clients. */
-    void ready();
-
-    /**
-     * The node cannot start, or has to stop.
-     *
-     * @param why one line for the operator
-     */
-    void failed(String why);
-
-    /** This node has created the first superuser. Nobody can learn the password later. */
-    default void passwordGenerated(String role, String password) {}
-  }
-
-  public Node(Environment environment, NodeConfig config, Listener listener) {
+  public Node(Environment environment, NodeConfig config, Lifecycle.Listener listener) {
     this(environment, config, Feature.KNOWN, listener);
   }
 
@@ -81,7 +68,10 @@ public final class Node {
    * @param features features that it supports
    */
   public Node(
-      Environment environment, NodeConfig config, SortedSet<String> features, Listener listener) {
+      Environment environment,
+      NodeConfig config,
+      SortedSet<String> features,
+      Lifecycle.Listener listener) {
     WatchedFiles files = new WatchedFiles(environment.files());
     this.environment = environment.withFiles(files);
     this.config = config;
@@ -101,7 +91,8 @@ public final class Node {
   private void readDisk() {
     try {
       tlsKeys.start();
-      superuserPassword = config.security().access().readSuperuserPassword(environment.files());
+      String superuserPassword =
+          config.security().access().readSuperuserPassword(environment.files());
       Endpoint clientAddress = clientAddress();
       Path data = config.dataDirectory();
       environment.files().createDirectories(data);
@@ -136,10 +127,21 @@ public final class Node {
       if (!config.isWitness()) {
         environment.background().inParallel(List.of(engine::prepareFirstWrite, Rehearsal::parse));
       }
+      Assembly.Opened opened =
+          new Assembly.Opened(
+              identity,
+              clientAddress,
+              superuserPassword,
+              tlsKeys,
+              encryption,
+              engine,
+              watch,
+              tasks,
+              lastRound);
       createInternalTables(
           engine,
           List.of(BatchLog.TABLE, RegisterRows.TABLE, CanaryTable.ID).iterator(),
-          () -> shard.execute(() -> run(identity, clientAddress, encryption, engine, lastRound)));
+          () -> shard.execute(() -> run(opened)));
     } catch (IOException e) {
       releaseDirectory();
       life.fail(FileFailure.describe(e));
@@ -187,18 +189,11 @@ public final class Node {
                     "cannot create the internal table " + table + ": " + failure.getMessage())));
   }
 
-  private void run(
-      NodeIdentity identity,
-      Endpoint clientAddress,
-      @Nullable Encryption encryption,
-      StorageEngine engine,
-      ClosedRound lastRound) {
+  private void run(Assembly.Opened opened) {
     RunningNode made;
     try {
-      NodeParts parts =
-          new Assembly(environment, config, features, identity, clientAddress, encryption)
-              .make(engine, lastRound, superuserPassword, tasks);
-      made = new RunningNode(environment, config, life, parts, tasks, watch, tlsKeys);
+      made =
+          new RunningNode(environment, new Assembly(environment, config, features, life, opened));
     } catch (RuntimeException e) {
       life.failUnexpectedly(e);
       return;
@@ -211,7 +206,7 @@ public final class Node {
     return life.state();
   }
 
-  /** Returns the node behind its start; null while it reads its disk, and if that has failed. */
+  /** Returns the running node; null while the node reads its disk, and if that has failed. */
   public @Nullable RunningNode running() {
     return running;
   }

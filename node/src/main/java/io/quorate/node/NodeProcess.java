@@ -7,6 +7,7 @@ import io.quorate.node.config.ConfigFile;
 import io.quorate.node.config.ConfigFile.ConfigException;
 import io.quorate.node.config.Machine;
 import io.quorate.node.config.NodeConfig;
+import io.quorate.node.state.Lifecycle;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -68,7 +69,7 @@ public final class NodeProcess {
         new Node(
             world.environment(),
             config,
-            new Node.Listener() {
+            new Lifecycle.Listener() {
               @Override
               public void ready() {
                 System.out.println("ready: CQL at " + config.nativeTransport());

@@ -6,6 +6,7 @@ import io.quorate.gossip.Membership;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.node.clients.Clients;
 import io.quorate.node.metadata.RaftMetadataRing;
+import io.quorate.node.repair.HintedHandoff;
 
 /**
  * Tells hints, clock and clients when gossip finds that another node is up or down. Owned by the

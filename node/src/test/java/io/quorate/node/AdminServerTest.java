@@ -2,6 +2,7 @@ package io.quorate.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.node.state.NodeState;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -8,6 +8,7 @@ import io.quorate.node.config.ConfigFile;
 import io.quorate.node.config.Machine;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.node.config.StartupException;
+import io.quorate.node.state.Lifecycle;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -115,7 +116,7 @@ public final class LocalCluster {
         new Node(
             change.apply(world.environment()),
             config,
-            new Node.Listener() {
+            new Lifecycle.Listener() {
               @Override
               public void ready() {
                 ready.complete(true);

@@ -126,7 +126,7 @@ class PeerMessagesTest {
     theClusterServes();
     // The rows of accepted messages are flushed, and reads merge them.
     CountDownLatch flushed = new CountDownLatch(1);
-    cluster.node(1).parts().engine().flushAll(Answer.ended(flushed::countDown));
+    cluster.node(1).engine().flushAll(Answer.ended(flushed::countDown));
     assertThat(flushed.await(30, TimeUnit.SECONDS)).isTrue();
     theClusterServes();
   }

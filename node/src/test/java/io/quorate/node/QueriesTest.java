@@ -9,6 +9,7 @@ import io.quorate.node.clients.CqlServer;
 import io.quorate.node.config.ConfigFile;
 import io.quorate.node.config.Machine;
 import io.quorate.node.config.NodeConfig;
+import io.quorate.node.state.Lifecycle;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.QueryParameters;
@@ -56,7 +57,7 @@ class QueriesTest {
           new Node(
               environment,
               config,
-              new Node.Listener() {
+              new Lifecycle.Listener() {
                 @Override
                 public void ready() {
                   session =

@@ -13,6 +13,7 @@ import io.quorate.node.clients.CqlServer;
 import io.quorate.node.config.ConfigFile;
 import io.quorate.node.config.Machine;
 import io.quorate.node.config.NodeConfig;
+import io.quorate.node.state.Lifecycle;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Request;
@@ -78,7 +79,7 @@ final class SimulatedNode {
         new Node(
             booted,
             config,
-            new Node.Listener() {
+            new Lifecycle.Listener() {
               @Override
               public void ready() {
                 session =
@@ -173,7 +174,7 @@ final class SimulatedNode {
   }
 
   private void forEachTable(Work work) {
-    StorageEngine engine = running().parts().engine();
+    StorageEngine engine = running().engine();
     List<UUID> tables = engine.tableIds();
     AtomicInteger done = new AtomicInteger();
     for (UUID table : tables) {

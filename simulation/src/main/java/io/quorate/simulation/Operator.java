@@ -12,7 +12,7 @@ import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.TokenAllocation;
 import io.quorate.metadata.Transition;
-import io.quorate.node.NodeState;
+import io.quorate.node.state.NodeState;
 import io.quorate.raft.PeerId;
 import io.quorate.raft.RaftNode;
 import io.quorate.raft.RaftRole;

@@ -9,12 +9,13 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.Feature;
 import io.quorate.node.Node;
-import io.quorate.node.NodeState;
 import io.quorate.node.RunningNode;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.node.config.RequestLimits;
 import io.quorate.node.config.SecurityConfig;
 import io.quorate.node.metadata.VoterPolicy;
+import io.quorate.node.state.Lifecycle;
+import io.quorate.node.state.NodeState;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.maintenance.CompactionOptions;
 import java.nio.file.Path;
@@ -248,7 +249,7 @@ public final class SimulatedCluster {
             environment,
             config(host.name()),
             features.getOrDefault(host.name(), Feature.KNOWN),
-            new Node.Listener() {
+            new Lifecycle.Listener() {
               @Override
               public void ready() {
                 world.mix(host.name().hashCode());

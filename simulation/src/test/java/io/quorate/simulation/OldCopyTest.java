@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.environment.simulated.SimulatedFileSystem;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
-import io.quorate.node.NodeState;
+import io.quorate.node.state.NodeState;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 

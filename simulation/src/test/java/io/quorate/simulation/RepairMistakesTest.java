@@ -68,8 +68,8 @@ class RepairMistakesTest {
     IGNORES_IMPORTS(
         32,
         new Edit(
-            "node.RunningNode",
-            "parts.lackingNodes().add(parts.self().hostId(), parts.ring().metadata().epoch());",
+            "node.monitor.AdministeredNode",
+            "lackingNodes.add(hostId(), metadata().epoch());",
             "")),
     KEEPS_ROWS_THAT_IT_GAVE_UP(
         59,

@@ -6,6 +6,7 @@ import io.quorate.node.Node;
 import io.quorate.node.config.ConfigFile;
 import io.quorate.node.config.Machine;
 import io.quorate.node.config.NodeConfig;
+import io.quorate.node.state.Lifecycle;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -122,7 +123,7 @@ public final class EmbeddedNode implements AutoCloseable {
     }
   }
 
-  private final class Start implements Node.Listener {
+  private final class Start implements Lifecycle.Listener {
     @Override
     public void ready() {
       started.complete(null);

@@ -4,7 +4,7 @@ import io.quorate.coordinator.replica.PurgeHorizon;
 import io.quorate.environment.Environment;
 import io.quorate.environment.encrypted.KeySource;
 import io.quorate.environment.real.RealEnvironment;
-import io.quorate.node.admin.Encryption;
+import io.quorate.node.keys.Encryption;
 import io.quorate.protocol.Murmur3;
 import io.quorate.sstable.EngineOptions;
 import io.quorate.sstable.Restore;

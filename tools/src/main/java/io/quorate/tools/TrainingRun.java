@@ -5,6 +5,7 @@ import io.quorate.node.Node;
 import io.quorate.node.config.ConfigFile;
 import io.quorate.node.config.Machine;
 import io.quorate.node.config.NodeConfig;
+import io.quorate.node.state.Lifecycle;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -168,7 +169,7 @@ public final class TrainingRun {
   }
 
   /** A node in this process. */
-  private static final class LocalNode implements Node.Listener {
+  private static final class LocalNode implements Lifecycle.Listener {
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
     private final RealEnvironment realEnvironment;
     private final Node node;

@@ -118,13 +118,7 @@ class ArchitectureTest {
           "RewriteJob",
           "Compaction",
           "Maintenance",
-          "SnapshotImport",
-          // node
-          "RequestLimits",
-          "LoadProblems",
-          "OwnFigures",
-          "Overview",
-          "AdministeredNode");
+          "SnapshotImport");
 
   /** The packages of the language, in the same order. */
   private static final List<String> CQL_PACKAGES =
@@ -144,15 +138,17 @@ class ArchitectureTest {
   /** The packages of the server, from the bottom up: each may use only those before it. */
   private static final List<String> NODE_PACKAGES =
       List.of(
+          "io.quorate.node.state",
           "io.quorate.node.metadata",
           "io.quorate.node.ownership",
           "io.quorate.node.canary",
           "io.quorate.node.repair",
           "io.quorate.node.access",
           "io.quorate.node.config",
+          "io.quorate.node.keys",
+          "io.quorate.node.clients",
           "io.quorate.node.monitor",
           "io.quorate.node.admin",
-          "io.quorate.node.clients",
           "io.quorate.node");
 
   /** Settings that other modules pass to the storage engine. */

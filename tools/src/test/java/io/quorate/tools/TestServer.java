@@ -12,6 +12,7 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.node.Node;
 import io.quorate.node.config.ConfigFile;
 import io.quorate.node.config.Machine;
+import io.quorate.node.state.Lifecycle;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -59,7 +60,7 @@ public final class TestServer implements AutoCloseable {
                 .withMessaging(new CountingMessaging(world.environment().messaging(), rowRequests)),
             ConfigFile.parse(
                 "test", yaml, directory.resolve(address), new Machine(256L << 20, 4L << 30, 2)),
-            new Node.Listener() {
+            new Lifecycle.Listener() {
               @Override
               public void ready() {
                 ready.complete(true);

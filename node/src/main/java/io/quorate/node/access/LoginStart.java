@@ -11,6 +11,7 @@ import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.roles.Credentials;
 import io.quorate.metadata.roles.Role;
 import io.quorate.metadata.roles.Roles;
+import io.quorate.node.state.NodeService;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -33,7 +34,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Owned by the metadata ring's shard.
  */
-public final class LoginStart {
+public final class LoginStart implements NodeService {
   private static final Logger log = LoggerFactory.getLogger(LoginStart.class);
   private static final String SUPERUSER = "admin";
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -64,12 +65,9 @@ public final class LoginStart {
     this.password = password;
   }
 
-  public Authenticator authenticator() {
-    return authenticator;
-  }
-
   /** Takes the first step. Called when the node has read its log of the metadata. */
-  public void catchUp() {
+  @Override
+  public void start() {
     catchUp(environment.clock().nanos() + PATIENCE_NANOS);
   }
 

@@ -8,7 +8,7 @@ import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.node.monitor.BackupTimes;
 import io.quorate.node.monitor.ProblemWatch;
 import java.io.IOException;
-import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,20 +21,23 @@ public final class AdminPort {
   private Network.@Nullable Listener listener;
 
   /**
-   * @param hostNames accepted host names, in lower case; addresses are always accepted
+   * @param drain handles {@code POST /v1/drain}: drains the node, and then runs its argument
    */
   public AdminPort(
       Environment environment,
-      Set<String> hostNames,
       AdministeredNode node,
-      ProblemWatch problems) {
+      ProblemWatch problems,
+      Consumer<Runnable> drain) {
     this.environment = environment;
     AdminAccess access = new AdminAccess(node.authenticator(), node.audit());
-    this.server = new AdminServer(environment.shards().count(), hostNames, access);
-    BackupTimes backupTimes = new BackupTimes(environment, node.settings().backupDirectory());
+    this.server =
+        new AdminServer(environment.shards().count(), node.config().adminHostNames(), access);
+    BackupTimes backupTimes = new BackupTimes(environment, node.config().backupDirectory());
     new StatusApi(environment, node, problems, backupTimes).addTo(server);
+    server.post(
+        "/v1/drain", (request, reply) -> drain.accept(() -> reply.accept(AdminServer.Reply.EMPTY)));
     new OverviewApi(environment, node, problems).addTo(server);
-    new ClientsApi(node).addTo(server);
+    new ClientsApi(environment, node).addTo(server);
     new ThreadsApi(environment, node).addTo(server);
     new LoggingApi().addTo(server);
     new TracingApi(node).addTo(server);

@@ -121,6 +121,9 @@ final class AdminServer {
    * @param headers further headers
    */
   record Reply(int status, String contentType, String body, Map<String, String> headers) {
+    /** The reply to a command that has no result. */
+    static final Reply EMPTY = json(Map.of());
+
     Reply(int status, String contentType, String body) {
       this(status, contentType, body, Map.of());
     }

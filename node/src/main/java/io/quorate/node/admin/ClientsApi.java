@@ -1,9 +1,12 @@
 package io.quorate.node.admin;
 
+import io.quorate.environment.Environment;
+import io.quorate.environment.Shard;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
+import io.quorate.node.clients.ConnectedClient;
 import io.quorate.node.monitor.AdministeredNode;
-import io.quorate.node.monitor.ConnectedClient;
+import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,35 +22,59 @@ import java.util.function.Consumer;
  * </pre>
  */
 final class ClientsApi {
-  private final AdministeredNode.Server server;
+  private final Shard firstShard;
+  private final AdministeredNode node;
 
-  ClientsApi(AdministeredNode node) {
-    this.server = node.server();
+  ClientsApi(Environment environment, AdministeredNode node) {
+    this.firstShard = environment.shards().get(0);
+    this.node = node;
   }
 
-  void addTo(AdminServer routes) {
-    routes.get("/v1/clients", this::list);
-    routes.post(
-        "/v1/clients/refuse",
-        (request, reply) ->
-            server.refuseClients(
-                () -> reply.accept(Reply.json(Map.of())),
-                why -> reply.accept(Reply.error(409, why))));
-    routes.post(
-        "/v1/clients/accept",
-        (request, reply) ->
-            server.acceptClients(
-                () -> reply.accept(Reply.json(Map.of())),
-                why -> reply.accept(Reply.error(409, why))));
+  void addTo(AdminServer server) {
+    server.get("/v1/clients", this::list);
+    // The node starts and drains on the first shard too, so its state cannot change meanwhile.
+    server.post("/v1/clients/refuse", (request, reply) -> firstShard.execute(() -> refuse(reply)));
+    server.post(
+        "/v1/clients/accept", (request, reply) -> firstShard.execute(() -> reply.accept(accept())));
+  }
+
+  private void refuse(Consumer<Reply> reply) {
+    if (node.life().isNormal()) {
+      node.clients().drain(() -> reply.accept(Reply.EMPTY));
+    } else { // it may be about to open the port
+      reply.accept(Reply.error(409, "this node is " + node.life().state()));
+    }
+  }
+
+  private Reply accept() {
+    if (node.config().isWitness()) {
+      return Reply.error(409, "this node is a witness, which serves no clients");
+    }
+    if (!node.life().isNormal()) {
+      return Reply.error(
+          409, "this node is " + node.life().state() + "; it serves clients after a restart");
+    }
+    try {
+      node.clients().listen();
+      return Reply.EMPTY;
+    } catch (IOException e) {
+      return Reply.error(409, String.valueOf(e.getMessage()));
+    }
   }
 
   private void list(Request request, Consumer<Reply> reply) {
-    server.clients(clients -> {
-      List<Map<String, Object>> connections = clients.stream().map(ClientsApi::describe).toList();
-      reply.accept(
-          Reply.json(
-              Map.of("accepts_clients", server.acceptsClients(), "connections", connections)));
-    });
+    node.clients()
+        .describe(clients -> {
+          List<Map<String, Object>> connections =
+              clients.stream().map(ClientsApi::describe).toList();
+          reply.accept(
+              Reply.json(
+                  Map.of(
+                      "accepts_clients",
+                      node.clients().isListening(),
+                      "connections",
+                      connections)));
+        });
   }
 
   private static Map<String, Object> describe(ConnectedClient client) {

@@ -5,9 +5,10 @@ import io.quorate.environment.Environment;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.encrypted.MasterKeys;
 import io.quorate.node.admin.AdminServer.Reply;
-import io.quorate.node.admin.DataFiles.Area;
-import io.quorate.node.admin.Encryption.Amount;
-import io.quorate.node.admin.Encryption.Group;
+import io.quorate.node.keys.DataFiles.Area;
+import io.quorate.node.keys.Encryption;
+import io.quorate.node.keys.Encryption.Amount;
+import io.quorate.node.keys.Encryption.Group;
 import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.node.monitor.Tasks;
 import io.quorate.sstable.table.StorageTask;
@@ -80,8 +81,7 @@ final class EncryptionApi {
       Reply answer;
       try {
         answer =
-            Reply.json(
-                describe(encryption.count(node.settings().backupDirectory(), node.hostId())));
+            Reply.json(describe(encryption.count(node.config().backupDirectory(), node.hostId())));
       } catch (IOException e) {
         answer = Reply.error(500, FileFailure.describe(e));
       } finally {
@@ -139,7 +139,7 @@ final class EncryptionApi {
     Object begun = Map.of("tasks", ids(List.of(task)));
     rotations.execute(() -> {
       try {
-        int changed = encryption.rotate(node.settings().backupDirectory(), node.hostId(), task);
+        int changed = encryption.rotate(node.config().backupDirectory(), node.hostId(), task);
         String current = encryption.keys().currentId();
         task.end(StorageTask.State.DONE, "moved " + changed + " files to key " + current);
       } catch (IOException e) {

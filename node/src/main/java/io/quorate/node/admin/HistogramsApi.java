@@ -5,18 +5,13 @@ import io.quorate.environment.Histogram;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.node.admin.AdminServer.Request;
 import io.quorate.node.monitor.AdministeredNode;
-import io.quorate.node.monitor.DurationBuckets;
-import io.quorate.node.monitor.RequestStats;
-import io.quorate.node.monitor.ShardStats;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.table.TableHistograms;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
-import java.util.function.DoubleUnaryOperator;
 
 /**
  * The distribution of latencies and sizes since the start of the node.
@@ -59,27 +54,7 @@ final class HistogramsApi {
 
   /** Describes the latencies of the requests of some kinds and levels. */
   private Map<String, Object> of(BiPredicate<RequestKind, ConsistencyLevel> wanted) {
-    long[] counts = new long[DurationBuckets.COUNT];
-    for (ShardStats shard : node.server().shardStats()) {
-      for (RequestKind kind : RequestKind.values()) {
-        for (ConsistencyLevel level : ConsistencyLevel.values()) {
-          if (wanted.test(kind, level)) {
-            add(shard.requests(kind, level), counts);
-          }
-        }
-      }
-    }
-    return describe(
-        Arrays.stream(counts).sum(),
-        share -> DurationBuckets.percentileMicros(counts, share),
-        DurationBuckets.leastMicros(counts),
-        DurationBuckets.greatestMicros(counts));
-  }
-
-  private static void add(RequestStats stats, long[] counts) {
-    for (int i = 0; i < counts.length; i++) {
-      counts[i] += stats.count(i);
-    }
+    return describe(node.clients().requestMicros(wanted));
   }
 
   private Object tables(Request request) {
@@ -102,18 +77,13 @@ final class HistogramsApi {
   }
 
   private static Map<String, Object> describe(Histogram values) {
-    return describe(values.count(), values::percentile, values.least(), values.greatest());
-  }
-
-  private static Map<String, Object> describe(
-      long count, DoubleUnaryOperator percentile, long least, long greatest) {
     Map<String, Object> entry = new LinkedHashMap<>();
-    entry.put("count", count);
+    entry.put("count", values.count());
     for (int percent : new int[] {50, 75, 95, 98, 99}) {
-      entry.put("p" + percent, percentile.applyAsDouble(percent / 100.0));
+      entry.put("p" + percent, values.percentile(percent / 100.0));
     }
-    entry.put("min", least);
-    entry.put("max", greatest);
+    entry.put("min", values.least());
+    entry.put("max", values.greatest());
     return entry;
   }
 }

@@ -73,7 +73,7 @@ final class MaintenanceApi {
 
   private void repair(Request request, Consumer<Reply> reply) {
     boolean onlyFirstReplica = "true".equals(request.parameter("primary"));
-    long bytesPerSecond = node.settings().streamBytesPerSecond();
+    long bytesPerSecond = node.config().streamBytesPerSecond();
     each((table, ended) -> node.repairs().add(table.id(), onlyFirstReplica, bytesPerSecond, ended))
         .handle(request, reply);
   }
@@ -92,8 +92,8 @@ final class MaintenanceApi {
     Map<String, @Nullable Object> entry = new LinkedHashMap<>();
     entry.put("id", task.id());
     entry.put("kind", work.kind().name().toLowerCase(Locale.ROOT));
-    String snapshot = work.snapshot();
-    entry.put("what", snapshot == null ? tableName(work.tableId()) : snapshot);
+
+    entry.put("what", node.subjectOf(work));
     entry.put("state", work.state().name());
     entry.put("done_bytes", work.doneBytes());
     entry.put("total_bytes", work.totalBytes());
@@ -105,10 +105,6 @@ final class MaintenanceApi {
       entry.put("result", SnapshotApi.describeResult(result));
     }
     return entry;
-  }
-
-  private String tableName(@Nullable UUID id) {
-    return TablesApi.name(node.metadata(), id);
   }
 
   private Tasks.Task task(Request request) {
@@ -155,7 +151,7 @@ final class MaintenanceApi {
 
   private Map<String, Object> ended(CompactionHistory.Entry compaction) {
     Map<String, Object> entry = new LinkedHashMap<>();
-    entry.put("table", tableName(compaction.tableId()));
+    entry.put("table", node.tableName(compaction.tableId()));
     entry.put("kind", compaction.kind().name().toLowerCase(Locale.ROOT));
     entry.put("ended_millis", compaction.endedMicros() / 1_000);
     entry.put("took_millis", compaction.tookNanos() / 1_000_000);
@@ -179,7 +175,7 @@ final class MaintenanceApi {
   private List<TokenRange> owned(String keyspace) {
     ClusterMetadata metadata = node.metadata();
     UUID self = node.hostId();
-    if (metadata.node(self) == null || !node.server().isReady()) {
+    if (metadata.node(self) == null || !node.life().isNormal()) {
       throw new IllegalArgumentException("this node has not joined the ring");
     }
     if (metadata.isChanging()) {
@@ -229,7 +225,7 @@ final class MaintenanceApi {
     List<String> failures = new ArrayList<>();
     for (StorageTask task : ended) {
       if (task.state() != StorageTask.State.DONE) {
-        failures.add(tableName(task.tableId()) + ": " + task.state() + ", " + task.outcome());
+        failures.add(node.tableName(task.tableId()) + ": " + task.state() + ", " + task.outcome());
       }
     }
     return failures.isEmpty()

@@ -5,9 +5,9 @@ import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.node.monitor.ClusterPoll;
 import io.quorate.node.monitor.Overview;
-import io.quorate.node.monitor.OwnFigures;
-import io.quorate.node.monitor.Problem;
+import io.quorate.node.monitor.OwnMetrics;
 import io.quorate.node.monitor.ProblemWatch;
+import io.quorate.node.state.Problem;
 
 /**
  * The state of the whole cluster in one answer, for people who watch it.
@@ -27,7 +27,7 @@ final class OverviewApi {
     this.node = node;
     this.problems = problems;
     this.poll =
-        new ClusterPoll(environment, node, new OwnFigures(environment.clock(), node, problems));
+        new ClusterPoll(environment, node, new OwnMetrics(environment.clock(), node, problems));
     poll.handleQuestions();
   }
 

@@ -74,7 +74,7 @@ final class OwnershipApi {
     ClusterMetadata metadata = node.metadata();
     Map<Long, Streaming.Progress> fetching = node.transitions().progress();
     answer.put("epoch", metadata.epoch());
-    answer.put("state", node.server().state());
+    answer.put("state", node.life().state().name());
     answer.put(
         "transitions",
         metadata.transitions().stream()
@@ -137,7 +137,7 @@ final class OwnershipApi {
     String kind = String.valueOf(request.parameter("kind"));
     OwnershipPlan plan =
         switch (kind) {
-          case "join" -> OwnershipPlan.join(now, node.self(), node.settings().numTokens());
+          case "join" -> OwnershipPlan.join(now, node.self(), node.config().numTokens());
           case "decommission" ->
               OwnershipPlan.of(
                   now,
@@ -166,7 +166,7 @@ final class OwnershipApi {
     plan.describe(
         node.engine(),
         node.hostId(),
-        node.settings().streamBytesPerSecond(),
+        node.config().streamBytesPerSecond(),
         answer,
         () -> reply.accept(Reply.json(answer)));
   }
@@ -201,7 +201,7 @@ final class OwnershipApi {
     } catch (NumberFormatException e) {
       throw new IllegalArgumentException("'weight' is '" + weight + "'; a number is expected", e);
     }
-    return OwnershipPlan.moved(now, self, rack, wanted, node.settings().numTokens());
+    return OwnershipPlan.moved(now, self, rack, wanted, node.config().numTokens());
   }
 
   private void move(Request request, Consumer<Reply> reply) {
@@ -229,11 +229,11 @@ final class OwnershipApi {
   private void decommission(Request request, Consumer<Reply> reply) {
     ClusterMetadata metadata = node.metadata();
     NodeInfo self = metadata.node(node.hostId());
-    if (self == null || !node.server().isReady()) {
+    if (self == null || !node.life().isNormal()) {
       reply.accept(
           Reply.error(
               409,
-              "this node is " + node.server().state() + "; only a node in state NORMAL can leave"));
+              "this node is " + node.life().state() + "; only a node in state NORMAL can leave"));
       return;
     }
     begin(
@@ -394,7 +394,7 @@ final class OwnershipApi {
 
   private void change(
       MetadataChange change, Supplier<Map<String, @Nullable Object>> done, Consumer<Reply> reply) {
-    long patienceNanos = TimeUnit.MILLISECONDS.toNanos(node.settings().metadataTimeoutMillis());
+    long patienceNanos = TimeUnit.MILLISECONDS.toNanos(node.config().metadataTimeoutMillis());
     node.ring()
         .change(
             change,

@@ -5,6 +5,7 @@ import io.quorate.metadata.TableMetadata;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
 import io.quorate.node.monitor.AdministeredNode;
+import io.quorate.node.monitor.KeyText;
 import io.quorate.sstable.UsedPartitions;
 import io.quorate.sstable.UsedPartitions.Partition;
 import java.util.Comparator;

@@ -85,7 +85,7 @@ final class SchemaRestoration implements Answer<ChangeOutcome, RequestFailure> {
       reply.accept(Reply.error(403, lack));
       return;
     }
-    long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(node.settings().metadataTimeoutMillis());
+    long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(node.config().metadataTimeoutMillis());
     node.ring().change(MetadataChange.by(role, change), clock.nanos() + timeoutNanos, this);
   }
 

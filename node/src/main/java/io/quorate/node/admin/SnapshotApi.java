@@ -133,7 +133,7 @@ final class SnapshotApi {
    * by a link. Runs in the background, so that a slow disk does not block the shard.
    */
   void inDirectory(Request request, Consumer<Reply> reply, Consumer<Path> then) {
-    Path root = node.settings().backupDirectory();
+    Path root = node.config().backupDirectory();
     String given = Objects.requireNonNullElse(request.parameter("directory"), "");
     Shard shard = environment.shards().currentOrFirst();
     environment
@@ -245,7 +245,7 @@ final class SnapshotApi {
     NodeInfo own = metadata.node(hostId);
     return new Origin(
         hostId,
-        node.settings().clusterName(),
+        node.config().clusterName(),
         metadata.epoch(),
         own == null ? List.of() : own.tokens(),
         metadata.nodes().stream().map(NodeInfo::hostId).toList(),
@@ -341,11 +341,11 @@ final class SnapshotApi {
                           wanted,
                           Answer.of(
                               imported -> {
-                                node.server().rowsImported();
+                                node.rowsImported();
                                 answer.succeeded(imported);
                               },
                               failure -> {
-                                node.server().rowsImported(); // some tables may have got their rows
+                                node.rowsImported(); // some tables may have got their rows
                                 answer.failed(failure);
                               })));
         };

@@ -8,17 +8,17 @@ import io.quorate.hintedhandoff.HintStats;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.TokenRing;
-import io.quorate.metadata.Transition;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
+import io.quorate.node.config.ReleaseVersion;
 import io.quorate.node.metadata.NodeLookup;
 import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.node.monitor.BackupTimes;
 import io.quorate.node.monitor.Metrics;
-import io.quorate.node.monitor.Problem;
 import io.quorate.node.monitor.ProblemWatch;
 import io.quorate.node.monitor.RepairStatus;
 import io.quorate.node.monitor.StorageWatch;
+import io.quorate.node.state.Problem;
 import io.quorate.raft.RaftStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -41,11 +41,10 @@ import org.jspecify.annotations.Nullable;
  *   GET  /health/live  /health/ready  /metrics
  *   GET  /v1/status  /v1/info  /v1/ring?keyspace=  /v1/describecluster  /v1/gossip
  *        /v1/version
- *   POST /v1/drain     stops serving clients; the node keeps running for administration
  *   POST /v1/hints/truncate?node=      deletes the hints for a node, or for all nodes
  * </pre>
  */
-public final class StatusApi {
+final class StatusApi {
   /** Time limit for updating the figures of the storage before an answer. */
   private static final long UPDATE_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -79,9 +78,6 @@ public final class StatusApi {
     server.get("/v1/gossip", AdminServer.json(request -> gossip()));
     server.get("/v1/version", AdminServer.json(request -> version()));
     server.post("/v1/hints/truncate", this::truncateHints);
-    server.post(
-        "/v1/drain",
-        (request, reply) -> node.server().drain(() -> reply.accept(Reply.json(Map.of()))));
   }
 
   private static Reply live() {
@@ -93,10 +89,10 @@ public final class StatusApi {
    * node whose disk is full.
    */
   private Reply ready() {
-    if (!node.server().isReady()) {
-      return Reply.text(503, "not ready: " + node.server().state() + "\n");
+    if (!node.life().isNormal()) {
+      return Reply.text(503, "not ready: " + node.life().state() + "\n");
     }
-    if (!node.server().isServing()) {
+    if (!node.isServing()) {
       return Reply.text(503, "not ready: the port for clients is closed\n");
     }
     String refusal = node.engine().writeRefusal();
@@ -143,7 +139,7 @@ public final class StatusApi {
     for (NodeInfo info : metadata.members()) {
       Member member = members.get(info.hostId());
       // The other nodes see this node as down when it drains.
-      boolean isGone = info.hostId().equals(node.hostId()) && node.server().isDraining();
+      boolean isGone = info.hostId().equals(node.hostId()) && node.life().isDraining();
       boolean alive = node.isAlive(info.hostId()) && !isGone;
       Map<String, @Nullable Object> entry = new LinkedHashMap<>();
       entry.put("host_id", info.hostId().toString());
@@ -152,7 +148,10 @@ public final class StatusApi {
       entry.put("datacenter", info.datacenter());
       entry.put("rack", info.rack());
       entry.put("status", alive ? "UP" : "DOWN");
-      entry.put("state", state(metadata, info.hostId(), member));
+      entry.put(
+          "state",
+          AdministeredNode.ownershipState(
+              metadata, info.hostId(), member == null ? "UNKNOWN" : member.status().name()));
       entry.put("role", info.isWitness() ? "witness" : "data");
       entry.put("load_bytes", member == null ? 0 : member.loadBytes());
       entry.put("metadata_epoch", member == null ? 0 : member.metadataEpoch());
@@ -163,9 +162,9 @@ public final class StatusApi {
     }
     RaftStatus raft = node.raft().status();
     Map<String, @Nullable Object> status = new LinkedHashMap<>();
-    status.put("cluster", node.settings().clusterName());
+    status.put("cluster", node.config().clusterName());
     status.put("host_id", node.hostId().toString());
-    status.put("node_state", node.server().state());
+    status.put("node_state", node.life().state().name());
     status.put("epoch", metadata.epoch());
     status.put("metadata_leader", raft.leader() == null ? null : raft.leader().toString());
     status.put("nodes", nodes);
@@ -174,34 +173,18 @@ public final class StatusApi {
     return status;
   }
 
-  /**
-   * Returns the state of a node. The metadata have precedence, since they know joining and leaving
-   * nodes.
-   */
-  public static String state(ClusterMetadata metadata, UUID hostId, @Nullable Member member) {
-    Transition transition = metadata.transitionOf(hostId);
-    if (transition != null) {
-      return switch (transition.kind()) {
-        case JOIN, REPLACE -> "JOINING";
-        case LEAVE, REMOVE -> "LEAVING";
-        case MOVE, REPLICATION -> "MOVING";
-      };
-    }
-    return member == null ? "UNKNOWN" : member.status().name();
-  }
-
   private Object version() {
     Map<String, Object> version = new LinkedHashMap<>();
     version.put("release_version", node.self().releaseVersion());
-    version.put("version", node.settings().version());
+    version.put("version", ReleaseVersion.OWN);
     return version;
   }
 
   private void truncateHints(Request request, Consumer<Reply> reply) {
     String name = request.parameter("node");
     UUID target = name == null ? null : NodeLookup.find(node.metadata(), name).hostId();
-    node.server()
-        .truncateHints(
+    node.hints()
+        .truncate(
             target,
             deleted ->
                 reply.accept(
@@ -212,21 +195,21 @@ public final class StatusApi {
 
   private Object info() {
     Runtime runtime = Runtime.getRuntime();
-    HintStats hints = node.server().hints();
+    HintStats hints = node.hints().stats();
     Map<String, Object> info = new LinkedHashMap<>();
     info.put("host_id", node.hostId().toString());
-    info.put("state", node.server().state());
-    info.put("version", node.settings().version());
+    info.put("state", node.life().state().name());
+    info.put("version", ReleaseVersion.OWN);
     info.put("release_version", node.self().releaseVersion());
     info.put("datacenter", node.self().datacenter());
     info.put("rack", node.self().rack());
-    info.put("data_directory", node.settings().dataDirectory().toAbsolutePath().toString());
-    info.put("generation", node.settings().generation());
+    info.put("data_directory", node.config().dataDirectory().toAbsolutePath().toString());
+    info.put("generation", node.generation());
     info.put("uptime_seconds", (environment.clock().nanos() - startedNanos) / 1_000_000_000);
     info.put("heap_used_bytes", runtime.totalMemory() - runtime.freeMemory());
     info.put("heap_max_bytes", runtime.maxMemory());
     info.put("shards", environment.shards().count());
-    info.put("connections", node.server().connectionCount());
+    info.put("connections", node.clients().connectionCount());
     info.put("epoch", node.metadata().epoch());
     info.put("block_cache_bytes", node.engine().cachedBytes());
     info.put("index_bytes", node.watch().figures().indexBytes());
@@ -234,7 +217,7 @@ public final class StatusApi {
     info.put("digest_mismatches", node.coordinator().digestMismatches());
     info.put("read_repairs", node.coordinator().readRepairs());
     info.put("clock_offset_seconds", node.clock().offsetSeconds());
-    info.put("tls", node.server().tls().describe());
+    info.put("tls", node.tlsKeys().status().describe());
     Map<String, Object> hinted = new LinkedHashMap<>();
     hinted.put("stored", hints.stored());
     hinted.put("delivered", hints.delivered());
@@ -269,7 +252,7 @@ public final class StatusApi {
       entry.put("datacenter", owner.datacenter());
       entry.put("rack", owner.rack());
       entry.put("status", node.isAlive(owner.hostId()) ? "UP" : "DOWN");
-      entry.put("state", state(metadata, owner.hostId(), null));
+      entry.put("state", AdministeredNode.ownershipState(metadata, owner.hostId(), "UNKNOWN"));
       String keyspace = request.parameter("keyspace");
       if (keyspace != null) {
         TablesApi.keyspace(metadata, keyspace);
@@ -287,7 +270,7 @@ public final class StatusApi {
   private Object describeCluster() {
     ClusterMetadata metadata = node.metadata();
     Map<String, @Nullable Object> cluster = new LinkedHashMap<>();
-    cluster.put("name", node.settings().clusterName());
+    cluster.put("name", node.config().clusterName());
     cluster.put("partitioner", "org.apache.cassandra.dht.Murmur3Partitioner");
     cluster.put("epoch", metadata.epoch());
     cluster.put(

@@ -7,6 +7,7 @@ import io.quorate.metadata.TableMetadata;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
 import io.quorate.node.monitor.AdministeredNode;
+import io.quorate.node.monitor.CompositeKey;
 import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.InvalidValueException;
@@ -16,7 +17,6 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *   POST /v1/flush?keyspace=&amp;table=
  * </pre>
  */
-public final class TablesApi {
+final class TablesApi {
   private final AdministeredNode node;
 
   TablesApi(AdministeredNode node) {
@@ -163,12 +163,6 @@ public final class TablesApi {
       metadata.keyspaces().forEach(keyspace -> tables.addAll(keyspace.tables().values()));
     }
     return tables;
-  }
-
-  /** Returns the name of a table, or its ID if it does not exist. */
-  public static String name(ClusterMetadata metadata, @Nullable UUID id) {
-    TableMetadata table = id == null ? null : metadata.table(id);
-    return table == null ? String.valueOf(id) : table.keyspace() + "." + table.name();
   }
 
   static KeyspaceMetadata keyspace(ClusterMetadata metadata, @Nullable String name) {

@@ -5,8 +5,8 @@ import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
+import io.quorate.node.clients.ConnectedClient;
 import io.quorate.node.monitor.AdministeredNode;
-import io.quorate.node.monitor.ConnectedClient;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -57,7 +57,7 @@ final class ThreadsApi {
             reply.accept(Reply.json(describe(delays, clients)));
           }
         };
-    node.server().clients(clients -> once.accept(clients));
+    node.clients().describe(clients -> once.accept(clients));
     environment.shards().currentOrFirst().schedule(LIMIT_NANOS, () -> once.accept(null));
   }
 

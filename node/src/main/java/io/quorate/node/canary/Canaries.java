@@ -12,11 +12,12 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.node.canary.CanaryReport.Result;
+import io.quorate.node.state.Lifecycle;
+import io.quorate.node.state.NodeService;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * the next one at QUORUM, and another node reads it at QUORUM. The rows are spread over all token
  * ranges. So each replica is tested every few seconds, in a cluster of any size.
  *
- * <p>Example: node A has written version 7 of row 12. When it is the turn of row 12 again:
+ * <p>Example: node A has written version 7 of row 12. When A reaches row 12 again:
  *
  * <pre>
  *   A asks C to read row 12    C finds version 7: the last write still exists
@@ -40,7 +41,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Owned by the first shard.
  */
-public final class Canaries {
+public final class Canaries implements NodeService {
   private static final Logger log = LoggerFactory.getLogger(Canaries.class);
 
   /**
@@ -62,16 +63,29 @@ public final class Canaries {
   private final Internode internode;
   private final CanaryReader ownReader;
   private final CanaryReport report;
+  private final Lifecycle life;
+  private final long intervalNanos;
 
   /** The last acknowledged version of each row; null if there is none or the last write failed. */
   private final @Nullable RowVersion[] acknowledged = new RowVersion[CanaryRow.COUNT];
 
   private int next;
 
-  /** Registers a message handler, so it must be created before the messaging starts. */
+  /**
+   * Registers a message handler, so it must be created before the messaging starts.
+   *
+   * @param intervalNanos pause between two rows; 0 to write none
+   */
   public Canaries(
-      Environment environment, Shard shard, Coordinator coordinator, Internode internode) {
+      Environment environment,
+      Shard shard,
+      Coordinator coordinator,
+      Internode internode,
+      Lifecycle life,
+      long intervalNanos) {
     this.environment = environment;
+    this.life = life;
+    this.intervalNanos = intervalNanos;
     this.clock = environment.clock();
     this.shard = shard;
     this.coordinator = coordinator;
@@ -85,30 +99,27 @@ public final class Canaries {
     return report;
   }
 
-  /**
-   * Starts to write rows. Called on the shard, once.
-   *
-   * @param intervalNanos pause between two rows
-   * @param isServing whether this node still serves requests
-   */
-  public void start(long intervalNanos, BooleanSupplier isServing) {
+  @Override
+  public void start() {
+    if (intervalNanos == 0) {
+      return;
+    }
     next = environment.random().nextInt(CanaryRow.COUNT);
     // A random delay, so that nodes that start together do not write at the same moment.
-    shard.schedule(
-        environment.random().nextLong(intervalNanos), () -> test(intervalNanos, isServing));
+    shard.schedule(environment.random().nextLong(intervalNanos), this::test);
   }
 
-  private void test(long intervalNanos, BooleanSupplier isServing) {
-    if (!isServing.getAsBoolean()) {
+  private void test() {
+    if (!life.isNormal()) {
       return; // it does not serve again before a restart
     }
     Runnable again =
         () ->
             shard.schedule(
                 report.wasLateOnce() ? Math.min(SOON_NANOS, intervalNanos) : intervalNanos,
-                () -> test(intervalNanos, isServing));
+                this::test);
     if (coordinator.metadata().features().contains(Feature.CANARIES)) {
-      new RowTest(next, isServing, again).begin();
+      new RowTest(next, again).begin();
       next = (next + 1) % CanaryRow.COUNT;
     } else {
       again.run(); // an older node does not know the table
@@ -119,14 +130,14 @@ public final class Canaries {
   private final class RowTest {
     private final int number;
     private final CanaryRow row;
-    private final BooleanSupplier isServing;
+
     private final Runnable then;
     private Result result = Result.OK;
 
-    RowTest(int number, BooleanSupplier isServing, Runnable then) {
+    RowTest(int number, Runnable then) {
       this.number = number;
       this.row = new CanaryRow(coordinator.localHostId(), number);
-      this.isServing = isServing;
+
       this.then = then;
     }
 
@@ -244,7 +255,7 @@ public final class Canaries {
     }
 
     private void end() {
-      if (isServing.getAsBoolean()) {
+      if (life.isNormal()) {
         report.add(result);
       }
       then.run();

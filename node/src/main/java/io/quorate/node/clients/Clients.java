@@ -1,19 +1,21 @@
 package io.quorate.node.clients;
 
 import io.quorate.coordinator.tracing.Tracing;
+import io.quorate.cql.request.RequestKind;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
+import io.quorate.environment.Histogram;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.gossip.Member;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.node.config.NodeConfig;
-import io.quorate.node.monitor.ConnectedClient;
-import io.quorate.node.monitor.ShardStats;
+import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Response;
 import io.quorate.protocol.Response.StatusEvent.Status;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /**
@@ -81,6 +83,14 @@ public final class Clients {
   /** Returns the statistics of each shard, by index. */
   public List<ShardStats> shardStats() {
     return cql.stats();
+  }
+
+  /** Returns the durations of the requests of some kinds and levels, in microseconds. */
+  public Histogram requestMicros(BiPredicate<RequestKind, ConsistencyLevel> wanted) {
+    return cql.stats().stream()
+        .flatMap(shard -> shard.requests(wanted))
+        .map(RequestStats::micros)
+        .reduce(Histogram.EMPTY, Histogram::plus);
   }
 
   public void metadataChanged(ClusterMetadata metadata) {

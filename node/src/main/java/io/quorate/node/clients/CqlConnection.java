@@ -1,5 +1,7 @@
 package io.quorate.node.clients;
 
+import static io.quorate.node.config.RequestLimits.SMALL_BYTES;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.quorate.coordinator.tracing.Trace;
@@ -14,9 +16,6 @@ import io.quorate.environment.Network.Connection;
 import io.quorate.environment.Network.Handler;
 import io.quorate.environment.Timer;
 import io.quorate.node.config.RequestLimits;
-import io.quorate.node.monitor.ConnectedClient;
-import io.quorate.node.monitor.RequestStats;
-import io.quorate.node.monitor.ShardStats;
 import io.quorate.protocol.CausalContext;
 import io.quorate.protocol.Compression;
 import io.quorate.protocol.ConditionalMark;
@@ -71,14 +70,6 @@ public final class CqlConnection implements Handler {
 
   /** Estimated size of a response before there was any. */
   private static final int FIRST_ANSWER_BYTES = 64 << 10;
-
-  /**
-   * Messages and rows up to this size are accepted even if memory is short. Smaller changes of the
-   * memory in use are not recorded, so that most batches of requests need no atomic operation. The
-   * default limit of connections keeps the unrecorded memory of all of them below a sixteenth of
-   * the heap.
-   */
-  public static final int SMALL_BYTES = 8 << 10;
 
   /**
    * Limit of the memory of a connection before its login, which needs far less. Also the limit of

@@ -12,8 +12,6 @@ import io.quorate.environment.Network.Handler;
 import io.quorate.environment.Shard;
 import io.quorate.environment.TlsMode;
 import io.quorate.node.config.RequestLimits;
-import io.quorate.node.monitor.ConnectedClient;
-import io.quorate.node.monitor.ShardStats;
 import io.quorate.protocol.Compression;
 import io.quorate.protocol.ConditionalMark;
 import io.quorate.protocol.Request;

@@ -3,7 +3,6 @@ package io.quorate.node.clients;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Timer;
-import io.quorate.node.monitor.ShardStats;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;

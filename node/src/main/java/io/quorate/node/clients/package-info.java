@@ -1,4 +1,26 @@
-/** The server for CQL clients. */
+/**
+ * The server for CQL clients.
+ *
+ * <ul>
+ *   <li>{@link io.quorate.node.clients.Clients}: the port for clients, and the events that it
+ *       sends. {@code MetadataEvents} computes them from two versions of the metadata. {@code
+ *       AddressEvents} reports the new owner of an address later than the removal of the old one.
+ *   <li>{@code CqlServer}: the connections of all shards. A {@code CqlConnection} decodes the
+ *       requests of one client and sends the answers. {@code ConnectedClient} describes it.
+ *   <li>{@code TlsOnlyConnection}: refuses a client without TLS, if TLS is required.
+ *   <li>{@code Admission}: decides whether a client may send statements. {@code ClientLogin}: the
+ *       admission by password or certificate.
+ *   <li>{@code LoadGate}: refuses requests at once when the node is overloaded.
+ *   <li>{@link io.quorate.node.clients.Queries}: passes requests to the query processor. Catches up
+ *       with the metadata before a request is refused as invalid.
+ *   <li>{@code RequestTracer}: traces requests. {@code SlowQueryLog}: logs slow ones.
+ *   <li>{@link io.quorate.node.clients.ShardStats}: the durations and errors of requests. Each
+ *       shard has its own {@link io.quorate.node.clients.RequestStats}, so that counting costs
+ *       little.
+ * </ul>
+ *
+ * <p>Threads: a connection belongs to the shard that accepted it.
+ */
 @NullMarked
 package io.quorate.node.clients;
 

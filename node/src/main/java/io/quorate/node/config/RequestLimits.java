@@ -1,7 +1,6 @@
 package io.quorate.node.config;
 
 import io.quorate.cql.request.Guardrails;
-import io.quorate.node.clients.CqlConnection;
 
 /**
  * The limits of client requests.
@@ -20,6 +19,13 @@ public record RequestLimits(
     int maxConnections,
     long startupMillis,
     Guardrails guardrails) {
+  /**
+   * A connection accepts messages and rows up to this size even if memory is short. It does not
+   * record smaller changes of its memory, so that most batches of requests need no atomic
+   * operation. The default limit of connections keeps all unrecorded memory below a sixteenth of
+   * the heap.
+   */
+  public static final int SMALL_BYTES = 8 << 10;
 
   /**
    * The heap divided by this is the longest text. Its copies and values take about six times more.
@@ -32,7 +38,7 @@ public record RequestLimits(
   /** Returns the defaults for a heap size. Only one long statement is parsed at a time. */
   public static RequestLimits ofHeap(long heapBytes) {
     long statementLength = Math.min(16 << 20, heapBytes / TEXT_SHARE);
-    long connections = Math.min(10_000, heapBytes / UNCOUNTED_SHARE / CqlConnection.SMALL_BYTES);
+    long connections = Math.min(10_000, heapBytes / UNCOUNTED_SHARE / SMALL_BYTES);
     return new RequestLimits(
         heapBytes / 6,
         16 << 20,

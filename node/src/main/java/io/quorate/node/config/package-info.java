@@ -1,4 +1,20 @@
-/** The configuration of a node. */
+/**
+ * The configuration of a node.
+ *
+ * <ul>
+ *   <li>{@link io.quorate.node.config.ConfigFile}: reads {@code quorate.yaml}. {@code ConfigValues}
+ *       parses the value of each key.
+ *   <li>{@link io.quorate.node.config.NodeConfig}: the result. Its parts are {@code RequestLimits},
+ *       and {@code SecurityConfig} with {@code AccessConfig} and {@code TlsConfig}.
+ *   <li>{@code SecretSource}: the place where a secret is stored.
+ *   <li>{@code Machine}: the processors and the memory, from which defaults are computed.
+ *   <li>{@code Spelling}: suggests the right name for a misspelt key or command.
+ *   <li>{@code StartupException}: the reason why a node cannot start, in one line for the operator.
+ *   <li>{@code ReleaseVersion}: the versions that a node reports.
+ * </ul>
+ *
+ * <p>A configuration is immutable.
+ */
 @NullMarked
 package io.quorate.node.config;
 

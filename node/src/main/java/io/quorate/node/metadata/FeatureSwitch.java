@@ -7,6 +7,7 @@ import io.quorate.environment.Shard;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.node.state.NodeService;
 import io.quorate.raft.RaftNode;
 import io.quorate.raft.RaftRole;
 import java.util.Optional;
@@ -24,7 +25,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Owned by the metadata ring's shard.
  */
-public final class FeatureSwitch {
+public final class FeatureSwitch implements NodeService {
   private static final Logger log = LoggerFactory.getLogger(FeatureSwitch.class);
   private static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -50,6 +51,7 @@ public final class FeatureSwitch {
   }
 
   /** Starts to check the features. */
+  @Override
   public void start() {
     ring.onMetadata(newer -> shard.execute(this::look)); // a node may have registered new features
     checkPeriodically();

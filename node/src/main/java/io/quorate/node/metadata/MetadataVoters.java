@@ -5,6 +5,7 @@ import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.Transition;
+import io.quorate.node.state.NodeService;
 import io.quorate.raft.ConfigurationOutcome;
 import io.quorate.raft.PeerId;
 import io.quorate.raft.RaftNode;
@@ -28,7 +29,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Owned by the metadata ring's shard.
  */
-public final class MetadataVoters {
+public final class MetadataVoters implements NodeService {
   private static final Logger log = LoggerFactory.getLogger(MetadataVoters.class);
   private static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -75,6 +76,7 @@ public final class MetadataVoters {
     this.policy = policy;
   }
 
+  @Override
   public void start() {
     // React at once: a leaving node may be gone within a second.
     ring.onMetadata(newer -> shard.execute(this::look));

@@ -14,18 +14,16 @@ import org.slf4j.LoggerFactory;
 public final class RingEvents implements RaftListener {
   private static final Logger log = LoggerFactory.getLogger(RingEvents.class);
 
-  private Runnable whenStarted = () -> {};
-  private Consumer<Throwable> whenFailed = cause -> {};
+  private final Runnable whenStarted;
+  private final Consumer<Throwable> whenFailed;
 
   /**
-   * Sets the handlers. To be called before the member starts.
-   *
-   * @param started called once, when the metadata log has been read
-   * @param failed called when the member has stopped until the next start of the node
+   * @param whenStarted called once, when the metadata log has been read
+   * @param whenFailed called when the member has stopped until the next start of the node
    */
-  public void handle(Runnable started, Consumer<Throwable> failed) {
-    whenStarted = started;
-    whenFailed = failed;
+  public RingEvents(Runnable whenStarted, Consumer<Throwable> whenFailed) {
+    this.whenStarted = whenStarted;
+    this.whenFailed = whenFailed;
   }
 
   @Override

@@ -4,148 +4,69 @@ import io.quorate.coordinator.RingCoordinator;
 import io.quorate.coordinator.internode.ClusterClock;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.gossip.Membership;
-import io.quorate.hintedhandoff.HintStats;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.Transition;
 import io.quorate.node.access.AuditLog;
 import io.quorate.node.access.Authenticator;
-import io.quorate.node.admin.Encryption;
 import io.quorate.node.canary.CanaryReport;
+import io.quorate.node.clients.Clients;
+import io.quorate.node.config.NodeConfig;
+import io.quorate.node.keys.Encryption;
+import io.quorate.node.keys.KeyReloader;
 import io.quorate.node.metadata.MetadataRecovery;
 import io.quorate.node.metadata.RaftMetadataRing;
+import io.quorate.node.metadata.VotingRight;
 import io.quorate.node.ownership.Rebuild;
 import io.quorate.node.ownership.Transitions;
+import io.quorate.node.repair.HintedHandoff;
+import io.quorate.node.repair.LackingNodes;
 import io.quorate.node.repair.RoundMember;
 import io.quorate.node.repair.TableRepairs;
+import io.quorate.node.state.Lifecycle;
 import io.quorate.raft.RaftNode;
 import io.quorate.sstable.StorageEngine;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.SortedSet;
+import io.quorate.sstable.table.StorageTask;
 import java.util.UUID;
-import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The node that administrators look at and control: the server as a whole, and those of its parts
- * that commands use. Immutable.
+ * The parts of a node that monitoring and the commands of administrators use. Immutable.
  *
  * @param self this node as configured, without tokens
+ * @param generation grows with each start of the node
  * @param encryption null if it is off
  * @param authenticator null if the node needs no login
  */
 public record AdministeredNode(
-    Settings settings,
-    Server server,
+    NodeConfig config,
+    Lifecycle life,
     NodeInfo self,
+    long generation,
     StorageEngine engine,
+    StorageWatch watch,
+    Tasks tasks,
     RaftMetadataRing ring,
     RaftNode raft,
+    VotingRight votingRight,
     MetadataRecovery recovery,
     Internode internode,
     Membership membership,
     ClusterClock clock,
     RingCoordinator coordinator,
+    HintedHandoff hints,
+    LackingNodes lackingNodes,
     Transitions transitions,
     Rebuild rebuild,
     TableRepairs repairs,
     RoundMember rounds,
-    Tasks tasks,
-    StorageWatch watch,
-    @Nullable Encryption encryption,
     CanaryReport canaries,
+    Clients clients,
+    KeyReloader tlsKeys,
+    @Nullable Encryption encryption,
     @Nullable Authenticator authenticator,
     AuditLog audit) {
-
-  /**
-   * The settings that commands use.
-   *
-   * @param version Quorate's own version
-   * @param generation grows with each start of the node
-   * @param numTokens number of tokens of an ordinary node
-   * @param backupDirectory the only directory for exports and imports of snapshots
-   * @param streamBytesPerSecond rate limit for fetching rows; 0 for none
-   */
-  public record Settings(
-      String clusterName,
-      String version,
-      long generation,
-      int numTokens,
-      Path dataDirectory,
-      Path backupDirectory,
-      long streamBytesPerSecond,
-      long metadataTimeoutMillis) {}
-
-  /** The server as a whole. Safe for concurrent use. */
-  public interface Server {
-    /** Returns the name of the node's state, such as {@code JOINING}. */
-    String state();
-
-    /** Returns whether the node has stopped serving requests, until it restarts or for good. */
-    boolean isDraining();
-
-    /** Returns whether the node has joined the cluster and does its work (state NORMAL). */
-    boolean isReady();
-
-    /** Returns whether the node is ready, and serves clients if it is not a witness. */
-    boolean isServing();
-
-    /** Returns the problems that the node has at this moment. */
-    List<Problem> problems();
-
-    /** Stops accepting requests and flushes. The node keeps running for administration. */
-    void drain(Runnable done);
-
-    /** Returns the use of TLS on the ports of the node. */
-    TlsStatus tls();
-
-    /** Returns statistics of the hints that this node stores for others. */
-    HintStats hints();
-
-    /** Returns the nodes that lack writes for which this node has no hints. */
-    SortedSet<UUID> lackingNodes();
-
-    /** Records that the other replicas may lack rows that were imported here. */
-    void rowsImported();
-
-    /**
-     * Deletes the hints for a node, or for all nodes when it is null.
-     *
-     * @param done receives their number
-     */
-    void truncateHints(@Nullable UUID target, LongConsumer done);
-
-    /** Returns the number of connections of CQL clients. */
-    int connectionCount();
-
-    /** Describes the connections of CQL clients. {@code answer} is called on a shard. */
-    void clients(Consumer<List<ConnectedClient>> answer);
-
-    /** Returns whether the port for CQL clients is open. */
-    boolean acceptsClients();
-
-    /**
-     * Closes the port for CQL clients, and their connections when their requests have been
-     * answered.
-     *
-     * @param refused receives the reason if the node is not in service
-     */
-    void refuseClients(Runnable done, Consumer<String> refused);
-
-    /**
-     * Opens the port for CQL clients again.
-     *
-     * @param refused receives the reason if that is impossible
-     */
-    void acceptClients(Runnable done, Consumer<String> refused);
-
-    /** Returns the memory that requests of clients hold. */
-    long requestMemoryBytes();
-
-    /** Returns the statistics of each shard, by index. */
-    List<ShardStats> shardStats();
-  }
 
   public ClusterMetadata metadata() {
     return ring.metadata();
@@ -157,5 +78,39 @@ public record AdministeredNode(
 
   public boolean isAlive(UUID other) {
     return coordinator.isAlive(other);
+  }
+
+  /** Returns whether the node has joined the cluster, and serves clients unless it is a witness. */
+  public boolean isServing() {
+    return life.isNormal() && (config.isWitness() || clients.isListening());
+  }
+
+  /** Records that the other replicas may lack rows that were imported here. */
+  public void rowsImported() {
+    lackingNodes.add(hostId(), metadata().epoch());
+  }
+
+  /** Returns the name of a table, or its ID if it does not exist. */
+  public String tableName(@Nullable UUID id) {
+    TableMetadata table = id == null ? null : metadata().table(id);
+    return table == null ? String.valueOf(id) : table.keyspace() + "." + table.name();
+  }
+
+  /** Returns the name of the snapshot or the table that a task works on. */
+  public String subjectOf(StorageTask task) {
+    String snapshot = task.snapshot();
+    return snapshot == null ? tableName(task.tableId()) : snapshot;
+  }
+
+  /** Returns the state of a node that is joining, leaving or moving; else {@code otherwise}. */
+  public static String ownershipState(ClusterMetadata metadata, UUID hostId, String otherwise) {
+    Transition transition = metadata.transitionOf(hostId);
+    return transition == null
+        ? otherwise
+        : switch (transition.kind()) {
+          case JOIN, REPLACE -> "JOINING";
+          case LEAVE, REMOVE -> "LEAVING";
+          case MOVE, REPLICATION -> "MOVING";
+        };
   }
 }

@@ -46,7 +46,7 @@ public final class ClusterPoll {
   private final Environment environment;
   private final Shard shard;
   private final AdministeredNode node;
-  private final OwnFigures own;
+  private final OwnMetrics own;
 
   /** The number of rounds in a row that a node has not answered. */
   private final Map<UUID, Integer> silentRounds = new TreeMap<>();
@@ -60,9 +60,9 @@ public final class ClusterPoll {
    * @param figures null if it has refused
    * @param refusal the reason; empty if it has not refused
    */
-  public record Heard(@Nullable NodeFigures figures, String refusal) {}
+  public record Heard(@Nullable NodeMetrics figures, String refusal) {}
 
-  public ClusterPoll(Environment environment, AdministeredNode node, OwnFigures own) {
+  public ClusterPoll(Environment environment, AdministeredNode node, OwnMetrics own) {
     this.environment = environment;
     this.shard = environment.shards().get(0);
     this.node = node;
@@ -80,7 +80,7 @@ public final class ClusterPoll {
                 own.ask(figures -> shard.execute(() -> answer(reply, figures))));
   }
 
-  private static void answer(Internode.Reply reply, NodeFigures figures) {
+  private static void answer(Internode.Reply reply, NodeMetrics figures) {
     ByteBuf response = reply.begin(Internode.Status.OK, 1 << 10);
     figures.write(response);
     reply.send(response);
@@ -139,7 +139,7 @@ public final class ClusterPoll {
                   info.internode(),
                   Verb.FIGURES,
                   beganNanos + PATIENCE_NANOS,
-                  NodeFigures::read,
+                  NodeMetrics::read,
                   Answer.of(
                       figures -> heard(hostId, new Heard(figures, "")),
                       refusal -> refused(hostId, refusal)));

@@ -1,5 +1,7 @@
 package io.quorate.node.monitor;
 
+import io.quorate.environment.Histogram;
+import io.quorate.node.clients.RequestStats;
 import io.quorate.sstable.table.TableUse;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +24,7 @@ record Load(LoadTotals from, LoadTotals to) {
     return Math.max(1, to.atNanos() - from.atNanos()) / 1e9;
   }
 
-  /** Returns how many a second a number of events is. */
+  /** Converts a number of events in this period to a rate. */
   double perSecond(long count) {
     return count / seconds();
   }
@@ -39,22 +41,14 @@ record Load(LoadTotals from, LoadTotals to) {
         .sum();
   }
 
-  /** Returns the number of reads of a partition, by {@link DurationBuckets}. */
-  long[] reads() {
-    return difference(from.reads(), to.reads());
+  /** Returns the durations of the reads of a partition, in microseconds. */
+  Histogram reads() {
+    return to.reads().minus(from.reads());
   }
 
-  /** Returns the number of writes, by {@link DurationBuckets}. */
-  long[] writes() {
-    return difference(from.writes(), to.writes());
-  }
-
-  private static long[] difference(long[] earlier, long[] later) {
-    long[] difference = later.clone();
-    for (int i = 0; i < difference.length; i++) {
-      difference[i] -= earlier[i];
-    }
-    return difference;
+  /** Returns the durations of the writes, in microseconds. */
+  Histogram writes() {
+    return to.writes().minus(from.writes());
   }
 
   /** Returns the mean duration of a sync of the commit log. A sync that has not ended counts. */

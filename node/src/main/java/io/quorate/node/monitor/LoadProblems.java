@@ -2,7 +2,8 @@ package io.quorate.node.monitor;
 
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.TableMetadata;
-import io.quorate.node.admin.KeyText;
+import io.quorate.node.state.Alert;
+import io.quorate.node.state.Problem;
 import io.quorate.sstable.UsedPartitions;
 import io.quorate.sstable.UsedPartitions.Partition;
 import java.util.ArrayList;

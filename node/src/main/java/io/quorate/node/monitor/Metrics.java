@@ -34,10 +34,7 @@ public final class Metrics {
       Environment environment) {
     this.node = node;
     this.environment = environment;
-    gauge(
-        "quorate.ready",
-        "1 if the node serves clients, otherwise 0",
-        n -> n.server().isServing() ? 1 : 0);
+    gauge("quorate.ready", "1 if the node serves clients, otherwise 0", n -> n.isServing() ? 1 : 0);
     gauge("quorate.nodes.known", "Nodes in the cluster", n -> metadataNodes(n));
     gauge("quorate.nodes.alive", "Nodes that this node sees as up", Metrics::aliveNodes);
     gauge(
@@ -123,7 +120,7 @@ public final class Metrics {
     gauge(
         "quorate.certificate.expiry.timestamp.seconds",
         "Time at which the certificate of the node or of an issuer expires; 0 if there is none",
-        n -> n.server().tls().expiresSeconds());
+        n -> n.tlsKeys().status().expiresSeconds());
     counter(
         "quorate.logins.failed",
         "Logins that were refused",
@@ -136,7 +133,7 @@ public final class Metrics {
     gauge(
         "quorate.request.memory.bytes",
         "Memory of client requests in progress",
-        n -> n.server().requestMemoryBytes());
+        n -> n.clients().requestMemory().usedBytes());
     gauge("quorate.block.cache.bytes", "Size of the block cache", n -> engineCache(n));
     gauge(
         "quorate.index.bytes",
@@ -177,7 +174,7 @@ public final class Metrics {
         n -> stats(n).writtenBytes());
     gauge("quorate.heap.used.bytes", "Used part of the Java heap", n -> usedHeap());
     ProcessMetrics.addTo(registry, node.watch());
-    registry.getPrometheusRegistry().register(new RequestMetrics(node.server().shardStats()));
+    registry.getPrometheusRegistry().register(new RequestMetrics(node.clients().shardStats()));
     registry.getPrometheusRegistry().register(new TableMetrics(node));
     registry.getPrometheusRegistry().register(new ProblemMetrics(problems));
   }
@@ -309,7 +306,7 @@ public final class Metrics {
   }
 
   private static HintStats hints(AdministeredNode node) {
-    return node.server().hints();
+    return node.hints().stats();
   }
 
   private static int metadataNodes(AdministeredNode node) {
@@ -344,7 +341,7 @@ public final class Metrics {
   }
 
   private static int connections(AdministeredNode node) {
-    return node.server().connectionCount();
+    return node.clients().connectionCount();
   }
 
   private static CompactionStats stats(AdministeredNode node) {

@@ -3,8 +3,9 @@ package io.quorate.node.monitor;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.TableMetadata;
-import io.quorate.node.admin.StatusApi;
 import io.quorate.node.monitor.ClusterPoll.Heard;
+import io.quorate.node.state.Alert;
+import io.quorate.node.state.Problem;
 import io.quorate.raft.RaftStatus;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -37,7 +38,7 @@ public record Overview(AdministeredNode node, Map<UUID, Heard> answers, Set<UUID
     }
     List<Map<String, Object>> tables = tables(metadata);
     Map<String, @Nullable Object> overview = new LinkedHashMap<>();
-    overview.put("cluster", node.settings().clusterName());
+    overview.put("cluster", node.config().clusterName());
     overview.put("answered_by", node.self().internode().toString());
     overview.put("problems", problems(metadata));
     overview.put("nodes", nodes);
@@ -52,7 +53,7 @@ public record Overview(AdministeredNode node, Map<UUID, Heard> answers, Set<UUID
     return metadata.members().stream().sorted(Comparator.comparing(NodeInfo::internode)).toList();
   }
 
-  private @Nullable NodeFigures figuresOf(NodeInfo info) {
+  private @Nullable NodeMetrics figuresOf(NodeInfo info) {
     Heard heard = answers.get(info.hostId());
     return heard == null ? null : heard.figures();
   }
@@ -66,7 +67,7 @@ public record Overview(AdministeredNode node, Map<UUID, Heard> answers, Set<UUID
     entry.put("role", info.isWitness() ? "witness" : "data");
     entry.put("state", state(metadata, info));
     Heard heard = answers.get(info.hostId());
-    NodeFigures figures = heard == null ? null : heard.figures();
+    NodeMetrics figures = heard == null ? null : heard.figures();
     if (figures == null) {
       entry.put("note", heard == null ? null : "it gives no figures: " + heard.refusal());
       return entry;
@@ -87,7 +88,7 @@ public record Overview(AdministeredNode node, Map<UUID, Heard> answers, Set<UUID
 
   /** Returns {@code UP}, {@code DOWN}, {@code SILENT} or the state of a node that is in neither. */
   private String state(ClusterMetadata metadata, NodeInfo info) {
-    NodeFigures figures = figuresOf(info);
+    NodeMetrics figures = figuresOf(info);
     if (figures == null && !node.isAlive(info.hostId())) {
       return "DOWN";
     }
@@ -97,12 +98,10 @@ public record Overview(AdministeredNode node, Map<UUID, Heard> answers, Set<UUID
     if (figures != null && !figures.state().equals("NORMAL")) {
       return figures.state();
     }
-    return metadata.transitionOf(info.hostId()) == null
-        ? "UP"
-        : StatusApi.state(metadata, info.hostId(), null);
+    return AdministeredNode.ownershipState(metadata, info.hostId(), "UP");
   }
 
-  private static Map<String, Object> latency(NodeFigures.Latency latency) {
+  private static Map<String, Object> latency(NodeMetrics.Latency latency) {
     Map<String, Object> entry = new LinkedHashMap<>();
     entry.put("per_second", latency.perSecond());
     entry.put("p50_micros", latency.medianMicros());
@@ -125,7 +124,7 @@ public record Overview(AdministeredNode node, Map<UUID, Heard> answers, Set<UUID
     Map<Problem, List<String>> seenBy = new LinkedHashMap<>();
     List<String> silentHosts = new ArrayList<>();
     for (NodeInfo info : members(metadata)) {
-      NodeFigures figures = figuresOf(info);
+      NodeMetrics figures = figuresOf(info);
       if (figures != null) {
         figures
             .problems()
@@ -156,10 +155,10 @@ public record Overview(AdministeredNode node, Map<UUID, Heard> answers, Set<UUID
         .toList();
   }
 
-  private List<NodeFigures> allFigures() {
-    List<NodeFigures> all = new ArrayList<>();
+  private List<NodeMetrics> allFigures() {
+    List<NodeMetrics> all = new ArrayList<>();
     for (Heard heard : answers.values()) {
-      NodeFigures figures = heard.figures();
+      NodeMetrics figures = heard.figures();
       if (figures != null) {
         all.add(figures);
       }
@@ -169,7 +168,7 @@ public record Overview(AdministeredNode node, Map<UUID, Heard> answers, Set<UUID
 
   /** Returns the number of tables. Each node has all of them, but sends only the busiest ones. */
   private int tableCount() {
-    return allFigures().stream().mapToInt(NodeFigures::tableCount).max().orElse(0);
+    return allFigures().stream().mapToInt(NodeMetrics::tableCount).max().orElse(0);
   }
 
   /**
@@ -177,12 +176,12 @@ public record Overview(AdministeredNode node, Map<UUID, Heard> answers, Set<UUID
    * part of its tables, without this one.
    */
   private List<Map<String, Object>> tables(ClusterMetadata metadata) {
-    Map<UUID, NodeFigures.OfTable> sums = new TreeMap<>();
+    Map<UUID, NodeMetrics.OfTable> sums = new TreeMap<>();
     List<Set<UUID>> parts = new ArrayList<>();
-    for (NodeFigures figures : allFigures()) {
+    for (NodeMetrics figures : allFigures()) {
       Set<UUID> sent = new HashSet<>();
-      for (NodeFigures.OfTable table : figures.tables()) {
-        sums.merge(table.id(), table, NodeFigures.OfTable::plus);
+      for (NodeMetrics.OfTable table : figures.tables()) {
+        sums.merge(table.id(), table, NodeMetrics.OfTable::plus);
         sent.add(table.id());
       }
       if (sent.size() < figures.tableCount()) {
@@ -192,8 +191,8 @@ public record Overview(AdministeredNode node, Map<UUID, Heard> answers, Set<UUID
     return sums.values().stream()
         .sorted(
             Comparator.comparingDouble(
-                    (NodeFigures.OfTable table) -> table.reads() + table.writes())
-                .thenComparingLong(NodeFigures.OfTable::bytes)
+                    (NodeMetrics.OfTable table) -> table.reads() + table.writes())
+                .thenComparingLong(NodeMetrics.OfTable::bytes)
                 .reversed())
         .map(sum -> {
           Map<String, Object> entry = describe(metadata.table(sum.id()), sum);
@@ -207,7 +206,7 @@ public record Overview(AdministeredNode node, Map<UUID, Heard> answers, Set<UUID
   }
 
   private static Map<String, Object> describe(
-      @Nullable TableMetadata table, NodeFigures.OfTable sum) {
+      @Nullable TableMetadata table, NodeMetrics.OfTable sum) {
     Map<String, Object> entry = new LinkedHashMap<>();
     if (table != null) {
       entry.put("keyspace", table.keyspace());
@@ -222,9 +221,9 @@ public record Overview(AdministeredNode node, Map<UUID, Heard> answers, Set<UUID
   private List<Object> tasks(ClusterMetadata metadata) {
     List<Object> tasks = new ArrayList<>();
     for (NodeInfo info : members(metadata)) {
-      NodeFigures figures = figuresOf(info);
-      for (NodeFigures.Work task :
-          figures == null ? List.<NodeFigures.Work>of() : figures.tasks()) {
+      NodeMetrics figures = figuresOf(info);
+      for (NodeMetrics.Work task :
+          figures == null ? List.<NodeMetrics.Work>of() : figures.tasks()) {
         Map<String, Object> entry = new LinkedHashMap<>();
         entry.put("address", info.internode().toString());
         entry.put("kind", task.kind());
@@ -244,7 +243,7 @@ public record Overview(AdministeredNode node, Map<UUID, Heard> answers, Set<UUID
     long term = raft.term();
     String leader = raft.leader() == null ? "" : raft.leader().toString();
     for (Heard heard : answers.values()) {
-      NodeFigures figures = heard.figures();
+      NodeMetrics figures = heard.figures();
       if (figures != null && figures.term() >= term && !figures.leader().isEmpty()) {
         term = figures.term();
         leader = figures.leader();

@@ -6,12 +6,17 @@ import io.quorate.hintedhandoff.HintStats.Target;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.node.canary.CanaryReport;
+import io.quorate.node.state.Alert;
+import io.quorate.node.state.NodeState;
+import io.quorate.node.state.Problem;
+import io.quorate.raft.PeerId;
 import io.quorate.sstable.UsedPartitions;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Executor;
@@ -114,7 +119,7 @@ public final class ProblemWatch {
       }
     }
     lastVersions = others;
-    if (!behind.isEmpty() && !node.server().isDraining()) {
+    if (!behind.isEmpty() && !node.life().isDraining()) {
       problems.add(
           Alert.SCHEMA_DISAGREEMENT.because(
               String.join(", ", behind)
@@ -148,9 +153,36 @@ public final class ProblemWatch {
     return node.raft().status().leader() == null;
   }
 
+  /** Returns the problems of this node that show without a comparison of counters. */
+  public List<Problem> ofThisMoment() {
+    List<Problem> problems = node.watch().problems(node.engine(), node.raft().status());
+    if (node.life().state() == NodeState.DRAINED) {
+      problems.addFirst(
+          Alert.NODE_NOT_READY.because(
+              "this node was drained: it serves no requests until it is restarted"));
+    }
+    Set<PeerId> missing = node.votingRight().missingVoters();
+    if (!missing.isEmpty()) {
+      problems.add(
+          Alert.NODE_NOT_READY.because(
+              "waiting for all configured voters to form the metadata ring; missing: " + missing));
+    }
+    if (node.life().isNormal() && !node.isServing()) {
+      problems.add(
+          Alert.NODE_NOT_READY.because(
+              "the port for clients is closed; 'nodetool enablebinary' opens it"));
+    }
+    String wrongClock = node.clock().problem();
+    if (wrongClock != null) {
+      problems.add(Alert.CLOCK_WRONG.because(wrongClock));
+    }
+    problems.addAll(node.tlsKeys().problems());
+    return problems;
+  }
+
   /** Returns the problems of this node alone, with all failures of its disk since the start. */
   public List<Problem> ofThisNode() {
-    List<Problem> problems = new ArrayList<>(node.server().problems());
+    List<Problem> problems = ofThisMoment();
     recent.stream()
         .filter(each -> !each.name().equals(Alert.DISK_ERRORS.alert()))
         .forEach(problems::add);
@@ -160,14 +192,14 @@ public final class ProblemWatch {
   /** Returns the problems on which an operator has to act now, critical ones first. */
   public List<Problem> all() {
     List<Problem> problems = new ArrayList<>();
-    node.server().problems().stream()
+    ofThisMoment().stream()
         .filter(each -> !each.name().equals(Alert.DISK_ERRORS.alert()))
         .forEach(problems::add);
     problems.addAll(recent);
     if (node.watch().space().usableShare() < LITTLE_SPACE) {
       problems.add(Alert.DISK_SPACE_LOW.because("less than a fifth of the disk is free"));
     }
-    if (!node.server().isDraining()) {
+    if (!node.life().isDraining()) {
       // A node that was drained does not follow the state of the others.
       addDownNodes(problems);
       addOldHints(problems);
@@ -221,7 +253,7 @@ public final class ProblemWatch {
   private void addOldHints(List<Problem> problems) {
     ClusterMetadata metadata = node.metadata();
     long nowMillis = environment.clock().wallMicros() / 1_000;
-    for (Target target : node.server().hints().targets()) {
+    for (Target target : node.hints().stats().targets()) {
       if (target.hints() > 0 && nowMillis - target.oldestMillis() > OLD_HINT_MILLIS) {
         NodeInfo info = metadata.member(target.target());
         problems.add(
@@ -251,7 +283,7 @@ public final class ProblemWatch {
   private void addMissedWrites(List<Problem> problems) {
     ClusterMetadata metadata = node.metadata();
     List<String> lacking =
-        node.server().lackingNodes().stream()
+        node.lackingNodes().all().stream()
             .filter(host -> !node.isAlive(host)) // a live node gets the writes soon
             .map(metadata::member)
             .filter(Objects::nonNull)

@@ -11,17 +11,32 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.prometheus.metrics.model.snapshots.SummarySnapshot;
 import io.prometheus.metrics.model.snapshots.SummarySnapshot.SummaryDataPointSnapshot;
 import io.quorate.cql.request.RequestKind;
+import io.quorate.environment.Histogram;
+import io.quorate.node.clients.RequestStats;
+import io.quorate.node.clients.ShardStats;
 import io.quorate.protocol.ConsistencyLevel;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.IntStream;
 
 /**
  * The metrics of client requests and of the event loops, from the statistics of all shards. A kind
  * and level without requests has no series, because each histogram has some forty lines.
  */
 final class RequestMetrics implements MultiCollector {
-  private static final double[] BOUNDS_SECONDS = DurationBuckets.boundsSeconds();
+  /** The first bucket of a series. It includes the lower buckets, and ends at 64 us. */
+  private static final int FIRST_BUCKET = Histogram.bucketOf(63);
+
+  /** The upper bounds of the buckets of a series: 64 us, 96 us, 128 us, …, 16.8 s, infinity. */
+  private static final double[] BOUNDS_SECONDS =
+      IntStream.rangeClosed(FIRST_BUCKET, RequestStats.LAST_BUCKET)
+          .mapToDouble(bucket ->
+              bucket == RequestStats.LAST_BUCKET
+                  ? Double.POSITIVE_INFINITY
+                  : Histogram.leastOf(bucket + 1) / 1e6)
+          .toArray();
+
   private static final double NANOS_PER_SECOND = 1e9;
 
   private final List<ShardStats> shards;
@@ -63,10 +78,11 @@ final class RequestMetrics implements MultiCollector {
 
     /** Adds the requests of one kind and level, unless there are none. */
     void add(Labels labels, List<RequestStats> ofShards) {
-      long[] counts = new long[DurationBuckets.COUNT];
+      long[] counts = new long[BOUNDS_SECONDS.length];
       for (RequestStats stats : ofShards) {
-        for (int i = 0; i < counts.length; i++) {
-          counts[i] += stats.count(i);
+        Histogram micros = stats.micros();
+        for (int i = 0; i < micros.length(); i++) {
+          counts[Math.max(0, i - FIRST_BUCKET)] += micros.count(i);
         }
       }
       if (Arrays.stream(counts).sum() == 0) {

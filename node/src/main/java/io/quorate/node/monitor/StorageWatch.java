@@ -2,6 +2,8 @@ package io.quorate.node.monitor;
 
 import io.quorate.environment.Answer;
 import io.quorate.environment.FileFailure;
+import io.quorate.node.state.Alert;
+import io.quorate.node.state.Problem;
 import io.quorate.raft.RaftStatus;
 import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.StorageFigures;

@@ -1,4 +1,36 @@
-/** The metrics and the problems of a node. */
+/**
+ * The metrics and the problems of a node and of its cluster. This package only observes.
+ *
+ * <ul>
+ *   <li>{@link io.quorate.node.monitor.AdministeredNode}: the parts of the node that are observed.
+ *   <li>{@link io.quorate.node.monitor.Metrics}: the metrics for Prometheus. {@code
+ *       RequestMetrics}, {@code TableMetrics}, {@code ProblemMetrics} and {@code ProcessMetrics}
+ *       (with {@code ResidentMemory}) are its parts. {@code BackupTimes} remembers the last backup
+ *       and the last restore drill.
+ *   <li>{@link io.quorate.node.monitor.ProblemWatch}: finds the problems. {@code LoadProblems}
+ *       finds some of them in the {@code Load} between two {@code LoadTotals}. {@code RecentLoad}
+ *       is the load of the last seconds.
+ *   <li>{@link io.quorate.node.monitor.Overview}: the metrics of all nodes. {@code ClusterPoll}
+ *       asks the nodes. Each answers with its {@code NodeMetrics}, which {@code OwnMetrics}
+ *       collects.
+ *   <li>{@code RepairStatus}: the state of the repair rounds.
+ *   <li>{@code KeyText}: shows a partition key, whose components {@code CompositeKey} encodes and
+ *       decodes.
+ * </ul>
+ *
+ * <p>Three parts exist before the storage engine opens:
+ *
+ * <ul>
+ *   <li>{@link io.quorate.node.monitor.Tasks}: long-running tasks, which can be listed and
+ *       cancelled.
+ *   <li>{@link io.quorate.node.monitor.StorageWatch}: the state of the disk. {@code StorageReports}
+ *       counts the events of the storage engine.
+ *   <li>{@code WatchedFiles}: counts the failures of file operations.
+ * </ul>
+ *
+ * <p>Threads: {@code ProblemWatch} and {@code OwnMetrics} read the counters on one background
+ * thread, because a node may have thousands of tables.
+ */
 @NullMarked
 package io.quorate.node.monitor;
 

@@ -9,6 +9,7 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.Transition;
 import io.quorate.node.metadata.RaftMetadataRing;
+import io.quorate.node.state.NodeService;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +28,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Owned by the metadata ring's shard.
  */
-public final class Transitions {
+public final class Transitions implements NodeService {
   private static final Logger log = LoggerFactory.getLogger(Transitions.class);
   private static final long ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -49,7 +50,7 @@ public final class Transitions {
 
   private record Step(long transition, Transition.Step step) {}
 
-  /** The node, as far as changes of ownership concern it as a whole. */
+  /** Receives the steps of a change of ownership that affect the whole node. */
   public interface Owner {
     /** This node is about to acknowledge a step, after which it may own more rows. */
     void beforeStep();
@@ -81,6 +82,7 @@ public final class Transitions {
   }
 
   /** Starts to follow the metadata. */
+  @Override
   public void start() {
     ring.onMetadata(newer -> shard.execute(this::look));
     shard.execute(this::look);

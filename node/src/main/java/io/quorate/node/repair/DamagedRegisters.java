@@ -12,6 +12,7 @@ import io.quorate.metadata.KeyspaceMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RepairRound;
 import io.quorate.metadata.TableMetadata;
+import io.quorate.node.state.NodeService;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.TokenRange;
 import java.io.IOException;
@@ -21,7 +22,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Owned by the metadata ring's shard.
  */
-public final class DamagedRegisters {
+public final class DamagedRegisters implements NodeService {
   private static final Logger log = LoggerFactory.getLogger(DamagedRegisters.class);
   private static final long LOOK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final long ROUND_LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -53,7 +53,6 @@ public final class DamagedRegisters {
   private final Internode internode;
   private final LocalReplica local;
   private final long bytesPerSecond;
-  private BooleanSupplier isServing = () -> false;
 
   /** The reason of the last failure, which is not logged again. */
   private String trouble = "";
@@ -69,13 +68,8 @@ public final class DamagedRegisters {
     this.bytesPerSecond = bytesPerSecond;
   }
 
-  /**
-   * Starts to look for damage.
-   *
-   * @param serving returns whether this node still serves requests
-   */
-  public void start(BooleanSupplier serving) {
-    isServing = serving;
+  @Override
+  public void start() {
     look();
   }
 
@@ -99,7 +93,7 @@ public final class DamagedRegisters {
         .schedule(
             nanos,
             () -> {
-              if (isServing.getAsBoolean()) {
+              if (node.life().isNormal()) {
                 task.run();
               }
             });

@@ -14,6 +14,8 @@ import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.node.metadata.RaftMetadataRing;
+import io.quorate.node.state.Lifecycle;
+import io.quorate.node.state.NodeService;
 import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.compaction.CompactionSettings;
 import io.quorate.sstable.row.RangePosition;
@@ -30,7 +32,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +58,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Owned by the metadata ring's shard.
  */
-public final class DamagedRows {
+public final class DamagedRows implements NodeService {
   private static final Logger log = LoggerFactory.getLogger(DamagedRows.class);
   private static final long LOOK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -70,6 +71,7 @@ public final class DamagedRows {
   private final Environment environment;
   private final Shard shard;
   private final UUID hostId;
+  private final Lifecycle life;
   private final RaftMetadataRing ring;
   private final StorageEngine engine;
   private final Internode internode;
@@ -91,22 +93,19 @@ public final class DamagedRows {
    * @param tasks receives a task for each table that is restored
    */
   public DamagedRows(
-      Environment environment,
-      Shard shard,
-      UUID hostId,
-      RaftMetadataRing ring,
-      StorageEngine engine,
+      RoundServices node,
       Internode internode,
       LocalReplica local,
       Predicate<UUID> alive,
       Runnable countersRestored,
       long bytesPerSecond,
       Consumer<StorageTask> tasks) {
-    this.environment = environment;
-    this.shard = shard;
-    this.hostId = hostId;
-    this.ring = ring;
-    this.engine = engine;
+    this.environment = node.environment();
+    this.shard = node.shard();
+    this.hostId = node.hostId();
+    this.life = node.life();
+    this.ring = node.ring();
+    this.engine = node.engine();
     this.internode = internode;
     this.local = local;
     this.alive = alive;
@@ -115,16 +114,16 @@ public final class DamagedRows {
     this.tasks = tasks;
   }
 
-  /**
-   * Starts to look for damage.
-   *
-   * @param isServing whether this node still serves requests
-   */
-  public void start(BooleanSupplier isServing) {
-    if (!isServing.getAsBoolean()) {
+  @Override
+  public void start() {
+    look();
+  }
+
+  private void look() {
+    if (!life.isNormal()) {
       return;
     }
-    Runnable again = () -> shard.schedule(LOOK_EVERY_NANOS, () -> start(isServing));
+    Runnable again = () -> shard.schedule(LOOK_EVERY_NANOS, this::look);
     ClusterMetadata metadata = ring.metadata();
     for (UUID id : engine.damagedTokens().keySet()) {
       Pause pause = pauses.get(id);

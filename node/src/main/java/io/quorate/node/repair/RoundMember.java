@@ -14,6 +14,7 @@ import io.quorate.metadata.MetadataChange.ResetRounds;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RepairRound;
 import io.quorate.metadata.RepairRounds;
+import io.quorate.node.state.NodeService;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -40,7 +41,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Owned by the metadata ring's shard.
  */
-public final class RoundMember {
+public final class RoundMember implements NodeService {
   private static final Logger log = LoggerFactory.getLogger(RoundMember.class);
   private static final long LOOK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -69,7 +70,7 @@ public final class RoundMember {
   private final Executor files;
   private final RepairCounters counters = new RepairCounters();
 
-  private Consumer<String> fail = why -> {};
+  private final Consumer<String> fail;
 
   /** The nodes that are down, and since when, by the monotonic clock. */
   private final Map<UUID, Long> downSince = new HashMap<>();
@@ -103,6 +104,7 @@ public final class RoundMember {
    * @param last the last round that this node closed before its start
    * @param alive returns whether another node is considered alive
    * @param bytesPerSecond rate limit for streaming; 0 for none. Comparisons use a quarter of it
+   * @param fail receives the reason if this node must not serve any more
    */
   public RoundMember(
       RoundServices node,
@@ -110,8 +112,10 @@ public final class RoundMember {
       Predicate<UUID> alive,
       Path dataDirectory,
       ClosedRound last,
-      long bytesPerSecond) {
+      long bytesPerSecond,
+      Consumer<String> fail) {
     this.node = node;
+    this.fail = fail;
     this.repairs = repairs;
     this.alive = alive;
     this.dataDirectory = dataDirectory;
@@ -174,14 +178,8 @@ public final class RoundMember {
             + " directory and replace_node";
   }
 
-  /**
-   * Starts to take part. Called when this node begins to serve clients.
-   *
-   * @param isServing returns whether this node still serves clients
-   * @param onFailure receives the reason if this node must not serve any more
-   */
-  public void start(BooleanSupplier isServing, Consumer<String> onFailure) {
-    fail = onFailure;
+  @Override
+  public void start() {
     isStarted = true;
     ClusterMetadata metadata = node.ring().metadata();
     if (!last.isClean()) {
@@ -196,7 +194,7 @@ public final class RoundMember {
     }
     node.ring().onMetadata(newer -> node.shard().execute(this::follow));
     follow();
-    look(isServing);
+    look();
   }
 
   private void reset() {
@@ -214,11 +212,8 @@ public final class RoundMember {
                         .execute(() -> node.shard().schedule(LOOK_EVERY_NANOS, this::reset))));
   }
 
-  /**
-   * Records that this node stops properly. Called when all its writes have ended.
-   *
-   * @param then called on any thread
-   */
+  /** Records whether all replicas have the writes of this node, or hints for them. */
+  @Override
   public void stop(Runnable then) {
     isStopped = true;
     // If this node has not served clients since its start, the file keeps its present content.
@@ -361,11 +356,11 @@ public final class RoundMember {
   // ---------------------------------------------------------------------------------------------
   // Beginning rounds, and leaving out nodes
 
-  private void look(BooleanSupplier isServing) {
-    if (!isServing.getAsBoolean() || isStopped) {
+  private void look() {
+    if (!node.life().isNormal() || isStopped) {
       return;
     }
-    node.shard().schedule(LOOK_EVERY_NANOS, () -> look(isServing));
+    node.shard().schedule(LOOK_EVERY_NANOS, this::look);
     follow();
     ClusterMetadata metadata = node.ring().metadata();
     long now = node.environment().clock().nanos();

@@ -8,6 +8,7 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.RepairRound;
 import io.quorate.node.metadata.RaftMetadataRing;
+import io.quorate.node.state.Lifecycle;
 import io.quorate.sstable.StorageEngine;
 import java.util.Set;
 import java.util.TreeSet;
@@ -27,9 +28,10 @@ public record RoundServices(
     Environment environment,
     Shard shard,
     UUID hostId,
+    Lifecycle life,
     RaftMetadataRing ring,
     StorageEngine engine,
-    PendingHints hints,
+    HintedHandoff hints,
     BatchLog batches,
     LackingNodes lacking,
     long writeTimeoutNanos,

@@ -12,8 +12,8 @@
  *       disk.
  *   <li>{@link io.quorate.node.repair.LackingNodes}: the nodes that may lack writes that this node
  *       has coordinated.
- *   <li>{@link io.quorate.node.repair.RoundServices}, {@link io.quorate.node.repair.PendingHints}:
- *       the services of the node that the rounds use.
+ *   <li>{@link io.quorate.node.repair.HintedHandoff}: stores and delivers the hints of this node.
+ *   <li>{@link io.quorate.node.repair.RoundServices}: the services of the node that the rounds use.
  * </ul>
  *
  * <p>The other classes are:

@@ -18,7 +18,6 @@ import io.quorate.environment.simulated.SimulatedNetwork;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.node.RawClient;
 import io.quorate.node.config.RequestLimits;
-import io.quorate.node.monitor.ShardStats;
 import io.quorate.protocol.Compression;
 import io.quorate.protocol.ConditionalMark;
 import io.quorate.protocol.ConsistencyLevel;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Timer;
-import io.quorate.node.monitor.ShardStats;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

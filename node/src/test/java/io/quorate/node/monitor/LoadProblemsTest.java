@@ -2,6 +2,7 @@ package io.quorate.node.monitor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.environment.Histogram;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.ColumnMetadata;
@@ -11,6 +12,8 @@ import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.Replication;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.metadata.TableOptions;
+import io.quorate.node.clients.RequestStats;
+import io.quorate.node.state.Problem;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.sstable.UsedPartitions;
 import io.quorate.sstable.UsedPartitions.Partition;
@@ -47,8 +50,8 @@ class LoadProblemsTest {
   private static LoadTotals totals(long seconds, long reads, long scans) {
     return new LoadTotals(
         TimeUnit.SECONDS.toNanos(seconds),
-        new long[DurationBuckets.COUNT],
-        new long[DurationBuckets.COUNT],
+        Histogram.EMPTY,
+        Histogram.EMPTY,
         0,
         new long[RequestStats.ERRORS.size()],
         Map.of(TABLE.id(), new TableUse(TABLE.id(), 0, 0, reads, scans, 0, 0, 0)),

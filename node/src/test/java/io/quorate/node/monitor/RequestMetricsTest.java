@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.quorate.cql.request.RequestKind;
+import io.quorate.node.clients.RequestStats;
+import io.quorate.node.clients.ShardStats;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.Response;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -33,16 +36,24 @@ class RequestMetricsTest {
 
   @Test
   void everyDurationIsInTheBucketOfItsBounds() {
-    double[] bounds = DurationBuckets.boundsSeconds();
-    assertThat(bounds).hasSize(DurationBuckets.COUNT).isSorted().startsWith(64e-6, 96e-6, 128e-6);
-    assertThat(bounds[DurationBuckets.COUNT - 2]).isEqualTo(16.777216);
-    for (int i = 0; i < DurationBuckets.COUNT - 1; i++) {
-      long greatestNanos = Math.round(bounds[i] * 1e9);
-      assertThat(DurationBuckets.indexOf(greatestNanos)).as("%s s", bounds[i]).isEqualTo(i);
-      assertThat(DurationBuckets.indexOf(greatestNanos + 1)).as("%s s", bounds[i]).isEqualTo(i + 1);
+    RequestStats stats = first.otherRequests();
+    stats.answered(0, Response.VoidResult.INSTANCE);
+    // Each bucket gets its least and its greatest duration.
+    List<Double> bounds = new ArrayList<>();
+    for (long power = 64; power <= 1 << 24; power *= 2) {
+      for (long micros : power == 1 << 24 ? List.of(power) : List.of(power, power * 3 / 2)) {
+        stats.answered(micros * MICRO, Response.VoidResult.INSTANCE);
+        stats.answered(micros * MICRO + 1, Response.VoidResult.INSTANCE);
+        bounds.add(micros / 1e6);
+      }
     }
-    assertThat(DurationBuckets.indexOf(0)).isZero();
-    assertThat(DurationBuckets.indexOf(Long.MAX_VALUE)).isEqualTo(DurationBuckets.COUNT - 1);
+    stats.answered(TimeUnit.DAYS.toNanos(1), Response.VoidResult.INSTANCE);
+    String scraped = scrape();
+    String bucket = "quorate_request_duration_seconds_bucket{kind=\"other\",le=\"%s\"} %d\n";
+    for (int i = 0; i < bounds.size(); i++) {
+      assertThat(scraped).contains(bucket.formatted(bounds.get(i), 2 * (i + 1)));
+    }
+    assertThat(scraped).contains(bucket.formatted("+Inf", 2 * (bounds.size() + 1)));
   }
 
   @Test
@@ -69,7 +80,7 @@ class RequestMetricsTest {
     assertThat(scrape()).doesNotContain("quorate_request_");
     answer(first, 50);
     assertThat(scrape().lines().filter(line -> line.startsWith("quorate_request_duration")))
-        .hasSize(DurationBuckets.COUNT + 2);
+        .hasSize(38 + 2);
   }
 
   @Test

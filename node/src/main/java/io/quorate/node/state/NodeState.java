@@ -1,4 +1,4 @@
-package io.quorate.node;
+package io.quorate.node.state;
 
 /** The state of a node. */
 public enum NodeState {

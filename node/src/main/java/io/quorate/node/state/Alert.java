@@ -1,4 +1,4 @@
-package io.quorate.node.monitor;
+package io.quorate.node.state;
 
 /**
  * The problems that a node finds by itself. Each has the name, the severity and the advice of an
@@ -136,12 +136,12 @@ public enum Alert {
   }
 
   /** Returns whether requests fail or data is in danger now. Other problems may lead to this. */
-  boolean isCritical() {
+  public boolean isCritical() {
     return critical;
   }
 
   /** Returns the advice to the operator. */
-  String next() {
+  public String next() {
     return next;
   }
 

@@ -1,4 +1,4 @@
-package io.quorate.node.monitor;
+package io.quorate.node.state;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -14,7 +14,7 @@ import java.util.Map;
  */
 public record Problem(String name, boolean isCritical, String what, String next) {
 
-  static String severity(boolean isCritical) {
+  public static String severity(boolean isCritical) {
     return isCritical ? "critical" : "warning";
   }
 

@@ -1,4 +1,4 @@
-package io.quorate.node.admin;
+package io.quorate.node.keys;
 
 import io.quorate.environment.DiskFullException;
 import io.quorate.environment.Environment;
@@ -7,8 +7,8 @@ import io.quorate.environment.MissingKeyException;
 import io.quorate.environment.encrypted.EncryptedFiles;
 import io.quorate.environment.encrypted.KeySource;
 import io.quorate.environment.encrypted.MasterKeys;
-import io.quorate.node.admin.DataFiles.Area;
-import io.quorate.node.admin.DataFiles.Entry;
+import io.quorate.node.keys.DataFiles.Area;
+import io.quorate.node.keys.DataFiles.Entry;
 import io.quorate.sstable.table.StorageTask;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -50,10 +50,10 @@ public final class Encryption {
    *
    * @param keyId null for unencrypted files
    */
-  record Group(@Nullable String keyId, Area area) {}
+  public record Group(@Nullable String keyId, Area area) {}
 
   /** The number of files and their size on the disk. Each hard link counts as a file. */
-  record Amount(long files, long bytes) {
+  public record Amount(long files, long bytes) {
     Amount plus(Amount other) {
       return new Amount(files + other.files, bytes + other.bytes);
     }
@@ -113,7 +113,7 @@ public final class Encryption {
     return null;
   }
 
-  MasterKeys keys() {
+  public MasterKeys keys() {
     return files.keys();
   }
 
@@ -151,7 +151,7 @@ public final class Encryption {
   }
 
   /** Counts the files of the node and all exports in its backup directory. */
-  Map<Group, Amount> count(Path backups, UUID self) throws IOException {
+  public Map<Group, Amount> count(Path backups, UUID self) throws IOException {
     List<Entry> entries = new ArrayList<>(dataFiles.ofNode());
     entries.addAll(dataFiles.exports(backups, self));
     entries.removeIf(Entry::isDirectory);

@@ -1,12 +1,15 @@
-package io.quorate.node.monitor;
+package io.quorate.node.clients;
 
 import io.quorate.cql.request.RequestKind;
 import io.quorate.environment.ShardCounters;
 import io.quorate.protocol.ConsistencyLevel;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiPredicate;
+import java.util.stream.Stream;
 
 /**
  * The statistics of one shard: its answers to clients, and the delays of its event loop. Changed by
@@ -38,6 +41,15 @@ public final class ShardStats {
     return Objects.requireNonNull(Objects.requireNonNull(requests.get(kind)).get(level));
   }
 
+  /** Returns the answers to requests of some kinds and levels. */
+  public Stream<RequestStats> requests(BiPredicate<RequestKind, ConsistencyLevel> wanted) {
+    return Arrays.stream(RequestKind.values())
+        .flatMap(kind ->
+            Arrays.stream(ConsistencyLevel.values())
+                .filter(level -> wanted.test(kind, level))
+                .map(level -> requests(kind, level)));
+  }
+
   /** Returns the answers to requests without a kind. */
   public RequestStats otherRequests() {
     return otherRequests;
@@ -54,7 +66,7 @@ public final class ShardStats {
   }
 
   /** Returns the number of timers. */
-  long timers() {
+  public long timers() {
     return delays.get(DELAYS);
   }
 

@@ -1,6 +1,7 @@
 package io.quorate.node.monitor;
 
 import io.netty.buffer.ByteBuf;
+import io.quorate.node.state.Problem;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -42,7 +43,7 @@ import java.util.function.Function;
  * @param tableCount number of all tables
  * @param tables those with most requests
  */
-record NodeFigures(
+record NodeMetrics(
     String state,
     String version,
     double requests,
@@ -111,7 +112,7 @@ record NodeFigures(
     }
   }
 
-  NodeFigures {
+  NodeMetrics {
     requireRates(requests, errors);
     requireAmounts(loadBytes, usableBytes, totalBytes, term, appliedIndex, tableCount);
     tables = List.copyOf(tables);
@@ -142,9 +143,9 @@ record NodeFigures(
     out.writeLong(term).writeLong(appliedIndex);
     writeText(out, leader);
     out.writeInt(tableCount);
-    writeList(out, tables, MAX_TABLES, NodeFigures::writeTable);
-    writeList(out, tasks, MAX_TASKS, NodeFigures::writeWork);
-    writeList(out, problems, MAX_PROBLEMS, NodeFigures::writeProblem);
+    writeList(out, tables, MAX_TABLES, NodeMetrics::writeTable);
+    writeList(out, tasks, MAX_TASKS, NodeMetrics::writeWork);
+    writeList(out, problems, MAX_PROBLEMS, NodeMetrics::writeProblem);
   }
 
   private static void writeLatency(ByteBuf out, Latency latency) {
@@ -187,12 +188,12 @@ record NodeFigures(
   /**
    * @throws RuntimeException if the bytes are no figures of a node
    */
-  static NodeFigures read(ByteBuf in) {
+  static NodeMetrics read(ByteBuf in) {
     int version = in.readByte();
     if (version < VERSION) {
       throw new IllegalArgumentException("version " + version + " of figures is unknown");
     }
-    return new NodeFigures(
+    return new NodeMetrics(
         readText(in),
         readText(in),
         in.readDouble(),
@@ -206,9 +207,9 @@ record NodeFigures(
         in.readLong(),
         readText(in),
         in.readInt(),
-        readList(in, MAX_TABLES, NodeFigures::readTable),
-        readList(in, MAX_TASKS, NodeFigures::readWork),
-        readList(in, MAX_PROBLEMS, NodeFigures::readProblem));
+        readList(in, MAX_TABLES, NodeMetrics::readTable),
+        readList(in, MAX_TASKS, NodeMetrics::readWork),
+        readList(in, MAX_PROBLEMS, NodeMetrics::readProblem));
   }
 
   private static Latency readLatency(ByteBuf in) {

@@ -1,4 +1,4 @@
-package io.quorate.node;
+package io.quorate.node.keys;
 
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileFailure;
@@ -7,9 +7,8 @@ import io.quorate.environment.Tls;
 import io.quorate.environment.TlsMode;
 import io.quorate.node.config.SecretSource;
 import io.quorate.node.config.TlsConfig;
-import io.quorate.node.monitor.Alert;
-import io.quorate.node.monitor.Problem;
-import io.quorate.node.monitor.TlsStatus;
+import io.quorate.node.state.Alert;
+import io.quorate.node.state.Problem;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -29,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * The files are replaced one after the other, so they may not fit together for a moment. The
  * previous keys stay in use until the new ones pass all checks. Safe for concurrent use.
  */
-final class KeyReloader {
+public final class KeyReloader {
   private static final Logger log = LoggerFactory.getLogger(KeyReloader.class);
   private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -51,13 +50,13 @@ final class KeyReloader {
   /** The reason why the present files are not in use; null if they are. */
   private volatile @Nullable String failure;
 
-  KeyReloader(Environment environment, TlsConfig config) {
+  public KeyReloader(Environment environment, TlsConfig config) {
     this.environment = environment;
     this.config = config;
   }
 
   /** Reads the keys for the first time, and then follows their files. Blocks. */
-  void start() throws IOException {
+  public void start() throws IOException {
     if (!config.isOff()) {
       tls = environment.network().tls();
       load();
@@ -140,7 +139,7 @@ final class KeyReloader {
     return secrets;
   }
 
-  TlsStatus status() {
+  public TlsStatus status() {
     X509Certificate certificate = firstToExpire;
     Tls used = tls;
     return new TlsStatus(
@@ -151,7 +150,7 @@ final class KeyReloader {
         certificate == null ? 0 : certificate.getNotAfter().toInstant().getEpochSecond());
   }
 
-  List<Problem> problems() {
+  public List<Problem> problems() {
     List<Problem> problems = new ArrayList<>();
     String reason = failure;
     if (reason != null) {

@@ -1,8 +1,10 @@
-package io.quorate.node.monitor;
+package io.quorate.node.clients;
 
+import io.quorate.environment.Histogram;
 import io.quorate.environment.ShardCounters;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.Response;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -11,13 +13,17 @@ import java.util.List;
  */
 public final class RequestStats {
   /** The groups of errors that are counted. */
-  static final List<String> ERRORS =
+  public static final List<String> ERRORS =
       List.of("timeout", "unavailable", "overloaded", "failure", "invalid", "unprepared");
 
   /** The groups whose cause is the cluster, and not the client. */
-  static final List<String> OF_CLUSTER = List.of("timeout", "unavailable", "overloaded", "failure");
+  public static final List<String> OF_CLUSTER =
+      List.of("timeout", "unavailable", "overloaded", "failure");
 
-  private static final int SUM_NANOS = DurationBuckets.COUNT;
+  /** The bucket of a {@link Histogram} of microseconds that counts all durations above 17 s. */
+  public static final int LAST_BUCKET = Histogram.bucketOf(1 << 24);
+
+  private static final int SUM_NANOS = LAST_BUCKET + 1;
   private static final int FIRST_ERROR = SUM_NANOS + 1;
 
   /** One for each bucket of the durations, their sum, and one for each group of errors. */
@@ -43,7 +49,8 @@ public final class RequestStats {
    * @param nanos time since the request was received
    */
   public void answered(long nanos, Response response) {
-    counts.add(DurationBuckets.indexOf(nanos), 1);
+    // Minus 1, because in Prometheus a duration that equals a bound belongs to the lower bucket.
+    counts.add(Math.min(Histogram.bucketOf((nanos - 1) / 1_000), LAST_BUCKET), 1);
     counts.add(SUM_NANOS, nanos);
     if (response instanceof Response.Failure failure) {
       counts.add(FIRST_ERROR + ERRORS.indexOf(groupOf(failure.code())), 1);
@@ -75,9 +82,11 @@ public final class RequestStats {
     };
   }
 
-  /** Returns the number of answers whose durations are in a bucket. */
-  public long count(int bucket) {
-    return counts.get(bucket);
+  /** Returns the durations of the answers, in microseconds. */
+  public Histogram micros() {
+    long[] buckets = new long[LAST_BUCKET + 1];
+    Arrays.setAll(buckets, counts::get);
+    return new Histogram(buckets);
   }
 
   /** Returns the sum of all durations. */
@@ -86,7 +95,7 @@ public final class RequestStats {
   }
 
   /** Returns the number of errors of a group in {@link #ERRORS}. */
-  long errors(int group) {
+  public long errors(int group) {
     return counts.get(FIRST_ERROR + group);
   }
 }

@@ -1,4 +1,4 @@
-package io.quorate.node;
+package io.quorate.node.state;
 
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -6,32 +6,61 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The state of a node, and the report of its start to its owner. Safe for concurrent use. */
-final class Lifecycle {
+public final class Lifecycle {
   private static final Logger log = LoggerFactory.getLogger(Lifecycle.class);
 
-  private final Node.Listener listener;
+  private final Listener listener;
   private final AtomicBoolean isReported = new AtomicBoolean();
   private final AtomicReference<NodeState> state = new AtomicReference<>(NodeState.STARTING);
 
-  Lifecycle(Node.Listener listener) {
+  /** Receives the result of the start. Called on any thread, once. */
+  public interface Listener {
+    /** The node is serving clients. */
+    void ready();
+
+    /**
+     * The node cannot start, or has to stop.
+     *
+     * @param why one line for the operator
+     */
+    void failed(String why);
+
+    /** This node has created the first superuser. Nobody can learn the password later. */
+    default void passwordGenerated(String role, String password) {}
+  }
+
+  public Lifecycle(Listener listener) {
     this.listener = listener;
   }
 
-  NodeState state() {
+  public NodeState state() {
     return state.get();
   }
 
-  void enter(NodeState next) {
+  /** Returns whether the node has joined the cluster, and has not begun to drain. */
+  public boolean isNormal() {
+    return state() == NodeState.NORMAL;
+  }
+
+  /** Returns whether the node has stopped serving requests, until it restarts or for good. */
+  public boolean isDraining() {
+    return switch (state()) {
+      case DRAINING, DRAINED, DECOMMISSIONED -> true;
+      case STARTING, JOINING, NORMAL, STOPPED -> false;
+    };
+  }
+
+  public void enter(NodeState next) {
     state.set(next);
   }
 
   /** A drain is complete. The node may have stopped meanwhile. */
-  void drained() {
+  public void drained() {
     state.compareAndSet(NodeState.DRAINING, NodeState.DRAINED);
   }
 
   /** The start is complete. */
-  void started() {
+  public void started() {
     state.set(NodeState.NORMAL);
     if (isReported.compareAndSet(false, true)) {
       listener.ready();
@@ -43,7 +72,7 @@ final class Lifecycle {
    *
    * @param why one line for the operator
    */
-  void fail(String why) {
+  public void fail(String why) {
     state.set(NodeState.STOPPED);
     if (isReported.compareAndSet(false, true)) {
       listener.failed(why);
@@ -53,12 +82,12 @@ final class Lifecycle {
   }
 
   /** Reports an unexpected exception. Otherwise the process would hang without serving. */
-  void failUnexpectedly(RuntimeException failure) {
+  public void failUnexpectedly(RuntimeException failure) {
     log.error("the start failed", failure);
     fail("this node cannot start: " + failure);
   }
 
-  void passwordGenerated(String role, String password) {
+  public void passwordGenerated(String role, String password) {
     listener.passwordGenerated(role, password);
   }
 }

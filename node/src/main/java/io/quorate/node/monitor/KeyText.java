@@ -1,4 +1,4 @@
-package io.quorate.node.admin;
+package io.quorate.node.monitor;
 
 import io.quorate.metadata.ColumnMetadata;
 import io.quorate.metadata.TableMetadata;

@@ -1,4 +1,4 @@
-package io.quorate.node.admin;
+package io.quorate.node.monitor;
 
 import io.quorate.protocol.types.ByteSink;
 import java.nio.ByteBuffer;
@@ -9,10 +9,10 @@ import java.util.List;
  * Encodes and decodes partition keys in the form that drivers hash: a single component as it is;
  * several components each as {@code length u16 | bytes | 0}.
  */
-final class CompositeKey {
+public final class CompositeKey {
   private CompositeKey() {}
 
-  static byte[] encode(List<byte[]> components) {
+  public static byte[] encode(List<byte[]> components) {
     if (components.size() == 1) {
       return components.getFirst();
     }

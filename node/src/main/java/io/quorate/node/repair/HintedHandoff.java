@@ -1,4 +1,4 @@
-package io.quorate.node;
+package io.quorate.node.repair;
 
 import io.quorate.coordinator.quorum.Hints;
 import io.quorate.coordinator.write.HintDelivery;
@@ -9,7 +9,6 @@ import io.quorate.hintedhandoff.HintDispatcher;
 import io.quorate.hintedhandoff.HintOutcome;
 import io.quorate.hintedhandoff.HintStats;
 import io.quorate.hintedhandoff.HintStore;
-import io.quorate.node.repair.PendingHints;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * The hints of this node: stores them, and delivers them when their target is back. Safe for use
  * from every shard.
  */
-final class HintedHandoff implements Hints, PendingHints {
+public final class HintedHandoff implements Hints {
   private static final Logger log = LoggerFactory.getLogger(HintedHandoff.class);
 
   private final HintStore store;
@@ -38,7 +37,7 @@ final class HintedHandoff implements Hints, PendingHints {
    * @param lost receives a node that may lack a write, because its hint is lost. Called on any
    *     thread
    */
-  HintedHandoff(
+  public HintedHandoff(
       Environment environment,
       Shard shard,
       Path directory,
@@ -55,7 +54,7 @@ final class HintedHandoff implements Hints, PendingHints {
    *
    * @param failed called if they cannot be read
    */
-  void open(Consumer<IOException> failed) {
+  public void open(Consumer<IOException> failed) {
     store.open(failure -> {
       if (failure == null) {
         dispatcher.start();
@@ -82,12 +81,12 @@ final class HintedHandoff implements Hints, PendingHints {
         });
   }
 
-  void targetAlive(UUID target) {
+  public void targetAlive(UUID target) {
     store.targetAlive(target);
     dispatcher.targetAlive(target);
   }
 
-  void targetDown(UUID target) {
+  public void targetDown(UUID target) {
     store.targetDown(target);
     dispatcher.targetDown(target);
   }
@@ -95,7 +94,7 @@ final class HintedHandoff implements Hints, PendingHints {
   /**
    * Delivers all hints, or hands them over to other replicas, because this node leaves the cluster.
    */
-  void handOver(long deadlineNanos, Runnable done) {
+  public void handOver(long deadlineNanos, Runnable done) {
     delivery.handOver();
     dispatcher.handOver(
         deadlineNanos,
@@ -115,7 +114,7 @@ final class HintedHandoff implements Hints, PendingHints {
    *
    * @param done receives their number, or -1 after a failure, on a shard
    */
-  void truncate(@Nullable UUID target, LongConsumer done) {
+  public void truncate(@Nullable UUID target, LongConsumer done) {
     List<UUID> targets =
         target != null
             ? List.of(target)
@@ -139,24 +138,24 @@ final class HintedHandoff implements Hints, PendingHints {
         });
   }
 
-  @Override
-  public void mark(Shard on, Consumer<Map<UUID, Long>> then) {
+  /** Finds the number of the last hint file of each target. {@code then} runs on the shard. */
+  void mark(Shard on, Consumer<Map<UUID, Long>> then) {
     store.mark(on, then);
   }
 
-  @Override
-  public Set<UUID> undelivered(Map<UUID, Long> upTo) {
+  /** Returns the targets that still have hints in these files or in older ones. */
+  Set<UUID> undelivered(Map<UUID, Long> upTo) {
     return store.stats().targets().stream()
         .filter(target -> target.firstFile() <= upTo.getOrDefault(target.target(), 0L))
         .map(HintStats.Target::target)
         .collect(Collectors.toSet());
   }
 
-  HintStats stats() {
+  public HintStats stats() {
     return store.stats();
   }
 
-  void stop(Runnable done) {
+  public void stop(Runnable done) {
     dispatcher.stop();
     store.close(done);
   }

@@ -1,14 +1,15 @@
 package io.quorate.node.monitor;
 
 import io.quorate.environment.Clock;
+import io.quorate.environment.Histogram;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.node.admin.TablesApi;
-import io.quorate.node.monitor.NodeFigures.Latency;
-import io.quorate.node.monitor.NodeFigures.OfTable;
-import io.quorate.node.monitor.NodeFigures.Work;
+import io.quorate.node.clients.RequestStats;
+import io.quorate.node.config.ReleaseVersion;
+import io.quorate.node.monitor.NodeMetrics.Latency;
+import io.quorate.node.monitor.NodeMetrics.OfTable;
+import io.quorate.node.monitor.NodeMetrics.Work;
 import io.quorate.raft.RaftStatus;
 import io.quorate.sstable.table.StorageTask;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Collects the figures of this node, at most once a second, on the thread of {@link ProblemWatch}.
  * Safe for concurrent use.
  */
-public final class OwnFigures {
+public final class OwnMetrics {
   private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Clock clock;
@@ -28,10 +29,10 @@ public final class OwnFigures {
   private final ProblemWatch problems;
 
   // Owned by the thread.
-  private @Nullable NodeFigures last;
+  private @Nullable NodeMetrics last;
   private long lastNanos;
 
-  public OwnFigures(Clock clock, AdministeredNode node, ProblemWatch problems) {
+  public OwnMetrics(Clock clock, AdministeredNode node, ProblemWatch problems) {
     this.clock = clock;
     this.node = node;
     this.problems = problems;
@@ -42,11 +43,11 @@ public final class OwnFigures {
    *
    * @param done called on the thread
    */
-  void ask(Consumer<NodeFigures> done) {
+  void ask(Consumer<NodeMetrics> done) {
     problems
         .thread()
         .execute(() -> {
-          NodeFigures figures = last;
+          NodeMetrics figures = last;
           if (figures == null || clock.nanos() - lastNanos >= FRESH_NANOS) {
             figures = collect();
             last = figures;
@@ -56,14 +57,14 @@ public final class OwnFigures {
         });
   }
 
-  private NodeFigures collect() {
+  private NodeMetrics collect() {
     Load load = problems.recentLoad().now();
     List<Load.OfTable> tables = known(load);
     RaftStatus raft = node.raft().status();
     StorageWatch.Space space = node.watch().space();
-    return new NodeFigures(
-        node.server().state(),
-        node.settings().version(),
+    return new NodeMetrics(
+        node.life().state().name(),
+        ReleaseVersion.OWN,
         load.perSecond(load.requests()),
         load.perSecond(load.errors(RequestStats.OF_CLUSTER)),
         latency(load, load.reads()),
@@ -80,11 +81,11 @@ public final class OwnFigures {
         problems.all());
   }
 
-  private static Latency latency(Load load, long[] counts) {
+  private static Latency latency(Load load, Histogram micros) {
     return new Latency(
-        load.perSecond(Arrays.stream(counts).sum()),
-        DurationBuckets.percentileMicros(counts, 0.5),
-        DurationBuckets.percentileMicros(counts, 0.99));
+        load.perSecond(micros.count()),
+        (long) Math.ceil(micros.percentile(0.5)),
+        (long) Math.ceil(micros.percentile(0.99)));
   }
 
   /** Returns the tables of the schema. The engine has internal ones too. */
@@ -100,7 +101,7 @@ public final class OwnFigures {
                     (Load.OfTable table) -> table.reads() + table.scans() + table.writes())
                 .thenComparingLong(Load.OfTable::diskBytes)
                 .reversed())
-        .limit(NodeFigures.MAX_TABLES)
+        .limit(NodeMetrics.MAX_TABLES)
         .map(table ->
             new OfTable(
                 table.id(),
@@ -113,16 +114,16 @@ public final class OwnFigures {
   private List<Work> tasks() {
     return node.tasks().all().stream()
         .filter(task -> !task.isOver())
-        .limit(NodeFigures.MAX_TASKS)
+        .limit(NodeMetrics.MAX_TASKS)
         .map(task -> describe(task.work()))
         .toList();
   }
 
   private Work describe(StorageTask work) {
-    String snapshot = work.snapshot();
+
     return new Work(
         work.kind().name().toLowerCase(Locale.ROOT),
-        snapshot == null ? TablesApi.name(node.metadata(), work.tableId()) : snapshot,
+        node.subjectOf(work),
         work.state() == StorageTask.State.RUNNING,
         work.doneBytes(),
         work.totalBytes());

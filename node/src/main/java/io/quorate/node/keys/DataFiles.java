@@ -1,4 +1,4 @@
-package io.quorate.node.admin;
+package io.quorate.node.keys;
 
 import io.quorate.environment.FileSystem;
 import java.io.IOException;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param archive the archive of the commit log; null if there is none
  */
-record DataFiles(FileSystem disk, Path data, @Nullable Path archive) {
+public record DataFiles(FileSystem disk, Path data, @Nullable Path archive) {
   /** Names in these directories that are never encrypted. */
   private static final Set<String> IGNORED =
       Set.of("lock", "schema.cql", "TIMELINES", "lost+found");
@@ -29,7 +29,7 @@ record DataFiles(FileSystem disk, Path data, @Nullable Path archive) {
       Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
 
   /** The purpose of a file. */
-  enum Area {
+  public enum Area {
     TABLES,
     COMMITLOG,
     HINTS,

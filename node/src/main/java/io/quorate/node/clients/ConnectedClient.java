@@ -1,4 +1,4 @@
-package io.quorate.node.monitor;
+package io.quorate.node.clients;
 
 import io.quorate.environment.Endpoint;
 

@@ -6,21 +6,22 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.quorate.node.state.Alert;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, a wrong message of one node hides the figures of the whole cluster. */
-class NodeFiguresTest {
-  private static final NodeFigures FIGURES =
-      new NodeFigures(
+class NodeMetricsTest {
+  private static final NodeMetrics FIGURES =
+      new NodeMetrics(
           "NORMAL",
           "0.1.0",
           12.5,
           0.5,
-          new NodeFigures.Latency(10, 300, 4_000),
-          new NodeFigures.Latency(0, 0, 0),
+          new NodeMetrics.Latency(10, 300, 4_000),
+          new NodeMetrics.Latency(0, 0, 0),
           1 << 20,
           5L << 30,
           9L << 30,
@@ -28,15 +29,15 @@ class NodeFiguresTest {
           41,
           "10.0.0.1:7000",
           250,
-          List.of(new NodeFigures.OfTable(new UUID(1, 2), 1 << 20, 10, 0.25)),
-          List.of(new NodeFigures.Work("compaction", "shop.orders", true, 5, 10)),
+          List.of(new NodeMetrics.OfTable(new UUID(1, 2), 1 << 20, 10, 0.25)),
+          List.of(new NodeMetrics.Work("compaction", "shop.orders", true, 5, 10)),
           List.of(Alert.NODE_DOWN.because("10.0.0.3 is down, or cannot be reached")));
 
   private static byte[] encoded() {
     return encoded(FIGURES);
   }
 
-  private static byte[] encoded(NodeFigures figures) {
+  private static byte[] encoded(NodeMetrics figures) {
     ByteBuf out = Unpooled.buffer();
     figures.write(out);
     return ByteBufUtil.getBytes(out);
@@ -44,9 +45,9 @@ class NodeFiguresTest {
 
   @Test
   void figuresArriveUnchangedAlsoWithTheFieldsOfALaterVersion() {
-    assertThat(NodeFigures.read(Unpooled.wrappedBuffer(encoded()))).isEqualTo(FIGURES);
+    assertThat(NodeMetrics.read(Unpooled.wrappedBuffer(encoded()))).isEqualTo(FIGURES);
     ByteBuf later = Unpooled.wrappedBuffer(encoded(), new byte[] {1, 2, 3});
-    assertThat(NodeFigures.read(later)).isEqualTo(FIGURES);
+    assertThat(NodeMetrics.read(later)).isEqualTo(FIGURES);
   }
 
   @Test
@@ -54,7 +55,7 @@ class NodeFiguresTest {
     byte[] bytes = encoded();
     for (int length = 0; length < bytes.length; length++) {
       ByteBuf part = Unpooled.wrappedBuffer(bytes, 0, length);
-      assertThatThrownBy(() -> NodeFigures.read(part))
+      assertThatThrownBy(() -> NodeMetrics.read(part))
           .isInstanceOfAny(IndexOutOfBoundsException.class, IllegalArgumentException.class);
     }
     Random random = new Random(7);
@@ -62,7 +63,7 @@ class NodeFiguresTest {
       byte[] changed = bytes.clone();
       changed[random.nextInt(changed.length)] = (byte) random.nextInt();
       try {
-        assertThat(NodeFigures.read(Unpooled.wrappedBuffer(changed)).requests()).isNotNegative();
+        assertThat(NodeMetrics.read(Unpooled.wrappedBuffer(changed)).requests()).isNotNegative();
       } catch (IndexOutOfBoundsException | IllegalArgumentException refused) {
         assertThat(refused).hasMessageNotContaining("null");
       }
@@ -71,8 +72,8 @@ class NodeFiguresTest {
 
   @Test
   void aProblemWithoutTextIsRefused() {
-    NodeFigures figures =
-        new NodeFigures(
+    NodeMetrics figures =
+        new NodeMetrics(
             FIGURES.state(),
             FIGURES.version(),
             0,
@@ -90,6 +91,6 @@ class NodeFiguresTest {
             List.of(),
             List.of(Alert.NODE_DOWN.because("")));
     ByteBuf message = Unpooled.wrappedBuffer(encoded(figures));
-    assertThatThrownBy(() -> NodeFigures.read(message)).hasMessage("a problem has no text");
+    assertThatThrownBy(() -> NodeMetrics.read(message)).hasMessage("a problem has no text");
   }
 }

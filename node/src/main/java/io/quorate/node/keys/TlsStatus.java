@@ -1,4 +1,4 @@
-package io.quorate.node.monitor;
+package io.quorate.node.keys;
 
 import io.quorate.environment.TlsMode;
 import java.util.LinkedHashMap;
