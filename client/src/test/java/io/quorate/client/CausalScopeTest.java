@@ -38,7 +38,7 @@ class CausalScopeTest {
     }
   }
 
-  /** Apache Cassandra ignores the context, and so do older nodes of Quorate. */
+  /** Apache Cassandra ignores the context. */
   @Test
   void aNodeThatIgnoresTheScopeIsNoticed() {
     try (ScriptedCluster cluster = new ScriptedCluster(1);

@@ -107,7 +107,7 @@ public final class TraceLookup {
 
     @Override
     public void responded(Status status, ByteBuf payload) throws MalformedPayload {
-      // A node of an older version has no traces, and refuses the request.
+
       if (status == Status.OK && payload.isReadable()) {
         answer.succeeded(Optional.of(Internode.decode(payload, TraceRecord::read)));
       } else {

@@ -11,7 +11,6 @@ import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
 import io.quorate.metadata.ChangeOutcome;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.TableMetadata;
@@ -57,10 +56,6 @@ public final class Truncation extends TimeoutWheel.Entry {
   }
 
   private void truncate(TableMetadata table) {
-    if (!ring.metadata().features().contains(Feature.TRUNCATIONS)) {
-      answer.failed(failure("some nodes run a version that cannot truncate; upgrade them first"));
-      return;
-    }
     List<NodeInfo> nodes = holders();
     int alive = (int) nodes.stream().filter(replicas::isAlive).count();
     if (alive < nodes.size()) {

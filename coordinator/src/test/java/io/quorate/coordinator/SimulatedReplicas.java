@@ -38,19 +38,20 @@ import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.ColumnMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.KeyspaceMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.Replication;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.metadata.TableOptions;
+import io.quorate.metadata.Transition;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.sstable.EngineOptions;
 import io.quorate.sstable.ReadCommand;
 import io.quorate.sstable.StorageEngine;
+import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.index.SecondaryIndex;
 import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.FragmentWriter;
@@ -385,7 +386,7 @@ public final class SimulatedReplicas {
     /** Returns the hint for a write that is planned with the present metadata. */
     public byte[] hint(int key) {
       ClusterMetadata now = ring.metadata();
-      return new HintedMutation(now.epoch(), Mutation.of(mutation(key))).encode(now);
+      return new HintedMutation(now.epoch(), Mutation.of(mutation(key))).encode();
     }
 
     /** Adopts metadata with a truncation. As in a node, the table is truncated first. */
@@ -553,14 +554,7 @@ public final class SimulatedReplicas {
       long token = Long.MIN_VALUE / 2 + (Long.MAX_VALUE / nodes * (i - 1)) * 2;
       NodeInfo info =
           new NodeInfo(
-              new UUID(0, i),
-              endpoint,
-              endpoint,
-              datacenter.apply(i),
-              "r",
-              "v",
-              List.of(token),
-              Feature.KNOWN);
+              new UUID(0, i), endpoint, endpoint, datacenter.apply(i), "r", "v", List.of(token));
       hosts.put(world.addHost(endpoint.host(), 2), info);
       change(new MetadataChange.RegisterNode(info));
     }
@@ -569,6 +563,23 @@ public final class SimulatedReplicas {
     for (var host : hosts.entrySet()) {
       peers.add(new Peer(host.getKey(), host.getValue()));
     }
+  }
+
+  /**
+   * Returns the metadata after all steps of a new replication. No node knows them yet, and no rows
+   * move.
+   */
+  public ClusterMetadata replicate(Replication replication) {
+    change(new MetadataChange.AlterKeyspace("ks", replication, true, SyncMode.DEFAULT));
+    while (metadata.isChanging()) {
+      Transition now = metadata.transitions().getFirst();
+      change(
+          now.mayStream()
+              ? new MetadataChange.FinishStreaming(now.number(), now.receivers().first())
+              : new MetadataChange.AcknowledgeStep(
+                  now.number(), now.step(), now.awaited().first()));
+    }
+    return metadata;
   }
 
   /** Returns the metadata after a change that no node knows yet. */

@@ -8,11 +8,9 @@ import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Done;
 import io.quorate.environment.simulated.RecordedAnswer;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.Replication;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorDetails;
-import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.row.ReadResult;
 import java.io.IOException;
 import java.util.List;
@@ -32,8 +30,7 @@ class StaleEpochTest {
   /** All rows move from node 1 to node 2. Node 3 coordinates. */
   private final SimulatedReplicas nodes = new SimulatedReplicas(3, in("dc1"));
 
-  private final ClusterMetadata moved =
-      nodes.change(new MetadataChange.AlterKeyspace("ks", in("dc2"), true, SyncMode.DEFAULT));
+  private final ClusterMetadata moved = nodes.replicate(in("dc2"));
 
   StaleEpochTest() throws IOException {}
 
@@ -112,10 +109,7 @@ class StaleEpochTest {
   @Test
   void aRangeThatIsOnlyPartlyOwnedIsRefused() throws IOException {
     SimulatedReplicas ring = new SimulatedReplicas(3, new Replication.Simple(3));
-    ClusterMetadata single =
-        ring.change(
-            new MetadataChange.AlterKeyspace(
-                "ks", new Replication.Simple(1), true, SyncMode.DEFAULT));
+    ClusterMetadata single = ring.replicate(new Replication.Simple(1));
     Peer first = ring.peer(1);
     Peer second = ring.peer(2);
     Peer stale = ring.peer(3);
@@ -151,8 +145,7 @@ class StaleEpochTest {
   void aWriteThatOneReplicaHasTakenIsNotUnavailable() throws IOException {
     SimulatedReplicas ring = new SimulatedReplicas(3, new Replication.Simple(3));
     Peer coordinator = ring.peer(1);
-    ring.change(
-        new MetadataChange.AlterKeyspace("ks", new Replication.Simple(2), true, SyncMode.DEFAULT));
+    ring.replicate(new Replication.Simple(2));
     List<Peer> others = List.of(ring.peer(2), ring.peer(3));
     others.forEach(peer -> peer.ring.adopt(ring.metadata()));
     RecordedAnswer<Done, RequestFailure> write = coordinator.write(KEY, ConsistencyLevel.QUORUM);

@@ -3,12 +3,10 @@ package io.quorate.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.SimulatedReplicas.Peer;
-import io.quorate.coordinator.quorum.HintedMutation;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.write.BatchLogTest;
 import io.quorate.environment.Done;
 import io.quorate.environment.simulated.RecordedAnswer;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.Replication;
 import io.quorate.protocol.ConsistencyLevel;
@@ -30,10 +28,7 @@ class TruncationTest {
   private final Peer third = nodes.peer(3);
   private final int key = nodes.keyOf(second, 0);
 
-  TruncationTest() throws IOException {
-    nodes.change(new MetadataChange.EnableFeature(Feature.TRUNCATIONS));
-    nodes.peers.forEach(peer -> peer.ring.adopt(nodes.metadata()));
-  }
+  TruncationTest() throws IOException {}
 
   private void truncate(Peer... who) {
     nodes.change(new MetadataChange.TruncateTable(SimulatedReplicas.TABLE_ID));
@@ -65,17 +60,6 @@ class TruncationTest {
     assertThat(second.has(key)).isFalse();
     first.adoptTruncation();
     assertThat(deliver(before)).containsExactly(true);
-    assertThat(second.has(key)).isFalse();
-  }
-
-  /** Until all nodes support the feature, hints are stored in the old format. */
-  @Test
-  void aHintWithoutAnEpochIsOlderThanTheTruncation() {
-    byte[] plain = HintedMutation.decode(first.hint(key)).mutation().bytes();
-    assertThat(deliver(plain)).containsExactly(true);
-    assertThat(second.has(key)).isTrue();
-    truncate(first, second, third);
-    assertThat(deliver(plain)).containsExactly(true);
     assertThat(second.has(key)).isFalse();
   }
 

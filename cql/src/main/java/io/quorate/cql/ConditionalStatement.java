@@ -14,7 +14,6 @@ import io.quorate.cql.write.BatchMerge;
 import io.quorate.cql.write.Conditions;
 import io.quorate.cql.write.ModificationPlan;
 import io.quorate.cql.write.StoredLists;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.Envelope;
@@ -293,7 +292,6 @@ final class ConditionalStatement implements SerialStatement {
     String message = String.valueOf(e.getMessage());
     return e instanceof RequestException refusal
             && refusal.response().details() instanceof ErrorDetails.FunctionFailure function
-            && context.coordinator().metadata().isKnownToAll(Feature.FUNCTION_FAILURES)
         ? RequestFailure.ofFunction(message, function)
         : RequestFailure.invalid(message);
   }

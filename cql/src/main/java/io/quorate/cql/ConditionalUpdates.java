@@ -55,7 +55,6 @@ final class ConditionalUpdates {
               + " \"make sure it is accepted but I don't care how many replicas commit it for"
               + " non-SERIAL reads\"");
     }
-    context.requireSerialSupport();
     byte[] key = ConditionalStatement.keyOf(statements, values, context);
     ConditionalStatement statement = new ConditionalStatement(statements, values, context, key);
     UUID requestId = context.parameters().requestId();

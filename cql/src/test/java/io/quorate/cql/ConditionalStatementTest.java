@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.environment.Answer;
-import io.quorate.metadata.Feature;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.ConsistencyLevel;
@@ -18,7 +17,6 @@ import io.quorate.sstable.row.Mutation;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
@@ -67,15 +65,10 @@ class ConditionalStatementTest {
     assertThat(answer(insert)).startsWith("[applied] k c s a l m v: false 1 null 5");
   }
 
-  /** An older node could not read the answer to a statement that it has forwarded. */
   @Test
-  void aFailedFunctionIsInvalidUntilAllNodesAreUpgraded() {
-    cql.run("DROP TABLE t");
-    cql.otherNodeKnows(Set.of(Feature.CONDITIONAL_UPDATES));
+  void aFailedFunctionIsReportedAsSuch() {
     cql.run("CREATE TABLE u (k int PRIMARY KEY, v int)");
     String insert = "INSERT INTO u (k, v) VALUES (1, 1 / 0) IF NOT EXISTS";
-    assertThat(((Response.Failure) cql.query(insert)).code()).isEqualTo(ErrorCode.INVALID);
-    cql.otherNodeKnows(Feature.KNOWN);
     assertThat(((Response.Failure) cql.query(insert)).code()).isEqualTo(ErrorCode.FUNCTION_FAILURE);
   }
 

@@ -9,12 +9,8 @@ import io.quorate.cql.request.Timeouts;
 import io.quorate.cql.roles.Passwords;
 import io.quorate.cql.system.SystemTables;
 import io.quorate.environment.Clock;
-import io.quorate.environment.Endpoint;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.Randomness;
-import io.quorate.metadata.ChangeOutcome;
-import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.NodeInfo;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.ConsistencyLevel;
@@ -30,9 +26,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -101,25 +94,6 @@ public final class Cql {
         8 << 20,
         Timeouts.DEFAULT,
         guardrails);
-  }
-
-  /**
-   * Adds a node with some features, or upgrades it. Adding works only while there are no tables.
-   */
-  void otherNodeKnows(Set<String> features) {
-    Endpoint address = new Endpoint("127.0.0.3", 7000);
-    NodeInfo node =
-        new NodeInfo(
-            new UUID(9, 9),
-            address,
-            address,
-            "datacenter1",
-            "rack1",
-            "5.0.9",
-            List.of(300L),
-            new TreeSet<>(features));
-    ChangeOutcome outcome = coordinator.metadata.apply(new MetadataChange.RegisterNode(node));
-    coordinator.metadata = ((ChangeOutcome.Applied) outcome).metadata();
   }
 
   Response answer(Consumer<ResponseReceiver> request) {

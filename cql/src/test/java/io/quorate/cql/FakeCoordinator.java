@@ -14,7 +14,6 @@ import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.TableMetadata;
@@ -58,7 +57,7 @@ final class FakeCoordinator implements Coordinator {
             RangePosition.comparePartitions(left.token(), left.key(), right.token(), right.key());
   }
 
-  ClusterMetadata metadata = withConditionalUpdates();
+  ClusterMetadata metadata = ClusterMetadata.EMPTY;
   @Nullable RequestFailure failNext;
 
   /** Makes all reads of single partitions time out. */
@@ -97,11 +96,6 @@ final class FakeCoordinator implements Coordinator {
   private final Map<UUID, Map<Key, byte[]>> tables = new HashMap<>();
   private final FragmentMerger merger = new FragmentMerger();
   private long timestampMicros = 1_000_000_000L;
-
-  private static ClusterMetadata withConditionalUpdates() {
-    MetadataChange enable = new MetadataChange.EnableFeature(Feature.CONDITIONAL_UPDATES);
-    return ((ChangeOutcome.Applied) ClusterMetadata.EMPTY.apply(enable)).metadata();
-  }
 
   private Map<Key, byte[]> table(UUID id) {
     return tables.computeIfAbsent(id, unknown -> new TreeMap<>(Key.ORDER));

@@ -5,37 +5,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.cql.schema.Descriptions;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.MetadataCodec;
 import io.quorate.metadata.TableMetadata;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** If this breaks, an index is lost in a restart or a backup, or reaches a node that is too old. */
+/** If this breaks, an index is lost in a restart or a backup. */
 class IndexStatementsTest {
   private static final String SASI = " USING 'org.apache.cassandra.index.sasi.SASIIndex'";
 
   private final Cql cql = new Cql();
 
   IndexStatementsTest() {
-    cql.otherNodeKnows(Feature.KNOWN);
+
     cql.run("CREATE TABLE t (k int PRIMARY KEY, v text, m map<int, int>)");
   }
 
   private static TableMetadata table(ClusterMetadata metadata, String name) {
     return Objects.requireNonNull(metadata.table("ks", name));
-  }
-
-  @Test
-  void anIndexWaitsUntilAllNodesAreUpgraded() {
-    cql.otherNodeKnows(Set.of(Feature.CONDITIONAL_UPDATES));
-    assertThat(cql.error("CREATE INDEX ON t (v)")).contains("upgrade the others first");
-    cql.otherNodeKnows(Feature.KNOWN);
-    cql.run("CREATE INDEX ON t (v)");
   }
 
   @Test

@@ -5,9 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.cql.request.ClientState;
 import io.quorate.cql.schema.Descriptions;
 import io.quorate.environment.MemoryBudget;
-import io.quorate.metadata.ChangeOutcome;
-import io.quorate.metadata.Feature;
-import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.roles.Login;
 import io.quorate.metadata.roles.Role;
 import io.quorate.metadata.roles.RoleUsage;
@@ -31,9 +28,6 @@ class RoleStatementsTest {
   private final Cql cql = new Cql();
 
   RoleStatementsTest() {
-    MetadataChange enable = new MetadataChange.EnableFeature(Feature.ROLES);
-    cql.coordinator.metadata =
-        ((ChangeOutcome.Applied) cql.coordinator.metadata.apply(enable)).metadata();
     cql.run("CREATE TABLE t (k int PRIMARY KEY)");
     cql.run("CREATE ROLE anna WITH LOGIN = true");
     cql.run("GRANT SELECT ON t TO anna");

@@ -2,18 +2,11 @@ package io.quorate.cql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.metadata.ChangeOutcome;
-import io.quorate.metadata.Feature;
-import io.quorate.metadata.MetadataChange;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.Response;
-import io.quorate.protocol.types.CqlType.Scalar;
-import io.quorate.protocol.types.CqlType.UserType;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -88,31 +81,6 @@ class SchemaChangesTest {
     assertThat(cql.rows("SELECT v FROM u")).containsExactly("null");
   }
 
-  /** Types and tables of early builds, which could not add fields to types in keys. */
-  @Test
-  void aTypeOfAnEarlyBuildInAKeyCannotGetFields() {
-    for (String name : List.of("keyed", "free")) {
-      UserType early = new UserType("ks", name, List.of("a"), List.of(Scalar.INT), false, false);
-      ChangeOutcome outcome =
-          cql.coordinator.metadata.apply(new MetadataChange.CreateType(early, false));
-      cql.coordinator.metadata = ((ChangeOutcome.Applied) outcome).metadata();
-    }
-    cql.run("CREATE TABLE u (k int PRIMARY KEY, s set<frozen<keyed>>, l list<frozen<free>>)");
-    cql.run("INSERT INTO u (k, s, l) VALUES (1, {{a: 1}}, [{a: 1}])");
-    assertThat(cql.error("ALTER TYPE keyed ADD b int"))
-        .isEqualTo(
-            "Cannot add new field b of type int to user type ks.keyed as the keys of these tables"
-                + " were stored by an early build that does not support this: ks.u. Copy their"
-                + " rows to tables with a new type");
-    cql.run("ALTER TYPE free ADD b int");
-    cql.run("CREATE TABLE w (k int PRIMARY KEY, s set<frozen<free>>)");
-    cql.run("INSERT INTO w (k, s) VALUES (1, {{a: 1}})");
-    cql.run("ALTER TYPE free ADD c int");
-    assertThat(cql.rows("SELECT s, l FROM u"))
-        .containsExactly("{{a: 1}} [{a: 1, b: null, c: null}]");
-    assertThat(cql.rows("SELECT s FROM w")).containsExactly("{{a: 1, b: null, c: null}}");
-  }
-
   @Test
   void aHugeReplicationFactorIsRefused() {
     String create =
@@ -170,19 +138,5 @@ class SchemaChangesTest {
     return IntStream.range(0, count)
         .mapToObj(i -> "f" + i + " " + type)
         .collect(Collectors.joining(", "));
-  }
-
-  @Test
-  void vectorsThatOlderNodesCannotReadWaitForTheUpgrade() {
-    cql.otherNodeKnows(Set.of(Feature.CONDITIONAL_UPDATES));
-    cql.run("CREATE TABLE v (k int PRIMARY KEY, v vector<float, 8192>)");
-    cql.run("CREATE TYPE u (v vector<int, 2>)");
-    List<String> changes =
-        List.of(
-            "CREATE TABLE w (k int PRIMARY KEY, v list<vector<text, 2>>)",
-            "ALTER TABLE v ADD w vector<float, 8193>",
-            "CREATE TYPE x (v vector<vector<int, 2>, 2>)",
-            "ALTER TYPE u ADD w vector<tinyint, 2>");
-    changes.forEach(change -> assertThat(cql.error(change)).contains("upgrade the others first"));
   }
 }

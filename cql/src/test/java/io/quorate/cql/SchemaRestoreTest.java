@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.environment.Endpoint;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.KeyspaceMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.MetadataCodec;
@@ -35,15 +34,7 @@ class SchemaRestoreTest {
     Endpoint address = new Endpoint("127.0.0.1", 7000);
     apply(
         new MetadataChange.RegisterNode(
-            new NodeInfo(
-                new UUID(1, 1),
-                address,
-                address,
-                "here",
-                "rack1",
-                "5.0",
-                List.of(0L),
-                Feature.KNOWN)));
+            new NodeInfo(new UUID(1, 1), address, address, "here", "rack1", "5.0", List.of(0L))));
     run(
         "CREATE TYPE u (a text, b text); CREATE TABLE t (k int, c int, v text, f frozen<u>,"
             + " again int, PRIMARY KEY (k, c)); CREATE INDEX i ON t (v);"

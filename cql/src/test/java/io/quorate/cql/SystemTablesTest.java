@@ -7,13 +7,11 @@ import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Endpoint;
 import io.quorate.metadata.ChangeOutcome;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.protocol.Response;
 import java.lang.management.ManagementFactory;
 import java.util.List;
-import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -34,21 +32,6 @@ class SystemTablesTest {
             + " ORDER BY (c DESC) AND comment = 'it''s'");
   }
 
-  @Test
-  void optionsThatAnOlderNodeCannotReadWaitForItsUpgrade() {
-    cql.run("DROP TABLE t"); // a node can be registered only while there are no tables
-    String snappy =
-        "CREATE TABLE u (k int PRIMARY KEY) WITH compression = {'class': 'SnappyCompressor'}";
-    cql.otherNodeKnows(Set.of(Feature.CONDITIONAL_UPDATES));
-    assertThat(cql.error(snappy)).endsWith("upgrade the others first");
-    cql.run(snappy.replace("Snappy", "Zstd"));
-    String windows = "{'class': 'TimeWindowCompactionStrategy', 'timestamp_resolution': 'SECONDS'}";
-    assertThat(cql.error("ALTER TABLE u WITH compaction = " + windows))
-        .endsWith("upgrade the others first");
-    assertThat(cql.error("ALTER TABLE u WITH incremental_backups = false"))
-        .endsWith("upgrade the others first");
-  }
-
   private void register(UUID id, String host, long token) {
     register(id, host, host, token);
   }
@@ -63,8 +46,7 @@ class SystemTablesTest {
                 "datacenter1",
                 "rack1",
                 "5.0.9",
-                List.of(token),
-                Feature.KNOWN)));
+                List.of(token))));
   }
 
   private void change(MetadataChange change) {
@@ -215,7 +197,6 @@ class SystemTablesTest {
     String two =
         "ALTER KEYSPACE moving WITH replication = {'class': 'SimpleStrategy',"
             + " 'replication_factor': 2}";
-    change(new MetadataChange.EnableFeature(Feature.REPLICATION_IN_STEPS));
     cql.run(two.replace("ALTER", "CREATE").replace(": 2", ": 1"));
     cql.run("CREATE TABLE moving.t (k int PRIMARY KEY)");
     cql.coordinator.dead.add(new UUID(8, 8));

@@ -237,7 +237,7 @@ public final class ClusterMetadata {
 
   /** Returns the change that a new one has to wait for, with the reason; null if it can start. */
   public @Nullable String waitsFor(MetadataChange.BeginTransition change) {
-    return topology.waitsFor(change, features, keyspaces.values());
+    return topology.waitsFor(change, keyspaces.values());
   }
 
   /**
@@ -284,15 +284,6 @@ public final class ClusterMetadata {
    */
   public SortedSet<String> features() {
     return features;
-  }
-
-  /**
-   * Returns whether all members support a feature: it is enabled, or will be within a second. So a
-   * new cluster can use it from the first request on.
-   */
-  public boolean isKnownToAll(String feature) {
-    return features.contains(feature)
-        || members().stream().allMatch(node -> node.features().contains(feature));
   }
 
   /** Returns whether a node has been removed from the cluster, and can never rejoin. */
@@ -494,9 +485,6 @@ public final class ClusterMetadata {
       case MetadataChange.DropType drop -> dropType(drop);
       case MetadataChange.RegisterNode register -> {
         String lacking = lacking(register.node());
-        if (register.node().isWitness() && !features.contains(Feature.WITNESSES)) {
-          yield new ChangeOutcome.Conflict(); // not before all nodes support witnesses
-        }
         yield lacking == null
             ? topology(topology.register(register.node(), hasTables(), epoch + 1))
             : new ChangeOutcome.Invalid(lacking);
@@ -504,13 +492,8 @@ public final class ClusterMetadata {
       case MetadataChange.BeginTransition begin -> {
         boolean isNew = topology.nodes().get(begin.node().hostId()) == null;
         String lacking = isNew ? lacking(begin.node()) : null;
-        if (!features.contains(Feature.REMOVALS_TOGETHER) && !begin.others().isEmpty()) {
-          lacking =
-              "several nodes can be removed together only when all nodes support it: upgrade them"
-                  + " first";
-        }
         yield lacking == null
-            ? topology(topology.begin(begin, features, keyspaces.values(), epoch + 1))
+            ? topology(topology.begin(begin, keyspaces.values(), epoch + 1))
             : new ChangeOutcome.Invalid(lacking);
       }
       case MetadataChange.EnableFeature enable -> enable(enable.name());
@@ -536,8 +519,7 @@ public final class ClusterMetadata {
   }
 
   private ChangeOutcome changeRoles(MetadataChange.ChangeRoles change) {
-    if (!features.contains(Feature.ROLES)
-        || change.plannedEpoch() < Math.max(roles.epoch(), schemaEpoch)) {
+    if (change.plannedEpoch() < Math.max(roles.epoch(), schemaEpoch)) {
       return new ChangeOutcome.Conflict();
     }
     if (change.stored().isEmpty() && change.dropped().isEmpty()) {
@@ -623,7 +605,7 @@ public final class ClusterMetadata {
   }
 
   private ChangeOutcome change(MetadataChange.RoundChange change) {
-    RepairRounds next = features.contains(Feature.REPAIR_ROUNDS) ? after(change) : null;
+    RepairRounds next = after(change);
     return next == null
         ? new ChangeOutcome.Conflict()
         : new ChangeOutcome.Applied(
@@ -645,8 +627,7 @@ public final class ClusterMetadata {
     return switch (change) {
       case MetadataChange.BeginRound begin ->
           newest.step() == RepairRound.Step.DONE
-                  && (begin.previousRound() == newest.number()
-                      || begin.previousRound() == MetadataChange.BeginRound.AFTER_ANY)
+                  && begin.previousRound() == newest.number()
                   && !isChanging()
                   && nodes.containsAll(begin.absent())
                   && begin.absent().size() < nodes.size()
@@ -779,11 +760,11 @@ public final class ClusterMetadata {
         : new ChangeOutcome.Conflict();
   }
 
-  /** Returns whether all nodes know indexes, and no other table has an index of the same name. */
+  /** Returns whether no other table has an index of the same name. */
   private boolean acceptsIndexes(KeyspaceMetadata keyspace, TableMetadata table) {
     for (IndexMetadata index : table.indexes()) {
       TableMetadata owner = keyspace.tableOfIndex(index.name());
-      if (!isKnownToAll(Feature.INDEXES) || (owner != null && !owner.id().equals(table.id()))) {
+      if (owner != null && !owner.id().equals(table.id())) {
         return false;
       }
     }
@@ -793,7 +774,7 @@ public final class ClusterMetadata {
   private ChangeOutcome truncate(UUID id) {
     TableMetadata table = table(id);
     KeyspaceMetadata keyspace = table == null ? null : keyspaces.get(table.keyspace());
-    if (keyspace == null || !features.contains(Feature.TRUNCATIONS)) {
+    if (keyspace == null) {
       return new ChangeOutcome.Conflict();
     }
     SortedMap<String, KeyspaceMetadata> changed = new TreeMap<>(keyspaces);
@@ -823,9 +804,7 @@ public final class ClusterMetadata {
       return new ChangeOutcome.Conflict();
     }
     boolean grows = alter.after().fieldNames().size() > alter.before().fieldNames().size();
-    if (grows
-        && features.contains(Feature.SCHEMA_KEEPS_ROWS)
-        && !keyspace.tablesBlockingNewField(alter.before()).isEmpty()) {
+    if (grows && !keyspace.tablesBlockingNewField(alter.before()).isEmpty()) {
       return new ChangeOutcome.Conflict(); // a table was created since the change was planned
     }
     SortedMap<String, UserType> types = new TreeMap<>();
@@ -892,14 +871,6 @@ public final class ClusterMetadata {
     if (old.replication().equals(alter.replication())) {
       return schema(changed);
     }
-    if (!features.contains(Feature.REPLICATION_IN_STEPS)) {
-      return isChanging()
-          ? new ChangeOutcome.Invalid(
-              "the replication of keyspace "
-                  + alter.name()
-                  + " cannot be changed while ownership is changing")
-          : schema(changed, ownedSince(epoch + 1));
-    }
     return alterReplication(new Transition.Alteration(old.name(), old.replication()), changed);
   }
 
@@ -931,7 +902,7 @@ public final class ClusterMetadata {
       ChangeOutcome.@Nullable Invalid overlap = overlapIn(keyspace);
       return overlap == null ? schema(changed, ownedSince(epoch + 1)) : overlap;
     }
-    return switch (topology.alter(alteration, features, changed.values(), epoch + 1)) {
+    return switch (topology.alter(alteration, changed.values(), epoch + 1)) {
       case Topology.Outcome.Changed begun -> schema(changed, begun.topology());
       case Topology.Outcome.Unchanged unchanged -> schema(changed, ownedSince(epoch + 1));
       case Topology.Outcome.Refused refused -> new ChangeOutcome.Invalid(refused.why());

@@ -1,10 +1,7 @@
 package io.quorate.metadata;
 
 import io.quorate.protocol.types.CqlType;
-import io.quorate.protocol.types.CqlType.MapType;
 import io.quorate.protocol.types.CqlType.Scalar;
-import io.quorate.protocol.types.CqlType.SetType;
-import io.quorate.protocol.types.CqlType.UserType;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,33 +55,6 @@ public record ColumnMetadata(
    */
   public boolean isMultiCell() {
     return type.isMultiCell() || type == Scalar.COUNTER;
-  }
-
-  /**
-   * Returns the type of the values that are stored in keys: the column's type for a part of the
-   * primary key; the type of the elements or keys for a non-frozen set or map, which has a cell for
-   * each of them; null for other columns.
-   */
-  @Nullable CqlType typeInKeys() {
-    return switch (type) {
-      case SetType set when set.isMultiCell() -> set.element();
-      case MapType map when map.isMultiCell() -> map.key();
-      default -> isPrimaryKey() ? type : null;
-    };
-  }
-
-  /**
-   * Returns whether keys contain user types that can get new fields, which early builds stored in
-   * another format.
-   */
-  public boolean hasGrowableKeys() {
-    CqlType key = typeInKeys();
-    return key != null && UserTypes.in(key).stream().anyMatch(UserType::isGrowable);
-  }
-
-  /** Returns whether the type contains user types with the key format of early builds. */
-  public boolean hasFixedUserTypes() {
-    return UserTypes.in(type).stream().anyMatch(user -> !user.isGrowable());
   }
 
   public ColumnMetadata withName(String newName) {

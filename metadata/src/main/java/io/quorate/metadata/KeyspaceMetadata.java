@@ -70,13 +70,12 @@ public record KeyspaceMetadata(
 
   /**
    * Returns the tables that prevent a user type from getting a new field: those with the type in
-   * their partition key, whose bytes determine the location of a row. If the type is not growable,
-   * also those with the type in another key.
+   * their partition key, whose bytes determine the location of a row.
    */
   public List<TableMetadata> tablesBlockingNewField(UserType type) {
     return tables.values().stream()
-        .filter(table ->
-            table.columns().stream().anyMatch(column -> UserTypes.blocksNewField(column, type)))
+        .filter(
+            table -> table.partitionKey().stream().anyMatch(column -> column.type().mentions(type)))
         .toList();
   }
 

@@ -86,7 +86,7 @@ public sealed interface MetadataChange {
 
   /**
    * Removes all rows of a table: mutations that were planned with an earlier epoch have no effect
-   * from then on. Requires {@link Feature#TRUNCATIONS}.
+   * from then on.
    */
   record TruncateTable(UUID table) implements MetadataChange {}
 
@@ -124,10 +124,9 @@ public sealed interface MetadataChange {
    * Starts a change of ownership.
    *
    * @param node see {@link Transition#node}
-   * @param others see {@link Transition#others}; requires {@link Feature#REMOVALS_TOGETHER}
+   * @param others see {@link Transition#others}
    * @param forced true to allow fewer nodes than replicas
-   * @param acceptsLoss true to allow the loss of rows that were acknowledged at QUORUM; requires
-   *     {@link Feature#REMOVALS_TOGETHER}
+   * @param acceptsLoss true to allow the loss of rows that were acknowledged at QUORUM
    */
   record BeginTransition(
       Transition.Kind kind,
@@ -169,8 +168,7 @@ public sealed interface MetadataChange {
   record EnableFeature(String name) implements MetadataChange {}
 
   /**
-   * Creates a keyspace or a table, and gives a role all permissions on it. Requires {@link
-   * Feature#ROLES}.
+   * Creates a keyspace or a table, and gives a role all permissions on it.
    *
    * @param creation a {@link CreateKeyspace} or a {@link CreateTable}
    */
@@ -188,7 +186,7 @@ public sealed interface MetadataChange {
   }
 
   /**
-   * Adds, replaces and drops roles. Requires {@link Feature#ROLES}.
+   * Adds, replaces and drops roles.
    *
    * @param plannedEpoch epoch of the metadata with which the change was computed and authorized. It
    *     ends in a conflict if roles or schema have changed since
@@ -201,15 +199,14 @@ public sealed interface MetadataChange {
     }
   }
 
-  /** A change of {@link RepairRounds}. Requires {@link Feature#REPAIR_ROUNDS}. */
+  /** A change of {@link RepairRounds}. */
   sealed interface RoundChange extends MetadataChange {}
 
   /**
    * Begins a repair round.
    *
    * @param previousRound number of the round after which this one was proposed. A proposal that
-   *     arrives after another round has an outdated time and list, and ends in a conflict. {@link
-   *     #AFTER_ANY} until {@link Feature#ROUNDS_IN_ORDER} is enabled
+   *     arrives after another round has an outdated time and list, and ends in a conflict.
    * @param wallSeconds wall time of the node that begins the round
    * @param marginSeconds the clocks of nodes and clients may differ by less than this
    * @param absent the nodes that do not take part, because they are down
@@ -217,7 +214,6 @@ public sealed interface MetadataChange {
   record BeginRound(
       long previousRound, long wallSeconds, long marginSeconds, SortedSet<UUID> absent)
       implements RoundChange {
-    public static final long AFTER_ANY = -1;
 
     public BeginRound {
       absent = Collections.unmodifiableSortedSet(new TreeSet<>(absent));

@@ -101,7 +101,7 @@ public final class MetadataCodec {
       case MetadataChange.CancelTransition c -> 15;
       case MetadataChange.EnableFeature c -> 16;
       case MetadataChange.TruncateTable c -> 17;
-      case MetadataChange.BeginRound c -> c.previousRound() == BeginRound.AFTER_ANY ? 18 : 25;
+      case MetadataChange.BeginRound c -> 18;
       case MetadataChange.CloseRound c -> 19;
       case MetadataChange.LeaveOutOfRound c -> 20;
       case MetadataChange.EndComparison c -> 21;
@@ -182,9 +182,7 @@ public final class MetadataCodec {
         case MetadataChange.EnableFeature c -> out.writeUTF(c.name());
         case MetadataChange.TruncateTable c -> writeUuid(out, c.table());
         case MetadataChange.BeginRound c -> {
-          if (c.previousRound() != BeginRound.AFTER_ANY) {
-            out.writeLong(c.previousRound());
-          }
+          out.writeLong(c.previousRound());
           out.writeLong(c.wallSeconds());
           out.writeLong(c.marginSeconds());
           writeUuids(out, c.absent());
@@ -252,12 +250,7 @@ public final class MetadataCodec {
             case 15 -> new MetadataChange.CancelTransition(in.readLong());
             case 16 -> new MetadataChange.EnableFeature(in.readUTF());
             case 17 -> new MetadataChange.TruncateTable(readUuid(in));
-            case 18, 25 ->
-                new BeginRound(
-                    code == 25 ? in.readLong() : BeginRound.AFTER_ANY,
-                    in.readLong(),
-                    in.readLong(),
-                    readUuids(in));
+            case 18 -> new BeginRound(in.readLong(), in.readLong(), in.readLong(), readUuids(in));
             case 19 ->
                 new MetadataChange.CloseRound(
                     in.readLong(), readUuid(in), in.readLong(), in.readLong(), readUuids(in));

@@ -187,18 +187,12 @@ record Topology(
     return null;
   }
 
-  /**
-   * Starts a transition.
-   *
-   * @param features enabled features
-   */
+  /** Starts a transition. */
   Outcome begin(
-      MetadataChange.BeginTransition change,
-      SortedSet<String> features,
-      Collection<KeyspaceMetadata> keyspaces,
-      long epoch) {
+      MetadataChange.BeginTransition change, Collection<KeyspaceMetadata> keyspaces, long epoch) {
+
     Transition begun = begun(change, epoch);
-    String waits = waitsFor(begun, features, keyspaces);
+    String waits = waitsFor(begun, keyspaces);
     if (waits != null) {
       return new Outcome.Refused("another change of ownership is under way: " + waits);
     }
@@ -207,8 +201,7 @@ record Topology(
       return rejection;
     }
     Ownership before = new Ownership(nodes.values(), keyspaces);
-    boolean refusesLoss = features.contains(Feature.REMOVALS_TOGETHER) && !change.acceptsLoss();
-    if (begun.kind() == Transition.Kind.REMOVE && refusesLoss) {
+    if (begun.kind() == Transition.Kind.REMOVE && !change.acceptsLoss()) {
       String losses = DataLossCheck.of(before, keyspaces, begun.dead());
       if (!losses.isEmpty()) {
         return new Outcome.Refused(losses);
@@ -241,10 +234,8 @@ record Topology(
    * @param keyspaces all keyspaces, this one with its new replication
    */
   Outcome alter(
-      Transition.Alteration alteration,
-      SortedSet<String> features,
-      Collection<KeyspaceMetadata> keyspaces,
-      long epoch) {
+      Transition.Alteration alteration, Collection<KeyspaceMetadata> keyspaces, long epoch) {
+
     Transition begun =
         new Transition(
             epoch,
@@ -256,7 +247,7 @@ record Topology(
             Step.WRITE_BOTH,
             new TreeSet<>(),
             new TreeSet<>());
-    String waits = waitsFor(begun, features, keyspaces);
+    String waits = waitsFor(begun, keyspaces);
     if (waits != null) {
       return new Outcome.Refused(
           "the replication of keyspace "
@@ -279,22 +270,15 @@ record Topology(
   }
 
   /** Describes the change that a new one has to wait for; null if it can start. */
-  private @Nullable String waitsFor(
-      Transition begun, SortedSet<String> features, Collection<KeyspaceMetadata> keyspaces) {
-    if (transitions.isEmpty()) {
-      return null;
-    }
-    return features.contains(Feature.CHANGES_TOGETHER)
-        ? Overlaps.refusal(begun, nodes, transitions, keyspaces)
-        : Overlaps.name(transitions.getFirst());
+  private @Nullable String waitsFor(Transition begun, Collection<KeyspaceMetadata> keyspaces) {
+    return transitions.isEmpty() ? null : Overlaps.refusal(begun, nodes, transitions, keyspaces);
   }
 
   /** Describes the change that a new one has to wait for; null if it can start. */
   @Nullable String waitsFor(
-      MetadataChange.BeginTransition change,
-      SortedSet<String> features,
-      Collection<KeyspaceMetadata> keyspaces) {
-    return waitsFor(begun(change, 0), features, keyspaces);
+      MetadataChange.BeginTransition change, Collection<KeyspaceMetadata> keyspaces) {
+
+    return waitsFor(begun(change, 0), keyspaces);
   }
 
   private @Nullable Outcome rejection(

@@ -22,7 +22,6 @@ import java.util.Locale;
  * <pre>
  *   type := 1 name | 2 frozen element | 3 frozen element | 4 frozen key value | 5 count type*
  *         | 6 frozen keyspace name count (field type)* | 7 element dimension
- *         | 8 as 6, a user type that is growable; early builds of 0.1.0 created those of 6
  * </pre>
  */
 final class TypeCodec {
@@ -33,7 +32,6 @@ final class TypeCodec {
   private static final int TUPLE = 5;
   private static final int USER = 6;
   private static final int VECTOR = 7;
-  private static final int GROWABLE_USER = 8;
 
   private TypeCodec() {}
 
@@ -67,7 +65,7 @@ final class TypeCodec {
         }
       }
       case UserType user -> {
-        out.writeByte(user.isGrowable() ? GROWABLE_USER : USER);
+        out.writeByte(USER);
         out.writeBoolean(user.isFrozen());
         out.writeUTF(user.keyspace());
         out.writeUTF(user.name());
@@ -108,7 +106,7 @@ final class TypeCodec {
         }
         yield new TupleType(fields);
       }
-      case USER, GROWABLE_USER -> {
+      case USER -> {
         boolean frozen = in.readBoolean();
         String keyspace = in.readUTF();
         String name = in.readUTF();
@@ -118,7 +116,7 @@ final class TypeCodec {
           fieldNames.add(in.readUTF());
           fieldTypes.add(read(in));
         }
-        yield new UserType(keyspace, name, fieldNames, fieldTypes, frozen, code == GROWABLE_USER);
+        yield new UserType(keyspace, name, fieldNames, fieldTypes, frozen);
       }
       case VECTOR -> new VectorType(read(in), in.readInt());
       default -> throw new IOException("type of unknown kind " + code);

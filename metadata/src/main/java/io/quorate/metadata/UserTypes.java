@@ -75,17 +75,6 @@ final class UserTypes {
     };
   }
 
-  /**
-   * Returns whether a column has keys whose encoding would change if the user type got a new field.
-   */
-  static boolean blocksNewField(ColumnMetadata column, UserType user) {
-    if (column.kind() == ColumnMetadata.Kind.PARTITION_KEY) {
-      return column.type().mentions(user);
-    }
-    CqlType key = column.typeInKeys();
-    return !user.isGrowable() && key != null && key.mentions(user);
-  }
-
   /** Describes a table or type that uses the user type; null if there is none. */
   static @Nullable String findUse(KeyspaceMetadata keyspace, String typeName) {
     Predicate<CqlType> uses =

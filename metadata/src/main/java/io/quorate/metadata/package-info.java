@@ -5,7 +5,7 @@
  *   <li>{@link io.quorate.metadata.ClusterMetadata}: the value; {@code apply} returns the next one.
  *   <li>{@link io.quorate.metadata.MetadataChange}: a command of the metadata ring's log. {@link
  *       io.quorate.metadata.ChangeOutcome}: its result.
- *   <li>{@link io.quorate.metadata.Feature}: names of what not all builds support.
+ *   <li>{@link io.quorate.metadata.Feature}: names of features that the previous release lacks.
  *   <li>{@code MetadataCodec}, {@code OptionsCodec}, {@code TypeCodec}, {@code RoundsCodec}: the
  *       encoding in the log and in snapshots.
  * </ul>

@@ -155,25 +155,12 @@ class ClusterMetadataTest {
             List.of(),
             1,
             TableOptions.DEFAULT);
-    ClusterMetadata metadata =
-        applied(schema(), new MetadataChange.EnableFeature(Feature.SCHEMA_KEEPS_ROWS));
+    ClusterMetadata metadata = schema();
     assertThat(metadata.apply(new MetadataChange.AlterType(ADDRESS, longer)))
         .isInstanceOf(ChangeOutcome.Applied.class);
     metadata = applied(metadata, new MetadataChange.CreateTable(byAddress, false));
     assertThat(metadata.apply(new MetadataChange.AlterType(ADDRESS, longer)))
         .isEqualTo(new ChangeOutcome.Conflict());
-  }
-
-  /** If this breaks, a node cannot read keys that an early build has stored. */
-  @Test
-  void typesOfEarlyBuildsAreRecognized() {
-    UserType early = ADDRESS.withGrowable(false);
-    for (UserType type : List.of(early, ADDRESS)) {
-      MetadataChange create = new MetadataChange.CreateType(type, false);
-      byte[] bytes = MetadataCodec.encode(create);
-      assertThat(bytes[2]).as("code of the type").isEqualTo((byte) (type.isGrowable() ? 8 : 6));
-      assertThat(MetadataCodec.decodeChange(bytes)).isEqualTo(create);
-    }
   }
 
   @Test
@@ -346,11 +333,7 @@ class ClusterMetadataTest {
   @Test
   void aWitnessIsAMemberAndOwnsNoTokens() {
     ClusterMetadata metadata = schema();
-    NodeInfo witness = feature(node(9, "dc", "r9"), Feature.WITNESSES);
-    assertThat(metadata.apply(new MetadataChange.RegisterNode(witness)))
-        .as("not all nodes may know what that is")
-        .isInstanceOf(ChangeOutcome.Conflict.class);
-    metadata = applied(metadata, new MetadataChange.EnableFeature(Feature.WITNESSES));
+    NodeInfo witness = node(9, "dc", "r9");
     // A witness joins at once, although there are rows and another node is joining.
     metadata = applied(metadata, new MetadataChange.RegisterNode(witness));
     assertThat(metadata.nodes()).isEmpty();
@@ -359,15 +342,14 @@ class ClusterMetadataTest {
     assertThat(MetadataCodec.decode(MetadataCodec.encode(metadata)).node(witness.hostId()))
         .isEqualTo(witness);
 
-    NodeInfo data = feature(node(1, "dc", "r1", 5), Feature.WITNESSES);
+    NodeInfo data = node(1, "dc", "r1", 5);
     ClusterMetadata joining =
         applied(
             metadata, new MetadataChange.BeginTransition(Transition.Kind.JOIN, data, null, false));
     assertThat(joining.transitions().getFirst().awaited())
         .as("nobody waits for the witness")
         .containsExactly(data.hostId());
-    applied(
-        joining, new MetadataChange.RegisterNode(feature(node(8, "dc", "r8"), Feature.WITNESSES)));
+    applied(joining, new MetadataChange.RegisterNode(node(8, "dc", "r8")));
 
     assertThat(metadata.apply(new MetadataChange.RegisterNode(node(9, "dc", "r9", 3))))
         .as("its role stays")
@@ -384,22 +366,12 @@ class ClusterMetadataTest {
   @Test
   void truncationsAreRecordedWithTheirEpoch() {
     ClusterMetadata metadata = ClusterMetadata.EMPTY;
-    metadata =
-        applied(
-            metadata,
-            new MetadataChange.RegisterNode(feature(node(1, "dc", "r", 10), Feature.TRUNCATIONS)));
+    metadata = applied(metadata, new MetadataChange.RegisterNode(node(1, "dc", "r", 10)));
     metadata = applied(metadata, new MetadataChange.CreateKeyspace(KEYSPACE, false));
     metadata = applied(metadata, new MetadataChange.CreateType(ADDRESS, false));
     metadata = applied(metadata, new MetadataChange.CreateTable(TABLE, false));
     MetadataChange truncation = new MetadataChange.TruncateTable(TABLE.id());
-    assertThat(metadata.apply(truncation))
-        .as("an earlier build could not read it")
-        .isInstanceOf(ChangeOutcome.Conflict.class);
-    metadata = applied(metadata, new MetadataChange.EnableFeature(Feature.TRUNCATIONS));
     assertThat(metadata.truncatedAt(TABLE)).isZero();
-    assertThat(MetadataCodec.encode(metadata)[0])
-        .as("as earlier builds write it")
-        .isEqualTo((byte) 3);
     ClusterMetadata truncated =
         applied(metadata, MetadataCodec.decodeChange(MetadataCodec.encode(truncation)));
     assertThat(truncated.truncatedAt(TABLE)).isEqualTo(truncated.epoch());
@@ -438,8 +410,7 @@ class ClusterMetadataTest {
     ClusterMetadata metadata = ClusterMetadata.EMPTY;
     List<NodeInfo> nodes = new ArrayList<>();
     for (int i = 1; i <= 6; i++) {
-      NodeInfo node =
-          feature(node(i, "dc", "r" + i % 3, i * 10L, i * 10L + 100), Feature.REMOVALS_TOGETHER);
+      NodeInfo node = node(i, "dc", "r" + i % 3, i * 10L, i * 10L + 100);
       nodes.add(node);
       metadata = applied(metadata, new MetadataChange.RegisterNode(node));
     }
@@ -452,11 +423,6 @@ class ClusterMetadataTest {
     metadata = applied(metadata, new MetadataChange.CreateKeyspace(overRacks, false));
     metadata = applied(metadata, new MetadataChange.CreateType(ADDRESS, false));
     metadata = applied(metadata, new MetadataChange.CreateTable(TABLE, false));
-    assertThat(metadata.apply(removal(nodes.get(0), false, nodes.get(3))))
-        .as("an earlier build could not read it")
-        .isInstanceOf(ChangeOutcome.Invalid.class);
-    metadata = applied(metadata, new MetadataChange.EnableFeature(Feature.REMOVALS_TOGETHER));
-
     ClusterMetadata rackGone = applied(metadata, removal(nodes.get(0), false, nodes.get(3)));
     Transition begun = rackGone.transitions().getFirst();
     assertThat(begun.dead()).containsExactly(new UUID(0, 1), new UUID(0, 4));
@@ -485,15 +451,6 @@ class ClusterMetadataTest {
             metadata.apply(removal(nodes.get(0), true, nodes.get(1), nodes.get(2), nodes.get(3))))
         .as("two nodes are too few for three replicas")
         .isInstanceOf(ChangeOutcome.Invalid.class);
-  }
-
-  /** If this breaks, a node with the previous build stops during an upgrade. */
-  @Test
-  void metadataWithoutNewFeaturesKeepTheirOldFormat() {
-    NodeInfo node = node(1, "dc", "r", 5);
-    assertThat(MetadataCodec.encode(removal(node, false))[0]).isEqualTo((byte) 2);
-    assertThat(MetadataCodec.encode(removal(node, true))[0]).isEqualTo((byte) 3);
-    assertThat(MetadataCodec.encode(schema())[0]).isEqualTo((byte) 3);
   }
 
   private static ClusterMetadata schema() {

@@ -46,8 +46,7 @@ class OverlapsTest {
         datacenter,
         rack,
         "v",
-        Arrays.stream(tokens).boxed().toList(),
-        Feature.KNOWN);
+        Arrays.stream(tokens).boxed().toList());
   }
 
   private static ClusterMetadata applied(ClusterMetadata metadata, MetadataChange change) {
@@ -70,9 +69,6 @@ class OverlapsTest {
     ClusterMetadata metadata = ClusterMetadata.EMPTY;
     for (NodeInfo node : nodes) {
       metadata = applied(metadata, new MetadataChange.RegisterNode(node));
-    }
-    for (String feature : Feature.KNOWN) {
-      metadata = applied(metadata, new MetadataChange.EnableFeature(feature));
     }
     for (KeyspaceMetadata keyspace : keyspaces) {
       metadata = applied(metadata, new MetadataChange.CreateKeyspace(keyspace, false));
@@ -239,20 +235,6 @@ class OverlapsTest {
     assertThat(ended.isChanging()).isFalse();
     assertThat(ended.replicas("first", 0)).hasSize(4);
     assertThat(ended.replicas("second", 0)).hasSize(1);
-  }
-
-  /** Earlier builds cannot read metadata with several transitions. */
-  @Test
-  void changesRunOneAtATimeDuringAnUpgrade() {
-    List<NodeInfo> nodes = twoDatacenters();
-    ClusterMetadata metadata = ClusterMetadata.EMPTY;
-    for (NodeInfo node : nodes) {
-      metadata = applied(metadata, new MetadataChange.RegisterNode(node));
-    }
-    metadata = applied(metadata, new MetadataChange.CreateKeyspace(FIRST, false));
-    metadata = applied(metadata, begin(Kind.LEAVE, nodes.get(0)));
-    assertThat(refusal(metadata, begin(Kind.LEAVE, nodes.get(1))))
-        .startsWith("another change of ownership is under way: change ");
   }
 
   /** Otherwise each removal would wait forever for the dead node of the other one. */

@@ -29,9 +29,6 @@ class RepairRoundsTest {
     for (UUID host : List.of(A, B, C)) {
       change(new RegisterNode(node(host)));
     }
-    for (String feature : Feature.KNOWN) {
-      change(new MetadataChange.EnableFeature(feature));
-    }
   }
 
   private static NodeInfo node(UUID host) {
@@ -43,8 +40,7 @@ class RepairRoundsTest {
         "dc",
         "r",
         "5",
-        List.of(number * 1_000),
-        Feature.KNOWN);
+        List.of(number * 1_000));
   }
 
   private void change(MetadataChange change) {
@@ -91,8 +87,6 @@ class RepairRoundsTest {
     completeRound(3 * HOUR);
 
     assertThat(metadata.apply(late)).isInstanceOf(ChangeOutcome.Conflict.class);
-    // Older nodes do not name the previous round.
-    change(new BeginRound(BeginRound.AFTER_ANY, 4 * HOUR, MARGIN, new TreeSet<>()));
   }
 
   private void completeRound(long seconds) {
@@ -237,7 +231,7 @@ class RepairRoundsTest {
         .isInstanceOf(ChangeOutcome.Conflict.class);
     assertThat(
             metadata.apply(
-                new BeginRound(BeginRound.AFTER_ANY, 11 * HOUR, MARGIN, new TreeSet<>())))
+                new BeginRound(rounds().newest().number(), 11 * HOUR, MARGIN, new TreeSet<>())))
         .as("one round at a time")
         .isInstanceOf(ChangeOutcome.Conflict.class);
   }

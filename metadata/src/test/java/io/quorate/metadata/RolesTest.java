@@ -46,7 +46,6 @@ class RolesTest {
   private ClusterMetadata metadata = ClusterMetadata.EMPTY;
 
   RolesTest() {
-    change(new MetadataChange.EnableFeature(Feature.ROLES));
     change(store(ANNA));
   }
 

@@ -1,7 +1,6 @@
 package io.quorate.simulation;
 
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.KeyspaceMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.Transition;
@@ -136,11 +135,7 @@ final class OwnershipSteps {
     }
     for (KeyspaceMetadata keyspace : after.keyspaces()) {
       KeyspaceMetadata known = before.keyspace(keyspace.name());
-      boolean isAlteredAtOnce =
-          known != null
-              && !known.replication().equals(keyspace.replication())
-              && !before.features().contains(Feature.REPLICATION_IN_STEPS);
-      if (known == null || known.tables().isEmpty() || isAlteredAtOnce) {
+      if (known == null || known.tables().isEmpty()) {
         continue;
       }
       for (long token : tokens) {

@@ -3,7 +3,6 @@ package io.quorate.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.simulated.SimulatedHost;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.KeyspaceMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.Replication;
@@ -14,8 +13,6 @@ import io.quorate.sstable.commitlog.SyncMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -28,15 +25,7 @@ class AlteredReplicationTest {
   private static final int SEEDS = 4;
 
   private static OwnershipRun cluster(long seed, int factor, int nodes) {
-    return cluster(seed, factor, nodes, Feature.KNOWN);
-  }
-
-  private static OwnershipRun cluster(
-      long seed, int factor, int nodes, SortedSet<String> features) {
-    OwnershipRun run =
-        new OwnershipRun(seed, new Replication.Simple(factor), nodes, 1, Flaw.NONE, features);
-    run.await("the features are on", () -> run.metadata().features().equals(features));
-    return run;
+    return new OwnershipRun(seed, factor, nodes, Flaw.NONE);
   }
 
   /** Clients write while one node misses everything. Its hints have not arrived at the end. */
@@ -114,12 +103,10 @@ class AlteredReplicationTest {
     }
   }
 
-  /** Negative control: before the feature, the new replicas counted at once. */
+  /** Negative control: the replicas that stay fetch nothing from those that go. */
   @Test
-  void inOneStepRowsAreMissing() {
-    SortedSet<String> old = new TreeSet<>(Feature.KNOWN);
-    old.remove(Feature.REPLICATION_IN_STEPS);
-    OwnershipRun run = cluster(1, 3, 3, old);
+  void withoutAFetchRowsAreMissing() {
+    OwnershipRun run = new OwnershipRun(1, 3, 3, Flaw.FETCHES_NOTHING);
     run.work(2);
     writeWithoutTheFirstNode(run);
     alterToTheEnd(run, 1);

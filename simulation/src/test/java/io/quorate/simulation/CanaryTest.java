@@ -4,12 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
-import io.quorate.metadata.Feature;
 import io.quorate.node.canary.CanaryReport;
 import io.quorate.node.canary.CanaryReport.Result;
 import java.util.List;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -147,28 +144,5 @@ class CanaryTest {
     cluster.world().links().latency(100_000, 500_000);
     runFor(cluster, 10);
     assertThat(report.isLate()).isFalse();
-  }
-
-  /** An older node does not know the table, and would log each row that it gets. */
-  @Test
-  void nothingIsWrittenWhileANodeHasAnOlderBuild() {
-    SimulatedCluster cluster = new SimulatedCluster(new SimulatedWorld(1), 3);
-    cluster.setCanaryInterval(INTERVAL_MILLIS);
-    SortedSet<String> old = new TreeSet<>(Feature.KNOWN);
-    old.remove(Feature.CANARIES);
-    SimulatedHost last = cluster.hosts().getLast();
-    cluster.setKnownFeatures(last, old);
-    cluster.startAll();
-    runFor(cluster, 10);
-    for (Result result : Result.values()) {
-      assertThat(count(cluster, result)).as("%s", result).isZero();
-    }
-    last.crash();
-    cluster.setKnownFeatures(last, Feature.KNOWN);
-    cluster.start(last);
-    assertThat(cluster.world().runUntil(() -> cluster.serves(last), TimeUnit.SECONDS.toNanos(60)))
-        .isTrue();
-    runFor(cluster, 10);
-    assertThat(count(cluster, Result.OK)).isPositive();
   }
 }

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
-import io.quorate.metadata.Feature;
 import io.quorate.raft.RaftRole;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -26,15 +26,16 @@ class ClusterStartTest {
             host -> assertThat(cluster.node(host).coordinator().metadata().nodes()).hasSize(3));
   }
 
-  /** If this breaks, a new cluster answers TRUNCATE with "upgrade the other nodes first". */
+  /** If this breaks, a new cluster refuses a statement that all of its nodes support. */
   @Test
   void aNewNodeIsReadyOnlyWhenItsFeaturesAreEnabled() {
     SimulatedCluster cluster = new SimulatedCluster(new SimulatedWorld(1), 1);
     SimulatedHost host = cluster.hosts().getFirst();
     cluster.makeAlone(host);
     host.slowDisk(100);
+    cluster.setKnownFeatures(host, new TreeSet<>(List.of("a", "b")));
     cluster.startAll();
-    assertThat(cluster.node(host).coordinator().metadata().features()).isEqualTo(Feature.KNOWN);
+    assertThat(cluster.node(host).coordinator().metadata().features()).containsExactly("a", "b");
   }
 
   /** If this breaks, a container for a test is ready some seconds later than it could be. */

@@ -2,21 +2,24 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.environment.Done;
+import io.quorate.environment.simulated.RecordedAnswer;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
-import io.quorate.metadata.Feature;
+import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.Replication;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.simulation.History.Outcome;
 import io.quorate.sstable.commitlog.SyncMode;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedSet;
+import java.util.Objects;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
@@ -32,7 +35,6 @@ class NewDatacenterTest {
   private final SimulatedCluster cluster = new SimulatedCluster(world, 3);
   private final Registers registers = new Registers(cluster, new History());
   private final List<SimulatedHost> newNodes = new ArrayList<>();
-  private SortedSet<String> features = Feature.KNOWN;
 
   private void await(String what, BooleanSupplier condition) {
     assertThat(world.runUntil(condition, TimeUnit.SECONDS.toNanos(120))).as(what).isTrue();
@@ -65,26 +67,24 @@ class NewDatacenterTest {
     return heard.getFirst();
   }
 
-  /** As in a cluster that is being upgraded: the new data centre has to be rebuilt by hand. */
-  private void addDatacenterInOneStep() {
-    SortedSet<String> old = new TreeSet<>(Feature.KNOWN);
-    old.remove(Feature.REPLICATION_IN_STEPS);
-    features = old;
+  /** Adds the data centre. Its nodes then lose all rows, as with their disks. */
+  private void addEmptyDatacenter() {
     addDatacenter();
+    for (SimulatedHost host : newNodes) {
+      RecordedAnswer<Done, IOException> emptied = new RecordedAnswer<>();
+      ClusterMetadata metadata = cluster.node(host).coordinator().metadata();
+      for (TableMetadata table :
+          Objects.requireNonNull(metadata.keyspace(Registers.KEYSPACE)).tables().values()) {
+        cluster
+            .shard(host, 0)
+            .execute(() -> cluster.node(host).engine().truncate(table.id(), 1, emptied));
+      }
+      await("its rows are gone", () -> !emptied.isOpen());
+    }
   }
 
   private void addDatacenter() {
-    cluster.hosts().forEach(host -> cluster.setKnownFeatures(host, features));
     cluster.startAll();
-    await(
-        "the features are on",
-        () ->
-            cluster
-                .node(cluster.hosts().getFirst())
-                .coordinator()
-                .metadata()
-                .features()
-                .equals(features));
     registers.create(3);
     replicate(Map.of("datacenter1", 3));
     for (int register = 0; register < ROWS; register++) {
@@ -93,12 +93,16 @@ class NewDatacenterTest {
     for (int i = 0; i < 2; i++) {
       SimulatedHost host = cluster.addHost();
       cluster.setDatacenter(host, "datacenter2");
-      cluster.setKnownFeatures(host, features);
+
       cluster.start(host);
       await("it has joined", () -> cluster.serves(host));
       newNodes.add(host);
     }
     replicate(Map.of("datacenter1", 3, "datacenter2", 1));
+    world.runFor(TimeUnit.SECONDS.toNanos(1));
+    await(
+        "the rows are there",
+        () -> !cluster.node(newNodes.getFirst()).coordinator().metadata().isChanging());
   }
 
   private int rowsWithoutTheOldDatacenter() {
@@ -123,15 +127,13 @@ class NewDatacenterTest {
   @Test
   void aNewDatacenterGetsAllAcknowledgedRows() {
     addDatacenter();
-    await(
-        "the rows are there",
-        () -> !cluster.node(newNodes.getFirst()).coordinator().metadata().isChanging());
+
     assertThat(rowsWithoutTheOldDatacenter()).isEqualTo(ROWS);
   }
 
   @Test
   void aRebuiltDatacenterHasAllAcknowledgedRows() {
-    addDatacenterInOneStep();
+    addEmptyDatacenter();
     List<String> rebuilt = new ArrayList<>();
     newNodes.forEach(host -> rebuild(host, rebuilt));
     await("both are rebuilt", () -> rebuilt.size() == 2);
@@ -142,7 +144,7 @@ class NewDatacenterTest {
   /** If this breaks, a rebuild with a wrong name succeeds without fetching any rows. */
   @Test
   void aNodeIsNotRebuiltFromItsOwnDatacenter() {
-    addDatacenterInOneStep();
+    addEmptyDatacenter();
     List<String> ended = new ArrayList<>();
     rebuild(newNodes.getFirst(), "datacenter2", ended);
     await("an answer", () -> !ended.isEmpty());
@@ -152,7 +154,7 @@ class NewDatacenterTest {
   /** If this breaks, a rebuild after the loss of files reports success and fetches no rows. */
   @Test
   void aFinishedRebuildLeavesNoLogToTheNextOne() {
-    addDatacenterInOneStep();
+    addEmptyDatacenter();
     SimulatedHost host = newNodes.getFirst();
     List<String> ended = new ArrayList<>();
     rebuild(host, ended);
@@ -176,7 +178,7 @@ class NewDatacenterTest {
   /** An operator may cancel a rebuild, for example because of a wrong data centre. */
   @Test
   void aCancelledRebuildCanBeRepeated() {
-    addDatacenterInOneStep();
+    addEmptyDatacenter();
     List<String> ended = new ArrayList<>();
     for (SimulatedHost host : newNodes) {
       rebuild(host, ended);
@@ -193,7 +195,7 @@ class NewDatacenterTest {
 
   @Test
   void aDatacenterWithoutAMajorityOfReplicasCannotBeASource() {
-    addDatacenterInOneStep();
+    addEmptyDatacenter();
     world.runFor(TimeUnit.SECONDS.toNanos(2)); // the new nodes become voters
     cluster.hosts().get(1).crash();
     cluster.hosts().get(2).crash();
@@ -207,7 +209,7 @@ class NewDatacenterTest {
   /** Negative control of the check above. */
   @Test
   void aDatacenterWithoutARebuildHasNoRows() {
-    addDatacenterInOneStep();
+    addEmptyDatacenter();
     assertThat(rowsWithoutTheOldDatacenter()).isLessThan(ROWS / 2);
   }
 }

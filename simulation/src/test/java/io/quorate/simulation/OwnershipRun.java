@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.Replication;
@@ -21,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -50,24 +48,10 @@ final class OwnershipRun {
    * @param racks over how many the nodes are spread, one after the other
    */
   OwnershipRun(long seed, Replication replication, int nodes, int racks, Flaw flaw) {
-    this(seed, replication, nodes, racks, flaw, Feature.KNOWN);
-  }
-
-  /**
-   * @param features the features that all nodes support
-   */
-  OwnershipRun(
-      long seed,
-      Replication replication,
-      int nodes,
-      int racks,
-      Flaw flaw,
-      SortedSet<String> features) {
     world = new SimulatedWorld(seed);
     cluster = new SimulatedCluster(world, nodes);
     for (int i = 0; i < nodes; i++) {
       cluster.setRack(cluster.hosts().get(i), "rack" + (i % racks + 1));
-      cluster.setKnownFeatures(cluster.hosts().get(i), features);
     }
     cluster.filterMessaging(
         (host, messaging) -> new FlawedMessaging(messaging, cluster, host, flaw));

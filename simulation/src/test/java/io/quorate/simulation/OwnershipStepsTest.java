@@ -8,7 +8,6 @@ import io.quorate.environment.Endpoint;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.ColumnMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.KeyspaceMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.MetadataCodec;
@@ -36,15 +35,7 @@ class OwnershipStepsTest {
     for (int i = 0; i < 5; i++) {
       Endpoint endpoint = new Endpoint("n" + i, 1);
       nodes.add(
-          new NodeInfo(
-              new UUID(0, i),
-              endpoint,
-              endpoint,
-              "dc",
-              "r",
-              "v",
-              List.of(i * 100L),
-              Feature.KNOWN));
+          new NodeInfo(new UUID(0, i), endpoint, endpoint, "dc", "r", "v", List.of(i * 100L)));
     }
     return nodes;
   }
@@ -54,7 +45,6 @@ class OwnershipStepsTest {
     for (NodeInfo node : nodes()) {
       metadata = applied(metadata, new MetadataChange.RegisterNode(node));
     }
-    metadata = applied(metadata, new MetadataChange.EnableFeature(Feature.CHANGES_TOGETHER));
     metadata =
         applied(
             metadata,
@@ -93,7 +83,7 @@ class OwnershipStepsTest {
       throws IOException {
     byte[] first = MetadataCodec.encode(one);
     byte[] second = MetadataCodec.encode(other);
-    int features = 4 + 2 + Feature.CHANGES_TOGETHER.length();
+    int features = 4;
     int transitions =
         MetadataCodec.encode(cluster()).length - features - 1; // offset of the transitions
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();

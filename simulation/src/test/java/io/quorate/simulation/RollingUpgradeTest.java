@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.simulation.History.Outcome;
 import java.util.ArrayList;
@@ -21,7 +20,8 @@ import org.junit.jupiter.api.Test;
  * it cannot read, or such a node joins an upgraded cluster.
  */
 class RollingUpgradeTest {
-  private static final SortedSet<String> OLD = new TreeSet<>(List.of(Feature.METADATA_RINGS));
+  private static final SortedSet<String> OLD = new TreeSet<>(List.of("first"));
+  private static final SortedSet<String> NEW = new TreeSet<>(List.of("first", "second"));
 
   private final SimulatedWorld world = new SimulatedWorld(11);
   private final SimulatedCluster cluster = new SimulatedCluster(world, 3);
@@ -48,37 +48,28 @@ class RollingUpgradeTest {
     cluster.hosts().forEach(host -> cluster.setKnownFeatures(host, OLD));
     cluster.startAll();
     registers.create(3);
-    SimulatedHost witness = cluster.addHost();
-    cluster.makeWitness(witness);
     int register = 0;
-    for (SimulatedHost host : cluster.hosts().subList(0, 3)) {
+    for (SimulatedHost host : cluster.hosts()) {
       world.runFor(TimeUnit.SECONDS.toNanos(10));
       assertThat(metadata(cluster.hosts().getFirst()).features())
           .as("as long as one is old")
           .isEqualTo(OLD);
       host.crash();
-      cluster.setKnownFeatures(host, Feature.KNOWN);
+      cluster.setKnownFeatures(host, NEW);
       cluster.start(host);
       await("it is back", () -> cluster.serves(host));
-      if (!cluster.hosts().get(3).isUp()) {
-        cluster.start(witness); // new features are not used until all nodes support them
-      }
-      assertThat(cluster.serves(witness)).isFalse();
       world.runFor(TimeUnit.SECONDS.toNanos(5));
       assertThat(write(host, register++)).isEqualTo(Outcome.OK);
     }
-    await(
-        "all know it", () -> metadata(cluster.hosts().getFirst()).features().equals(Feature.KNOWN));
-    await("the witness may join now", () -> cluster.serves(witness));
+    await("all know it", () -> metadata(cluster.hosts().getFirst()).features().equals(NEW));
   }
 
   @Test
   void aNodeWithAnOlderBuildIsRefused() {
+    cluster.hosts().forEach(host -> cluster.setKnownFeatures(host, NEW));
     cluster.startAll();
     registers.create(3);
-    await(
-        "the features are on",
-        () -> metadata(cluster.hosts().getFirst()).features().equals(Feature.KNOWN));
+    await("the features are on", () -> metadata(cluster.hosts().getFirst()).features().equals(NEW));
     SimulatedHost late = cluster.addHost();
     cluster.setKnownFeatures(late, OLD);
     cluster.mayFail(late);

@@ -44,8 +44,7 @@ class EveryFeatureCoverageTest {
               "Replication$Local", // only system keyspaces
               "SyncMode.GROUP", // these two differ from BATCH only in the commit log
               "SyncMode.PERIODIC",
-              "TableOptions.memtable", // CQL knows one value only
-              "UserType.isGrowable");
+              "TableOptions.memtable"); // CQL knows one value only
       assertThat(
               keyspaces.stream()
                   .flatMap(keyspace -> keyspace.tables().values().stream())

@@ -66,13 +66,12 @@ public final class ColumnIndex implements SecondaryIndex {
     this.isAnalyzed = !analyzer.equals(TextAnalyzer.NONE);
     this.isOrdered = isOrdered(metadata, type);
     this.signature =
-        "%s %s %d %.200s%s%s"
+        "%s %s %d %.200s%s"
             .formatted(
                 isOrdered ? "ordered" : "hashed",
                 metadata.target().text(),
                 column.id(),
                 column.type(),
-                column.hasFixedUserTypes() ? " fixed" : "",
                 analyzer.signature());
   }
 

@@ -8,7 +8,6 @@ public enum Verb {
   READ(2),
   READ_DIGEST(3),
   READ_RANGE(4),
-  // 5 was TRUNCATE, before truncation became a metadata change.
   BATCH_STORE(6),
   BATCH_REMOVE(7),
   HINT(8),
@@ -24,7 +23,7 @@ public enum Verb {
   ADOPTED(20),
   CLOCK(21),
   FIGURES(22),
-  CANARY(23), // an earlier build has used 24
+  CANARY(23),
   SEARCH_INDEX(25);
 
   private static final @Nullable Verb[] BY_CODE = new Verb[64];

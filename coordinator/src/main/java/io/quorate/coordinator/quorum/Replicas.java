@@ -166,7 +166,7 @@ public final class Replicas {
     }
     trace.keepsHint(replica);
     HintedMutation hint = new HintedMutation(epoch, mutation);
-    hints.keep(replica.hostId(), hint.encode(ring.metadata()), stored);
+    hints.keep(replica.hostId(), hint.encode(), stored);
   }
 
   /** Returns whether this node refuses requests that were planned with the metadata of an epoch. */

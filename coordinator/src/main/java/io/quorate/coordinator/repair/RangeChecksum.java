@@ -54,22 +54,17 @@ final class RangeChecksum implements Answer<RangeRows, ReplicaRefusal> {
       out.writeLong(range.last());
       out.writeLong(nowSeconds);
       out.writeLong(leftOut.beforeSeconds());
-      out.writeLong(bytesPerSecond);
       out.writeLong(leftOut.belowTimestampMicros());
       out.writeLong(leftOut.sinceMicros());
+      out.writeLong(bytesPerSecond);
     }
 
     static Request read(ByteBuf in) {
       UUID table = ReadCodec.readUuid(in);
       TokenRange range = new TokenRange(in.readLong(), in.readLong());
       long nowSeconds = in.readLong();
-      long purgedSeconds = in.readLong();
-      long bytesPerSecond = in.readLong();
-      Purge leftOut =
-          in.isReadable()
-              ? new Purge(purgedSeconds, in.readLong(), in.readLong())
-              : new Purge(purgedSeconds, Long.MAX_VALUE); // from an earlier build
-      return new Request(table, range, nowSeconds, leftOut, bytesPerSecond);
+      Purge leftOut = new Purge(in.readLong(), in.readLong(), in.readLong());
+      return new Request(table, range, nowSeconds, leftOut, in.readLong());
     }
   }
 

@@ -207,9 +207,7 @@ public final class RangeFetch {
     request.writeInt(pageRows);
     ReadCodec.writeUpdates(request, AwaitedUpdates.NONE);
     ReadCodec.writeLimits(request, limits);
-    if (acceptsDamage) { // only nodes that know repair rounds get it
-      request.writeLong(Long.MIN_VALUE).writeByte(1);
-    }
+    request.writeLong(Long.MIN_VALUE).writeBoolean(acceptsDamage);
     internode.send(source.internode(), request);
   }
 

@@ -14,7 +14,6 @@ import io.quorate.environment.Clock;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.TableMetadata;
@@ -178,12 +177,7 @@ public final class TableRepair {
   }
 
   public void start() {
-    if (ring.metadata().isKnownToAll(Feature.REPAIRS)) {
-      compareFrom(Long.MIN_VALUE);
-    } else {
-      problem("some nodes have an older version, which cannot compare rows");
-      stopAt(Long.MIN_VALUE);
-    }
+    compareFrom(Long.MIN_VALUE);
   }
 
   private void end() {

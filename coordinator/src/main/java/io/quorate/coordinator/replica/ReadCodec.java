@@ -69,9 +69,8 @@ public final class ReadCodec {
     out.writeInt(read.rowLimit());
     writeUpdates(out, updates);
     writeLimits(out, read.limits());
-    if (read.sinceMicros() != Long.MIN_VALUE) {
-      out.writeLong(read.sinceMicros()); // only nodes that know repair rounds get it
-    }
+    out.writeLong(read.sinceMicros());
+    out.writeBoolean(false); // accepts damage: only a RangeFetch does
   }
 
   /** Decodes the output of {@link #writeRange} as a command for the storage engine. */
@@ -86,14 +85,8 @@ public final class ReadCodec {
       throw new IllegalArgumentException("a range is not read backwards");
     }
     RangeCommand command =
-        LocalReplica.rangeCommand(
-            table,
-            from,
-            lastToken,
-            limits,
-            rowLimit,
-            in.isReadable() ? in.readLong() : Long.MIN_VALUE);
-    boolean acceptsDamage = in.isReadable() && in.readByte() == 1;
+        LocalReplica.rangeCommand(table, from, lastToken, limits, rowLimit, in.readLong());
+    boolean acceptsDamage = in.readBoolean();
     return new Received<>(acceptsDamage ? command.acceptingDamage() : command, updates);
   }
 

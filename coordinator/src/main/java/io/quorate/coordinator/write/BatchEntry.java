@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.coordinator.request.Coordinator.PartitionRows;
+import io.quorate.environment.Invariant;
 import io.quorate.protocol.Murmur3;
 import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.FragmentWriter;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   partition key := batch id 16 bytes, in the internal table {@link BatchLog#TABLE}
  *   cell 0        := mutations
- *   cell 1        := epoch i64 (missing in entries of earlier builds)
+ *   cell 1        := epoch i64
  *   cell 2        := isCopy u8 | partner 16 bytes | kept since i64 (missing if only the coordinator has
  *                    the batch)
  *
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param micros timestamp of the entry, from the clock of the coordinator. A removal needs it
  * @param epoch of the metadata with which the batch was planned, so that a replay does not restore
- *     truncated rows; 0 if unknown
+ *     truncated rows
  * @param isCopy false on the node that coordinated the batch
  * @param partner the other node that has the batch; null if there is none
  * @param keptSinceMicros by the clock of the node that keeps the entry
@@ -115,7 +116,8 @@ record BatchEntry(
         byte[] mutations =
             Arrays.copyOfRange(
                 row.bytes(), row.valueOffset(), row.valueOffset() + row.valueLength());
-        long epoch = row.nextCell() ? value(row).getLong() : 0;
+        Invariant.check(row.nextCell(), "an entry of the batch log has no epoch");
+        long epoch = value(row).getLong();
         if (!row.nextCell()) {
           return new BatchEntry(id, micros, epoch, mutations, false, null, micros);
         }

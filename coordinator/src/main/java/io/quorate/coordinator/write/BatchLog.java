@@ -16,7 +16,6 @@ import io.quorate.environment.Environment;
 import io.quorate.environment.LogLimit;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
@@ -139,10 +138,7 @@ public final class BatchLog {
     }
     ClusterMetadata metadata = ring.metadata();
     NodeInfo self = metadata.node(hostId);
-    List<NodeInfo> others =
-        self == null || !metadata.features().contains(Feature.BATCH_LOG_COPIES)
-            ? List.of()
-            : others(metadata, self);
+    List<NodeInfo> others = self == null ? List.of() : others(metadata, self);
     List<NodeInfo> candidates = self == null ? List.of() : candidates(others, self.rack());
     if (candidates.isEmpty() && !others.isEmpty() && level != ConsistencyLevel.ANY) {
       answer.failed(noOtherNode());

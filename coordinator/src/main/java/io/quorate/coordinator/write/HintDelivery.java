@@ -16,7 +16,6 @@ import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Done;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.sstable.row.Mutation;
@@ -211,10 +210,7 @@ public final class HintDelivery {
     return byId;
   }
 
-  /**
-   * Hands a hint over to another replica. While the cluster does not support that, sends it the
-   * mutation instead.
-   */
+  /** Hands a hint over to another replica. */
   private void handOver(
       ClusterMetadata metadata,
       TableMetadata table,
@@ -234,19 +230,10 @@ public final class HintDelivery {
       acknowledged.accept(false);
       return;
     }
-    boolean keepsHints = metadata.features().contains(Feature.HINT_HANDOVER);
-    byte[] bytes = keepsHints ? hint.encode(metadata) : hint.mutation().bytes();
+    byte[] bytes = hint.encode();
     ByteBuf request =
-        request(
-            keeper,
-            keepsHints ? Verb.HINT : Verb.MUTATION,
-            16 + bytes.length,
-            new AllOf(1, acknowledged),
-            metadata.epoch());
-    if (keepsHints) {
-      request.writeLong(target.getMostSignificantBits());
-      request.writeLong(target.getLeastSignificantBits());
-    }
+        request(keeper, Verb.HINT, 16 + bytes.length, new AllOf(1, acknowledged), metadata.epoch());
+    ReadCodec.writeUuid(request, target);
     internode.send(keeper.internode(), request.writeBytes(bytes));
   }
 

@@ -7,13 +7,11 @@ import io.quorate.coordinator.SimulatedReplicas.Peer;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Done;
 import io.quorate.environment.simulated.RecordedAnswer;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.Replication;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.WriteType;
-import io.quorate.sstable.commitlog.SyncMode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -86,9 +84,7 @@ class CounterTest {
     nodes.peer(1).increment(KEY, 100, ConsistencyLevel.ALL);
     nodes.run(MOMENT_NANOS);
     for (int factor : List.of(2, 3)) {
-      nodes.change(
-          new MetadataChange.AlterKeyspace(
-              "ks", new Replication.Simple(factor), true, SyncMode.DEFAULT));
+      nodes.replicate(new Replication.Simple(factor));
     }
     nodes.peer(1).loseTable();
     nodes.peer(1).crashAndStart();
@@ -118,8 +114,7 @@ class CounterTest {
     SimulatedReplicas nodes = new SimulatedReplicas(3, new Replication.Simple(1));
     int ofFirst = nodes.keyOf(nodes.peer(1), 0);
     int ofThird = nodes.keyOf(nodes.peer(3), 0);
-    nodes.change(
-        new MetadataChange.AlterKeyspace("ks", new Replication.Simple(2), true, SyncMode.DEFAULT));
+    nodes.replicate(new Replication.Simple(2));
     nodes.peer(3).ring.adopt(nodes.metadata());
     RecordedAnswer<Done, RequestFailure> answer =
         nodes.peer(2).incrementAll(1, ConsistencyLevel.ONE, ofFirst, ofThird);
@@ -138,8 +133,6 @@ class CounterTest {
   @Test
   void anIncrementThatWasPlannedBeforeATruncationBeginsAtZero() throws IOException {
     SimulatedReplicas nodes = new SimulatedReplicas(2, new Replication.Simple(1));
-    nodes.change(new MetadataChange.EnableFeature(Feature.TRUNCATIONS));
-    nodes.peers.forEach(peer -> peer.ring.adopt(nodes.metadata()));
     int key = nodes.keyOf(nodes.peer(2), 0);
     nodes.peer(1).increment(key, 10, ConsistencyLevel.ONE);
     nodes.run(MOMENT_NANOS);

@@ -6,10 +6,8 @@ import io.quorate.coordinator.SimulatedReplicas;
 import io.quorate.coordinator.SimulatedReplicas.Peer;
 import io.quorate.environment.Answer;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange.BeginRound;
 import io.quorate.metadata.MetadataChange.CloseRound;
-import io.quorate.metadata.MetadataChange.EnableFeature;
 import io.quorate.metadata.MetadataChange.EndComparison;
 import io.quorate.metadata.Replication;
 import io.quorate.sstable.row.FragmentWriter;
@@ -138,13 +136,14 @@ class TableRepairTest {
     assertThat(repair(first).differences()).isZero();
   }
 
+  private long newestRound() {
+    return nodes.metadata().repairRounds().newest().number();
+  }
+
   /** Closes a repair round in which all nodes report that they lack nothing. */
   private void completeRound(long wallSeconds) {
-    if (nodes.metadata().repairRounds().newest().number() == 0) {
-      nodes.change(new EnableFeature(Feature.REPAIR_ROUNDS));
-    }
     ClusterMetadata begun =
-        nodes.change(new BeginRound(BeginRound.AFTER_ANY, wallSeconds, 0, new TreeSet<>()));
+        nodes.change(new BeginRound(newestRound(), wallSeconds, 0, new TreeSet<>()));
     long round = begun.repairRounds().newest().number();
     for (Peer peer : List.of(first, second, third)) {
       nodes.change(
@@ -165,8 +164,7 @@ class TableRepairTest {
     completeRound(10_000);
     nodes.put(1, first, second);
     nodes.put(2, first, second);
-    ClusterMetadata begun =
-        nodes.change(new BeginRound(BeginRound.AFTER_ANY, 20_000, 0, new TreeSet<>()));
+    ClusterMetadata begun = nodes.change(new BeginRound(newestRound(), 20_000, 0, new TreeSet<>()));
     long round = begun.repairRounds().newest().number();
     for (Peer peer : List.of(first, second, third)) {
       nodes.change(

@@ -77,6 +77,7 @@ class ReadCodecTest {
         ReadCodec.writeUpdates(
             out, new AwaitedUpdates(AwaitedUpdates.Scope.ALL, random.nextInt(60_000)));
         ReadCodec.writeLimits(out, limits(random, false));
+        out.writeLong(random.nextLong()).writeBoolean(random.nextBoolean());
       }
 
       @Override
@@ -89,6 +90,7 @@ class ReadCodecTest {
         out.writeInt(read.limits().liveRows());
         ReadCodec.writeUpdates(out, received.updates());
         ReadCodec.writeLimits(out, read.limits().withLiveRows(read.rowsPerPartition()));
+        out.writeLong(read.purge().sinceMicros()).writeBoolean(read.evenDamaged());
       }
     },
     MUTATION(false) {

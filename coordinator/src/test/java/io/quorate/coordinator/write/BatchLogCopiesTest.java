@@ -9,7 +9,6 @@ import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Done;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.simulated.RecordedAnswer;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.Replication;
 import io.quorate.protocol.ConsistencyLevel;
@@ -42,22 +41,13 @@ class BatchLogCopiesTest {
   BatchLogCopiesTest() throws IOException {}
 
   /**
-   * @param hasCopies false for a negative control: the coordinator alone has the log
+   * @param hasCopies false for a negative control: each node is alone in its data centre, so only
+   *     the coordinator has the log
    */
   private static SimulatedReplicas cluster(long seed, int count, boolean hasCopies)
       throws IOException {
-    SimulatedReplicas cluster =
-        new SimulatedReplicas(seed, count, new Replication.Simple(1), node -> "dc");
-    enable(cluster, Feature.TRUNCATIONS);
-    if (hasCopies) {
-      enable(cluster, Feature.BATCH_LOG_COPIES);
-    }
-    return cluster;
-  }
-
-  private static void enable(SimulatedReplicas cluster, String feature) {
-    cluster.change(new MetadataChange.EnableFeature(feature));
-    cluster.peers.forEach(peer -> peer.ring.adopt(cluster.metadata()));
+    return new SimulatedReplicas(
+        seed, count, new Replication.Simple(1), node -> hasCopies ? "dc" : "dc" + node);
   }
 
   private RecordedAnswer<Done, RequestFailure> write(ConsistencyLevel level) {

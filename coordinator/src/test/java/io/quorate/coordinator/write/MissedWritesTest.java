@@ -9,7 +9,6 @@ import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Done;
 import io.quorate.environment.FileSystem.Operation;
 import io.quorate.environment.simulated.RecordedAnswer;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.Replication;
 import io.quorate.protocol.ConsistencyLevel;
@@ -63,8 +62,6 @@ class MissedWritesTest {
    */
   @Test
   void aStaleReplicaGetsAHintWhenTheWriteTimesOut() {
-    nodes.change(new MetadataChange.EnableFeature(Feature.TRUNCATIONS));
-    nodes.peers.forEach(peer -> peer.ring.adopt(nodes.metadata()));
     nodes.change(new MetadataChange.TruncateTable(SimulatedReplicas.TABLE_ID));
     second.truncateOnly();
     third.host.pause(2 * SimulatedReplicas.TIMEOUT_NANOS);

@@ -96,7 +96,6 @@ public final class Reads {
   }
 
   private static void checkSerialRead(ExecutionContext context, boolean isOfOnePartition) {
-    context.requireSerialSupport();
     if (!isOfOnePartition) {
       throw RequestException.invalid(
           "SERIAL/LOCAL_SERIAL consistency may only be requested for one partition at a time");

@@ -7,7 +7,6 @@ import io.quorate.cql.functions.TimeUuids;
 import io.quorate.environment.Clock;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.Randomness;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.roles.Access;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.CausalContext;
@@ -247,15 +246,6 @@ public final class ExecutionContext implements ScalarFunction.Context {
     if (parameters.causalContext() != null) {
       throw RequestException.invalid(
           request + " cannot have a " + CausalContext.KEY + ". Send the statement without it");
-    }
-  }
-
-  /** Refuses a conditional update or serial read while a node has a version without them. */
-  public void requireSerialSupport() {
-    if (!coordinator().metadata().isKnownToAll(Feature.CONDITIONAL_UPDATES)) {
-      throw RequestException.invalid(
-          "Conditional updates and SERIAL reads are possible when all nodes run this version;"
-              + " upgrade the others first");
     }
   }
 

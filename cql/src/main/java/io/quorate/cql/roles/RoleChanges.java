@@ -14,7 +14,6 @@ import io.quorate.environment.Clock;
 import io.quorate.environment.Randomness;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.ErrorCode;
@@ -71,10 +70,6 @@ public final class RoleChanges {
       ClientState client,
       long deadlineNanos,
       Consumer<Response> answer) {
-    if (!schema.metadata().isKnownToAll(Feature.ROLES)) {
-      throw RequestException.invalid(
-          "Roles are possible when all nodes run this version; upgrade the others first");
-    }
     new Execution(statement, schema, client, deadlineNanos, answer).start();
   }
 

@@ -1,11 +1,6 @@
 package io.quorate.cql.schema;
 
 import io.quorate.cql.request.RequestException;
-import io.quorate.cql.request.Schema;
-import io.quorate.metadata.Feature;
-import io.quorate.protocol.types.CqlType;
-import io.quorate.protocol.types.CqlType.Scalar;
-import io.quorate.protocol.types.CqlType.VectorType;
 import io.quorate.protocol.types.TypeSize;
 
 /** The limits of names and types in the schema. Each check throws a {@link RequestException}. */
@@ -85,22 +80,5 @@ final class SchemaLimits {
       throw RequestException.invalid(
           typeOrTable + " would have more than " + TypeSize.MAX_DEPTH + " levels of nested types");
     }
-  }
-
-  /** Refuses vectors that older nodes could not read in the metadata. */
-  static void checkVectors(CqlType type, Schema schema) {
-    if (schema.metadata().isKnownToAll(Feature.ALL_VECTORS)) {
-      return;
-    }
-    if (type instanceof VectorType vector
-        && (!(vector.element() instanceof Scalar)
-            || vector.fixedLengthBytes() == CqlType.VARIABLE_LENGTH
-            || vector.dimension() > 8_192)) {
-      throw RequestException.invalid(
-          "The type "
-              + type
-              + " can be used when all nodes run this version; upgrade the others first");
-    }
-    type.parts().forEach(part -> checkVectors(part, schema));
   }
 }

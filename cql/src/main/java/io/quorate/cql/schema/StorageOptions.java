@@ -29,10 +29,6 @@ final class StorageOptions {
           "DeflateCompressor", Set.of(),
           "NoopCompressor", Set.of());
 
-  /** Options of size-tiered compaction that the leveled strategy accepts without effect. */
-  private static final List<String> OF_TIERS =
-      List.of("min_threshold", "max_threshold", "bucket_low", "bucket_high", "min_sstable_size");
-
   /**
    * A mistake for which Cassandra has its own words. The engine finds all others.
    *
@@ -192,26 +188,5 @@ final class StorageOptions {
     } catch (IllegalArgumentException e) {
       throw RequestException.config(String.valueOf(e.getMessage()));
     }
-  }
-
-  /** Returns whether only a node with {@code Feature.WIDER_COMPACTION_OPTIONS} can read them. */
-  static boolean areWider(TableOptions options) {
-    Map<String, String> given = options.compaction();
-    return !given
-            .getOrDefault("timestamp_resolution", "MICROSECONDS")
-            .equalsIgnoreCase("MICROSECONDS")
-        || Double.parseDouble(given.getOrDefault("tombstone_threshold", "0")) > 1
-        || Double.parseDouble(given.getOrDefault("tombstone_compaction_interval", "1")) == 0;
-  }
-
-  /** Returns whether a node without {@code Feature.ALL_STORAGE_OPTIONS} could not read them. */
-  static boolean areNew(TableOptions options) {
-    Map<String, String> compaction = options.compaction();
-    Map<String, String> compression = options.compression();
-    return compaction.containsKey("provide_overlapping_tombstones")
-        || (compaction.getOrDefault("class", "").contains("Leveled")
-            && OF_TIERS.stream().anyMatch(compaction::containsKey))
-        || compression.getOrDefault("class", "").matches(".*(Snappy|Deflate).*")
-        || !compression.getOrDefault("compression_level", "3").equals("3");
   }
 }

@@ -6,9 +6,7 @@ import io.quorate.cql.parser.QualifiedName;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Schema;
 import io.quorate.environment.Randomness;
-import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.ColumnMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.KeyspaceMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.TableMetadata;
@@ -48,8 +46,7 @@ final class TableChanges {
     }
     TableOptions options = TableProperties.ofNewTable(create.properties(), warnings);
     List<ColumnMetadata> columns = TableColumns.of(create, keyspace, schema.userTypes(keyspace));
-    return creating(
-        newTable(keyspace, create.table(), columns, options), create.ifNotExists(), schema);
+    return creating(newTable(keyspace, create.table(), columns, options), create.ifNotExists());
   }
 
   PlannedChange createTableLike(
@@ -72,8 +69,7 @@ final class TableChanges {
             TableProperties.apply(like.properties(), source.options(), warnings));
     return creating(
         like.withIndexes() ? IndexDefinitions.copied(source, to, table) : table,
-        like.ifNotExists(),
-        schema);
+        like.ifNotExists());
   }
 
   private static KeyspaceMetadata existing(String role, String name, Schema schema) {
@@ -90,14 +86,8 @@ final class TableChanges {
         random.nextUuid(), keyspace, name.name(), columns, List.of(), columns.size(), options);
   }
 
-  private static PlannedChange creating(TableMetadata table, boolean ifNotExists, Schema schema) {
-    if (table.isCounter() && !schema.metadata().isKnownToAll(Feature.COUNTERS)) {
-      throw RequestException.invalid(
-          "A table with counters can be created once all nodes run a version that supports them");
-    }
-    checkOptions(table, schema);
-    checkMasks(table, schema);
-    table.columns().forEach(column -> SchemaLimits.checkVectors(column.type(), schema));
+  private static PlannedChange creating(TableMetadata table, boolean ifNotExists) {
+    checkOptions(table);
     return new PlannedChange(
         new MetadataChange.CreateTable(table, ifNotExists),
         new SchemaChange(Change.CREATED, Target.TABLE, table.keyspace(), table.name()));
@@ -117,11 +107,7 @@ final class TableChanges {
     TableMetadata after =
         switch (alter.change()) {
           case ParsedStatement.AddColumns add ->
-              TableColumns.added(
-                  before,
-                  add,
-                  schema.userTypes(keyspace),
-                  schema.metadata().isKnownToAll(Feature.SCHEMA_KEEPS_ROWS));
+              TableColumns.added(before, add, schema.userTypes(keyspace));
           case ParsedStatement.DropColumns drop ->
               TableColumns.dropped(before, drop, droppedAtMicros(drop));
           case ParsedStatement.RenameColumns rename -> TableColumns.renamed(before, rename);
@@ -137,9 +123,7 @@ final class TableChanges {
                 TableProperties.apply(set.properties(), before.options(), warnings));
           }
         };
-    checkOptions(after, schema);
-    checkMasks(after, schema);
-    after.columns().forEach(column -> SchemaLimits.checkVectors(column.type(), schema));
+    checkOptions(after);
     return altering(before, after);
   }
 
@@ -151,29 +135,7 @@ final class TableChanges {
             new SchemaChange(Change.UPDATED, Target.TABLE, before.keyspace(), before.name()));
   }
 
-  private static void checkMasks(TableMetadata table, Schema schema) {
-    if (table.hasMasks() && !schema.metadata().isKnownToAll(Feature.ROLES)) {
-      throw RequestException.invalid(
-          "Columns can be masked when all nodes run this version; upgrade the others first");
-    }
-  }
-
-  private static void checkOptions(TableMetadata table, Schema schema) {
-    ClusterMetadata metadata = schema.metadata();
-    if ((StorageOptions.areNew(table.options())
-            && !metadata.isKnownToAll(Feature.ALL_STORAGE_OPTIONS))
-        || (StorageOptions.areWider(table.options())
-            && !metadata.isKnownToAll(Feature.WIDER_COMPACTION_OPTIONS))) {
-      throw RequestException.config(
-          "These options of compaction or compression can be used when all nodes run this version;"
-              + " upgrade the others first");
-    }
-    if (!(table.options().allowAutoSnapshot() && table.options().incrementalBackups())
-        && !schema.metadata().isKnownToAll(Feature.BACKUP_OPTIONS)) {
-      throw RequestException.config(
-          "allow_auto_snapshot and incremental_backups can be false when all nodes run this"
-              + " version; upgrade the others first");
-    }
+  private static void checkOptions(TableMetadata table) {
     if (table.isCounter() && table.options().defaultTimeToLiveSeconds() > 0) {
       throw RequestException.invalid("Cannot set default_time_to_live on a table with counters");
     }
@@ -212,10 +174,6 @@ final class TableChanges {
     TableMetadata table = keyspace.table(create.table().name());
     if (table == null) {
       throw RequestException.invalid("Table '" + create.table().name() + "' doesn't exist");
-    }
-    if (!schema.metadata().isKnownToAll(Feature.INDEXES)) {
-      throw RequestException.invalid(
-          "An index can be created when all nodes run this version; upgrade the others first");
     }
     return altering(table, IndexDefinitions.added(keyspace, table, create, warnings));
   }

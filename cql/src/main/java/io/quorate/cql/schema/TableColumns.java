@@ -182,17 +182,9 @@ final class TableColumns {
     return new ColumnMetadata(name, type, kind, position, descending, id);
   }
 
-  /**
-   * Adds columns to a table.
-   *
-   * @param keepsRows whether a column that was dropped shows the values that were written after the
-   *     drop
-   */
+  /** Adds columns to a table. A column that was dropped shows the values written after the drop. */
   static TableMetadata added(
-      TableMetadata before,
-      ParsedStatement.AddColumns add,
-      TypeParser.UserTypes userTypes,
-      boolean keepsRows) {
+      TableMetadata before, ParsedStatement.AddColumns add, TypeParser.UserTypes userTypes) {
     TableMetadata after = before;
     long size = before.columns().stream().mapToLong(column -> TypeSize.of(column.type())).sum();
     for (ParsedStatement.ColumnDefinition column : add.columns()) {
@@ -232,7 +224,7 @@ final class TableColumns {
         }
       }
       after =
-          dropped != null && keepsRows
+          dropped != null
               ? after.withColumnAgain(dropped, type)
               : after.withColumn(column.name(), type, kind);
       if (column.mask() != null) {

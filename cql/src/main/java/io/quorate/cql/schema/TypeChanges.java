@@ -4,7 +4,6 @@ import io.quorate.cql.parser.ParsedStatement;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Schema;
 import io.quorate.metadata.ColumnMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.KeyspaceMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.TableMetadata;
@@ -39,7 +38,6 @@ final class TypeChanges {
             "Duplicate field name '" + field.name() + "' in type '" + create.type().name() + "'");
       }
       CqlType type = fieldType(field, schema.userTypes(keyspace));
-      SchemaLimits.checkVectors(type, schema);
       size += TypeSize.of(type);
       SchemaLimits.checkSize("Type " + keyspace + "." + create.type().name(), size);
       SchemaLimits.checkDepth(
@@ -49,13 +47,7 @@ final class TypeChanges {
     }
     return new PlannedChange(
         new MetadataChange.CreateType(
-            new UserType(
-                keyspace,
-                create.type().name(),
-                names,
-                types,
-                false,
-                schema.metadata().isKnownToAll(Feature.SCHEMA_KEEPS_ROWS)),
+            new UserType(keyspace, create.type().name(), names, types, false),
             create.ifNotExists()),
         new SchemaChange(Change.CREATED, Target.TYPE, keyspace, create.type().name()));
   }
@@ -117,7 +109,6 @@ final class TypeChanges {
         }
         refuseIfUsedInKeys(found, before, newField);
         checkSizesWith(found, before, type);
-        SchemaLimits.checkVectors(type, schema);
         names.add(SchemaLimits.checkedField(add.field().name()));
         types.add(type);
       }
@@ -145,13 +136,8 @@ final class TypeChanges {
       case ParsedStatement.AlterFieldType field ->
           throw RequestException.invalid("Altering field types is no longer supported");
     }
-    boolean isGrowable =
-        before.isGrowable()
-            || (types.size() > before.fieldTypes().size()
-                && schema.metadata().isKnownToAll(Feature.SCHEMA_KEEPS_ROWS));
     return new PlannedChange(
-        new MetadataChange.AlterType(
-            before, before.withFields(names, types).withGrowable(isGrowable)),
+        new MetadataChange.AlterType(before, before.withFields(names, types)),
         new SchemaChange(Change.UPDATED, Target.TYPE, keyspace, before.name()));
   }
 
@@ -186,12 +172,8 @@ final class TypeChanges {
     String tables = fixing.stream().map(TableMetadata::toString).collect(Collectors.joining(", "));
     throw RequestException.invalid(
         newField
-            + (type.isGrowable()
-                ? " as the type is being used in partition key by the following tables: " + tables
-                : " as the keys of these tables were stored by an early build that does not support"
-                    + " this: "
-                    + tables
-                    + ". Copy their rows to tables with a new type"));
+            + " as the type is being used in partition key by the following tables: "
+            + tables);
   }
 
   static PlannedChange dropType(ParsedStatement.DropType drop, Schema schema) {

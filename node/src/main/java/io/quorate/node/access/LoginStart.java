@@ -6,7 +6,6 @@ import io.quorate.environment.Answer;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.roles.Credentials;
 import io.quorate.metadata.roles.Role;
@@ -103,9 +102,6 @@ public final class LoginStart implements NodeService {
     } else if (superuser(ring.metadata().roles()) != null) {
       then.run();
     } else {
-      if (!ring.metadata().isKnownToAll(Feature.ROLES)) {
-        log.warn("waiting for older nodes, which have no roles: set allow_anonymous: true for now");
-      }
       String chosen = password == null ? passwords.generate() : password;
       Creation creation =
           new Creation(password == null ? generated : (name, secret) -> {}, chosen, then);
@@ -149,10 +145,6 @@ public final class LoginStart implements NodeService {
               .withStatus(true, true)
               .with(Credentials.NONE.withPasswordHash(hash));
       Runnable again = () -> shard.schedule(PAUSE_NANOS, () -> propose(hash));
-      if (!metadata.features().contains(Feature.ROLES)) {
-        again.run(); // an older node could not decode the change
-        return;
-      }
       ring.change(
           new MetadataChange.ChangeRoles(metadata.epoch(), List.of(role), new TreeSet<>()),
           environment.clock().nanos() + PATIENCE_NANOS,

@@ -5,7 +5,6 @@ import io.quorate.environment.Answer;
 import io.quorate.environment.Environment;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.Transition;
@@ -276,8 +275,7 @@ final class OwnershipApi {
         null,
         others,
         isForced(request),
-        now.features().contains(Feature.REMOVALS_TOGETHER)
-            && "true".equals(request.parameter("accept_data_loss")));
+        "true".equals(request.parameter("accept_data_loss")));
   }
 
   private void remove(Request request, Consumer<Reply> reply) {
@@ -293,11 +291,6 @@ final class OwnershipApi {
                 409, info.internode() + " is alive: run 'nodetool decommission' at it instead"));
         return;
       }
-    }
-    // Check before proposing: earlier builds could not decode such a log entry.
-    if (now.apply(removal) instanceof ChangeOutcome.Invalid invalid) {
-      reply.accept(Reply.error(409, invalid.message()));
-      return;
     }
     begin(removal, reply);
   }

@@ -9,7 +9,6 @@ import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.CanaryTable;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.node.canary.CanaryReport.Result;
 import io.quorate.node.state.Lifecycle;
@@ -118,12 +117,8 @@ public final class Canaries implements NodeService {
             shard.schedule(
                 report.wasLateOnce() ? Math.min(SOON_NANOS, intervalNanos) : intervalNanos,
                 this::test);
-    if (coordinator.metadata().features().contains(Feature.CANARIES)) {
-      new RowTest(next, again).begin();
-      next = (next + 1) % CanaryRow.COUNT;
-    } else {
-      again.run(); // an older node does not know the table
-    }
+    new RowTest(next, again).begin();
+    next = (next + 1) % CanaryRow.COUNT;
   }
 
   /** The test of one row: a read of its last version, a write, and a read of the new version. */

@@ -73,7 +73,9 @@ public final class FeatureSwitch implements NodeService {
   /** Returns a feature of a build that all members support, and that is not enabled yet. */
   public static Optional<String> firstDue(ClusterMetadata metadata, SortedSet<String> known) {
     return known.stream()
-        .filter(feature -> !metadata.features().contains(feature) && metadata.isKnownToAll(feature))
+        .filter(feature -> !metadata.features().contains(feature))
+        .filter(feature ->
+            metadata.members().stream().allMatch(node -> node.features().contains(feature)))
         .findFirst();
   }
 

@@ -7,7 +7,6 @@ import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Timer;
-import io.quorate.metadata.Feature;
 import io.quorate.raft.PeerId;
 import io.quorate.raft.RaftNode;
 import io.quorate.raft.RaftStatus;
@@ -261,10 +260,6 @@ public final class MetadataRecovery {
 
   private void begin(Consumer<Outcome> callback) {
     ask(findings -> {
-      if (!ring.metadata().features().contains(Feature.METADATA_RINGS)) {
-        callback.accept(new Refused("not all nodes support recovery: upgrade them first"));
-        return;
-      }
       RecoveryPlan plan = findings.plan();
       String refusal = plan.refusal();
       if (refusal != null) {

@@ -173,7 +173,7 @@ public final class Joining {
       return;
     }
 
-    // 5. A new cluster enables its features. Until then it would refuse TRUNCATE, for example.
+    // 5. A new cluster enables its features. Until then it would refuse to use them.
     if (!isJoined && FeatureSwitch.firstDue(metadata, self.features()).isPresent()) {
       shard.schedule(HEAR_PAUSE_NANOS, this::join);
       return;

@@ -3,7 +3,6 @@ package io.quorate.node.ownership;
 import io.quorate.coordinator.repair.RangeFetch;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.KeyspaceMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.Receivers.Fetch;
@@ -210,7 +209,7 @@ public final class Streaming {
     List<UUID> tables = keyspace.tables().values().stream().map(TableMetadata::id).toList();
     List<Piece> pieces = new ArrayList<>();
     String name = keyspace.name();
-    if (!tables.isEmpty() && metadata.isKnownToAll(Feature.CONDITIONAL_UPDATES)) {
+    if (!tables.isEmpty()) {
       pieces.add(new Piece(source, name, tables, true, firstToken, lastToken, false));
     }
     for (UUID table : tables) {

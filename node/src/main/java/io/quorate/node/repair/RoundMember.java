@@ -4,7 +4,6 @@ import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.MetadataChange.BeginRound;
 import io.quorate.metadata.MetadataChange.CloseRound;
@@ -374,11 +373,7 @@ public final class RoundMember implements NodeService {
         downSince.putIfAbsent(each.hostId(), now);
       }
     }
-    boolean isPossible =
-        metadata.features().contains(Feature.REPAIR_ROUNDS)
-            && metadata.hasTables()
-            && !metadata.isChanging();
-    if (!isPossible || isProposing) {
+    if (!metadata.hasTables() || metadata.isChanging() || isProposing) {
       return;
     }
     RepairRound newest = metadata.repairRounds().newest();
@@ -394,10 +389,9 @@ public final class RoundMember implements NodeService {
     if (newest.step() != RepairRound.Step.DONE) {
       leaveOutLate(metadata, now);
     } else if (isDue(metadata, now)) {
-      boolean isOrdered = metadata.features().contains(Feature.ROUNDS_IN_ORDER);
       propose(
           new BeginRound(
-              isOrdered ? newest.number() : BeginRound.AFTER_ANY,
+              newest.number(),
               node.environment().clock().wallSeconds(),
               marginSeconds(),
               absent(metadata, now)));

@@ -40,8 +40,7 @@ import java.util.List;
  *
  * <p>A user type can get new fields while keys contain its values. An old value then has the same
  * encoding as the same value with nulls in the new fields. It sorts before all values that have
- * data there. A user type that is not {@linkplain CqlType.UserType#isGrowable growable} is encoded
- * like a tuple.
+ * data there.
  *
  * <p>{@code decode} returns the original value, with two exceptions that the order requires. Equal
  * decimals with different scales are decoded alike (1.0 as 1), and so are all NaNs. An empty value
@@ -296,10 +295,6 @@ public final class ByteComparable {
   }
 
   private static void userType(UserType type, byte[] bytes, int offset, int length, ByteSink out) {
-    if (!type.isGrowable()) {
-      fields(type.fieldTypes(), bytes, offset, length, out);
-      return;
-    }
     ElementCursor cursor = ElementCursor.ofTuple(bytes, offset, length);
     int endOfLast = out.length();
     for (CqlType field : type.fieldTypes()) {
@@ -556,9 +551,6 @@ public final class ByteComparable {
 
     /** Decodes a user type. Missing fields are null. */
     private int userType(UserType type, int start) {
-      if (!type.isGrowable()) {
-        return fields(type.fieldTypes(), start);
-      }
       int at = start;
       for (CqlType field : type.fieldTypes()) {
         if (bytes[at] == END) {
@@ -583,24 +575,20 @@ public final class ByteComparable {
     }
 
     private int marked(CqlType type, int at) {
-      switch (bytes[at]) {
-        case NULL -> {
-          out.writeInt(-1);
-          return at + 1;
-        }
-        case EMPTY -> {
-          out.writeInt(0);
-          return at + 1;
+      return switch (bytes[at]) {
+        case NULL, EMPTY -> {
+          out.writeInt(bytes[at] == NULL ? -1 : 0);
+          yield at + 1;
         }
         case PRESENT -> {
           int lengthAt = out.length();
           out.writeInt(0);
           int next = decode(type, at + 1);
           out.overwriteInt(lengthAt, out.length() - lengthAt - 4);
-          return next;
+          yield next;
         }
         default -> throw new InvalidValueException("Invalid marker in a byte-comparable value");
-      }
+      };
     }
   }
 }

@@ -268,20 +268,13 @@ public sealed interface CqlType {
     }
   }
 
-  /**
-   * A user-defined type with named fields, created by {@code CREATE TYPE}.
-   *
-   * @param isGrowable whether the encoding in keys omits trailing nulls ({@link ByteComparable}),
-   *     so that fields can be added while keys contain values of this type. False for types that
-   *     early builds of 0.1.0 have created, whose keys contain every field.
-   */
+  /** A user-defined type with named fields, created by {@code CREATE TYPE}. */
   record UserType(
       String keyspace,
       String name,
       List<String> fieldNames,
       List<CqlType> fieldTypes,
-      boolean isFrozen,
-      boolean isGrowable)
+      boolean isFrozen)
       implements CqlType {
     public UserType {
       Objects.requireNonNull(keyspace);
@@ -292,15 +285,6 @@ public sealed interface CqlType {
       }
     }
 
-    public UserType(
-        String keyspace,
-        String name,
-        List<String> fieldNames,
-        List<CqlType> fieldTypes,
-        boolean isFrozen) {
-      this(keyspace, name, fieldNames, fieldTypes, isFrozen, true);
-    }
-
     @Override
     public Kind kind() {
       return Kind.USER;
@@ -309,22 +293,12 @@ public sealed interface CqlType {
     @Override
     public UserType freeze() {
       return new UserType(
-          keyspace,
-          name,
-          fieldNames,
-          fieldTypes.stream().map(CqlType::freeze).toList(),
-          true,
-          isGrowable);
+          keyspace, name, fieldNames, fieldTypes.stream().map(CqlType::freeze).toList(), true);
     }
 
     /** Returns a copy with other fields. */
     public UserType withFields(List<String> newNames, List<CqlType> newTypes) {
-      return new UserType(keyspace, name, newNames, newTypes, isFrozen, isGrowable);
-    }
-
-    /** Returns a copy with the key encoding of early builds, or with the current one. */
-    public UserType withGrowable(boolean newGrowable) {
-      return new UserType(keyspace, name, fieldNames, fieldTypes, isFrozen, newGrowable);
+      return new UserType(keyspace, name, newNames, newTypes, isFrozen);
     }
 
     /** The position of a field, or -1. */

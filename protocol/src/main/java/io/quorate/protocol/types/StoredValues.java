@@ -52,9 +52,7 @@ public final class StoredValues {
       case USER -> {
         UserType before = (UserType) stored;
         UserType after = (UserType) as;
-        yield before.mentions(after)
-            && before.isGrowable() == after.isGrowable()
-            && startsWith(after.fieldTypes(), before.fieldTypes(), inKey);
+        yield before.mentions(after) && startsWith(after.fieldTypes(), before.fieldTypes(), inKey);
       }
     };
   }

@@ -358,18 +358,6 @@ class ByteComparableTest {
     return fields;
   }
 
-  /** Keys that an early build wrote must stay readable. */
-  @Test
-  void theOldEncodingOfUserTypesIsReadable() {
-    UserType early = SHORT.withGrowable(false);
-    byte[] value = JavaValues.encode(SHORT, Map.of("a", 1));
-    byte[] form = {0x40, (byte) 0x80, 0, 0, 1, 0x3C};
-    assertThat(ByteComparable.encode(early, value)).isEqualTo(form);
-    ByteSink out = new ByteSink();
-    assertThat(ByteComparable.decode(early, form, 0, out)).isEqualTo(form.length);
-    assertThat(out.toByteArray()).isEqualTo(value);
-  }
-
   @Test
   void decimalsThatDifferOnlyInScaleAreEqual() {
     assertThat(

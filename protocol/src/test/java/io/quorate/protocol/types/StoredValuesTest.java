@@ -2,7 +2,6 @@ package io.quorate.protocol.types;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.protocol.types.CqlType.MapType;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.CqlType.SetType;
 import io.quorate.protocol.types.CqlType.TupleType;
@@ -72,11 +71,5 @@ class StoredValuesTest {
     assertThat(StoredValues.canBeRead(before, new TupleType(List.of(Scalar.INT)))).isFalse();
     UserType other = new UserType("ks", "u", List.of("a"), List.of(Scalar.INT), true);
     assertThat(StoredValues.canBeRead(before, other)).isFalse();
-    assertThat(
-            StoredValues.canBeRead(
-                new MapType(before.withGrowable(false), Scalar.INT, false),
-                new MapType(before, Scalar.INT, false)))
-        .as("the keys of early builds have another form")
-        .isFalse();
   }
 }
