@@ -18,6 +18,7 @@ import io.quorate.tools.drill.EventLog.EventType;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -171,16 +172,24 @@ final class Stage implements AutoCloseable {
 
   /** Returns the leader of the metadata ring in the newest term that a node knows. */
   NodeDirectory leader() {
-    String leads = "";
-    long term = -1;
-    for (NodeDirectory node : nodes()) {
-      Json raft = admin(node).json("/v1/raft");
-      if (!raft.text("leader").isEmpty() && raft.number("term") > term) {
-        leads = raft.text("leader");
-        term = raft.number("term");
-      }
-    }
-    String leader = leads;
+    List<Json> answers = new ArrayList<>(raftStatus(nodes()));
+    // The leader may have hung while we waited for its answer, and may not know yet that the others
+    // have elected a new one. So they have the last word.
+    answers.addAll(raftStatus(others(newestLeader(answers))));
+    return newestLeader(answers);
+  }
+
+  private static List<Json> raftStatus(List<NodeDirectory> asked) {
+    return asked.stream().map(node -> admin(node).json("/v1/raft")).toList();
+  }
+
+  private NodeDirectory newestLeader(List<Json> answers) {
+    String leader =
+        answers.stream()
+            .filter(raft -> !raft.text("leader").isEmpty())
+            .max(Comparator.comparingLong(raft -> raft.number("term")))
+            .map(raft -> raft.text("leader"))
+            .orElse("");
     return nodes().stream()
         .filter(node -> node.config().internode().toString().equals(leader))
         .findFirst()

@@ -14,8 +14,10 @@ import java.io.StringWriter;
 import java.io.Writer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -24,6 +26,7 @@ import picocli.CommandLine;
  * If this breaks, requests at QUORUM fail when one node is killed or restarted. The test uses node
  * processes.
  */
+@Tag("slow")
 class DrillTest {
   @TempDir Path directory;
 
@@ -93,10 +96,6 @@ class DrillTest {
     Report report = new Report("lost write", nowhere);
     try (Stage stage =
         new Stage(cluster, "127.0.82.10", null, 100, Duration.ofSeconds(1), report)) {
-      for (NodeDirectory node : stage.nodes()) {
-        stage.makeLeader(node);
-        assertThat(stage.leader().name()).isEqualTo(node.name());
-      }
       DrillWorkload load = stage.load();
       stage.warmUp();
       load.close();
@@ -113,10 +112,38 @@ class DrillTest {
     assertThat(report.broken()).singleElement().asString().endsWith("1 lost");
   }
 
+  /**
+   * A busy machine may stop the leader for so long that the others elect a new one. If a drill took
+   * the old leader's word, it would cut off a follower, and wait in vain for an election.
+   */
+  @Test
+  void aLeaderThatHangsIsNotTakenForTheLeader() {
+    PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
+    LocalCluster cluster = new LocalCluster(directory.resolve("nodes"), "256m", nowhere);
+    Report report = new Report("hanging leader", nowhere);
+    try (Stage stage =
+        new Stage(cluster, "127.0.82.13", null, 100, Duration.ofSeconds(1), report)) {
+      for (NodeDirectory node : stage.nodes()) {
+        stage.makeLeader(node);
+        long paused = System.nanoTime();
+        node.pause(true);
+        CompletableFuture<NodeDirectory> named = CompletableFuture.supplyAsync(stage::leader);
+        try {
+          assertThat(stage.stepElect(node, paused)).isNotNull();
+        } finally {
+          node.pause(false);
+        }
+        assertThat(named.join().name()).isNotEqualTo(node.name());
+      }
+    } finally {
+      cluster.kill(cluster.nodes());
+    }
+  }
+
   /** If this breaks, the minority accepts requests or hangs, or the majority stops. */
   @Test
   void aPartitionAffectsOnlyTheMinority() throws Exception {
-    assumeThat(NodeNetwork.unsupported()).isNull();
+    assumeThat(NodeNetwork.unsupported()).as("needs root and network namespaces").isNull();
     Json drill = drill("cut", "127.0.82.7");
     assertThat(seconds(drill, "elect")).isPositive();
   }
