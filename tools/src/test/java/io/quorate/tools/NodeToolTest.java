@@ -6,8 +6,10 @@ import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -119,15 +121,21 @@ class NodeToolTest {
   /** Scripts read these tables, so they have the columns of Cassandra 5.0. */
   @Test
   void histogramsAreShownInTheColumnsOfCassandra() throws Exception {
+    // Each repair round flushes all tables. A new cluster has two rounds in its first half minute,
+    // and the next one after an hour.
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(2))
+        .until(
+            () -> node.metadata().repairRounds(),
+            rounds -> rounds.compared() >= 2 && rounds.moved() == 0);
     try (CqlSession session = node.connect()) {
       session.execute("CREATE TABLE shop.visits (k int, c int, v text, PRIMARY KEY (k, c))");
-      assertThat(tool("tablehistograms shop.visits")).startsWith("No SSTables exist");
       for (int c = 0; c < 100; c++) {
         session.execute(
             "INSERT INTO shop.visits (k, c, v) VALUES (" + c % 10 + ", " + c + ", 'v')");
       }
+      assertThat(tool("tablehistograms shop.visits")).startsWith("No SSTables exist");
       tool("flush shop visits");
-      tool("compact shop visits"); // the node may have flushed by itself between the inserts
       session.execute("SELECT * FROM shop.visits WHERE k = 1");
       session.execute("SELECT * FROM shop.visits");
     }
