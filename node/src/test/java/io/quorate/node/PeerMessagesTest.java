@@ -22,11 +22,11 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -42,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("slow")
 class PeerMessagesTest {
   private static final String SUBNET = "127.0.23";
   private static final long SEED = 20_261_218;
@@ -181,14 +182,8 @@ class PeerMessagesTest {
       say(stranger, read);
       Thread.sleep(1_000);
       assertThat(answered).isNotDone();
-      say(stranger, gossip);
-      // Messages between nodes may be lost, so the request is repeated.
-      Awaitility.await()
-          .atMost(Patience.LIMIT)
-          .until(() -> {
-            say(stranger, read);
-            return answered.isDone();
-          });
+      say(stranger, gossip, read);
+      assertThat(answered).succeedsWithin(Patience.LIMIT);
     }
     assertThat(cluster.failures).isEmpty();
   }
