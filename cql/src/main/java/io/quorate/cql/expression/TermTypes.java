@@ -206,7 +206,7 @@ public final class TermTypes {
     return type instanceof TupleType || type instanceof UserType;
   }
 
-  /** Returns the type of one of the {@link Parts} of a value. */
+  /** Returns the type of one of the parts of a value. */
   static CqlType partType(CqlType type, int index) {
     List<CqlType> types = type.parts();
     return types.get(index % types.size());

@@ -20,7 +20,7 @@ final class SchemaAuthorization {
   /**
    * Checks a change of the schema.
    *
-   * @throws RequestException if a permission is missing
+   * @throws io.quorate.cql.request.RequestException if a permission is missing
    */
   static void check(ParsedStatement.SchemaStatement statement, Schema schema, Access access) {
     switch (statement) {

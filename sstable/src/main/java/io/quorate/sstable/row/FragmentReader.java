@@ -16,7 +16,7 @@ import java.util.Arrays;
  * Entry := kind u8 (1 row, 2 range tombstone)
  *   row   := keyLength uvarint | rowKey | bodyLength uvarint | body       (see RowReader)
  *   range := startLength uvarint | start | endLength uvarint | end
- *          | timestampMicros i64 | localSeconds u32        deletes rows with start <= rowKey < end
+ *          | timestampMicros i64 | localSeconds u32        deletes the rows in [start, end)
  * </pre>
  *
  * <p>Entries are sorted: rows strictly by key, range tombstones by start, a range before a row with
