@@ -1,7 +1,7 @@
 package io.quorate.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assumptions.abort;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -28,9 +28,7 @@ class AlertRulesTest {
               .redirectErrorStream(true)
               .start();
     } catch (IOException e) {
-      System.err.println("SKIPPED: the alert rules were not tested; that needs promtool");
-      assumeTrue(false, "promtool is not installed: " + e.getMessage());
-      return;
+      promtool = abort("needs promtool");
     }
     String output = new String(promtool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(promtool.waitFor(30, TimeUnit.SECONDS)).isTrue();

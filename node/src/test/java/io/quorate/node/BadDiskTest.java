@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Random;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * be read. The node accepts writes again when there is space, without a restart. The test mounts a
  * file system in memory and is skipped without the right to do so.
  */
+@Tag("slow")
 class BadDiskTest {
   private static final String ADDRESS = "127.0.61.1";
   private static final int VALUE_BYTES = 200_000;
@@ -63,9 +65,7 @@ class BadDiskTest {
     Path point = Files.createDirectories(directory.resolve("disk"));
     String size = "size=" + mebibytes + "m";
     if (run("mount", "-t", "tmpfs", "-o", size, "tmpfs", point.toString()) != 0) {
-      System.err.println(
-          "NOT TESTED: a full disk and a read-only one, for want of the right to mount");
-      abort("no right to mount");
+      abort("needs root, to mount a file system");
     }
     disk = point;
     mounted = true;

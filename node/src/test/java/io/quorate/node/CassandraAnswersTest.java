@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -124,6 +125,7 @@ class CassandraAnswersTest {
 
   /** Not a test: writes transcripts without answers, for seeds such as {@code -Dseeds=21-100}. */
   @Test
+  @Tag("manual")
   @EnabledIfSystemProperty(named = "seeds", matches = "\\d+-\\d+")
   void generate() throws IOException {
     String[] seeds = System.getProperty("seeds").split("-", 2);
@@ -135,6 +137,7 @@ class CassandraAnswersTest {
 
   /** Not a test: writes the answers of a running Cassandra into the transcripts. */
   @Test
+  @Tag("manual")
   @EnabledIfSystemProperty(named = "cassandra", matches = ".+")
   void record() throws IOException {
     try (RawClient client = new RawClient(System.getProperty("cassandra"), 9042).startUp()) {

@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * If this breaks, a node with a damaged SSTable looks healthy in {@code /metrics} and {@code
  * nodetool info}, although clients get errors.
  */
+@Tag("slow")
 class DamagedTableTest {
   private static final String ADDRESS = "127.0.63.1";
 

@@ -1,7 +1,7 @@
 package io.quorate.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assumptions.abort;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.fasterxml.jackson.jr.ob.JSON;
@@ -113,8 +113,7 @@ class DashboardTest {
       try {
         prometheus = startPrometheus(cluster.address(1) + ":7080");
       } catch (IOException e) {
-        System.err.println("SKIPPED: the dashboard was not tested; that needs prometheus");
-        assumeTrue(false, "prometheus is not installed: " + e.getMessage());
+        abort("needs prometheus");
       }
       session.execute(
           "CREATE KEYSPACE app WITH replication = {'class': 'SimpleStrategy',"

@@ -15,6 +15,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * node. The node has a heap of 256 MiB. In each test some clients use as much memory as they can,
  * and another client must still be served.
  */
+@Tag("slow")
 class MemoryLimitsTest {
   private static final String HOST = "127.0.34.1";
   private static final int CQL = 9042;

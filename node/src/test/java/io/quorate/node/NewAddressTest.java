@@ -21,6 +21,7 @@ import java.util.UUID;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The nodes have host names, and come back with other addresses, as in Kubernetes. If this breaks,
  * drivers lose such a node, or take it for another one.
  */
+@Tag("slow")
 class NewAddressTest {
   private static final String SUBNET = "127.0.130.";
   private static final Duration LIMIT = Patience.LIMIT;

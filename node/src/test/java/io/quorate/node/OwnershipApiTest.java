@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * If this breaks, an administrator can remove a node that is needed, cannot remove another one, or
  * loses rows by {@code nodetool cleanup}.
  */
+@Tag("slow")
 class OwnershipApiTest {
   private static final String SUBNET = "127.0.66";
 

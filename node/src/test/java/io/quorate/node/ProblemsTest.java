@@ -24,10 +24,12 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, an operator has to find out alone why a cluster is slow or incomplete. */
+@Tag("slow")
 class ProblemsTest {
   /** The time in which a node promises to name a problem. */
   private static final Duration LIMIT = Duration.ofSeconds(30);

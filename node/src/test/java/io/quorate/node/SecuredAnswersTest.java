@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -74,6 +75,7 @@ class SecuredAnswersTest {
 
   /** Not a test: writes the answers of a running Cassandra into the transcripts. */
   @Test
+  @Tag("manual")
   @EnabledIfSystemProperty(named = "secured.cassandra", matches = ".+")
   void record() throws IOException {
     for (Path transcript : transcripts()) {

@@ -20,6 +20,7 @@ final class ServerProcesses implements AutoCloseable {
   private static final Path LOGS = Path.of("target", "server-logs");
 
   private final List<String> options;
+  private List<String> wrapper = List.of();
   private final List<Server> servers = new CopyOnWriteArrayList<>();
   private final Thread atExit = new Thread(this::killAll, "kill servers");
 
@@ -66,6 +67,11 @@ final class ServerProcesses implements AutoCloseable {
     }
   }
 
+  /** Sets a command that starts the JVM of each later server. */
+  void runBy(String... command) {
+    wrapper = List.of(command);
+  }
+
   /** Starts a server with a configuration written to {@code directory/quorate.yaml}. */
   Server start(Path directory, String yaml) throws IOException {
     Files.createDirectories(directory);
@@ -99,6 +105,7 @@ final class ServerProcesses implements AutoCloseable {
                 NodeProcess.class.getName(),
                 configFile.toString()));
     command.addAll(1, options);
+    command.addAll(0, wrapper);
     Process process =
         new ProcessBuilder(command)
             .redirectOutput(stdout.toFile())

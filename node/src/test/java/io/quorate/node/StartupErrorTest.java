@@ -142,15 +142,17 @@ class StartupErrorTest {
   void aReadOnlyDataDirectory() throws Exception {
     Path data = Files.createDirectories(directory.resolve("data"));
     Files.setPosixFilePermissions(data, PosixFilePermissions.fromString("r-xr-xr-x"));
-    // Permissions do not restrict root.
-    assumeThat(Files.isWritable(data)).isFalse();
+    if (Files.isWritable(data)) {
+      // Permissions restrict root only if it gives up this capability.
+      servers.runBy("setpriv", "--bounding-set=-dac_override", "--inh-caps=-dac_override");
+    }
     Server server = servers.start(directory, yaml("127.0.17.9"));
     assertRefused(server, data.resolve("lock") + ": permission denied");
   }
 
   @Test
   void aDataDirectoryThatCannotBeCreated() throws Exception {
-    assumeThat(Path.of("/proc/self")).exists();
+    assumeThat(Path.of("/proc/self")).as("needs Linux").exists();
     Server server =
         servers.start(directory, yaml("127.0.17.10") + "data_directory: /proc/quorate\n");
     assertRefused(server, "/proc/quorate does not exist");

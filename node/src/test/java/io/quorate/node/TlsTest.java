@@ -30,6 +30,7 @@ import javax.net.SocketFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  * serves requests.
  */
 @SuppressWarnings("NullAway.Init")
+@Tag("slow")
 class TlsTest {
   private static final String SUBNET = "127.0.128";
   private static final String FIRST = SUBNET + ".1";

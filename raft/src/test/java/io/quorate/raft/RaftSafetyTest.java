@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** If this fails, two nodes can disagree on the schema or forget a change that was acknowledged. */
 class RaftSafetyTest {
-  private static final int SEEDS = Integer.getInteger("raft.seeds", 400);
+  private static final int SEEDS = Integer.getInteger("raft.seeds", 100);
   private static final int STEPS = 8_000;
 
   @Test

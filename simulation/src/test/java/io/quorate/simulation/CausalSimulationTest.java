@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
  * If this breaks, a user misses their own writes after a fault, although a causal context is sent.
  */
 class CausalSimulationTest {
-  private static final int SEEDS = Integer.getInteger("quorate.simulation.seeds", 25);
+  private static final int SEEDS = Integer.getInteger("quorate.simulation.seeds", 10);
 
   @Test
   void withAContextNoClientSeesLessThanBefore() {

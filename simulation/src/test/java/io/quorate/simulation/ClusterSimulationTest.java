@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /** If this breaks, a crash or a partition loses acknowledged writes. */
 class ClusterSimulationTest {
-  private static final int SEEDS = Integer.getInteger("quorate.simulation.seeds", 25);
+  private static final int SEEDS = Integer.getInteger("quorate.simulation.seeds", 10);
 
   @Test
   void atQuorumNoWriteIsLostAndNoReadIsStale() {

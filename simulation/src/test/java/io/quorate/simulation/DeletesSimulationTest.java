@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** If this breaks, deleted rows come back after a node was away. */
 class DeletesSimulationTest {
-  private static final int SEEDS = Integer.getInteger("quorate.simulation.deletes", 30);
+  private static final int SEEDS = Integer.getInteger("quorate.simulation.deletes", 8);
   private static final long FIRST = Long.getLong("quorate.simulation.deletes.first", 1);
 
   @Test

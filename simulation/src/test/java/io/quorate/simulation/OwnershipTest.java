@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** If this breaks, acknowledged rows are lost when nodes join or leave. */
 class OwnershipTest {
-  private static final int SEEDS = Integer.getInteger("quorate.simulation.seeds", 25) / 5;
+  private static final int SEEDS = Integer.getInteger("quorate.simulation.seeds", 10) / 5;
 
   @Test
   void noAcknowledgedWriteIsLostWhenANodeJoinsAndLeaves() {

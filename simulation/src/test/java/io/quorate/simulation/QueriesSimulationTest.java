@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** If this breaks, a query misses rows or returns outdated ones after replicas have failed. */
 class QueriesSimulationTest {
-  private static final int SEEDS = Integer.getInteger("quorate.simulation.queries", 3);
+  private static final int SEEDS = Integer.getInteger("quorate.simulation.queries", 1);
   private static final long FIRST = Long.getLong("quorate.simulation.queries.first", 1);
 
   @Test

@@ -8,9 +8,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -106,6 +109,8 @@ class QueryMistakesTest {
   @ParameterizedTest
   @EnumSource
   @EnabledIfSystemProperty(named = "quorate.simulation.mistakes", matches = "true")
+  @Tag("slow")
+  @Execution(ExecutionMode.CONCURRENT)
   void eachMistakeIsDetected(Mistake mistake) throws Exception {
     List<Edit> edits = Stream.concat(TINY_LIMITS.stream(), Stream.of(mistake.edit)).toList();
     try (Mutant mutant = new Mutant(directory, edits)) {

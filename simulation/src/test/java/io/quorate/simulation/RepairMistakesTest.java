@@ -8,9 +8,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.LongFunction;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -103,13 +106,15 @@ class RepairMistakesTest {
   }
 
   @Test
-  void anImportOfAnOldSnapshotIsDetected() throws Exception {
-    detect(Mistake.IMPORTS_OLD_SNAPSHOTS);
+  void aPurgeOfFutureTimestampsIsDetected() throws Exception {
+    detect(Mistake.PURGES_TIMESTAMPS_OF_THE_FUTURE);
   }
 
   @ParameterizedTest
   @EnumSource
   @EnabledIfSystemProperty(named = "quorate.simulation.mistakes", matches = "true")
+  @Tag("slow")
+  @Execution(ExecutionMode.CONCURRENT)
   void eachMistakeIsDetected(Mistake mistake) throws Exception {
     detect(mistake);
   }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
  * faults.
  */
 class ShapeSimulationTest {
-  private static final int SEEDS = Integer.getInteger("quorate.simulation.shapes", 200);
+  private static final int SEEDS = Integer.getInteger("quorate.simulation.shapes", 20);
 
   @Test
   void noAcknowledgedWriteIsLostWhileNodesJoinLeaveAndFail() {

@@ -14,6 +14,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Random;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
@@ -25,6 +26,9 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 class StorageEngineModelTest {
 
   private static final int STEPS = 120;
+
+  /** The number of runs with each setting. */
+  private static final int RUNS = Integer.getInteger("engine.runs", 30);
 
   /** The setting depends on the seed, so that the seed alone repeats a run. */
   private static EngineModel.Setting setting(long seed) {
@@ -56,14 +60,14 @@ class StorageEngineModelTest {
 
   @Test
   void noAcknowledgedWriteIsLost() {
-    for (long seed = 0; seed < 360; seed += 3) {
+    for (long seed = 0; seed < 3 * RUNS; seed += 3) {
       hold(seed);
     }
   }
 
   @Test
   void deletedDataStaysDeletedWhenTombstonesArePurged() {
-    for (long seed = 1; seed < 360; seed += 3) {
+    for (long seed = 1; seed < 3 * RUNS; seed += 3) {
       hold(seed);
     }
   }
@@ -71,16 +75,16 @@ class StorageEngineModelTest {
   @Test
   void damagedDataIsNeverReturned() {
     int failedReads = 0;
-    for (long seed = 2; seed < 300; seed += 3) {
+    for (long seed = 2; seed < 3 * RUNS; seed += 3) {
       failedReads += hold(seed).failedReads();
     }
-    assertThat(failedReads).as("damage was met").isGreaterThan(100);
+    assertThat(failedReads).as("damage was met").isGreaterThan(RUNS);
   }
 
   @Test
   void encryptedFilesKeepAllGuarantees() throws IOException {
     int failedReads = 0;
-    for (long seed = 0; seed < Long.getLong("engine.encrypted", 30); seed++) {
+    for (long seed = 0; seed < Long.getLong("engine.encrypted", 12); seed++) {
       EngineModel model = new EngineModel(seed, setting(seed).on(encrypted(seed)));
       model.run(STEPS);
       failedReads += model.failedReads();
@@ -105,6 +109,7 @@ class StorageEngineModelTest {
 
   /** Runs many seeds, or one that has failed: {@code -Dengine.seeds=3000-9000}. */
   @Test
+  @Tag("manual")
   @EnabledIfSystemProperty(named = "engine.seeds", matches = "\\d+-\\d+")
   void soak() {
     String[] range = System.getProperty("engine.seeds", "").split("-");

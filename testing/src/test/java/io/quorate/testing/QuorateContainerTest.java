@@ -1,31 +1,18 @@
 package io.quorate.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import java.net.InetSocketAddress;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.testcontainers.DockerClientFactory;
 import org.testcontainers.cassandra.CassandraContainer;
 import org.testcontainers.utility.DockerImageName;
 
-/**
- * If this breaks, Testcontainers does not start our image. Needs a Docker engine, and {@code
- * QUORATE_IMAGE} set to an image made by {@code docker/build.sh}.
- */
+/** If this breaks, Testcontainers does not start our image. {@code docker/test.sh} runs it. */
+@Tag("docker")
 class QuorateContainerTest {
-  private static final String IMAGE = System.getenv().getOrDefault("QUORATE_IMAGE", "");
-
-  @BeforeAll
-  static void skipWithoutAnEngine() {
-    boolean runs = !IMAGE.isEmpty() && DockerClientFactory.instance().isDockerAvailable();
-    if (!runs) {
-      System.err.println("SKIPPED: containers were not tested: no Docker engine or QUORATE_IMAGE");
-    }
-    assumeTrue(runs, "no Docker engine, or QUORATE_IMAGE is not set");
-  }
+  private static final String IMAGE = System.getenv().getOrDefault("QUORATE_IMAGE", "quorate");
 
   private static void expectAnAnswer(InetSocketAddress contactPoint, String datacenter) {
     try (CqlSession session =

@@ -1,7 +1,6 @@
 package io.quorate.tools;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.github.dockerjava.api.model.Network.Ipam;
 import io.quorate.client.ResultPage;
@@ -15,20 +14,21 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.testcontainers.DockerClientFactory;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.Network;
 import org.testcontainers.containers.wait.strategy.Wait;
 
-/** If this breaks, nodes in containers do not form a cluster. */
+/** If this breaks, nodes in containers do not form a cluster. {@code docker/test.sh} runs it. */
+@Tag("docker")
 class ContainerClusterTest {
-  private static final String IMAGE = System.getenv().getOrDefault("QUORATE_IMAGE", "");
+  private static final String IMAGE = System.getenv().getOrDefault("QUORATE_IMAGE", "quorate");
   private static final String SUBNET = "172.31.77.";
 
   @Test
   void threeContainersServeRequestsAndTolerateALoss() {
-    skipLoudlyWithoutAnEngine();
+
     List<GenericContainer<?>> nodes = new ArrayList<>();
     try (Network network =
         Network.builder()
@@ -66,16 +66,6 @@ class ContainerClusterTest {
     } finally {
       nodes.forEach(GenericContainer::stop);
     }
-  }
-
-  private static void skipLoudlyWithoutAnEngine() {
-    boolean runs = !IMAGE.isEmpty() && DockerClientFactory.instance().isDockerAvailable();
-    if (!runs) {
-      System.err.println(
-          "SKIPPED: the container cluster was not tested; it needs a Docker engine and"
-              + " QUORATE_IMAGE set to an image made by docker/build.sh");
-    }
-    assumeTrue(runs, "no Docker engine, or QUORATE_IMAGE is not set");
   }
 
   private static GenericContainer<?> node(Network network, String address) {

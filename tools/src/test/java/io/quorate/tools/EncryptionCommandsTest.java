@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -27,6 +28,7 @@ import picocli.CommandLine;
  * If this breaks, a stolen disk or backup reveals rows, or the steps of docs/guide/encryption.md
  * lose data.
  */
+@Tag("slow")
 class EncryptionCommandsTest {
   private static final String FIRST = "127.0.147.1";
   private static final String SECOND = "127.0.147.2";

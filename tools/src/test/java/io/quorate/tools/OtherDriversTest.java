@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -100,13 +101,6 @@ class OtherDriversTest {
         Files.readString(errors, StandardCharsets.UTF_8));
   }
 
-  private static void skipUnless(boolean isInstalled, String driver, String remedy) {
-    if (!isInstalled) {
-      System.err.println("SKIPPED: " + driver + " was not tested: " + remedy);
-    }
-    assumeTrue(isInstalled, driver + " is missing");
-  }
-
   /** Checks what a script has printed. */
   private static void assertTraces(Result result) throws IOException {
     assertThat(result.code()).as("%s%s", result.output(), result.errors()).isZero();
@@ -155,7 +149,7 @@ class OtherDriversTest {
         python = candidate;
       }
     }
-    skipUnless(python != null, "the Python driver", "install python3-cassandra");
+    assumeTrue(python != null, "needs python3-cassandra");
     assertTraces(run(Map.of(), List.of(python, SCRIPTS + "/traces.py", SUBNET + 1, PASSWORD)));
     assertLogin(
         run(Map.of(), List.of(python, SCRIPTS + "/login.py", SUBNET + 1, PASSWORD, authority())));
@@ -171,23 +165,28 @@ class OtherDriversTest {
             List.of(
                 "npm",
                 "install",
+                "--prefer-offline",
                 "--no-audit",
                 "--no-fund",
                 "--prefix",
                 modules.toString(),
                 NODE_DRIVER));
-    skipUnless(installed.code() == 0, "the Node.js driver", "install npm: " + installed.errors());
+    assumeTrue(installed.code() == 0, "needs npm and its registry\n" + installed.errors());
     Map<String, String> path = Map.of("NODE_PATH", modules + "/node_modules");
     assertTraces(run(path, List.of("node", SCRIPTS + "/traces.js", SUBNET + 1, PASSWORD)));
     assertLogin(
         run(path, List.of("node", SCRIPTS + "/login.js", SUBNET + 1, PASSWORD, authority())));
   }
 
-  /** {@code CQLSH} is the official shell, such as {@code bin/cqlsh} of Apache Cassandra. */
+  /**
+   * {@code CQLSH} is the official shell, such as {@code bin/cqlsh} of Apache Cassandra. Debian has
+   * no package of it, so {@code .ci/install} cannot provide it.
+   */
   @Test
+  @Tag("manual")
   void cqlshLogsInAndPrintsTraces() throws Exception {
     String cqlsh = System.getenv().getOrDefault("CQLSH", "");
-    skipUnless(!cqlsh.isEmpty(), "cqlsh", "set CQLSH to its path");
+    assumeTrue(!cqlsh.isEmpty(), "needs the path of cqlsh in CQLSH");
     Result result =
         run(
             Map.of("SSL_CERTFILE", authority()),

@@ -12,6 +12,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * commands and statements run in one shell, against the packaged distribution. In the output that
  * the page shows, {@code …} stands for any text.
  */
+@Tag("slow")
 class SecureGuideIT {
   private static final Path PAGE = Path.of("../docs/guide/secure.md");
   private static final Path PACKAGED = Path.of("target").toAbsolutePath();

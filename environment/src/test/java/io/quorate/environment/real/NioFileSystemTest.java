@@ -27,7 +27,7 @@ class NioFileSystemTest {
   @Test
   void aFullDiskErrorNamesTheFile() throws IOException {
     Path full = Path.of("/dev/full");
-    assumeThat(full).exists();
+    assumeThat(full).as("needs Linux").exists();
     try (StoredFile file = new NioFileSystem().open(full, Mode.READ_WRITE)) {
       assertThatThrownBy(() -> file.write(ByteBuffer.allocate(10), 0))
           .isInstanceOf(DiskFullException.class)
@@ -38,7 +38,7 @@ class NioFileSystemTest {
   @Test
   void anErrorNamesTheFile() throws IOException {
     Path broken = Path.of("/proc/self/mem");
-    assumeThat(broken).exists();
+    assumeThat(broken).as("needs Linux").exists();
     try (StoredFile file = new NioFileSystem().open(broken, Mode.READ)) {
       // No memory is mapped at the first page.
       assertThatThrownBy(() -> file.readFully(ByteBuffer.allocate(10), 0))
@@ -59,7 +59,7 @@ class NioFileSystemTest {
       byte[] target = new byte[5_000];
       boolean isRead = file.readCached(target, 5_000, 70_000);
       if (!Set.of("ext4", "xfs").contains(Files.getFileStore(path).type())) {
-        assumeThat(isRead).as("the file system can tell").isTrue();
+        assumeThat(isRead).as("needs ext4 or XFS").isTrue();
       }
       assertThat(isRead).isTrue();
       assertThat(target).isEqualTo(Arrays.copyOfRange(content, 70_000, 75_000));

@@ -85,7 +85,7 @@ class ConsolePageTest {
         return program;
       }
     }
-    return abort("there is no chromium on the PATH");
+    return abort("needs chromium");
   }
 
   /** Returns the page as the browser has it after some polls. */

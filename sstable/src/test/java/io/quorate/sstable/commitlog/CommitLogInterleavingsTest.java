@@ -27,6 +27,7 @@ import java.util.concurrent.Executor;
 import org.jetbrains.lincheck.datastructures.ModelCheckingOptions;
 import org.jetbrains.lincheck.datastructures.Operation;
 import org.jetbrains.lincheck.datastructures.Validate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.Test;
  * <p>Other values that threads of this module share are immutable and replaced as a whole. A
  * memtable belongs to one thread at a time and is frozen before others read it.
  */
+@Tag("slow")
 class CommitLogInterleavingsTest {
   private static final Set<String> ONE_THREAD =
       Set.of(

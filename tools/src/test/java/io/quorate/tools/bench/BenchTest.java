@@ -201,7 +201,7 @@ class BenchTest {
 
   /** A server that stayed suspended after a benchmark would be lost for its cluster. */
   @Test
-  @EnabledOnOs(OS.LINUX)
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "needs Linux")
   void aPausedProcessIsResumedAtTheEnd() throws Exception {
     Process paused = new ProcessBuilder("sleep", "60").start();
     try {
@@ -216,7 +216,7 @@ class BenchTest {
 
   /** Ctrl-C and SIGTERM end the benchmark in the same way: the JVM runs its shutdown hooks. */
   @Test
-  @EnabledOnOs(OS.LINUX)
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "needs Linux")
   void aPausedProcessIsResumedWhenTheBenchmarkIsKilled() throws Exception {
     Process paused = new ProcessBuilder("sleep", "60").start();
     Process bench =

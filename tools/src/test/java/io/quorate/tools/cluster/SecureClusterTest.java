@@ -15,10 +15,12 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, our own tools cannot start or use a cluster with passwords and TLS. */
+@Tag("slow")
 class SecureClusterTest {
   private static final String FIRST = "127.0.182.1";
 

@@ -41,6 +41,7 @@ import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
  * of each kind. {@code -Dquorate.faults.seconds=600} makes it run for ten minutes, with random
  * faults.
  */
+@Tag("slow")
 class ContendingClientsTest {
   private static final long SECONDS = Long.getLong("quorate.faults.seconds", 0);
   private static final boolean IS_LONG = SECONDS > 0;

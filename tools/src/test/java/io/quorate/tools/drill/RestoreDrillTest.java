@@ -16,11 +16,13 @@ import org.assertj.core.data.Offset;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** If this breaks, nobody notices that a backup cannot be restored, or lacks rows. */
+@Tag("slow")
 class RestoreDrillTest {
   private static final String ADDRESS = "127.0.92.1";
 

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>{@code -Dquorate.size.full=true} selects the full sizes, and {@code
  * -Dquorate.size.only=TABLES} one dimension.
  */
+@Tag("slow")
 class OperationsAtSizeTest {
   static Stream<Dimension> dimensions() {
     String only = System.getProperty("quorate.size.only");
