@@ -1,91 +1,93 @@
 package io.quorate.coordinator;
 
+import io.quorate.coordinator.internode.Internode;
+import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.quorum.Replicas;
-import io.quorate.coordinator.request.MetadataRing;
-import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
-import io.quorate.environment.Clock;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.NodeInfo;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
- * Waits until all live nodes use the metadata that this node has now, and have it on their disks.
- * Each node is asked until it confirms, or until gossip reports it as down.
+ * Waits until some nodes use the metadata that this node has now, and have it on their disks. Each
+ * node is asked until it confirms, until gossip reports it as down, or until the deadline.
  *
- * <p>Belongs to the shard that asked.
+ * <p>Owned by the calling shard.
  */
-final class Adoption {
+final class Adoption extends TimeoutWheel.Entry {
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  private final Clock clock;
+  /**
+   * The nodes that may still have older metadata.
+   *
+   * @param silent the nodes that are alive, but have not confirmed in time
+   */
+  record Missing(List<NodeInfo> down, List<NodeInfo> silent) {
+    static String addresses(List<NodeInfo> nodes) {
+      return nodes.stream()
+          .map(node -> node.internode().toString())
+          .collect(Collectors.joining(", "));
+    }
+  }
+
   private final Shard shard;
   private final Replicas replicas;
-  private final long deadlineNanos;
-  private final Answer<List<NodeInfo>, RequestFailure> answer;
+  private final Consumer<Missing> ended;
   private final List<NodeInfo> down = new ArrayList<>();
-  private final List<String> silent = new ArrayList<>();
-  private int open;
+  private final List<NodeInfo> awaited = new ArrayList<>();
 
-  /**
-   * @param answer receives the nodes that are down, which may still have older metadata
-   */
-  Adoption(
-      Clock clock,
-      Shard shard,
-      Replicas replicas,
-      long deadlineNanos,
-      Answer<List<NodeInfo>, RequestFailure> answer) {
-    this.clock = clock;
+  Adoption(Shard shard, Replicas replicas, Consumer<Missing> ended) {
     this.shard = shard;
     this.replicas = replicas;
-    this.deadlineNanos = deadlineNanos;
-    this.answer = answer;
+    this.ended = ended;
   }
 
-  void start(MetadataRing ring) {
-    List<NodeInfo> nodes = List.copyOf(ring.metadata().members());
-    open = nodes.size();
-    nodes.forEach(node -> ask(ring, node));
+  void start(List<NodeInfo> nodes, long deadlineNanos) {
+    awaited.addAll(nodes);
+    replicas.internode().timeouts().enter(this, deadlineNanos);
+    nodes.forEach(this::ask);
   }
 
-  private void ask(MetadataRing ring, NodeInfo node) {
+  private void ask(NodeInfo node) {
+    if (!awaited.contains(node)) {
+      return; // the deadline has passed
+    }
     if (replicas.isLocal(node)) {
-      ring.whenDurable(this::ended);
+      replicas.ring().whenDurable(() -> stopAwaiting(node));
     } else if (!replicas.isAlive(node)) {
       down.add(node);
-      ended();
-    } else if (clock.nanos() - deadlineNanos >= 0) {
-      silent.add(node.internode().toString());
-      ended();
+      stopAwaiting(node);
     } else {
       replicas
           .internode()
           .ask(
               node.internode(),
               Verb.ADOPTED,
-              clock.nanos() + PATIENCE_NANOS,
-              payload -> "",
+              replicas.nowNanos() + PATIENCE_NANOS,
+              Internode.EMPTY,
               Answer.of(
-                  confirmed -> ended(), why -> shard.schedule(PAUSE_NANOS, () -> ask(ring, node))));
+                  confirmed -> stopAwaiting(node),
+                  refusal -> shard.schedule(PAUSE_NANOS, () -> ask(node))));
     }
   }
 
-  private void ended() {
-    if (--open > 0) {
-      return;
+  private void stopAwaiting(NodeInfo node) {
+    if (awaited.remove(node) && awaited.isEmpty()) {
+      leaveWheel();
+      ended.accept(new Missing(down, List.of()));
     }
-    if (silent.isEmpty()) {
-      answer.succeeded(down);
-    } else {
-      answer.failed(
-          RequestFailure.metadataUnknown(
-              "The change was made, but these nodes have not confirmed it in time: "
-                  + String.join(", ", silent)));
-    }
+  }
+
+  @Override
+  public void timedOut() {
+    List<NodeInfo> silent = List.copyOf(awaited);
+    awaited.clear();
+    ended.accept(new Missing(down, silent));
   }
 }

@@ -40,7 +40,6 @@ import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.MemoryBudget;
-import io.quorate.environment.Shard;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
@@ -663,7 +662,8 @@ public final class RingCoordinator implements Coordinator {
   @Override
   public void truncate(
       TableMetadata table, long deadlineNanos, Answer<Done, RequestFailure> answer) {
-    Truncation.start(ring, replicas, table, deadlineNanos, answer);
+    new Truncation(environment.shards().currentOrFirst(), replicas, deadlineNanos, answer)
+        .start(table);
   }
 
   @Override
@@ -674,8 +674,19 @@ public final class RingCoordinator implements Coordinator {
 
   @Override
   public void awaitAdoption(long deadlineNanos, Answer<List<NodeInfo>, RequestFailure> answer) {
-    Shard shard = environment.shards().currentOrFirst();
-    new Adoption(environment.clock(), shard, replicas, deadlineNanos, answer).start(ring);
+    Consumer<Adoption.Missing> ended =
+        missing -> {
+          if (missing.silent().isEmpty()) {
+            answer.succeeded(missing.down());
+          } else {
+            answer.failed(
+                RequestFailure.metadataUnknown(
+                    "The change was made, but these nodes have not confirmed it in time: "
+                        + Adoption.Missing.addresses(missing.silent())));
+          }
+        };
+    new Adoption(environment.shards().currentOrFirst(), replicas, ended)
+        .start(List.copyOf(ring.metadata().members()), deadlineNanos);
   }
 
   @Override

@@ -2,7 +2,6 @@ package io.quorate.coordinator;
 
 import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.internode.Internode;
-import io.quorate.coordinator.internode.Internode.MalformedPayload;
 import io.quorate.coordinator.internode.Internode.Status;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.replica.ReadCodec;
@@ -81,10 +80,17 @@ public final class TraceLookup {
     } else if (!liveness.test(owner.hostId())) {
       answer.failed(RequestFailure.unavailable(ConsistencyLevel.ONE, 1, 0));
     } else {
-      ByteBuf request =
-          internode.request(owner.internode(), Verb.TRACE, 16, new Response(answer), deadlineNanos);
-      ReadCodec.writeUuid(request, id);
-      internode.send(owner.internode(), request);
+      internode.ask(
+          owner.internode(),
+          Verb.TRACE,
+          out -> ReadCodec.writeUuid(out, id),
+          internode.epoch(),
+          deadlineNanos,
+          in -> in.isReadable() ? Optional.of(TraceRecord.read(in)) : Optional.<TraceRecord>empty(),
+          Answer.of(
+              answer::succeeded,
+              refusal ->
+                  answer.failed(RequestFailure.readTimeout(ConsistencyLevel.ONE, 0, 1, false))));
     }
   }
 
@@ -96,28 +102,5 @@ public final class TraceLookup {
       }
     }
     return null;
-  }
-
-  private static final class Response extends Internode.Pending {
-    private final Answer<Optional<TraceRecord>, RequestFailure> answer;
-
-    Response(Answer<Optional<TraceRecord>, RequestFailure> answer) {
-      this.answer = answer;
-    }
-
-    @Override
-    public void responded(Status status, ByteBuf payload) throws MalformedPayload {
-
-      if (status == Status.OK && payload.isReadable()) {
-        answer.succeeded(Optional.of(Internode.decode(payload, TraceRecord::read)));
-      } else {
-        answer.succeeded(Optional.empty());
-      }
-    }
-
-    @Override
-    public void expired() {
-      answer.failed(RequestFailure.readTimeout(ConsistencyLevel.ONE, 0, 1, false));
-    }
   }
 }

@@ -2,11 +2,11 @@ package io.quorate.coordinator.counter;
 
 import io.quorate.coordinator.counter.CounterLeader.Increment;
 import io.quorate.coordinator.counter.CounterLeader.Writer;
+import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.quorum.Replanning;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.replica.AwaitedUpdates;
-import io.quorate.coordinator.replica.ReplicaRefusal;
 import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.write.WriteCoordination;

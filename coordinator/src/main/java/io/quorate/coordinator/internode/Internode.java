@@ -6,6 +6,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.util.collection.LongObjectHashMap;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
+import io.quorate.environment.Done;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.LogLimit;
@@ -18,6 +19,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -56,11 +58,15 @@ public final class Internode {
   private static final int ONE_WAY_HEADER_BYTES = 2;
   private static final int REQUEST_HEADER_BYTES = 22;
   private static final int RESPONSE_HEADER_BYTES = 18;
+  private static final int USUAL_PAYLOAD_BYTES = 448;
   private static final int SHARD_BITS = 8;
   private static final long SPECULATION_TICK_NANOS = 2_000_000;
 
   /** Upper limit of the deadline in a request, whatever its sender states. */
   private static final long MAX_MILLIS_LEFT = 600_000;
+
+  /** The decoder of a message without a payload. */
+  public static final Decoder<Done> EMPTY = payload -> Done.DONE;
 
   /** The result of a request. */
   public enum Status {
@@ -319,49 +325,69 @@ public final class Internode {
   }
 
   /**
-   * Sends a request without a payload. Called on a shard, which also gets the answer.
+   * Sends a request. Called on a shard, which also gets the answer. Reads and writes of clients use
+   * {@link #request} instead, which needs fewer objects.
    *
-   * @param answer gets the response, or the reason why there is none: the node does not answer in
-   *     time, has refused, or is of a version that does not know the verb
+   * @param payload writes the payload, before this method returns
+   * @param plannedEpoch epoch of the metadata with which the request was planned
+   * @param answer gets the response, or the reason why there is none
    */
-  public <T> void ask(
-      Endpoint to, Verb verb, long deadlineNanos, Decoder<T> decoder, Answer<T, String> answer) {
-    ask(to, verb, new byte[0], deadlineNanos, decoder, answer);
-  }
-
-  /** Sends a request with a payload. Called on a shard, which also gets the answer. */
   public <T> void ask(
       Endpoint to,
       Verb verb,
-      byte[] payload,
+      Consumer<ByteBuf> payload,
+      long plannedEpoch,
       long deadlineNanos,
       Decoder<T> decoder,
-      Answer<T, String> answer) {
-    Question<T> question = new Question<>(decoder, answer);
-    send(to, request(to, verb, payload.length, question, deadlineNanos).writeBytes(payload));
+      Answer<T, ReplicaRefusal> answer) {
+    ByteBuf request =
+        request(
+            to,
+            verb,
+            USUAL_PAYLOAD_BYTES,
+            new Question<>(decoder, answer),
+            deadlineNanos,
+            plannedEpoch);
+    payload.accept(request);
+    send(to, request);
+  }
+
+  /** Sends a request without a payload, with the present epoch. */
+  public <T> void ask(
+      Endpoint to,
+      Verb verb,
+      long deadlineNanos,
+      Decoder<T> decoder,
+      Answer<T, ReplicaRefusal> answer) {
+    ask(to, verb, payload -> {}, epoch(), deadlineNanos, decoder, answer);
   }
 
   private static final class Question<T> extends Pending {
     private final Decoder<T> decoder;
-    private final Answer<T, String> answer;
+    private final Answer<T, ReplicaRefusal> answer;
 
-    Question(Decoder<T> decoder, Answer<T, String> answer) {
+    Question(Decoder<T> decoder, Answer<T, ReplicaRefusal> answer) {
       this.decoder = decoder;
       this.answer = answer;
     }
 
     @Override
     public void responded(Status status, ByteBuf payload) throws MalformedPayload {
-      if (status == Status.OK) {
-        answer.succeeded(Internode.decode(payload, decoder));
-      } else {
-        answer.failed(text(payload));
+      switch (status) {
+        case OK -> answer.succeeded(Internode.decode(payload, decoder));
+        case FAILED -> refused(ReplicaRefusal.Kind.FAILED, payload);
+        case OVERLOADED -> refused(ReplicaRefusal.Kind.OVERLOADED, payload);
+        case STALE_EPOCH, NOT_OWNER -> refused(ReplicaRefusal.Kind.STALE, payload);
       }
+    }
+
+    private void refused(ReplicaRefusal.Kind kind, ByteBuf payload) {
+      answer.failed(new ReplicaRefusal(kind, text(payload)));
     }
 
     @Override
     public void expired() {
-      answer.failed("no answer in time");
+      answer.failed(ReplicaRefusal.NO_ANSWER);
     }
   }
 

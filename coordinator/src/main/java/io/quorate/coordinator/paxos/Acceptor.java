@@ -1,10 +1,10 @@
 package io.quorate.coordinator.paxos;
 
+import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.paxos.PaxosRequest.Evidence;
 import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.replica.AwaitedRange;
 import io.quorate.coordinator.replica.LocalReplica;
-import io.quorate.coordinator.replica.ReplicaRefusal;
 import io.quorate.coordinator.request.Coordinator.PartitionRows;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;

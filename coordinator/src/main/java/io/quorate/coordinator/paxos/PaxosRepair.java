@@ -1,8 +1,8 @@
 package io.quorate.coordinator.paxos;
 
+import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
-import io.quorate.coordinator.replica.ReplicaRefusal;
 import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;

@@ -168,19 +168,6 @@ public sealed interface PaxosRequest {
     return evidence == null ? 0 : evidence.rows().slices().size();
   }
 
-  /** Returns the expected size in bytes. */
-  default int sizeBytes() {
-    return 128
-        + switch (this) {
-          case Accept accept -> accept.proposal().mutation().length;
-          case Commit commit -> commit.proposal().mutation().length;
-          case Prepare prepare -> 0;
-          case Read read -> 16 * read.statements().size();
-          case Check check -> 0;
-          case Forget forget -> 0;
-        };
-  }
-
   default void write(ByteBuf out) {
     switch (this) {
       case Prepare prepare -> {

@@ -1,14 +1,10 @@
 package io.quorate.coordinator.paxos;
 
-import io.netty.buffer.ByteBuf;
-import io.quorate.coordinator.internode.Internode;
-import io.quorate.coordinator.internode.Internode.MalformedPayload;
-import io.quorate.coordinator.internode.Internode.Status;
+import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
-import io.quorate.coordinator.replica.ReplicaRefusal;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Timer;
@@ -155,39 +151,16 @@ public final class PaxosRound extends TimeoutWheel.Entry {
       }
       return;
     }
-    Internode internode = replicas.internode();
-    ByteBuf message =
-        internode.request(
+    replicas
+        .internode()
+        .ask(
             replica.internode(),
             Verb.PAXOS,
-            request.sizeBytes(),
-            new Response(answer),
+            request::write,
+            epoch,
             deadlineNanos,
-            epoch);
-    request.write(message);
-    internode.send(replica.internode(), message);
-  }
-
-  private static final class Response extends Internode.Pending {
-    private final Answer<PaxosReply, ReplicaRefusal> answer;
-
-    Response(Answer<PaxosReply, ReplicaRefusal> answer) {
-      this.answer = answer;
-    }
-
-    @Override
-    public void responded(Status status, ByteBuf payload) throws MalformedPayload {
-      if (status == Status.OK) {
-        answer.succeeded(Internode.decode(payload, PaxosReply::read));
-      } else {
-        answer.failed(new ReplicaRefusal(Internode.text(payload)));
-      }
-    }
-
-    @Override
-    public void expired() {
-      answer.failed(new ReplicaRefusal("no answer in time"));
-    }
+            PaxosReply::read,
+            answer);
   }
 
   private final class Reply implements Answer<PaxosReply, ReplicaRefusal> {

@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.Internode.MalformedPayload;
 import io.quorate.coordinator.internode.Internode.Status;
-import io.quorate.coordinator.replica.ReplicaRefusal;
+import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.environment.Answer;
 import io.quorate.metadata.NodeInfo;
 

@@ -1,13 +1,11 @@
 package io.quorate.coordinator.quorum;
 
-import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.internode.Internode;
-import io.quorate.coordinator.internode.Internode.Status;
+import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.replica.AwaitedUpdates;
 import io.quorate.coordinator.replica.IndexRequest;
 import io.quorate.coordinator.replica.LocalReplica;
-import io.quorate.coordinator.replica.ReplicaRefusal;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.coordinator.request.PartitionRead;
@@ -40,7 +38,8 @@ import org.jspecify.annotations.Nullable;
 public final class Replicas {
   /** The reason for which this node refuses its own part of a request that it coordinates. */
   public static final ReplicaRefusal STALE =
-      new ReplicaRefusal("ownership has changed since the request was planned");
+      new ReplicaRefusal(
+          ReplicaRefusal.Kind.STALE, "ownership has changed since the request was planned");
 
   /**
    * The least time after which another replica is asked without a permit. When all replicas are
@@ -130,6 +129,14 @@ public final class Replicas {
   /** Returns whether a replica is this node, or is believed to be alive. */
   public boolean isAlive(NodeInfo replica) {
     return isLocal(replica) || liveness.test(replica.hostId());
+  }
+
+  public MetadataRing ring() {
+    return ring;
+  }
+
+  public LocalReplica local() {
+    return local;
   }
 
   public Internode internode() {
@@ -232,18 +239,14 @@ public final class Replicas {
       }
       return;
     }
-    byte[] bytes = mutation.bytes();
-    internode.send(
+    internode.ask(
         replica.internode(),
-        internode
-            .request(
-                replica.internode(),
-                Verb.MUTATION,
-                bytes.length,
-                new RepairResponse(answer),
-                deadlineNanos,
-                epoch)
-            .writeBytes(bytes));
+        Verb.MUTATION,
+        out -> out.writeBytes(mutation.bytes()),
+        epoch,
+        deadlineNanos,
+        Internode.EMPTY,
+        answer);
   }
 
   /** Returns the number of reads whose replicas differed, since the start. */
@@ -254,28 +257,6 @@ public final class Replicas {
   /** Returns the number of mutations sent to replicas that lacked something, since the start. */
   public long repairs() {
     return repairs.sum();
-  }
-
-  private static final class RepairResponse extends Internode.Pending {
-    private final Answer<Done, ReplicaRefusal> answer;
-
-    RepairResponse(Answer<Done, ReplicaRefusal> answer) {
-      this.answer = answer;
-    }
-
-    @Override
-    public void responded(Status status, ByteBuf payload) {
-      if (status == Status.OK) {
-        answer.succeeded(Done.DONE);
-      } else {
-        answer.failed(new ReplicaRefusal(Internode.text(payload)));
-      }
-    }
-
-    @Override
-    public void expired() {
-      answer.failed(new ReplicaRefusal("no answer in time"));
-    }
   }
 
   /** The memory for the rows that reads under way have from replicas. */

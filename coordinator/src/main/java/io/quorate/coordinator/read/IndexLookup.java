@@ -2,6 +2,7 @@ package io.quorate.coordinator.read;
 
 import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.internode.Internode;
+import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.quorum.ReplicaOrder;
@@ -10,7 +11,6 @@ import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.replica.AwaitedUpdates;
 import io.quorate.coordinator.replica.IndexRequest;
-import io.quorate.coordinator.replica.ReplicaRefusal;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.metadata.ClusterMetadata;

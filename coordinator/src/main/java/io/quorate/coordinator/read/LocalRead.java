@@ -1,6 +1,6 @@
 package io.quorate.coordinator.read;
 
-import io.quorate.coordinator.replica.ReplicaRefusal;
+import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.environment.Answer;
 import io.quorate.sstable.row.ReadResult;
 import org.jspecify.annotations.Nullable;

@@ -2,6 +2,7 @@ package io.quorate.coordinator.read;
 
 import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.internode.Internode;
+import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.quorum.ReplicaOrder;
@@ -11,7 +12,6 @@ import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.replica.AwaitedUpdates;
 import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.coordinator.replica.Reconciliation;
-import io.quorate.coordinator.replica.ReplicaRefusal;
 import io.quorate.coordinator.request.Coordinator.PartitionRows;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.PartitionRead;

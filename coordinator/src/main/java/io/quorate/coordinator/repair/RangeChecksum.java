@@ -1,9 +1,9 @@
 package io.quorate.coordinator.repair;
 
 import io.netty.buffer.ByteBuf;
+import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.replica.ReadCodec;
-import io.quorate.coordinator.replica.ReplicaRefusal;
 import io.quorate.coordinator.request.Coordinator.PartitionRows;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.environment.Answer;
@@ -99,7 +99,7 @@ final class RangeChecksum implements Answer<RangeRows, ReplicaRefusal> {
   private final LocalReplica local;
   private final Request request;
   private final long deadlineNanos;
-  private final Answer<Result, ChecksumRefusal> answer;
+  private final Answer<Result, ReplicaRefusal> answer;
   private final RangeSums sums;
   private final long begunNanos;
   private RangePosition from;
@@ -111,7 +111,7 @@ final class RangeChecksum implements Answer<RangeRows, ReplicaRefusal> {
       LocalReplica local,
       Request request,
       long deadlineNanos,
-      Answer<Result, ChecksumRefusal> answer) {
+      Answer<Result, ReplicaRefusal> answer) {
     this.clock = clock;
     this.shard = shard;
     this.local = local;
@@ -134,7 +134,7 @@ final class RangeChecksum implements Answer<RangeRows, ReplicaRefusal> {
       LocalReplica local,
       Request request,
       long deadlineNanos,
-      Answer<Result, ChecksumRefusal> answer) {
+      Answer<Result, ReplicaRefusal> answer) {
     new RangeChecksum(clock, shard, local, request, deadlineNanos, answer).readPage();
   }
 
@@ -170,7 +170,7 @@ final class RangeChecksum implements Answer<RangeRows, ReplicaRefusal> {
     long pause = pauseNanos();
     if (clock.nanos() + pause - deadlineNanos >= 0) {
       answer.failed(
-          new ChecksumRefusal(ChecksumRefusal.Kind.LATE, "its rows could not be read in time"));
+          new ReplicaRefusal(ReplicaRefusal.Kind.TIMEOUT, "its rows could not be read in time"));
     } else if (pause > 0) {
       shard.schedule(pause, this::readPage);
     } else {
@@ -200,6 +200,6 @@ final class RangeChecksum implements Answer<RangeRows, ReplicaRefusal> {
 
   @Override
   public void failed(ReplicaRefusal refusal) {
-    answer.failed(new ChecksumRefusal(ChecksumRefusal.Kind.REFUSED, refusal.why()));
+    answer.failed(new ReplicaRefusal(ReplicaRefusal.Kind.FAILED, refusal.why()));
   }
 }

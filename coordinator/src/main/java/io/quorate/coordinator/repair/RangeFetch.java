@@ -2,8 +2,7 @@ package io.quorate.coordinator.repair;
 
 import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.internode.Internode;
-import io.quorate.coordinator.internode.Internode.MalformedPayload;
-import io.quorate.coordinator.internode.Internode.Status;
+import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.paxos.RegisterFloor;
 import io.quorate.coordinator.paxos.RegisterRows;
@@ -11,7 +10,6 @@ import io.quorate.coordinator.replica.AwaitedUpdates;
 import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.coordinator.replica.Reconciliation;
-import io.quorate.coordinator.replica.ReplicaRefusal;
 import io.quorate.coordinator.request.Coordinator.PartitionRows;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.environment.Answer;
@@ -28,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -161,7 +160,7 @@ public final class RangeFetch {
           lastToken,
           ReadLimits.all(clock.wallSeconds()),
           epoch,
-          new Page(from, epoch));
+          page -> received(page, from, epoch));
     } else if (hasFloor) {
       read(
           RegisterRows.TABLE,
@@ -169,7 +168,7 @@ public final class RangeFetch {
           lastToken,
           registersOf(registerTables),
           epoch,
-          new Page(from, epoch));
+          page -> received(page, from, epoch));
     } else {
       read(
           RegisterRows.TABLE,
@@ -177,7 +176,7 @@ public final class RangeFetch {
           FLOOR_TOKEN,
           registersOf(List.of(RegisterRows.FLOOR_TABLE)),
           epoch,
-          new Floor(from));
+          page -> receivedFloor(page, from));
     }
   }
 
@@ -192,36 +191,40 @@ public final class RangeFetch {
       long last,
       ReadLimits limits,
       long epoch,
-      Internode.Pending response) {
-    ByteBuf request =
-        internode.request(
-            source.internode(),
-            Verb.READ_RANGE,
-            128,
-            response,
-            clock.nanos() + PAGE_TIMEOUT_NANOS,
-            epoch);
-    ReadCodec.writeUuid(request, from);
-    ReadCodec.writePosition(request, first);
-    request.writeLong(last);
-    request.writeInt(pageRows);
-    ReadCodec.writeUpdates(request, AwaitedUpdates.NONE);
-    ReadCodec.writeLimits(request, limits);
-    request.writeLong(Long.MIN_VALUE).writeBoolean(acceptsDamage);
-    internode.send(source.internode(), request);
+      Consumer<Page> received) {
+    Consumer<ByteBuf> payload =
+        request -> {
+          ReadCodec.writeUuid(request, from);
+          ReadCodec.writePosition(request, first);
+          request.writeLong(last);
+          request.writeInt(pageRows);
+          ReadCodec.writeUpdates(request, AwaitedUpdates.NONE);
+          ReadCodec.writeLimits(request, limits);
+          request.writeLong(Long.MIN_VALUE).writeBoolean(acceptsDamage);
+        };
+    internode.ask(
+        source.internode(),
+        Verb.READ_RANGE,
+        payload,
+        epoch,
+        clock.nanos() + PAGE_TIMEOUT_NANOS,
+        in -> new Page(in.readableBytes(), ReadCodec.readRows(in)),
+        Answer.of(received, this::refused));
   }
+
+  private record Page(long sizeBytes, RangeRows rows) {}
 
   /** Stops requesting pages and calling the listener. */
   public void stop() {
     stopped = true;
   }
 
-  private void refused(Status status, ByteBuf payload) {
-    if (status == Status.FAILED && !stopped) {
+  private void refused(ReplicaRefusal refusal) {
+    if (refusal.kind() == ReplicaRefusal.Kind.FAILED && !stopped) {
       stopped = true;
-      listener.refused(source.internode() + ": " + Internode.text(payload));
+      listener.refused(source.internode() + ": " + refusal.why());
     } else {
-      fail(Internode.text(payload));
+      fail(refusal.why());
     }
   }
 
@@ -362,74 +365,35 @@ public final class RangeFetch {
     }
   }
 
-  /** The floor of the source: see {@link RegisterFloor}. The registers are fetched afterwards. */
-  private final class Floor extends Internode.Pending {
-    private final RangePosition next;
-
-    Floor(RangePosition next) {
-      this.next = next;
-    }
-
-    @Override
-    public void responded(Status status, ByteBuf payload) throws MalformedPayload {
-      if (status != Status.OK) {
-        refused(status, payload);
-        return;
-      }
-      List<PartitionRows> found = Internode.decode(payload, ReadCodec::readRows).partitions();
-      if (found.isEmpty()) {
-        fetched();
-        return;
-      }
+  /** Stores the {@link RegisterFloor} of the source. The registers are fetched afterwards. */
+  private void receivedFloor(Page page, RangePosition next) {
+    Runnable fetchRegisters =
+        () -> {
+          hasFloor = true;
+          start(next);
+        };
+    if (page.rows.partitions().isEmpty()) {
+      fetchRegisters.run();
+    } else {
       local.applyRegisters(
-          found.getFirst(), Answer.of(done -> fetched(), refusal -> fail(refusal.why())));
-    }
-
-    private void fetched() {
-      hasFloor = true;
-      start(next);
-    }
-
-    @Override
-    public void expired() {
-      fail("timed out");
+          page.rows.partitions().getFirst(),
+          Answer.of(done -> fetchRegisters.run(), refusal -> fail(refusal.why())));
     }
   }
 
-  private final class Page extends Internode.Pending {
-    private final RangePosition from;
-    private final long epoch;
-
-    Page(RangePosition from, long epoch) {
-      this.from = from;
-      this.epoch = epoch;
+  private void received(Page page, RangePosition from, long epoch) {
+    if (stopped) {
+      return;
     }
-
-    @Override
-    public void responded(Status status, ByteBuf payload) throws MalformedPayload {
-      if (stopped) {
-        return;
-      }
-      if (status != Status.OK) {
-        refused(status, payload);
-        return;
-      }
-      long bytes = payload.readableBytes();
-      RangeRows rows = Internode.decode(payload, ReadCodec::readRows);
-      if (pageRows > 1 && rows.partitions().stream().anyMatch(RangeFetch.this::isTooLarge)) {
-        pageRows = Math.min(pageRows / 4 + 1, FIRST_ROW_LIMIT);
-        start(from);
-        return;
-      }
-      if (ofRegisters) {
-        rows.partitions().forEach(partition -> listener.receivedRegisters(partition.token()));
-      }
-      new Application(rows, epoch, bytes).apply(rows.partitions());
+    List<PartitionRows> partitions = page.rows.partitions();
+    if (pageRows > 1 && partitions.stream().anyMatch(this::isTooLarge)) {
+      pageRows = Math.min(pageRows / 4 + 1, FIRST_ROW_LIMIT);
+      start(from);
+      return;
     }
-
-    @Override
-    public void expired() {
-      fail("timed out");
+    if (ofRegisters) {
+      partitions.forEach(partition -> listener.receivedRegisters(partition.token()));
     }
+    new Application(page.rows, epoch, page.sizeBytes).apply(partitions);
   }
 }

@@ -1,9 +1,9 @@
 package io.quorate.coordinator.repair;
 
 import io.netty.buffer.ByteBuf;
-import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.Internode.Reply;
 import io.quorate.coordinator.internode.Internode.Status;
+import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.repair.RangeChecksum.Request;
@@ -61,13 +61,13 @@ public final class RepairService {
             refusal -> {
               running.decrementAndGet();
               // A late answer is no refusal. The other node notices the timeout by itself.
-              if (refusal.kind() != ChecksumRefusal.Kind.LATE) {
+              if (refusal.kind() != ReplicaRefusal.Kind.TIMEOUT) {
                 reply.failed(refusal.why());
               }
             }));
   }
 
-  private void sum(Request request, long deadlineNanos, Answer<Result, ChecksumRefusal> answer) {
+  private void sum(Request request, long deadlineNanos, Answer<Result, ReplicaRefusal> answer) {
     RangeChecksum.start(clock, shards.currentOrFirst(), local, request, deadlineNanos, answer);
   }
 
@@ -81,47 +81,20 @@ public final class RepairService {
       Request request,
       long epoch,
       long deadlineNanos,
-      Answer<Result, ChecksumRefusal> answer) {
+      Answer<Result, ReplicaRefusal> answer) {
     if (replicas.isLocal(replica)) {
       sum(request, deadlineNanos, answer);
       return;
     }
-    Internode internode = replicas.internode();
-    ByteBuf message =
-        internode.request(
+    replicas
+        .internode()
+        .ask(
             replica.internode(),
             Verb.SUM_RANGE,
-            Request.SIZE_BYTES,
-            new SumResponse(answer),
+            request::write,
+            epoch,
             deadlineNanos,
-            epoch);
-    request.write(message);
-    internode.send(replica.internode(), message);
-  }
-
-  private static final class SumResponse extends Internode.Pending {
-    private final Answer<Result, ChecksumRefusal> answer;
-
-    SumResponse(Answer<Result, ChecksumRefusal> answer) {
-      this.answer = answer;
-    }
-
-    @Override
-    public void responded(Status status, ByteBuf payload) throws Internode.MalformedPayload {
-      if (status == Status.OK) {
-        answer.succeeded(Internode.decode(payload, Result::read));
-      } else {
-        boolean isBusy = status == Status.OVERLOADED;
-        answer.failed(
-            new ChecksumRefusal(
-                isBusy ? ChecksumRefusal.Kind.BUSY : ChecksumRefusal.Kind.REFUSED,
-                Internode.text(payload)));
-      }
-    }
-
-    @Override
-    public void expired() {
-      answer.failed(new ChecksumRefusal(ChecksumRefusal.Kind.LATE, "no answer in time"));
-    }
+            Result::read,
+            answer);
   }
 }

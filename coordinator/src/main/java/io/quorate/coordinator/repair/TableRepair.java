@@ -1,6 +1,7 @@
 package io.quorate.coordinator.repair;
 
 import io.quorate.coordinator.RingCoordinator;
+import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.read.RangeCoordination;
 import io.quorate.coordinator.repair.RangeChecksum.Request;
 import io.quorate.coordinator.repair.RangeChecksum.Result;
@@ -317,7 +318,7 @@ public final class TableRepair {
     private int open;
 
     /** The worst refusal; null if there is none. */
-    private @Nullable ChecksumRefusal refusal;
+    private @Nullable ReplicaRefusal refusal;
 
     Piece(
         ClusterMetadata metadata,
@@ -359,13 +360,13 @@ public final class TableRepair {
                   answered();
                 },
                 why -> {
-                  refused(new ChecksumRefusal(why.kind(), replica.internode() + ": " + why.why()));
+                  refused(new ReplicaRefusal(why.kind(), replica.internode() + ": " + why.why()));
                   answered();
                 }));
       }
     }
 
-    private void refused(ChecksumRefusal next) {
+    private void refused(ReplicaRefusal next) {
       if (refusal == null || next.kind().compareTo(refusal.kind()) > 0) {
         refusal = next;
       }
@@ -425,16 +426,16 @@ public final class TableRepair {
           : Math.min(PIECE_BYTES, PIECE_SECONDS * scope.bytesPerSecond);
     }
 
-    private void tryAgain(ChecksumRefusal why) {
+    private void tryAgain(ReplicaRefusal why) {
       long pause = PAUSE_NANOS + random.nextLong(PAUSE_NANOS);
-      boolean isBusy = why.kind() == ChecksumRefusal.Kind.BUSY;
+      boolean isBusy = why.kind() == ReplicaRefusal.Kind.OVERLOADED;
       if (isBusy ? ++timesBusy < MAX_BUSY : ++attempts < MAX_ATTEMPTS) {
-        if (why.kind() == ChecksumRefusal.Kind.LATE) {
+        if (why.kind() == ReplicaRefusal.Kind.TIMEOUT) {
           double tokensHere = tokens.last() - (double) tokens.first();
           width = Math.max(1, Math.min(width, tokensHere) / GROWTH);
         }
         shard.schedule(pause, () -> compareFrom(tokens.first()));
-      } else if (why.kind() == ChecksumRefusal.Kind.LATE) {
+      } else if (why.kind() == ReplicaRefusal.Kind.TIMEOUT) {
         // One partition can have too many rows for one checksum. A read gets them page by page.
         read(RangePosition.startOf(tokens.first()), tokens.last(), () -> done(tokens, 0));
       } else {

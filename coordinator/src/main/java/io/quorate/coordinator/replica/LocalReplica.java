@@ -1,5 +1,6 @@
 package io.quorate.coordinator.replica;
 
+import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.paxos.RegisterRows;
 import io.quorate.coordinator.read.ReadCoordination;
 import io.quorate.coordinator.request.Coordinator.PartitionRows;
@@ -165,6 +166,7 @@ public final class LocalReplica {
       case ApplyOutcome.Truncated truncated ->
           answer.failed(
               new ReplicaRefusal(
+                  ReplicaRefusal.Kind.STALE,
                   "the table was truncated at epoch " + truncated.truncatedAt(),
                   truncated.truncatedAt()));
       case ApplyOutcome.TooLarge large ->
@@ -175,7 +177,7 @@ public final class LocalReplica {
                       + " bytes is larger than "
                       + large.limitBytes()));
       case ApplyOutcome.Overloaded overloaded ->
-          answer.failed(new ReplicaRefusal(overloaded.reason(), 0, true));
+          answer.failed(new ReplicaRefusal(ReplicaRefusal.Kind.OVERLOADED, overloaded.reason()));
       case ApplyOutcome.Unavailable unavailable ->
           answer.failed(new ReplicaRefusal(unavailable.reason()));
     }
@@ -221,7 +223,10 @@ public final class LocalReplica {
     @Override
     public void failed(ReadFailure failure) {
       boolean isOverload = failure.reason() == ReadFailure.Reason.OVERLOADED;
-      answer.failed(new ReplicaRefusal(failure.message(), 0, isOverload));
+      answer.failed(
+          new ReplicaRefusal(
+              isOverload ? ReplicaRefusal.Kind.OVERLOADED : ReplicaRefusal.Kind.FAILED,
+              failure.message()));
     }
   }
 

@@ -6,6 +6,7 @@ import io.quorate.coordinator.counter.ForwardedIncrement;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.Internode.Reply;
 import io.quorate.coordinator.internode.Internode.Status;
+import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.paxos.PaxosRequest;
@@ -112,7 +113,7 @@ public final class ReplicaService {
     // Applying an epoch includes its effects, such as truncating tables.
     internode.onRequest(
         Verb.ADOPTED,
-        payload -> "",
+        Internode.EMPTY,
         (from, epoch, deadline, nothing, reply) ->
             whenApplied(epoch, deadline, 0, reply, () -> ring.whenDurable(reply::ok)));
   }

@@ -3,14 +3,13 @@ package io.quorate.coordinator.write;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.quorate.coordinator.internode.Internode;
-import io.quorate.coordinator.internode.Internode.Status;
+import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.quorum.HintedMutation;
 import io.quorate.coordinator.quorum.Hints;
 import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.replica.PurgeHorizon;
 import io.quorate.coordinator.replica.ReadCodec;
-import io.quorate.coordinator.replica.ReplicaRefusal;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
@@ -157,15 +156,14 @@ public final class HintDelivery {
       if (recipient.hostId().equals(hostId)) {
         local.apply(mutation, epoch, all);
       } else {
-        ByteBuf request = request(recipient, Verb.MUTATION, mutation.sizeBytes(), all, epoch);
-        internode.send(recipient.internode(), request.writeBytes(mutation.bytes()));
+        ask(recipient, Verb.MUTATION, out -> out.writeBytes(mutation.bytes()), epoch, all);
       }
     }
   }
 
-  private ByteBuf request(NodeInfo to, Verb verb, int sizeBytes, AllOf all, long epoch) {
-    return internode.request(
-        to.internode(), verb, sizeBytes, new Delivered(all), clock.nanos() + TIMEOUT_NANOS, epoch);
+  private void ask(NodeInfo to, Verb verb, Consumer<ByteBuf> payload, long epoch, AllOf all) {
+    internode.ask(
+        to.internode(), verb, payload, epoch, clock.nanos() + TIMEOUT_NANOS, Internode.EMPTY, all);
   }
 
   /**
@@ -230,11 +228,12 @@ public final class HintDelivery {
       acknowledged.accept(false);
       return;
     }
-    byte[] bytes = hint.encode();
-    ByteBuf request =
-        request(keeper, Verb.HINT, 16 + bytes.length, new AllOf(1, acknowledged), metadata.epoch());
-    ReadCodec.writeUuid(request, target);
-    internode.send(keeper.internode(), request.writeBytes(bytes));
+    Consumer<ByteBuf> payload =
+        out -> {
+          ReadCodec.writeUuid(out, target);
+          out.writeBytes(hint.encode());
+        };
+    ask(keeper, Verb.HINT, payload, metadata.epoch(), new AllOf(1, acknowledged));
   }
 
   /** Acknowledges when all nodes have acknowledged. */
@@ -263,28 +262,6 @@ public final class HintDelivery {
         open = -1;
         acknowledged.accept(false);
       }
-    }
-  }
-
-  private static final class Delivered extends Internode.Pending {
-    private final AllOf all;
-
-    Delivered(AllOf all) {
-      this.all = all;
-    }
-
-    @Override
-    public void responded(Status status, ByteBuf payload) {
-      if (status == Status.OK) {
-        all.succeeded(Done.DONE);
-      } else {
-        all.failed(new ReplicaRefusal(Internode.text(payload)));
-      }
-    }
-
-    @Override
-    public void expired() {
-      all.failed(new ReplicaRefusal("no answer in time"));
     }
   }
 }

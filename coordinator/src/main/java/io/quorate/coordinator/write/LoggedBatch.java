@@ -1,8 +1,7 @@
 package io.quorate.coordinator.write;
 
-import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.internode.Internode;
-import io.quorate.coordinator.internode.Internode.Status;
+import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.request.RequestFailure;
@@ -78,7 +77,7 @@ public final class LoggedBatch extends TimeoutWheel.Entry {
   }
 
   void start() {
-    log.store(entry, Answer.of(done -> stored(), refusal -> refused(refusal.why())));
+    log.store(entry, Answer.of(done -> stored(), this::refused));
     askAnother();
     waitForAnswers();
   }
@@ -93,15 +92,14 @@ public final class LoggedBatch extends TimeoutWheel.Entry {
     NodeInfo node = candidates.poll();
     if (node != null) {
       asked.add(node);
-      ByteBuf request =
-          internode.request(
-              node.internode(),
-              Verb.BATCH_STORE,
-              BatchEntry.OVERHEAD_BYTES + entry.mutations().length,
-              new Copy(),
-              deadlineNanos);
-      entry.writeCopy(request, log.hostId());
-      internode.send(node.internode(), request);
+      internode.ask(
+          node.internode(),
+          Verb.BATCH_STORE,
+          out -> entry.writeCopy(out, log.hostId()),
+          internode.epoch(),
+          deadlineNanos,
+          Internode.EMPTY,
+          Answer.of(done -> stored(), this::refused));
     }
   }
 
@@ -118,7 +116,11 @@ public final class LoggedBatch extends TimeoutWheel.Entry {
     }
   }
 
-  private void refused(String why) {
+  private void refused(ReplicaRefusal refusal) {
+    if (refusal.kind() == ReplicaRefusal.Kind.TIMEOUT) {
+      return; // the batch as a whole ends at the same deadline
+    }
+    String why = refusal.why();
     refused++;
     if (!isLogging) {
       return;
@@ -153,21 +155,6 @@ public final class LoggedBatch extends TimeoutWheel.Entry {
       askAnother();
       waitForAnswers();
     }
-  }
-
-  /** The answer of another node that was asked to store the batch. */
-  private final class Copy extends Internode.Pending {
-    @Override
-    public void responded(Status status, ByteBuf payload) {
-      if (status == Status.OK) {
-        stored();
-      } else {
-        refused(Internode.text(payload));
-      }
-    }
-
-    @Override
-    public void expired() {} // the batch as a whole ends at the same deadline
   }
 
   private final class Sent implements Answer<Done, RequestFailure> {

@@ -2,8 +2,8 @@ package io.quorate.coordinator.paxos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.paxos.PaxosRequest.Partition;
-import io.quorate.coordinator.replica.ReplicaRefusal;
 import io.quorate.environment.Answer;
 import io.quorate.environment.simulated.RecordedAnswer;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.SimulatedReplicas;
 import io.quorate.coordinator.SimulatedReplicas.Peer;
-import io.quorate.coordinator.replica.ReplicaRefusal;
+import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.simulated.RecordedAnswer;
 import io.quorate.metadata.NodeInfo;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.SimulatedReplicas;
 import io.quorate.coordinator.SimulatedReplicas.Peer;
+import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.paxos.PaxosRequest.Commit;
 import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.paxos.PaxosRequest.Prepare;
 import io.quorate.coordinator.replica.AwaitedUpdates;
-import io.quorate.coordinator.replica.ReplicaRefusal;
 import io.quorate.coordinator.request.Coordinator;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;

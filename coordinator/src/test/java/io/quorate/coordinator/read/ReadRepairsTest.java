@@ -2,7 +2,7 @@ package io.quorate.coordinator.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.coordinator.replica.ReplicaRefusal;
+import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
 import java.util.ArrayList;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.SimulatedReplicas;
 import io.quorate.coordinator.SimulatedReplicas.Peer;
+import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.environment.Answer;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange.BeginRound;
@@ -233,7 +234,7 @@ class TableRepairTest {
     for (int key = 0; key < 10; key++) {
       nodes.put(key, first);
     }
-    List<ChecksumRefusal> refusals = new ArrayList<>();
+    List<ReplicaRefusal> refusals = new ArrayList<>();
     RangeChecksum.Request slow =
         new RangeChecksum.Request(
             SimulatedReplicas.TABLE_ID, TokenRange.ALL, 1_800_000_000L, Purge.NONE, 1);
@@ -248,8 +249,8 @@ class TableRepairTest {
     nodes.run(TimeUnit.SECONDS.toNanos(1));
 
     assertThat(refusals)
-        .extracting(ChecksumRefusal::kind)
-        .containsExactly(ChecksumRefusal.Kind.LATE);
+        .extracting(ReplicaRefusal::kind)
+        .containsExactly(ReplicaRefusal.Kind.TIMEOUT);
   }
 
   @Test

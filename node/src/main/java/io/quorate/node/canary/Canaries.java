@@ -191,7 +191,13 @@ public final class Canaries implements NodeService {
         ownReader.read(row, deadlineNanos, answer);
       } else {
         internode.ask(
-            reader.internode(), Verb.CANARY, row.key(), deadlineNanos, RowVersion::read, answer);
+            reader.internode(),
+            Verb.CANARY,
+            out -> out.writeBytes(row.key()),
+            internode.epoch(),
+            deadlineNanos,
+            RowVersion::read,
+            Answer.of(answer::succeeded, refusal -> answer.failed(refusal.why())));
       }
     }
 

@@ -142,7 +142,7 @@ public final class ClusterPoll {
                   NodeMetrics::read,
                   Answer.of(
                       figures -> heard(hostId, new Heard(figures, "")),
-                      refusal -> refused(hostId, refusal)));
+                      refusal -> refused(hostId, refusal.why())));
         }
       }
       limit = shard.schedule(PATIENCE_NANOS, this::end);
