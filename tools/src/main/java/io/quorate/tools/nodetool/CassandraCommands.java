@@ -49,7 +49,7 @@ public final class CassandraCommands {
     add(
         all,
         "join bootstrap abortbootstrap",
-        "a node joins by itself when it starts; 'cluster status' shows the progress");
+        "a node bootstraps by itself when it starts; 'cluster status' shows the progress");
     add(
         all,
         "move",
@@ -77,8 +77,7 @@ public final class CassandraCommands {
     add(
         all,
         "getautorepairconfig setautorepairconfig",
-        "there is no schedule for repairs: the nodes compare their rows by themselves; see"
-            + " 'repair status'");
+        "there is no schedule for repairs: anti-entropy is automatic; see" + " 'repair status'");
     add(
         all,
         "enablehandoff disablehandoff statushandoff pausehandoff resumehandoff listpendinghints"
@@ -98,7 +97,7 @@ public final class CassandraCommands {
     add(
         all,
         "garbagecollect",
-        "compaction removes deleted rows when gc_grace_seconds have passed; 'compact' starts one");
+        "compaction purges tombstones when all replicas have them; 'compact' starts one");
     add(all, "forcecompact", "'compact' merges the files of a whole table");
     add(
         all,

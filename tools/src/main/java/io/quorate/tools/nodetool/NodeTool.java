@@ -486,14 +486,14 @@ public final class NodeTool implements Callable<Integer> {
   }
 
   @Command(
-      description = "Shows the state of a node in the cluster, and the data that it is fetching.")
+      description = "Shows the state of a node in the cluster, and the data that it is streaming.")
   int netstats() {
     return show("/v1/transition", Map.of(), OwnershipReports::netStats);
   }
 
   @Command(
       description =
-          "Moves the rows of the contacted node to other nodes, and removes it from the cluster.")
+          "Streams the rows of the contacted node to other nodes, and removes it from the cluster.")
   int decommission(
       @Option(names = "--force", description = "even if too few nodes remain for all replicas")
           boolean force,
@@ -506,7 +506,7 @@ public final class NodeTool implements Callable<Integer> {
 
   @Command(
       description = {
-        "Fetches the rows that the contacted node owns from another data centre.",
+        "Streams the rows that the contacted node owns from another data centre.",
         "Run it at each node of a data centre that was added to the replication of keyspaces."
       })
   int rebuild(

@@ -13,7 +13,7 @@ import picocli.CommandLine.ParentCommand;
 @Command(
     name = "repair",
     description = {
-      "Compares the node's rows with the other replicas now, and copies missing rows to each.",
+      "Anti-entropy repair: compares the node's rows with the other replicas now, and copies missing rows to each.",
       "The nodes also do this by themselves every hour; see 'repair status'."
     })
 final class RepairCommand implements Callable<Integer> {
