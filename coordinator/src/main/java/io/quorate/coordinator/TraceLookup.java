@@ -4,18 +4,19 @@ import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.Internode.Status;
 import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.replica.ReadCodec;
-import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.coordinator.request.Traces;
 import io.quorate.coordinator.tracing.TraceIds;
 import io.quorate.coordinator.tracing.TraceRecord;
 import io.quorate.coordinator.tracing.Tracing;
 import io.quorate.environment.Answer;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.protocol.ConsistencyLevel;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,30 +30,19 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Safe for use from every shard.
  */
-public final class TraceLookup {
-  private final UUID hostId;
-  private final MetadataRing ring;
+public final class TraceLookup implements Traces {
+  private final Replicas replicas;
   private final Internode internode;
-  private final Predicate<UUID> liveness;
   private final Tracing tracing;
 
   /**
    * Registers a message handler, so it must be created before the messaging starts.
    *
-   * @param hostId ID of this node
-   * @param liveness returns whether another node is considered alive
    * @param tracing has the traces of this node
    */
-  TraceLookup(
-      UUID hostId,
-      MetadataRing ring,
-      Internode internode,
-      Predicate<UUID> liveness,
-      Tracing tracing) {
-    this.hostId = hostId;
-    this.ring = ring;
-    this.internode = internode;
-    this.liveness = liveness;
+  public TraceLookup(Replicas replicas, Tracing tracing) {
+    this.replicas = replicas;
+    this.internode = replicas.internode();
     this.tracing = tracing;
     internode.onRequest(
         Verb.TRACE,
@@ -67,17 +57,19 @@ public final class TraceLookup {
         });
   }
 
-  /**
-   * Finds a trace. The answer arrives on this shard, possibly before the call returns.
-   *
-   * @param answer empty if there is no such trace; fails if the node that has it does not answer
-   */
-  void find(UUID id, long deadlineNanos, Answer<Optional<TraceRecord>, RequestFailure> answer) {
+  @Override
+  public List<TraceRecord> latest() {
+    return tracing.latest();
+  }
+
+  @Override
+  public void find(
+      UUID id, long deadlineNanos, Answer<Optional<TraceRecord>, RequestFailure> answer) {
     TraceRecord own = tracing.find(id);
     NodeInfo owner = own == null ? owner(id) : null;
     if (owner == null) {
       answer.succeeded(Optional.ofNullable(own));
-    } else if (!liveness.test(owner.hostId())) {
+    } else if (!replicas.isAlive(owner)) {
       answer.failed(RequestFailure.unavailable(ConsistencyLevel.ONE, 1, 0));
     } else {
       internode.ask(
@@ -96,8 +88,8 @@ public final class TraceLookup {
 
   /** Returns the other node that may have a trace; null if there is none. */
   private @Nullable NodeInfo owner(UUID id) {
-    for (NodeInfo node : ring.metadata().nodes()) {
-      if (!node.hostId().equals(hostId) && TraceIds.isOf(id, node.hostId())) {
+    for (NodeInfo node : replicas.ring().metadata().nodes()) {
+      if (!replicas.isLocal(node) && TraceIds.isOf(id, node.hostId())) {
         return node;
       }
     }

@@ -4,25 +4,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.quorate.coordinator.counter.CounterService;
 import io.quorate.coordinator.internode.ClusterClock;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.paxos.ForwardedStatements;
+import io.quorate.coordinator.paxos.PaxosBarrier;
 import io.quorate.coordinator.paxos.PaxosRegister;
 import io.quorate.coordinator.paxos.PaxosRequest;
 import io.quorate.coordinator.paxos.RegisterRows;
+import io.quorate.coordinator.paxos.SerialService;
 import io.quorate.coordinator.paxos.SwapStatement;
 import io.quorate.coordinator.quorum.HintedMutation;
+import io.quorate.coordinator.quorum.Replicas;
+import io.quorate.coordinator.repair.RepairService;
 import io.quorate.coordinator.replica.AwaitedRange;
 import io.quorate.coordinator.replica.LocalReplica;
+import io.quorate.coordinator.replica.ReadBarrier;
 import io.quorate.coordinator.replica.ReplicaService;
-import io.quorate.coordinator.request.Coordinator.PartitionRows;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.Coordinator.TableMutation;
 import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RangeRead;
+import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.coordinator.tracing.Tracing;
 import io.quorate.coordinator.write.BatchLog;
 import io.quorate.coordinator.write.HintDelivery;
 import io.quorate.environment.Answer;
@@ -38,6 +44,7 @@ import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.ColumnMetadata;
+import io.quorate.metadata.InternalTable;
 import io.quorate.metadata.KeyspaceMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.NodeInfo;
@@ -143,32 +150,22 @@ public final class SimulatedReplicas {
   /** Shared by all nodes, so that a test can check that all memory is released. */
   public final MemoryBudget memory = new MemoryBudget(1 << 20);
 
-  private final class MaybeWaiting implements LocalReplica.Registers {
-    private final LocalReplica.Registers registers;
+  private final class MaybeWaiting implements ReadBarrier {
+    private final ReadBarrier barrier;
 
-    MaybeWaiting(LocalReplica.Registers registers) {
-      this.registers = registers;
+    MaybeWaiting(ReadBarrier barrier) {
+      this.barrier = barrier;
     }
 
     @Override
-    public void forgetAll(Runnable done) {
-      registers.forgetAll(done);
-    }
-
-    @Override
-    public void fetched(PartitionRows fetched, Answer<Done, ReplicaRefusal> answer) {
-      registers.fetched(fetched, answer);
-    }
-
-    @Override
-    public boolean areApplied(long token) {
-      return !readsWait || registers.areApplied(token);
+    public boolean isClear(long token) {
+      return !readsWait || barrier.isClear(token);
     }
 
     @Override
     public void await(AwaitedRange range, Answer<?, ReplicaRefusal> answer, Runnable read) {
       if (readsWait) {
-        registers.await(range, answer, read);
+        barrier.await(range, answer, read);
       } else {
         read.run();
       }
@@ -181,6 +178,9 @@ public final class SimulatedReplicas {
     public final NodeInfo info;
     public final SettableRing ring;
     public final RingCoordinator coordinator;
+    public final Replicas replicas;
+    public final SerialService serial;
+    public final RepairService repairs;
     public final LocalReplica local;
     final HintDelivery hintDelivery;
     public final BatchLog batchLog;
@@ -205,10 +205,13 @@ public final class SimulatedReplicas {
       internode = new Internode(environment, () -> ring.metadata().epoch());
       engine = StorageEngine.open(environment, Path.of("/data"), Murmur3::token, options);
       TableSettings settings = TableSettings.DEFAULT.withGcGraceSeconds(0);
-      for (UUID table : List.of(TABLE_ID, BatchLog.TABLE, RegisterRows.TABLE)) {
+      for (UUID table :
+          List.of(TABLE_ID, InternalTable.BATCH_LOG.id(), InternalTable.REGISTERS.id())) {
         await(done -> engine.createTable(table, settings, done));
       }
-      local = new LocalReplica(environment.shards(), engine, memory.open());
+      PaxosBarrier barrier = new PaxosBarrier(environment.clock(), environment.shards());
+      local =
+          new LocalReplica(environment.shards(), engine, new MaybeWaiting(barrier), memory.open());
       batchLog =
           new BatchLog(
               info.hostId(),
@@ -222,31 +225,36 @@ public final class SimulatedReplicas {
           new HintDelivery(
               info.hostId(), environment.clock(), ring, internode, local, node -> true);
       ReplicaService requests = new ReplicaService(info.hostId(), ring, internode, local);
-      requests.handleRequests();
-      coordinator =
-          new RingCoordinator(
+      ClusterClock clock =
+          new ClusterClock(
+              environment.clock(),
+              environment.shards().get(0),
+              internode,
+              ring,
               info.hostId(),
-              generation,
+              node -> true);
+      replicas =
+          new Replicas(
+              info.hostId(),
               info.datacenter(),
-              environment,
-              new ClusterClock(
-                  environment.clock(),
-                  environment.shards().get(0),
-                  internode,
-                  ring,
-                  info.hostId(),
-                  node -> true),
+              environment.clock(),
               ring,
               internode,
               local,
-              requests,
-              batchLog,
               this::keepHint,
               node -> !dead.contains(node),
-              memory.open(),
-              new Tracing(info.hostId(), generation, environment.clock(), environment.random()));
-      coordinator.decodeWith(SwapStatement::decode);
-      local.use(new MaybeWaiting(coordinator.serial().acceptor()));
+              memory.open());
+      serial = new SerialService(environment, clock, replicas, barrier, requests);
+      repairs = new RepairService(environment, replicas, requests);
+      coordinator =
+          new RingCoordinator(
+              environment.shards(),
+              clock,
+              replicas,
+              batchLog,
+              serial,
+              new CounterService(environment, generation, clock, replicas, requests));
+      ForwardedStatements.serve(replicas, requests, serial, SwapStatement::decode);
       environment
           .messaging()
           .start(
@@ -317,7 +325,8 @@ public final class SimulatedReplicas {
     public RecordedAnswer<Done, RequestFailure> write(int key, ConsistencyLevel level) {
       RecordedAnswer<Done, RequestFailure> outcome = new RecordedAnswer<>();
       byte[] mutation = mutation(key);
-      onShard(() -> coordinator.write(TABLE, mutation, level, deadline(), outcome));
+      onShard(
+          () -> coordinator.write(TABLE, mutation, new RequestContext(level, deadline()), outcome));
       return outcome;
     }
 
@@ -327,7 +336,8 @@ public final class SimulatedReplicas {
       for (int key : keys) {
         mutations.add(new TableMutation(TABLE, mutation(key)));
       }
-      onShard(() -> coordinator.writeBatch(mutations, true, level, deadline(), outcome));
+      onShard(() ->
+          coordinator.writeBatch(mutations, true, new RequestContext(level, deadline()), outcome));
       return outcome;
     }
 
@@ -352,7 +362,8 @@ public final class SimulatedReplicas {
         mutations.add(new TableMutation(TABLE, increment, true));
       }
       RecordedAnswer<Done, RequestFailure> outcome = new RecordedAnswer<>();
-      onShard(() -> coordinator.writeCounters(mutations, level, deadline(), outcome));
+      onShard(() ->
+          coordinator.writeCounters(mutations, new RequestContext(level, deadline()), outcome));
       return outcome;
     }
 
@@ -413,7 +424,7 @@ public final class SimulatedReplicas {
     /** Runs on the calling shard. */
     public void read(int key, ConsistencyLevel level, Answer<ReadResult, RequestFailure> outcome) {
       PartitionRead read = new PartitionRead(TABLE, token(key), key(key), limits());
-      coordinator.read(read, level, deadline(), outcome);
+      coordinator.read(read, new RequestContext(level, deadline()), outcome);
     }
 
     public RecordedAnswer<RangeRows, RequestFailure> readAll(ConsistencyLevel level) {
@@ -421,7 +432,7 @@ public final class SimulatedReplicas {
       RangeRead read =
           new RangeRead(
               TABLE, RangePosition.startOf(Long.MIN_VALUE), Long.MAX_VALUE, limits(), 1_000);
-      onShard(() -> coordinator.readRange(read, level, deadline(), outcome));
+      onShard(() -> coordinator.readRange(read, new RequestContext(level, deadline()), outcome));
       return outcome;
     }
 
@@ -454,7 +465,7 @@ public final class SimulatedReplicas {
       onShard(() ->
           local.readRange(
               LocalReplica.rangeCommand(
-                  RegisterRows.TABLE,
+                  InternalTable.REGISTERS.id(),
                   RangePosition.startOf(Long.MIN_VALUE),
                   Long.MAX_VALUE,
                   limits(),
@@ -474,7 +485,7 @@ public final class SimulatedReplicas {
       onShard(() ->
           local.readRange(
               LocalReplica.rangeCommand(
-                  BatchLog.TABLE,
+                  InternalTable.BATCH_LOG.id(),
                   RangePosition.startOf(Long.MIN_VALUE),
                   Long.MAX_VALUE,
                   limits(),

@@ -68,8 +68,7 @@ final class ConditionalUpdates {
             requestId != null,
             statement,
             serial,
-            level,
-            deadlineNanos,
+            context.request(level, deadlineNanos),
             new Answer<>() {
               @Override
               public void succeeded(SerialStatement.Outcome outcome) {
@@ -104,8 +103,8 @@ final class ConditionalUpdates {
         .coordinator()
         .read(
             firstRow,
-            isLocal ? ConsistencyLevel.LOCAL_QUORUM : ConsistencyLevel.QUORUM,
-            deadlineNanos,
+            context.request(
+                isLocal ? ConsistencyLevel.LOCAL_QUORUM : ConsistencyLevel.QUORUM, deadlineNanos),
             // The outcome is known without the row. An error would hide it from the client.
             Answer.of(finish, failure -> finish.accept(null)));
   }

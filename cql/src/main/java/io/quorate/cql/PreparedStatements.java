@@ -2,7 +2,7 @@ package io.quorate.cql;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.quorate.coordinator.request.Coordinator;
+import io.quorate.coordinator.request.ClusterView;
 import io.quorate.cql.expression.PlanSize;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Schema;
@@ -22,7 +22,7 @@ final class PreparedStatements {
   /** A prime, so that a client with a cycle of statements mostly gets each of them recorded. */
   private static final int RECORDED_SHARE = 31;
 
-  private final Coordinator coordinator;
+  private final ClusterView cluster;
   private final SystemTables system;
   private final Cache<Md5, PlannedStatement> cache =
       Caffeine.newBuilder()
@@ -32,8 +32,8 @@ final class PreparedStatements {
           .executor(Runnable::run)
           .build();
 
-  PreparedStatements(Coordinator coordinator, SystemTables system) {
-    this.coordinator = coordinator;
+  PreparedStatements(ClusterView cluster, SystemTables system) {
+    this.cluster = cluster;
     this.system = system;
   }
 
@@ -65,7 +65,7 @@ final class PreparedStatements {
   }
 
   private Schema schema(@Nullable String keyspace) {
-    return new Schema(coordinator.metadata(), system, keyspace);
+    return new Schema(cluster.metadata(), system, keyspace);
   }
 
   /**
@@ -74,7 +74,7 @@ final class PreparedStatements {
    */
   private @Nullable PlannedStatement current(Md5 id) {
     PlannedStatement statement = cache.getIfPresent(id);
-    ClusterMetadata metadata = coordinator.metadata();
+    ClusterMetadata metadata = cluster.metadata();
     if (statement == null || statement.isOf(metadata)) {
       return statement;
     }
@@ -125,6 +125,6 @@ final class PreparedStatements {
   PlannedStatement known(Md5 id, long executions) {
     PlannedStatement statement =
         executions % RECORDED_SHARE == 0 ? null : cache.policy().getIfPresentQuietly(id);
-    return statement != null && statement.isOf(coordinator.metadata()) ? statement : known(id);
+    return statement != null && statement.isOf(cluster.metadata()) ? statement : known(id);
   }
 }

@@ -85,7 +85,8 @@ public final class Cql {
     Randomness randomness = random::nextLong;
     return new QueryProcessor(
         coordinator,
-        new SystemTables(coordinator, "test cluster", (table, tokens) -> new SizeEstimate(0, 0)),
+        new SystemTables(
+            coordinator, coordinator, "test cluster", (table, tokens) -> new SizeEstimate(0, 0)),
         shards.shards(),
         Runnable::run,
         new Passwords(shards.shards(), Runnable::run, randomness),

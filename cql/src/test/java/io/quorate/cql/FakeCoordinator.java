@@ -5,9 +5,10 @@ import io.quorate.coordinator.index.IndexCondition;
 import io.quorate.coordinator.request.Coordinator;
 import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RangeRead;
+import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
-import io.quorate.coordinator.tracing.Trace;
+import io.quorate.coordinator.request.Traces;
 import io.quorate.coordinator.tracing.TraceRecord;
 import io.quorate.cql.where.ClusteringSlices;
 import io.quorate.environment.Answer;
@@ -17,7 +18,6 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.TableMetadata;
-import io.quorate.protocol.CausalContext;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.sstable.row.FragmentMerger;
@@ -43,11 +43,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A cluster of one node in memory. Requests are answered before the call returns. */
-final class FakeCoordinator implements Coordinator {
+final class FakeCoordinator implements Coordinator, Traces {
   static final UUID HOST = new UUID(7, 7);
 
   @SuppressWarnings("ArrayRecordComponent") // compared by its own comparator
@@ -141,8 +140,7 @@ final class FakeCoordinator implements Coordinator {
       boolean isRepeatable,
       SerialStatement statement,
       ConsistencyLevel serialLevel,
-      ConsistencyLevel level,
-      long deadlineNanos,
+      RequestContext context,
       Answer<SerialStatement.Outcome, RequestFailure> answer) {
     if (fails(answer)) {
       return;
@@ -207,8 +205,7 @@ final class FakeCoordinator implements Coordinator {
   public void write(
       TableMetadata table,
       byte[] mutation,
-      ConsistencyLevel level,
-      long deadlineNanos,
+      RequestContext context,
       Answer<Done, RequestFailure> answer) {
     if (!fails(answer)) {
       apply(mutation);
@@ -220,8 +217,7 @@ final class FakeCoordinator implements Coordinator {
   public void writeBatch(
       List<TableMutation> mutations,
       boolean logged,
-      ConsistencyLevel level,
-      long deadlineNanos,
+      RequestContext context,
       Answer<Done, RequestFailure> answer) {
     if (!fails(answer)) {
       lastBatchLogged = logged;
@@ -233,10 +229,7 @@ final class FakeCoordinator implements Coordinator {
   /** Stores each increment as a part of its own. */
   @Override
   public void writeCounters(
-      List<TableMutation> mutations,
-      ConsistencyLevel level,
-      long deadlineNanos,
-      Answer<Done, RequestFailure> answer) {
+      List<TableMutation> mutations, RequestContext context, Answer<Done, RequestFailure> answer) {
     if (!fails(answer)) {
       mutations.forEach(mutation ->
           apply(mutation.isIncrement() ? part(mutation.mutation()) : mutation.mutation()));
@@ -278,12 +271,9 @@ final class FakeCoordinator implements Coordinator {
 
   @Override
   public void read(
-      PartitionRead read,
-      ConsistencyLevel level,
-      long deadlineNanos,
-      Answer<ReadResult, RequestFailure> answer) {
+      PartitionRead read, RequestContext context, Answer<ReadResult, RequestFailure> answer) {
     if (failsReads) {
-      answer.failed(RequestFailure.readTimeout(level, 0, 1, false));
+      answer.failed(RequestFailure.readTimeout(context.level(), 0, 1, false));
     } else if (!fails(answer)) {
       reads++;
       onRead.run();
@@ -322,10 +312,7 @@ final class FakeCoordinator implements Coordinator {
 
   @Override
   public void readRange(
-      RangeRead read,
-      ConsistencyLevel level,
-      long deadlineNanos,
-      Answer<RangeRows, RequestFailure> answer) {
+      RangeRead read, RequestContext context, Answer<RangeRows, RequestFailure> answer) {
     if (fails(answer)) {
       return;
     }
@@ -412,10 +399,9 @@ final class FakeCoordinator implements Coordinator {
   public void readIndexed(
       RangeRead read,
       List<IndexCondition> conditions,
-      ConsistencyLevel level,
-      long deadlineNanos,
+      RequestContext context,
       Answer<RangeRows, RequestFailure> answer) {
-    readRange(read, level, deadlineNanos, answer);
+    readRange(read, context, answer);
   }
 
   @Override
@@ -446,22 +432,12 @@ final class FakeCoordinator implements Coordinator {
   }
 
   @Override
-  public Coordinator traced(Trace trace) {
-    return this;
-  }
-
-  @Override
-  public Coordinator causal(CausalContext context, Consumer<CausalContext> changed) {
-    return this;
-  }
-
-  @Override
-  public List<TraceRecord> latestTraces() {
+  public List<TraceRecord> latest() {
     return List.of();
   }
 
   @Override
-  public void findTrace(
+  public void find(
       UUID id, long deadlineNanos, Answer<Optional<TraceRecord>, RequestFailure> answer) {
     answer.succeeded(Optional.empty());
   }
@@ -475,7 +451,4 @@ final class FakeCoordinator implements Coordinator {
   public UUID localHostId() {
     return HOST;
   }
-
-  @Override
-  public void onMetadata(Consumer<ClusterMetadata> onNewer) {}
 }

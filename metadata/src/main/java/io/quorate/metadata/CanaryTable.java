@@ -6,7 +6,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.UUID;
 
 /**
  * The internal table of the canaries, the rows with which nodes test the cluster. It is not in the
@@ -16,7 +15,6 @@ import java.util.UUID;
  * <p>New owners of a row do not copy it, because the next write replaces it.
  */
 public final class CanaryTable {
-  public static final UUID ID = new UUID(0x51_55_4F_52_41_54_40_00L, 3);
 
   /** The number of the only column that is not a part of the key. */
   public static final int COLUMN = 1;
@@ -29,7 +27,7 @@ public final class CanaryTable {
   /** The table, as requests need it. */
   public static final TableMetadata TABLE =
       new TableMetadata(
-          ID,
+          InternalTable.CANARIES.id(),
           KEYSPACE,
           "canaries",
           List.of(

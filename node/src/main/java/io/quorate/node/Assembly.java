@@ -2,12 +2,21 @@ package io.quorate.node;
 
 import io.netty.buffer.ByteBufUtil;
 import io.quorate.coordinator.RingCoordinator;
+import io.quorate.coordinator.TraceLookup;
+import io.quorate.coordinator.counter.CounterService;
 import io.quorate.coordinator.internode.ClusterClock;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.paxos.ForwardedStatements;
+import io.quorate.coordinator.paxos.PaxosBarrier;
+import io.quorate.coordinator.paxos.SerialService;
+import io.quorate.coordinator.quorum.Replicas;
+import io.quorate.coordinator.repair.RangeFetch;
+import io.quorate.coordinator.repair.RepairService;
 import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.replica.PurgeHorizon;
 import io.quorate.coordinator.replica.ReplicaService;
+import io.quorate.coordinator.request.Traces;
 import io.quorate.coordinator.tracing.Tracing;
 import io.quorate.coordinator.write.BatchLog;
 import io.quorate.coordinator.write.HintDelivery;
@@ -197,9 +206,11 @@ final class Assembly {
     IdentityFile identityFile = new IdentityFile(environment, config.dataDirectory(), identity);
 
     // Replica and coordinator
-    LocalReplica local = new LocalReplica(environment.shards(), engine, requestMemory.open());
+    PaxosBarrier barrier = new PaxosBarrier(environment.clock(), environment.shards());
+    LocalReplica local =
+        new LocalReplica(environment.shards(), engine, barrier, requestMemory.open());
     ReplicaService requests = new ReplicaService(self.hostId(), ring, internode, local);
-    requests.handleRequests();
+
     ClusterClock clock =
         new ClusterClock(
             environment.clock(), shard, internode, ring, self.hostId(), membership::isAlive);
@@ -209,7 +220,12 @@ final class Assembly {
     ring.onMetadata(purgeHorizon::metadataChanged);
     engine.purgeBy(purgeHorizon);
     BatchLog batchLog = batchLog(local);
-    RingCoordinator coordinator = coordinator(clock, local, requests, batchLog, hints);
+    Replicas replicas = replicas(local, hints);
+    SerialService serial = new SerialService(environment, clock, replicas, barrier, requests);
+    CounterService counters =
+        new CounterService(environment, identity.generation(), clock, replicas, requests);
+    RingCoordinator coordinator =
+        new RingCoordinator(environment.shards(), clock, replicas, batchLog, serial, counters);
     LoggedBatches batches =
         new LoggedBatches(
             batchLog, shard, coordinator, environment.clock(), config.writeTimeoutMillis());
@@ -231,25 +247,28 @@ final class Assembly {
             ? null
             : new LoginStart(
                 environment, ring, passwords, authenticator, opened.superuserPassword());
-    Queries queries =
-        new Queries(
-            environment, ring, queryProcessor(coordinator, passwords), authenticator, audit);
+    Tracing tracing =
+        new Tracing(
+            self.hostId(), identity.generation(), environment.clock(), environment.random());
+    QueryProcessor processor =
+        queryProcessor(coordinator, new TraceLookup(replicas, tracing), passwords);
+    processor.rehearse();
+    ForwardedStatements.serve(replicas, requests, serial, processor::decode);
+    Queries queries = new Queries(environment, ring, processor, authenticator, audit);
     Clients clients =
-        new Clients(
-            environment,
-            config,
-            self.nativeTransport(),
-            queries,
-            requestMemory,
-            coordinator.tracing());
+        new Clients(environment, config, self.nativeTransport(), queries, requestMemory, tracing);
     ring.onMetadata(clients::metadataChanged);
     membership.addListener(new PeerEvents(ring, membership, hints, clock, clients));
 
     // Background services
-    StreamingFactory streamings = streamings(local);
+    RangeFetch.Services fetches =
+        new RangeFetch.Services(environment.clock(), shard, internode, local, serial.acceptor());
+    StreamingFactory streamings = streamings(fetches);
     Transitions transitions =
         new Transitions(environment, shard, self.hostId(), ring, streamings, events);
-    TableRepairs repairs = new TableRepairs(shard, coordinator, opened.tasks()::add);
+    TableRepairs repairs =
+        new TableRepairs(
+            shard, new RepairService(environment, replicas, requests), opened.tasks()::add);
     RoundServices roundServices = roundServices(hints, batchLog);
     RoundMember rounds =
         new RoundMember(
@@ -276,13 +295,12 @@ final class Assembly {
             rounds,
             new DamagedRows(
                 roundServices,
-                internode,
-                local,
+                fetches,
                 membership::isAlive,
-                coordinator::beginCounterParts,
+                counters::beginParts,
                 config.streamBytesPerSecond(),
                 opened.tasks()::add),
-            new DamagedRegisters(roundServices, internode, local, config.streamBytesPerSecond()),
+            new DamagedRegisters(roundServices, fetches, config.streamBytesPerSecond()),
             canaries);
 
     AdministeredNode node =
@@ -302,6 +320,7 @@ final class Assembly {
             membership,
             clock,
             coordinator,
+            tracing,
             hints,
             lacking,
             transitions,
@@ -360,37 +379,25 @@ final class Assembly {
         TimeUnit.MILLISECONDS.toNanos(2 * config.writeTimeoutMillis() + 5_000));
   }
 
-  private RingCoordinator coordinator(
-      ClusterClock clock,
-      LocalReplica local,
-      ReplicaService requests,
-      BatchLog batchLog,
-      HintedHandoff hints) {
-    return new RingCoordinator(
+  private Replicas replicas(LocalReplica local, HintedHandoff hints) {
+    return new Replicas(
         self.hostId(),
-        identity.generation(),
         config.datacenter(),
-        environment,
-        clock,
+        environment.clock(),
         ring,
         internode,
         local,
-        requests,
-        batchLog,
         hints,
         membership::isAlive,
-        requestMemory.open(),
-        new Tracing(
-            self.hostId(), identity.generation(), environment.clock(), environment.random()));
+        requestMemory.open());
   }
 
-  private StreamingFactory streamings(LocalReplica local) {
+  private StreamingFactory streamings(RangeFetch.Services fetches) {
     return new StreamingFactory(
         environment,
         shard,
         engine,
-        internode,
-        local,
+        fetches,
         config.dataDirectory(),
         config.streamBytesPerSecond(),
         table -> ring.metadata().table(table) != null,
@@ -430,17 +437,11 @@ final class Assembly {
         : new SchemaFollower(engine, shard)::prepare;
   }
 
-  private QueryProcessor queryProcessor(RingCoordinator coordinator, Passwords passwords) {
-    QueryProcessor queries = newQueryProcessor(coordinator, passwords);
-    queries.rehearse();
-    coordinator.decodeWith(queries::decode);
-    return queries;
-  }
-
-  private QueryProcessor newQueryProcessor(RingCoordinator coordinator, Passwords passwords) {
+  private QueryProcessor queryProcessor(
+      RingCoordinator coordinator, Traces traces, Passwords passwords) {
     return new QueryProcessor(
         coordinator,
-        new SystemTables(coordinator, config.clusterName(), engine::estimateSize),
+        new SystemTables(coordinator, traces, config.clusterName(), engine::estimateSize),
         environment.shards(),
         environment.background().serial("large-requests"),
         passwords,

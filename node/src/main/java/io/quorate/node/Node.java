@@ -1,15 +1,13 @@
 package io.quorate.node;
 
-import io.quorate.coordinator.paxos.RegisterRows;
-import io.quorate.coordinator.write.BatchLog;
 import io.quorate.cql.Rehearsal;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.Shard;
-import io.quorate.metadata.CanaryTable;
 import io.quorate.metadata.Feature;
+import io.quorate.metadata.InternalTable;
 import io.quorate.node.clients.MetadataEvents;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.node.config.StartupException;
@@ -33,7 +31,6 @@ import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
 import java.util.SortedSet;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -140,7 +137,7 @@ public final class Node {
               lastRound);
       createInternalTables(
           engine,
-          List.of(BatchLog.TABLE, RegisterRows.TABLE, CanaryTable.ID).iterator(),
+          List.of(InternalTable.values()).iterator(),
           () -> shard.execute(() -> run(opened)));
     } catch (IOException e) {
       releaseDirectory();
@@ -173,14 +170,15 @@ public final class Node {
   }
 
   /** Creates the tables that are not in the schema, one after the other. */
-  private void createInternalTables(StorageEngine engine, Iterator<UUID> tables, Runnable then) {
+  private void createInternalTables(
+      StorageEngine engine, Iterator<InternalTable> tables, Runnable then) {
     if (!tables.hasNext()) {
       then.run();
       return;
     }
-    UUID table = tables.next();
+    InternalTable table = tables.next();
     engine.createTable(
-        table,
+        table.id(),
         TableSettings.DEFAULT.withGcGraceSeconds(0).withSyncMode(SyncMode.GROUP),
         Answer.of(
             done -> createInternalTables(engine, tables, then),

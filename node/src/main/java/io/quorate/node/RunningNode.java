@@ -1,6 +1,7 @@
 package io.quorate.node;
 
 import io.quorate.coordinator.RingCoordinator;
+import io.quorate.coordinator.tracing.Tracing;
 import io.quorate.cql.QueryProcessor;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Endpoint;
@@ -23,6 +24,7 @@ import io.quorate.node.monitor.ProblemWatch;
 import io.quorate.node.monitor.Tasks;
 import io.quorate.node.ownership.Joining;
 import io.quorate.node.repair.RepairCounters;
+import io.quorate.node.repair.TableRepairs;
 import io.quorate.node.state.Lifecycle;
 import io.quorate.node.state.NodeService;
 import io.quorate.node.state.NodeState;
@@ -406,6 +408,16 @@ public final class RunningNode {
   /** Returns the coordinator of this node's requests. */
   public RingCoordinator coordinator() {
     return node.coordinator();
+  }
+
+  /** Returns the traces of this node, and the share of requests that are traced. */
+  public Tracing tracing() {
+    return node.tracing();
+  }
+
+  /** Returns the queue of the repairs of tables. */
+  public TableRepairs repairs() {
+    return node.repairs();
   }
 
   /** Returns the processor of CQL requests, for simulated clients, which have no connection. */

@@ -1,6 +1,6 @@
 package io.quorate.simulation;
 
-import io.quorate.coordinator.request.Coordinator;
+import io.quorate.coordinator.request.CausalSession;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.protocol.CausalContext;
@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntFunction;
-import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Clients that write and read registers at ONE, and check the results. The values of a register
@@ -116,12 +116,12 @@ final class CausalClients {
     }
 
     /**
-     * Returns the coordinator for a request.
+     * Returns the causal context for a request; null if the clients have none.
      *
      * @param response receives the context of the response
      */
-    private UnaryOperator<Coordinator> own(AtomicReference<CausalContext> response) {
-      return haveContexts ? all -> all.causal(context, response::set) : all -> all;
+    private @Nullable CausalSession session(AtomicReference<CausalContext> response) {
+      return haveContexts ? new CausalSession(context, response::set) : null;
     }
 
     private void write(int own) {
@@ -134,7 +134,7 @@ final class CausalClients {
           firstRegister + register,
           value,
           ConsistencyLevel.ONE,
-          own(response),
+          session(response),
           operation -> {
             if (operation.outcome() == Outcome.OK) {
               expected[register] = Math.max(expected[register], value);
@@ -152,7 +152,7 @@ final class CausalClients {
           hosts.apply(number),
           firstRegister + register,
           ConsistencyLevel.ONE,
-          own(response),
+          session(response),
           operation -> {
             if (operation.outcome() == Outcome.OK) {
               if (operation.value() < least) {

@@ -2,6 +2,7 @@ package io.quorate.simulation;
 
 import io.quorate.coordinator.RingCoordinator;
 import io.quorate.coordinator.request.PartitionRead;
+import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.environment.Answer;
@@ -169,8 +170,7 @@ final class ConditionalRegisters {
         .execute(() ->
             coordinator.read(
                 read,
-                level,
-                world.nowNanos() + REQUEST_NANOS,
+                new RequestContext(level, world.nowNanos() + REQUEST_NANOS),
                 Answer.of(
                     result -> answer.succeeded(Registers.value(result.fragment())),
                     answer::failed)));
@@ -220,8 +220,7 @@ final class ConditionalRegisters {
                 false,
                 statement,
                 ConsistencyLevel.SERIAL,
-                ConsistencyLevel.QUORUM,
-                world.nowNanos() + REQUEST_NANOS,
+                new RequestContext(ConsistencyLevel.QUORUM, world.nowNanos() + REQUEST_NANOS),
                 answer));
   }
 

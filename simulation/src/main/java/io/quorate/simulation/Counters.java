@@ -3,6 +3,7 @@ package io.quorate.simulation;
 import io.quorate.coordinator.RingCoordinator;
 import io.quorate.coordinator.request.Coordinator.TableMutation;
 import io.quorate.coordinator.request.PartitionRead;
+import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
@@ -132,8 +133,7 @@ final class Counters {
         .execute(() ->
             coordinator.writeCounters(
                 List.of(new TableMutation(TABLE, increment, true)),
-                level,
-                world.nowNanos() + TimeUnit.SECONDS.toNanos(1),
+                new RequestContext(level, world.nowNanos() + TimeUnit.SECONDS.toNanos(1)),
                 answer));
   }
 
@@ -188,8 +188,8 @@ final class Counters {
                   .coordinator()
                   .read(
                       read,
-                      ConsistencyLevel.ALL,
-                      world.nowNanos() + TimeUnit.SECONDS.toNanos(2),
+                      new RequestContext(
+                          ConsistencyLevel.ALL, world.nowNanos() + TimeUnit.SECONDS.toNanos(2)),
                       Answer.of(result -> found[0] = value(result), failure -> {})));
       world.runUntil(() -> found[0] >= 0, TimeUnit.SECONDS.toNanos(3));
     }

@@ -1,6 +1,5 @@
 package io.quorate.simulation;
 
-import io.quorate.coordinator.paxos.RegisterRows;
 import io.quorate.coordinator.repair.TableRepair;
 import io.quorate.environment.Answer;
 import io.quorate.environment.FileSystem.Operation;
@@ -9,6 +8,7 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.environment.simulated.SimulatedWorld.SimulationFailure;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.InternalTable;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RepairRounds;
@@ -280,7 +280,7 @@ public final class DeletesSimulation {
   private void findDamage() {
     for (SimulatedHost host : cluster.hosts()) {
       if (cluster.serves(host)) {
-        for (UUID table : List.of(DeletedRows.TABLE_ID, RegisterRows.TABLE)) {
+        for (UUID table : List.of(DeletedRows.TABLE_ID, InternalTable.REGISTERS.id())) {
           cluster.node(host).engine().maintenance().verify(table, Answer.ended(() -> {}));
         }
       }
@@ -335,28 +335,7 @@ public final class DeletesSimulation {
     List<TableRepair.Report> reports = new ArrayList<>();
 
     TableRepair.Scope all = TableRepair.Scope.ofAll(DeletedRows.TABLE_ID, true, 0);
-    cluster
-        .shard(host, 0)
-        .execute(() ->
-            cluster
-                .node(host)
-                .coordinator()
-                .repair(
-                    all,
-                    new TableRepair.Listener() {
-                      @Override
-                      public boolean isCancelled() {
-                        return false;
-                      }
-
-                      @Override
-                      public void compared(long bytes, double share) {}
-
-                      @Override
-                      public void ended(TableRepair.Report report) {
-                        reports.add(report);
-                      }
-                    }));
+    cluster.node(host).repairs().add(all, false, () -> false, token -> {}, reports::add);
     world.runUntil(() -> !reports.isEmpty(), TimeUnit.SECONDS.toNanos(60));
     if (reports.isEmpty()) {
       violations.add("the last comparison does not end");
@@ -416,7 +395,7 @@ public final class DeletesSimulation {
       }
       case DAMAGED_ROWS -> damage(hasLazyNode ? hosts.getFirst() : victim, DeletedRows.TABLE_ID);
       // Always the same node: registers cannot be restored if most of their replicas are damaged.
-      case DAMAGED_REGISTERS -> damage(hosts.getFirst(), RegisterRows.TABLE);
+      case DAMAGED_REGISTERS -> damage(hosts.getFirst(), InternalTable.REGISTERS.id());
       case IMPORT -> {
         if (world.random().nextInt(3) == 0) {
           imports.importOtherRows(victim);

@@ -1,8 +1,10 @@
 package io.quorate.simulation;
 
 import io.quorate.coordinator.RingCoordinator;
+import io.quorate.coordinator.request.CausalSession;
 import io.quorate.coordinator.request.Coordinator;
 import io.quorate.coordinator.request.PartitionRead;
+import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
@@ -32,7 +34,6 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -174,13 +175,13 @@ final class Registers {
       long value,
       ConsistencyLevel level,
       Consumer<Operation> done) {
-    write(client, host, register, value, level, all -> all, done);
+    write(client, host, register, value, level, null, done);
   }
 
   /**
    * Writes a value.
    *
-   * @param own returns the coordinator for this request, such as one with a causal context
+   * @param session the causal context of the client; null for none
    */
   void write(
       int client,
@@ -188,7 +189,7 @@ final class Registers {
       int register,
       long value,
       ConsistencyLevel level,
-      UnaryOperator<Coordinator> own,
+      @Nullable CausalSession session,
       Consumer<Operation> done) {
     long begin = world.nowNanos();
     Once once =
@@ -209,7 +210,7 @@ final class Registers {
       once.end(Outcome.REFUSED);
       return;
     }
-    Coordinator coordinator = own.apply(cluster.node(host).coordinator());
+    Coordinator coordinator = cluster.node(host).coordinator();
     long micros = usesNodeTimestamps ? coordinator.nextTimestampMicros() : value;
     if (micros == QueryParameters.NO_TIMESTAMP) {
       once.end(Outcome.REFUSED);
@@ -223,8 +224,8 @@ final class Registers {
             coordinator.write(
                 table,
                 mutation,
-                level,
-                world.nowNanos() + TimeUnit.SECONDS.toNanos(1),
+                new RequestContext(
+                    level, world.nowNanos() + TimeUnit.SECONDS.toNanos(1), null, session),
                 new Answer<Done, RequestFailure>() {
                   @Override
                   public void succeeded(Done done) {
@@ -257,20 +258,20 @@ final class Registers {
       int register,
       ConsistencyLevel level,
       Consumer<Operation> done) {
-    read(client, host, register, level, all -> all, done);
+    read(client, host, register, level, null, done);
   }
 
   /**
    * Reads a register.
    *
-   * @param own returns the coordinator for this request, such as one with a causal context
+   * @param session the causal context of the client; null for none
    */
   void read(
       int client,
       SimulatedHost host,
       int register,
       ConsistencyLevel level,
-      UnaryOperator<Coordinator> own,
+      @Nullable CausalSession session,
       Consumer<Operation> done) {
     byte[] key = key(register);
     long begin = world.nowNanos();
@@ -293,7 +294,7 @@ final class Registers {
       once.end(Outcome.REFUSED);
       return;
     }
-    Coordinator coordinator = own.apply(cluster.node(host).coordinator());
+    Coordinator coordinator = cluster.node(host).coordinator();
     PartitionRead read =
         new PartitionRead(table, Murmur3.token(key), key, ReadLimits.all(1_800_000_000L));
     cluster
@@ -301,8 +302,8 @@ final class Registers {
         .execute(() ->
             coordinator.read(
                 read,
-                level,
-                world.nowNanos() + TimeUnit.SECONDS.toNanos(2),
+                new RequestContext(
+                    level, world.nowNanos() + TimeUnit.SECONDS.toNanos(2), null, session),
                 new Answer<ReadResult, RequestFailure>() {
                   @Override
                   public void succeeded(ReadResult result) {

@@ -2,6 +2,7 @@ package io.quorate.simulation;
 
 import io.quorate.coordinator.request.Coordinator;
 import io.quorate.coordinator.request.PartitionRead;
+import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
@@ -144,8 +145,7 @@ final class SmallRows {
             coordinator.write(
                 table,
                 bytes,
-                level,
-                world.nowNanos() + TIMEOUT_NANOS,
+                new RequestContext(level, world.nowNanos() + TIMEOUT_NANOS),
                 new Answer<Done, RequestFailure>() {
                   @Override
                   public void succeeded(Done done) {
@@ -174,8 +174,7 @@ final class SmallRows {
             coordinator.read(
                 new PartitionRead(
                     table, Murmur3.token(partition), partition, ReadLimits.all(1_900_000_000L)),
-                level,
-                world.nowNanos() + TIMEOUT_NANOS,
+                new RequestContext(level, world.nowNanos() + TIMEOUT_NANOS),
                 new Answer<ReadResult, RequestFailure>() {
                   @Override
                   public void succeeded(ReadResult result) {

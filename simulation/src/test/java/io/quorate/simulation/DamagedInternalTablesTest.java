@@ -11,7 +11,7 @@ import io.quorate.environment.Shards;
 import io.quorate.environment.simulated.RecordedAnswer;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
-import io.quorate.metadata.CanaryTable;
+import io.quorate.metadata.InternalTable;
 import io.quorate.protocol.Murmur3;
 import io.quorate.sstable.ReadCommand;
 import io.quorate.sstable.StorageEngine;
@@ -84,7 +84,7 @@ class DamagedInternalTablesTest {
   private Map<RegisterRows.Key, PaxosRegister> stored(int register) {
     byte[] key = new ConditionalRegisters.Swap(register, 0, 0).key();
     ReadCommand read =
-        new ReadCommand(RegisterRows.TABLE, Murmur3.token(key), key, ReadLimits.all(0));
+        new ReadCommand(InternalTable.REGISTERS.id(), Murmur3.token(key), key, ReadLimits.all(0));
     RecordedAnswer<ReadResult, ReadFailure> answer = new RecordedAnswer<>();
     cluster
         .shard(victim, Shards.ownerIndex(read.token(), 2))
@@ -111,7 +111,7 @@ class DamagedInternalTablesTest {
     world.runFor(TimeUnit.SECONDS.toNanos(2));
     List<String> before = promisesAndCommits();
 
-    damageAndHeal(RegisterRows.TABLE, cluster.hosts().subList(0, damaged));
+    damageAndHeal(InternalTable.REGISTERS.id(), cluster.hosts().subList(0, damaged));
     if (damaged < 3) {
       assertThat(promisesAndCommits()).hasSize(10).isEqualTo(before);
     }
@@ -126,6 +126,6 @@ class DamagedInternalTablesTest {
 
   @Test
   void canariesAreReadableAgainWithinAMinute() throws IOException {
-    damageAndHeal(CanaryTable.ID, List.of(victim));
+    damageAndHeal(InternalTable.CANARIES.id(), List.of(victim));
   }
 }

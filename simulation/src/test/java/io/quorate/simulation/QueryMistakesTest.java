@@ -57,9 +57,9 @@ class QueryMistakesTest {
         "ofRead(metadata, keyspace, first, level,",
         "ofRead(metadata, keyspace, first, ConsistencyLevel.ONE,"),
     READS_CANDIDATES_FROM_ONE_REPLICA(
-        "coordinator.RingCoordinator",
-        "RingCoordinator.this.read(read, level, deadlineNanos, rows)",
-        "RingCoordinator.this.read(read, ConsistencyLevel.ONE, deadlineNanos, rows)"),
+        "coordinator.read.IndexedRead",
+        "partition, context, read)",
+        "partition, new RequestContext(io.quorate.protocol.ConsistencyLevel.ONE, context.deadlineNanos()), read)"),
     TRUSTS_THE_LONGEST_ANSWER(
         "coordinator.read.IndexLookup", "end.compareTo(reached) < 0", "end.compareTo(reached) > 0"),
     INTERSECTS_BEYOND_THE_END_OF_A_LIST(

@@ -1,9 +1,9 @@
 package io.quorate.tools;
 
-import io.quorate.coordinator.replica.PurgeHorizon;
 import io.quorate.environment.Environment;
 import io.quorate.environment.encrypted.KeySource;
 import io.quorate.environment.real.RealEnvironment;
+import io.quorate.metadata.InternalTable;
 import io.quorate.node.keys.Encryption;
 import io.quorate.protocol.Murmur3;
 import io.quorate.sstable.EngineOptions;
@@ -102,7 +102,7 @@ public final class PointInTimeCommand implements Callable<Integer> {
             + " exist%n",
         restored.applied(), to, restored.tooNew(), restored.withoutTable());
     for (UUID table : restored.withNewerRows()) {
-      if (!PurgeHorizon.isInternal(table)) {
+      if (InternalTable.of(table) == null) {
         out.printf(
             "table %s still has later writes, because its files are not those of an earlier"
                 + " snapshot: replace them, and run the command again%n",

@@ -15,12 +15,14 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
+import io.quorate.sstable.StorageEngine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -105,12 +107,6 @@ class ArchitectureTest {
   /** Classes that still use a higher package. */
   private static final Set<String> POINT_UPWARDS =
       Set.of(
-          // coordinator
-          "ReplicaService",
-          "LocalReplica",
-          "TableRepair",
-          "PurgeHorizon",
-          "AwaitedRange",
           // sstable
           "ScrubJob",
           "Snapshots",
@@ -300,6 +296,16 @@ class ArchitectureTest {
         && !name.equals("io.quorate.sstable.table")
         && !name.equals("io.quorate.sstable.maintenance")
         && !STORAGE_SETTINGS.contains(c.getFullName());
+  }
+
+  @Test
+  void allMutationsEnterTheStorageEngineThroughOneMethod() {
+    Stream<String> callers =
+        classes.get(StorageEngine.class).getMethodCallsToSelf().stream()
+            .filter(call -> call.getName().startsWith("apply"))
+            .filter(call -> !call.getOriginOwner().getPackageName().startsWith(pack("sstable")))
+            .map(call -> call.getOriginOwner().getSimpleName() + "." + call.getOrigin().getName());
+    assertThat(callers).containsOnly("LocalReplica.applyOnOwner");
   }
 
   @Test

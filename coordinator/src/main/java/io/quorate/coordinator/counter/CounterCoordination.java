@@ -7,9 +7,11 @@ import io.quorate.coordinator.internode.Internode.MalformedPayload;
 import io.quorate.coordinator.internode.Internode.Status;
 import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.quorum.CoordinationTrace;
 import io.quorate.coordinator.quorum.ReplicaOrder;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
+import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.write.WriteCoordination;
 import io.quorate.environment.Answer;
@@ -31,8 +33,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Owned by the calling shard.
  */
-public final class CounterCoordination extends TimeoutWheel.Entry {
+final class CounterCoordination extends TimeoutWheel.Entry {
   private final Replicas replicas;
+  private final CoordinationTrace trace;
   private final CounterLeader self;
   private final ForwardedIncrement increment;
   private final RequestQuorum quorum;
@@ -49,23 +52,24 @@ public final class CounterCoordination extends TimeoutWheel.Entry {
       CounterLeader self,
       ForwardedIncrement increment,
       RequestQuorum quorum,
-      long deadlineNanos,
+      RequestContext context,
       Answer<Done, RequestFailure> answer) {
     this.replicas = replicas;
     this.self = self;
     this.increment = increment;
     this.quorum = quorum;
-    this.deadlineNanos = deadlineNanos;
+    this.deadlineNanos = context.deadlineNanos();
+    this.trace = CoordinationTrace.of(context);
     this.leaders = ReplicaOrder.forRead(replicas, quorum);
     this.waiting = answer;
   }
 
-  public static void start(
+  static void start(
       Replicas replicas,
       CounterLeader self,
       ForwardedIncrement increment,
       RequestQuorum quorum,
-      long deadlineNanos,
+      RequestContext context,
       Answer<Done, RequestFailure> answer) {
     Optional<RequestFailure> unavailable = WriteCoordination.unavailable(replicas, quorum);
     if (unavailable.isPresent()) {
@@ -73,8 +77,8 @@ public final class CounterCoordination extends TimeoutWheel.Entry {
       return;
     }
     CounterCoordination coordination =
-        new CounterCoordination(replicas, self, increment, quorum, deadlineNanos, answer);
-    replicas.internode().timeouts().enter(coordination, deadlineNanos);
+        new CounterCoordination(replicas, self, increment, quorum, context, answer);
+    replicas.internode().timeouts().enter(coordination, context.deadlineNanos());
     coordination.askNext("no replica is alive");
   }
 
@@ -90,7 +94,7 @@ public final class CounterCoordination extends TimeoutWheel.Entry {
       return;
     }
     NodeInfo leader = leaders.removeFirst();
-    replicas.trace().asksLeader(leader);
+    trace.asksLeader(leader);
     if (replicas.isLocal(leader)) {
       self.add(
           new Increment(

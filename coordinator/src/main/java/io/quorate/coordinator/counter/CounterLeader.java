@@ -3,7 +3,6 @@ package io.quorate.coordinator.counter;
 import io.quorate.coordinator.internode.ClusterClock;
 import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.quorum.Replicas;
-import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
@@ -45,7 +44,7 @@ import java.util.function.LongSupplier;
  * <p>{@link CounterQueue} has the steps of an increment. Safe for use from every shard. The state
  * of a partition belongs to the shard that owns its token.
  */
-public final class CounterLeader {
+final class CounterLeader {
   private final Shards shards;
   private final Writer writer;
   private final List<Lane> lanes = new ArrayList<>();
@@ -55,12 +54,7 @@ public final class CounterLeader {
    *
    * @param generation grows when this node may have older totals than others
    */
-  public record Writer(
-      UUID hostId,
-      LongSupplier generation,
-      ClusterClock clock,
-      MetadataRing ring,
-      Replicas replicas) {
+  record Writer(UUID hostId, LongSupplier generation, ClusterClock clock, Replicas replicas) {
 
     /**
      * Returns the path of the cells that this node writes now.
@@ -87,7 +81,7 @@ public final class CounterLeader {
    * @param epoch of the metadata with which the coordinator has planned it
    * @param answer a failure without effect means that nothing was added, and never will be
    */
-  public record Increment(
+  record Increment(
       CounterUpdate update,
       ConsistencyLevel level,
       long epoch,
@@ -100,7 +94,7 @@ public final class CounterLeader {
     final Map<Endpoint, SeenNumbers> senders = new HashMap<>();
   }
 
-  public CounterLeader(Shards shards, Writer writer) {
+  CounterLeader(Shards shards, Writer writer) {
     this.shards = shards;
     this.writer = writer;
     shards.all().forEach(shard -> lanes.add(new Lane()));
@@ -129,7 +123,7 @@ public final class CounterLeader {
    * Adds to counters for another node. The answer arrives on any shard. A request that arrives
    * twice is answered once.
    */
-  public void add(Endpoint from, ForwardedIncrement request, Increment increment) {
+  void add(Endpoint from, ForwardedIncrement request, Increment increment) {
     Shard owner = shards.owner(increment.update().mutation().token());
     owner.execute(() -> {
       SeenNumbers seen =

@@ -3,11 +3,13 @@ package io.quorate.coordinator.counter;
 import io.quorate.coordinator.counter.CounterLeader.Increment;
 import io.quorate.coordinator.counter.CounterLeader.Writer;
 import io.quorate.coordinator.internode.ReplicaRefusal;
+import io.quorate.coordinator.quorum.CoordinationTrace;
 import io.quorate.coordinator.quorum.Replanning;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.replica.AwaitedUpdates;
 import io.quorate.coordinator.request.PartitionRead;
+import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.write.WriteCoordination;
 import io.quorate.environment.Answer;
@@ -79,7 +81,7 @@ final class CounterQueue {
 
   /** Begins with the increments of the same consistency level, so that one write answers all. */
   private void beginNext() {
-    ClusterMetadata metadata = writer.ring().metadata();
+    ClusterMetadata metadata = replicas.ring().metadata();
     TableMetadata table = metadata.table(tableId);
     if (table == null) {
       waiting.forEach(increment -> refuse(increment, "table " + tableId + " no longer exists"));
@@ -149,6 +151,7 @@ final class CounterQueue {
       replicas.readLocally(
           new PartitionRead(table, token, totals.partitionKey(), rows),
           AwaitedUpdates.NONE,
+          CoordinationTrace.NONE,
           Answer.of(found -> readSome(totals, found), refusal -> refuseAll(refusal.why())));
     }
 
@@ -177,10 +180,12 @@ final class CounterQueue {
       }
       Mutation totals = sums.totals(part, Math.max(now, sums.newestMicros() + 1));
       // Refused if the table was truncated since the read.
-      replicas.applyLocally(
-          totals,
-          metadata.epoch(),
-          Answer.of(done -> replicate(totals), refusal -> failAll(refusal)));
+      replicas
+          .local()
+          .apply(
+              totals,
+              metadata.epoch(),
+              Answer.of(done -> replicate(totals), refusal -> failAll(refusal)));
       // Runs after the write, and reads what it has written.
       shard.execute(CounterQueue.this::beginNext);
     }
@@ -189,8 +194,7 @@ final class CounterQueue {
       long deadlineNanos =
           increments.stream().mapToLong(Increment::deadlineNanos).max().orElseThrow();
       Replanning.start(
-          writer.ring(),
-          replicas.internode(),
+          replicas,
           deadlineNanos,
           new ToAll(),
           (current, planned) -> {
@@ -205,7 +209,7 @@ final class CounterQueue {
                 RequestQuorum.ofWrite(
                     current, now.keyspace(), totals.token(), level, replicas.localDatacenter()),
                 WriteType.COUNTER,
-                deadlineNanos,
+                new RequestContext(level, deadlineNanos),
                 planned);
           });
     }
@@ -241,7 +245,7 @@ final class CounterQueue {
 
   /** Refuses an increment of which nothing was written. */
   private void refuse(Increment increment, String why) {
-    long epoch = writer.ring().metadata().epoch();
+    long epoch = replicas.ring().metadata().epoch();
     if (increment.epoch() < epoch) {
       replicas.internode().refusedAsStale(epoch);
     }

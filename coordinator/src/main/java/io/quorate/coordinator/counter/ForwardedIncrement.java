@@ -30,11 +30,11 @@ import java.util.Map;
  * @param generation of the sender; grows with each of its starts
  * @param number counts the increments of the sender, from 1
  */
-public record ForwardedIncrement(
+record ForwardedIncrement(
     ConsistencyLevel level, long generation, long number, CounterUpdate update) {
   private static final int HEAD_BYTES = 17;
 
-  public ForwardedIncrement {
+  ForwardedIncrement {
     if (number <= 0 || number == Long.MAX_VALUE) {
       throw new IllegalArgumentException("an increment has number " + number);
     }
@@ -51,7 +51,7 @@ public record ForwardedIncrement(
         .writeBytes(update.mutation().bytes());
   }
 
-  public static ForwardedIncrement read(ByteBuf in) {
+  static ForwardedIncrement read(ByteBuf in) {
     return new ForwardedIncrement(
         ConsistencyLevel.ofCode(in.readUnsignedByte()),
         in.readLong(),
@@ -65,7 +65,7 @@ public record ForwardedIncrement(
    * @param epoch with which the increment was planned
    * @param ring has the metadata of this node
    */
-  public record Answerer(Reply reply, long epoch, MetadataRing ring)
+  record Answerer(Reply reply, long epoch, MetadataRing ring)
       implements Answer<Done, RequestFailure> {
     @Override
     public void succeeded(Done done) {

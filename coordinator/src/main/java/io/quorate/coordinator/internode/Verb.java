@@ -16,6 +16,7 @@ public enum Verb {
   INCREMENT(11),
   TRACE(12),
   SUM_RANGE(13),
+  READ_REGISTERS(14),
   GOSSIP(16),
   RAFT(17),
   METADATA_CHANGE(18),

@@ -3,14 +3,15 @@ package io.quorate.coordinator.paxos;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.paxos.PaxosRequest.Evidence;
 import io.quorate.coordinator.paxos.PaxosRequest.Partition;
-import io.quorate.coordinator.replica.AwaitedRange;
 import io.quorate.coordinator.replica.LocalReplica;
+import io.quorate.coordinator.replica.LocalReplica.Append;
 import io.quorate.coordinator.request.Coordinator.PartitionRows;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Done;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
+import io.quorate.metadata.InternalTable;
 import io.quorate.sstable.ReadCommand;
 import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.commitlog.SyncStart;
@@ -48,32 +49,56 @@ import org.jspecify.annotations.Nullable;
  * <p>Requests arrive on any shard. The shard that owns the partition answers them one after the
  * other, from the registers in memory ({@link HeldRegisters}).
  */
-final class Acceptor implements LocalReplica.Registers {
+public final class Acceptor {
   private static final long RETRY_NANOS = 1_000_000_000;
 
   private final Clock clock;
   private final Shards shards;
+  private final LocalReplica local;
   private final StorageEngine engine;
   private final Predicate<Partition> takesPart;
   private final List<OfShard> parts = new ArrayList<>();
   private final RegisterFloor floor;
-  private Consumer<Partition> settle = partition -> {};
+  private final Consumer<Partition> settle;
 
   /**
    * @param takesPart whether this node may decide on a partition. A new owner may not before all
    *     nodes know of it: they could delete registers without asking it
+   * @param settle completes the open proposals of a partition. Called for each partition that is
+   *     open for some time, on the shard that owns it
    */
-  Acceptor(Clock clock, Shards shards, StorageEngine engine, Predicate<Partition> takesPart) {
-    this.takesPart = takesPart;
+  Acceptor(
+      Clock clock,
+      Shards shards,
+      LocalReplica local,
+      PaxosBarrier barrier,
+      Predicate<Partition> takesPart,
+      Consumer<Partition> settle) {
     this.clock = clock;
     this.shards = shards;
-    this.engine = engine;
-    this.floor = new RegisterFloor(clock, shards, engine);
-    shards.all().forEach(shard -> parts.add(new OfShard(shard)));
+    this.local = local;
+    this.engine = local.engine();
+    this.takesPart = takesPart;
+    this.settle = settle;
+    this.floor = new RegisterFloor(clock, shards, local);
+    shards.all().forEach(shard -> parts.add(new OfShard(shard, barrier.of(shard))));
   }
 
-  @Override
-  public void fetched(PartitionRows fetched, Answer<Done, ReplicaRefusal> answer) {
+  /**
+   * Stores registers that another owner has sent. Answers on the calling shard when they are in
+   * use.
+   */
+  public void applyFetched(PartitionRows fetched, Answer<Done, ReplicaRefusal> answer) {
+    Answer<Done, ReplicaRefusal> back = new Back<>(shards.currentOrFirst(), answer);
+    local.apply(
+        Mutation.of(
+            InternalTable.REGISTERS.id(), fetched.token(), fetched.key(), fetched.fragment()),
+        Answer.of(
+            done -> shards.owner(fetched.token()).execute(() -> use(fetched, back)),
+            answer::failed));
+  }
+
+  private void use(PartitionRows fetched, Answer<Done, ReplicaRefusal> answer) {
     long token = fetched.token();
     if (token == RegisterFloor.PARTITION.token()) {
       floor.reload(() -> parts.forEach(part -> part.shard.execute(part.registers::forgetAll)));
@@ -88,11 +113,16 @@ final class Acceptor implements LocalReplica.Registers {
   }
 
   private boolean isDamaged(long token) {
-    return engine.isDamaged(RegisterRows.TABLE, token);
+    return engine.isDamaged(InternalTable.REGISTERS.id(), token);
   }
 
-  @Override
-  public void forgetAll(Runnable done) {
+  /**
+   * Removes the registers from memory, as a restart does. Afterwards, requests for damaged
+   * registers are refused.
+   *
+   * @param done called on any shard
+   */
+  public void forgetRegisters(Runnable done) {
     floor.forget(() -> forgetFrom(0, done));
   }
 
@@ -116,16 +146,6 @@ final class Acceptor implements LocalReplica.Registers {
     return partitions;
   }
 
-  @Override
-  public boolean areApplied(long token) {
-    return parts.get(shards.owner(token).index()).open.isEmpty();
-  }
-
-  @Override
-  public void await(AwaitedRange range, Answer<?, ReplicaRefusal> answer, Runnable read) {
-    parts.get(shards.owner(range.firstToken()).index()).open.await(range, answer, read);
-  }
-
   /**
    * Reads rows of this node for its own proposer, as they are after the predecessor. The rows are
    * perhaps not synced yet, so they must be compared with those of other replicas before anybody
@@ -142,14 +162,6 @@ final class Acceptor implements LocalReplica.Registers {
     parts
         .get(shards.owner(partition.token()).index())
         .readOwn(partition, predecessor, rows, statements, answer);
-  }
-
-  /**
-   * Sets what completes the open proposals of a partition. Called for each partition that is open
-   * for some time, on the shard that owns it.
-   */
-  void onOpen(Consumer<Partition> settler) {
-    settle = settler;
   }
 
   /**
@@ -201,13 +213,13 @@ final class Acceptor implements LocalReplica.Registers {
       return;
     }
     Shard caller = shards.currentOrFirst();
-    owner.execute(() -> parts.get(owner.index()).handle(request, new Back(caller, answer)));
+    owner.execute(() -> parts.get(owner.index()).handle(request, new Back<>(caller, answer)));
   }
 
-  private record Back(Shard caller, Answer<PaxosReply, ReplicaRefusal> answer)
-      implements Answer<PaxosReply, ReplicaRefusal> {
+  private record Back<T>(Shard caller, Answer<T, ReplicaRefusal> answer)
+      implements Answer<T, ReplicaRefusal> {
     @Override
-    public void succeeded(PaxosReply reply) {
+    public void succeeded(T reply) {
       caller.execute(() -> answer.succeeded(reply));
     }
 
@@ -222,11 +234,12 @@ final class Acceptor implements LocalReplica.Registers {
     private final Shard shard;
     private final HeldRegisters registers = new HeldRegisters(this::load);
     private final OpenProposals open;
+    private final Consumer<Partition> settler = this::settle;
     private boolean isInDoubt;
 
-    OfShard(Shard shard) {
+    OfShard(Shard shard, OpenProposals open) {
       this.shard = shard;
-      this.open = new OpenProposals(clock, shard, this::settle);
+      this.open = open;
     }
 
     private void settle(Partition partition) {
@@ -245,7 +258,7 @@ final class Acceptor implements LocalReplica.Registers {
           next,
           answer,
           register -> {
-            open.note(next, register);
+            open.note(next, register, settler);
             if (partitions.size() == 1) {
               answer.succeeded(Done.DONE);
             } else { // in a new task, because a key may have registers in thousands of tables
@@ -358,7 +371,9 @@ final class Acceptor implements LocalReplica.Registers {
       Partition partition = accept.partition();
       ProposalNumber number = accept.proposal().number();
       if (number.equals(register.acceptedNumber())) {
-        open.note(partition, register); // the register may have been restored from another replica
+        open.note(
+            partition, register,
+            settler); // the register may have been restored from another replica
 
         engine.whenSynced(
             partition.token(), SyncStart.AT_ONCE, synced(answer, new PaxosReply.Accepted()));
@@ -456,9 +471,9 @@ final class Acceptor implements LocalReplica.Registers {
               partition.registerKey(),
               register.latestBallot().micros(),
               clock.wallSeconds());
-      if (write(deletion, Long.MAX_VALUE, answer)) {
+      if (write(deletion, Long.MAX_VALUE, Append.DEFERRED, answer)) {
         registers.forget(partition);
-        open.note(partition, PaxosRegister.EMPTY);
+        open.note(partition, PaxosRegister.EMPTY, settler);
         answer.succeeded(new PaxosReply.Accepted());
       }
     }
@@ -518,7 +533,7 @@ final class Acceptor implements LocalReplica.Registers {
         return false;
       }
       if (register.isNew(chosen)) {
-        open.note(partition, between.withCommitted(chosen));
+        open.note(partition, between.withCommitted(chosen), settler);
       }
       return true;
     }
@@ -530,7 +545,8 @@ final class Acceptor implements LocalReplica.Registers {
         Proposal chosen,
         Answer<PaxosReply, ReplicaRefusal> answer) {
       boolean changesRows = !chosen.isEmpty();
-      if (changesRows && !write(Mutation.of(chosen.mutation()), chosen.epoch(), answer)) {
+      if (changesRows
+          && !write(Mutation.of(chosen.mutation()), chosen.epoch(), Append.DEFERRED, answer)) {
         return false;
       }
       if (!register.isNew(chosen)) {
@@ -544,7 +560,8 @@ final class Acceptor implements LocalReplica.Registers {
         open.skipped(partition);
       }
       Mutation change = change(partition, register, after, outcomes);
-      if (changesRows ? !writeSecond(change, answer) : !write(change, Long.MAX_VALUE, answer)) {
+      if (!write(
+          change, Long.MAX_VALUE, changesRows ? Append.CONTINUED : Append.DEFERRED, answer)) {
         registers.forget(partition); // it is unknown how much of it was written
         return false;
       }
@@ -558,20 +575,9 @@ final class Acceptor implements LocalReplica.Registers {
      * StorageEngine#whenSynced}.
      */
     private boolean write(
-        Mutation mutation, long epoch, Answer<PaxosReply, ReplicaRefusal> answer) {
+        Mutation mutation, long epoch, Append append, Answer<PaxosReply, ReplicaRefusal> answer) {
       Written written = new Written();
-      engine.apply(mutation, epoch, SyncStart.SHARED, shard, written);
-      return isWritten(written, answer);
-    }
-
-    /** Writes what belongs to the mutation before it; see {@link StorageEngine#applySecond}. */
-    private boolean writeSecond(Mutation mutation, Answer<PaxosReply, ReplicaRefusal> answer) {
-      Written written = new Written();
-      engine.applySecond(mutation, SyncStart.SHARED, shard, written);
-      return isWritten(written, answer);
-    }
-
-    private boolean isWritten(Written written, Answer<PaxosReply, ReplicaRefusal> answer) {
+      local.applyOnOwner(mutation, epoch, append, shard, written);
       written.returned = true;
       String refusal = written.refusal;
       if (refusal != null) {
@@ -587,9 +593,10 @@ final class Acceptor implements LocalReplica.Registers {
         PaxosRegister after,
         Answer<PaxosReply, ReplicaRefusal> answer,
         PaxosReply reply) {
-      if (write(change(partition, before, after, List.of()), Long.MAX_VALUE, answer)) {
+      if (write(
+          change(partition, before, after, List.of()), Long.MAX_VALUE, Append.DEFERRED, answer)) {
         registers.replace(partition, after);
-        open.note(partition, after);
+        open.note(partition, after, settler);
         engine.whenSynced(partition.token(), SyncStart.AT_ONCE, synced(answer, reply));
       }
     }
@@ -669,7 +676,7 @@ final class Acceptor implements LocalReplica.Registers {
 
     private ReadCommand registerRead(Partition partition, List<Slice> slices) {
       return new ReadCommand(
-          RegisterRows.TABLE,
+          InternalTable.REGISTERS.id(),
           partition.token(),
           partition.key(),
           new ReadLimits(slices, false, false, Integer.MAX_VALUE, clock.wallSeconds()));
@@ -725,8 +732,8 @@ final class Acceptor implements LocalReplica.Registers {
     }
 
     /**
-     * The outcome of a write as far as it is known when {@link StorageEngine#apply} returns: a
-     * write that is refused is refused by then. Later it may still fail to reach the disk.
+     * The outcome of a write as far as it is known when {@link LocalReplica#applyOnOwner} returns:
+     * a write that is refused is refused by then. Later it may still fail to reach the disk.
      */
     private final class Written implements ApplyCallback {
       private boolean returned;

@@ -57,7 +57,7 @@ final class OpenProposals {
 
   private final Clock clock;
   private final Shard shard;
-  private final Consumer<Partition> settle;
+
   private final SkippedProposals skipped;
 
   /** The proposal that was accepted, or was last to be settled, the longest time ago is first. */
@@ -79,11 +79,13 @@ final class OpenProposals {
 
   private static final class Open {
     final Partition partition;
+    final Consumer<Partition> settle;
     final Set<WaitingRead> reads = new LinkedHashSet<>();
     long sinceNanos;
 
-    Open(Partition partition) {
+    Open(Partition partition, Consumer<Partition> settle) {
       this.partition = partition;
+      this.settle = settle;
     }
   }
 
@@ -103,14 +105,9 @@ final class OpenProposals {
     }
   }
 
-  /**
-   * @param settle called for each partition that has been open for a second, and once a second
-   *     until it is not any more
-   */
-  OpenProposals(Clock clock, Shard shard, Consumer<Partition> settle) {
+  OpenProposals(Clock clock, Shard shard) {
     this.clock = clock;
     this.shard = shard;
-    this.settle = settle;
     this.skipped = new SkippedProposals(clock);
   }
 
@@ -147,13 +144,18 @@ final class OpenProposals {
     skipped.add(partition);
   }
 
-  /** Notes a register that has changed, or was found on the disk. */
-  void note(Partition partition, PaxosRegister register) {
+  /**
+   * Notes a register that has changed, or was found on the disk.
+   *
+   * @param settle called when the partition has been open for a second, and once a second until it
+   *     is closed
+   */
+  void note(Partition partition, PaxosRegister register, Consumer<Partition> settle) {
     Open known = open.remove(partition);
     if (register.open() != null) {
       Open its = known;
       if (its == null) {
-        its = new Open(partition);
+        its = new Open(partition, settle);
         byToken.computeIfAbsent(partition.token(), token -> new ArrayList<>(1)).add(its);
       }
       its.sinceNanos = clock.nanos();
@@ -211,7 +213,7 @@ final class OpenProposals {
     for (List<Open> ofToken :
         byToken.subMap(range.firstToken(), true, range.lastToken(), true).values()) {
       for (Open each : ofToken) {
-        if (range.includes(each.partition)) {
+        if (each.partition.isIn(range)) {
           waiting.awaited.add(each);
         }
       }
@@ -232,7 +234,7 @@ final class OpenProposals {
           WAITED_AGE_NANOS,
           () -> {
             if (open.get(each.partition) == each && !each.reads.isEmpty()) {
-              settle.accept(each.partition);
+              each.settle.accept(each.partition);
             }
           });
     }
@@ -262,7 +264,7 @@ final class OpenProposals {
       each.sinceNanos = now;
       open.put(each.partition, each);
     }
-    old.forEach(each -> settle.accept(each.partition));
+    old.forEach(each -> each.settle.accept(each.partition));
     if (!open.isEmpty()) {
       plan();
     }

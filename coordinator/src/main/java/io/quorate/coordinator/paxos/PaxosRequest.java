@@ -1,6 +1,8 @@
 package io.quorate.coordinator.paxos;
 
 import io.netty.buffer.ByteBuf;
+import io.quorate.coordinator.replica.AwaitedRange;
+import io.quorate.coordinator.replica.AwaitedUpdates;
 import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.protocol.Murmur3;
 import io.quorate.sstable.row.Digest;
@@ -42,6 +44,14 @@ public sealed interface PaxosRequest {
 
     byte[] registerKey() {
       return RegisterRows.key(table, scope);
+    }
+
+    /** Returns whether a read waits for the updates of this partition. */
+    boolean isIn(AwaitedRange range) {
+      return token >= range.firstToken()
+          && token <= range.lastToken()
+          && table.equals(range.table())
+          && (range.updates().scope() == AwaitedUpdates.Scope.ALL || !scope.isEmpty());
     }
 
     @Override

@@ -2,14 +2,15 @@ package io.quorate.coordinator.paxos;
 
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.paxos.PaxosRequest.Partition;
+import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Done;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
+import io.quorate.metadata.InternalTable;
 import io.quorate.protocol.Murmur3;
 import io.quorate.sstable.ReadCommand;
-import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.row.ApplyOutcome;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.Slice;
@@ -46,15 +47,15 @@ public final class RegisterFloor {
 
   private final Clock clock;
   private final Shard owner;
-  private final StorageEngine engine;
+  private final LocalReplica local;
 
   /** Changed by the owner only; null before it was read. */
   private volatile @Nullable Ballot floor;
 
-  RegisterFloor(Clock clock, Shards shards, StorageEngine engine) {
+  RegisterFloor(Clock clock, Shards shards, LocalReplica local) {
     this.clock = clock;
     this.owner = shards.owner(PARTITION.token());
-    this.engine = engine;
+    this.local = local;
   }
 
   /** Returns whether the floor is at least a ballot. */
@@ -80,22 +81,24 @@ public final class RegisterFloor {
   /** Reads the floor from the storage engine. Called on the owner. */
   private void load(Answer<Ballot, ReplicaRefusal> answer) {
     byte[] registerKey = PARTITION.registerKey();
-    engine.read(
-        new ReadCommand(
-            RegisterRows.TABLE,
-            PARTITION.token(),
-            PARTITION.key(),
-            new ReadLimits(
-                List.of(Slice.ofRow(registerKey)),
-                false,
-                false,
-                Integer.MAX_VALUE,
-                clock.wallSeconds())),
-        Answer.of(
-            rows ->
-                answer.succeeded(
-                    raised(RegisterRows.register(rows.fragment(), registerKey).promised())),
-            failure -> answer.failed(new ReplicaRefusal(failure.message()))));
+    local
+        .engine()
+        .read(
+            new ReadCommand(
+                InternalTable.REGISTERS.id(),
+                PARTITION.token(),
+                PARTITION.key(),
+                new ReadLimits(
+                    List.of(Slice.ofRow(registerKey)),
+                    false,
+                    false,
+                    Integer.MAX_VALUE,
+                    clock.wallSeconds())),
+            Answer.of(
+                rows ->
+                    answer.succeeded(
+                        raised(RegisterRows.register(rows.fragment(), registerKey).promised())),
+                failure -> answer.failed(new ReplicaRefusal(failure.message()))));
   }
 
   private Ballot raised(Ballot to) {
@@ -140,7 +143,7 @@ public final class RegisterFloor {
     // this timestamp.
     long micros = Math.max(to.micros(), clock.wallMicros() - AGE_MICROS);
     Ballot next = new Ballot(micros, GREATEST);
-    engine.apply(
+    local.applyOnOwner(
         RegisterRows.change(
             PARTITION.token(),
             PARTITION.key(),
@@ -149,6 +152,8 @@ public final class RegisterFloor {
             PaxosRegister.EMPTY.withPromised(next),
             List.of(),
             clock.wallSeconds()),
+        Long.MAX_VALUE,
+        LocalReplica.Append.SYNCED,
         owner,
         outcome -> {
           if (outcome instanceof ApplyOutcome.Applied) {

@@ -3,6 +3,7 @@ package io.quorate.coordinator.paxos;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.quorate.metadata.InternalTable;
 import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.FragmentWriter;
@@ -43,8 +44,6 @@ import org.jspecify.annotations.Nullable;
  * registers as it fetches other rows.
  */
 public final class RegisterRows {
-  /** The internal table. */
-  public static final UUID TABLE = new UUID(0x51_55_4F_52_41_54_40_00L, 2);
 
   /** The table of the register that stores the floor. No other table has this id. */
   public static final UUID FLOOR_TABLE = new UUID(0, 0);
@@ -156,7 +155,8 @@ public final class RegisterRows {
       PaxosRegister after,
       List<StatementOutcome> outcomes,
       long nowSeconds) {
-    FragmentWriter writer = new FragmentWriter().begin(TABLE, token, key).beginRow(register);
+    FragmentWriter writer =
+        new FragmentWriter().begin(InternalTable.REGISTERS.id(), token, key).beginRow(register);
     if (!after.promised().equals(before.promised())) {
       ByteBuf value = Unpooled.buffer(24);
       ProposalCodec.writeBallot(value, after.promised());
@@ -195,7 +195,7 @@ public final class RegisterRows {
       long token, byte[] key, byte[] register, long timestampMicros, long nowSeconds) {
     return Mutation.of(
         new FragmentWriter()
-            .begin(TABLE, token, key)
+            .begin(InternalTable.REGISTERS.id(), token, key)
             .beginRow(register)
             .rowDeletion(timestampMicros, nowSeconds)
             .endRow()

@@ -13,6 +13,7 @@ import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.InternalTable;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
@@ -149,7 +150,11 @@ final class RegisterSweep {
 
   private RangeCommand registers(RangePosition from, int rows) {
     return LocalReplica.rangeCommand(
-        RegisterRows.TABLE, from, Long.MAX_VALUE, ReadLimits.all(clock.wallSeconds()), rows);
+        InternalTable.REGISTERS.id(),
+        from,
+        Long.MAX_VALUE,
+        ReadLimits.all(clock.wallSeconds()),
+        rows);
   }
 
   private static Partition partition(PartitionRows rows, RegisterRows.Key key) {

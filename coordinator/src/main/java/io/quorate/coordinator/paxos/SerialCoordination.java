@@ -6,9 +6,10 @@ import io.quorate.coordinator.internode.Internode.MalformedPayload;
 import io.quorate.coordinator.internode.Internode.Status;
 import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.quorum.CoordinationTrace;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
-import io.quorate.coordinator.request.MetadataRing;
+import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.coordinator.request.SerialStatement.Outcome;
@@ -33,11 +34,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Owned by the calling shard.
  */
-public final class SerialCoordination extends TimeoutWheel.Entry {
+final class SerialCoordination extends TimeoutWheel.Entry {
   private static final long PAUSE_NANOS = 10_000_000;
 
   private final Replicas replicas;
-  private final MetadataRing ring;
+  private final CoordinationTrace trace;
+
   private final Proposer proposer;
   private final UUID id;
   private final boolean isRepeatable;
@@ -57,30 +59,29 @@ public final class SerialCoordination extends TimeoutWheel.Entry {
    * @param id identifies the statement
    * @param isRepeatable whether the client may send it again, so that its outcome must be recorded
    * @param serial SERIAL or LOCAL_SERIAL
-   * @param commit the level at which an update must be applied before the answer
+   * @param context has the level at which an update must be applied before the answer
    */
   SerialCoordination(
       Replicas replicas,
-      MetadataRing ring,
       Proposer proposer,
       UUID id,
       boolean isRepeatable,
       SerialStatement statement,
       long token,
       ConsistencyLevel serial,
-      ConsistencyLevel commit,
-      long deadlineNanos,
+      RequestContext context,
       Answer<Outcome, RequestFailure> answer) {
     this.replicas = replicas;
-    this.ring = ring;
+
     this.proposer = proposer;
     this.id = id;
     this.isRepeatable = isRepeatable;
     this.statement = statement;
     this.token = token;
     this.serial = serial;
-    this.commit = commit;
-    this.deadlineNanos = deadlineNanos;
+    this.commit = context.level();
+    this.deadlineNanos = context.deadlineNanos();
+    this.trace = CoordinationTrace.of(context);
     this.answer = answer;
   }
 
@@ -102,7 +103,11 @@ public final class SerialCoordination extends TimeoutWheel.Entry {
 
   private RequestQuorum quorum(ConsistencyLevel level) {
     return RequestQuorum.ofWrite(
-        ring.metadata(), statement.table().keyspace(), token, level, replicas.localDatacenter());
+        replicas.ring().metadata(),
+        statement.table().keyspace(),
+        token,
+        level,
+        replicas.localDatacenter());
   }
 
   private void send(RequestQuorum quorum) {
@@ -121,7 +126,7 @@ public final class SerialCoordination extends TimeoutWheel.Entry {
     NodeInfo next = candidates.get((attempt - 1) % candidates.size());
     Attempt waiting = new Attempt(attempt);
     boolean isRepetition = isRepeatable || attempt > 1;
-    replicas.trace().asksProposer(next);
+    trace.asksProposer(next);
     if (replicas.isLocal(next)) {
       proposer.submit(
           id,

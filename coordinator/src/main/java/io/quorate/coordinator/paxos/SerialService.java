@@ -5,31 +5,34 @@ import io.quorate.coordinator.internode.ClusterClock;
 import io.quorate.coordinator.internode.Internode.Reply;
 import io.quorate.coordinator.internode.Internode.Status;
 import io.quorate.coordinator.internode.ReplicaRefusal;
-import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.quorum.Replicas;
-import io.quorate.coordinator.replica.LocalReplica;
+import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.coordinator.replica.ReplicaService;
+import io.quorate.coordinator.replica.ReplicaService.Target;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.coordinator.request.PartitionRead;
+import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.coordinator.request.SerialStatement.Outcome;
 import io.quorate.environment.Answer;
-import io.quorate.environment.Endpoint;
+import io.quorate.environment.Clock;
 import io.quorate.environment.Environment;
+import io.quorate.environment.Shards;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.InternalTable;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.metadata.Transition;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.ErrorDetails;
+import io.quorate.protocol.Murmur3;
+import io.quorate.sstable.RangeCommand;
 import io.quorate.sstable.row.ReadLimits;
-import java.util.Arrays;
+import io.quorate.sstable.row.ReadResult;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Conditional updates and SERIAL reads on this node. {@link SerialCoordination} sends a client's
@@ -38,9 +41,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Safe for use from every shard.
  */
 public final class SerialService {
-  /** The most memory that statements of other nodes take while they wait here. */
-  private static final long MAX_FORWARDED_BYTES = 32 << 20;
-
   private static final long SETTLE_NANOS = 1_000_000_000;
 
   private final Environment environment;
@@ -49,10 +49,6 @@ public final class SerialService {
   private final Acceptor acceptor;
   private final Proposer proposer;
   private final RegisterSweep sweep;
-  private final AtomicLong forwardedBytes = new AtomicLong();
-
-  /** Set once, before the messaging starts. */
-  private SerialStatement.@Nullable Decoder decoder;
 
   /**
    * Registers message handlers, so it must be created before the messaging starts.
@@ -60,54 +56,82 @@ public final class SerialService {
    * @param requests checks that this node owns what other nodes ask for
    */
   public SerialService(
-      UUID hostId,
       Environment environment,
       ClusterClock timestamps,
-      MetadataRing ring,
-      LocalReplica local,
       Replicas replicas,
+      PaxosBarrier barrier,
       ReplicaService requests) {
+    Clock clock = environment.clock();
+    Shards shards = environment.shards();
+    UUID hostId = replicas.localHostId();
     this.environment = environment;
-    this.ring = ring;
+    this.ring = replicas.ring();
     this.replicas = replicas;
     this.acceptor =
         new Acceptor(
-            environment.clock(),
-            environment.shards(),
-            local.engine(),
-            partition -> isKnownReplica(ring.metadata(), hostId, partition));
-    local.use(acceptor);
+            clock,
+            shards,
+            replicas.local(),
+            barrier,
+            partition -> isKnownReplica(ring.metadata(), hostId, partition),
+            this::settle);
     this.proposer =
         new Proposer(
             new Proposer.Services(
-                hostId,
-                environment.clock(),
-                environment.random(),
-                timestamps,
-                ring,
-                replicas,
-                acceptor),
-            environment.shards());
-    acceptor.onOpen(this::settle);
+                hostId, clock, environment.random(), timestamps, ring, replicas, acceptor),
+            shards);
     this.sweep =
-        new RegisterSweep(
-            environment.clock(), environment.shards().get(0), ring, local, replicas, acceptor);
+        new RegisterSweep(clock, shards.get(0), ring, replicas.local(), replicas, acceptor);
     sweep.start();
-    requests.onPartitionRequest(
+    requests.onOwned(
         Verb.PAXOS,
         PaxosRequest::read,
-        PaxosRequest::partition,
-        PaxosRequest::slices,
-        PaxosRequest::isFenced,
-        (from, request, deadlineNanos, reply) ->
+        SerialService::target,
+        (from, epoch, deadline, request, reply) ->
             acceptor.handle(request, new Replied(reply, request.isAwaited())));
-    requests.onPartitionRequest(
-        Verb.SERIAL_STATEMENT,
-        SerialCodec::readRequest,
-        request -> new Partition(request.table(), request.token(), request.key(), ""),
-        SerialCodec.Request::slices,
-        request -> true,
-        this::decide);
+    replicas
+        .internode()
+        .onRequest(
+            Verb.READ_REGISTERS,
+            RegisterRead::read,
+            (from, epoch, deadline, request, reply) ->
+                request.answer(requests, epoch, deadline, reply));
+  }
+
+  private static Target target(PaxosRequest request) {
+    Partition partition = request.partition();
+    return new Target(
+        partition.table(),
+        partition.token(),
+        partition.token(),
+        request.slices(),
+        request.isFenced());
+  }
+
+  /**
+   * A request of a new owner for registers.
+   *
+   * @param table the table whose rows the registers describe. Registers belong to the owners of
+   *     these rows
+   */
+  private record RegisterRead(UUID table, ReadCodec.Received<RangeCommand> range) {
+    static RegisterRead read(ByteBuf payload) {
+      ReadCodec.Received<RangeCommand> range = ReadCodec.readRange(payload);
+      if (InternalTable.of(range.command().tableId()) != InternalTable.REGISTERS) {
+        throw new IllegalArgumentException(
+            "table " + range.command().tableId() + " has no registers");
+      }
+      return new RegisterRead(RegisterRows.tableOf(range.command().limits().slices()), range);
+    }
+
+    void answer(ReplicaService requests, long epoch, long deadlineNanos, Reply reply) {
+      Runnable read = () -> requests.readRange(range, reply);
+      if (table.equals(RegisterRows.FLOOR_TABLE)) {
+        requests.whenApplied(epoch, deadlineNanos, 0, reply, read); // each node has its own floor
+      } else {
+        requests.runWhenOwned(Target.of(table, range.command()), epoch, deadlineNanos, reply, read);
+      }
+    }
   }
 
   /**
@@ -135,56 +159,38 @@ public final class SerialService {
     return sweep;
   }
 
-  public void decodeWith(SerialStatement.Decoder statements) {
-    decoder = statements;
-  }
-
-  /**
-   * Decides a statement of a client of this node.
-   *
-   * @param via the replicas as the request sees them
-   */
+  /** Decides a statement of a client of this node; see {@code Coordinator.decide}. */
   public void decide(
-      Replicas via,
       UUID id,
       boolean isRepeatable,
       SerialStatement statement,
-      long token,
       ConsistencyLevel serial,
-      ConsistencyLevel commit,
-      long deadlineNanos,
+      RequestContext context,
       Answer<Outcome, RequestFailure> answer) {
+    long token = Murmur3.token(statement.key());
     new SerialCoordination(
-            via,
-            ring,
-            proposer,
-            id,
-            isRepeatable,
-            statement,
-            token,
-            serial,
-            commit,
-            deadlineNanos,
-            answer)
+            replicas, proposer, id, isRepeatable, statement, token, serial, context, answer)
         .start();
   }
 
+  /** Reads rows at SERIAL or LOCAL_SERIAL. After a timeout the client may simply read again. */
   public void read(
-      Replicas via,
-      PartitionRead read,
-      ConsistencyLevel level,
-      long deadlineNanos,
-      Answer<Outcome, RequestFailure> answer) {
+      PartitionRead read, RequestContext context, Answer<ReadResult, RequestFailure> answer) {
     decide(
-        via,
         environment.random().nextUuid(),
         false,
         new SerialRead(read),
-        read.token(),
-        level,
-        level,
-        deadlineNanos,
-        answer);
+        context.level(),
+        context,
+        Answer.of(
+            outcome -> answer.succeeded(outcome.rows()),
+            failure -> answer.failed(asReadFailure(failure))));
+  }
+
+  private static RequestFailure asReadFailure(RequestFailure failure) {
+    return failure.details() instanceof ErrorDetails.WriteTimeout it
+        ? RequestFailure.readTimeout(it.consistency(), it.received(), it.required(), false)
+        : failure;
   }
 
   /**
@@ -198,84 +204,12 @@ public final class SerialService {
     if (table != null && isDecidedHere) {
       ReadLimits nothing = new ReadLimits(List.of(), false, false, 1, 0);
       read(
-          replicas,
           new PartitionRead(table, partition.token(), partition.key(), nothing),
-          partition.scope().isEmpty() ? ConsistencyLevel.SERIAL : ConsistencyLevel.LOCAL_SERIAL,
-          replicas.nowNanos() + SETTLE_NANOS,
+          new RequestContext(
+              partition.scope().isEmpty() ? ConsistencyLevel.SERIAL : ConsistencyLevel.LOCAL_SERIAL,
+              replicas.nowNanos() + SETTLE_NANOS),
           Answer.ended(() -> {})); // if it fails, the replica asks again
     }
-  }
-
-  /** Decides a statement that another node has forwarded. */
-  private void decide(Endpoint from, SerialCodec.Request request, long deadlineNanos, Reply reply) {
-    int bytes = ReplicaService.memoryBytes(reply, request.slices());
-    Decided answer = new Decided(reply, bytes);
-    replicas.internode().timeouts().enter(answer, deadlineNanos);
-    if (forwardedBytes.addAndGet(bytes) > MAX_FORWARDED_BYTES) {
-      answer.failed(RequestFailure.overloaded("Too many conditional updates wait at the replicas"));
-      return;
-    }
-    ReadLimits limits = request.read();
-    SerialStatement.Decoder statements = decoder;
-    if (limits != null) {
-      TableMetadata table = ring.metadata().table(request.table());
-      if (table == null) {
-        answer.failed(RequestFailure.invalid("The table does not exist any more"));
-        return;
-      }
-      PartitionRead read = new PartitionRead(table, request.token(), request.key(), limits);
-      submit(from, request, new SerialRead(read), deadlineNanos, answer);
-    } else if (statements == null) {
-      answer.release();
-      reply.failed("this node does not decide conditional updates yet");
-    } else {
-      statements.decode(
-          request.update(),
-          new Answer<>() {
-            @Override
-            public void succeeded(SerialStatement statement) {
-              if (statement.table().id().equals(request.table())
-                  && Arrays.equals(statement.key(), request.key())) {
-                submit(from, request, statement, deadlineNanos, answer);
-              } else {
-                answer.failed(
-                    RequestFailure.invalid("A forwarded statement is for another partition"));
-              }
-            }
-
-            @Override
-            public void failed(RequestFailure failure) {
-              answer.failed(failure);
-            }
-          });
-    }
-  }
-
-  private void submit(
-      Endpoint from,
-      SerialCodec.Request request,
-      SerialStatement statement,
-      long deadlineNanos,
-      Answer<Outcome, RequestFailure> answer) {
-    proposer.submit(
-        request.id(),
-        request.isRepetition(),
-        statement,
-        request.token(),
-        request.serial(),
-        request.commit(),
-        datacenterOf(from),
-        deadlineNanos,
-        answer);
-  }
-
-  private String datacenterOf(Endpoint coordinator) {
-    for (NodeInfo node : ring.metadata().nodes()) {
-      if (node.internode().equals(coordinator)) {
-        return node.datacenter();
-      }
-    }
-    return replicas.localDatacenter(); // this node does not know the new one yet
   }
 
   private record Replied(Reply reply, boolean isAwaited)
@@ -294,48 +228,6 @@ public final class SerialService {
     @Override
     public void failed(ReplicaRefusal refusal) {
       reply.failed(refusal.why());
-    }
-  }
-
-  /**
-   * Sends the outcome of a forwarded statement. The statement counts as waiting until then, or
-   * until its deadline: the second copy of a message gets no outcome.
-   */
-  private final class Decided extends TimeoutWheel.Entry
-      implements Answer<Outcome, RequestFailure> {
-    private final Reply reply;
-    private int bytes;
-
-    Decided(Reply reply, int bytes) {
-      this.reply = reply;
-      this.bytes = bytes;
-    }
-
-    void release() {
-      leaveWheel();
-      forwardedBytes.addAndGet(-bytes);
-      bytes = 0;
-    }
-
-    @Override
-    public void timedOut() {
-      release();
-    }
-
-    @Override
-    public void succeeded(Outcome outcome) {
-      release();
-      ByteBuf message = reply.begin(Status.OK, SerialCodec.sizeBytes(outcome));
-      SerialCodec.writeOutcome(message, outcome);
-      reply.send(message);
-    }
-
-    @Override
-    public void failed(RequestFailure failure) {
-      release();
-      ByteBuf message = reply.begin(Status.OK, 128);
-      SerialCodec.writeFailure(message, failure);
-      reply.send(message);
     }
   }
 }

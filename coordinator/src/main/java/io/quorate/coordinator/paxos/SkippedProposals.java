@@ -71,7 +71,7 @@ final class SkippedProposals {
       if (each.getValue() - beganNanos < 0) {
         return false;
       }
-      if (range.includes(each.getKey())) {
+      if (each.getKey().isIn(range)) {
         return true;
       }
     }

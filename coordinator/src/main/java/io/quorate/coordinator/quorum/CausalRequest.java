@@ -1,5 +1,6 @@
 package io.quorate.coordinator.quorum;
 
+import io.quorate.coordinator.request.CausalSession;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.metadata.ClusterMetadata;
@@ -10,8 +11,6 @@ import io.quorate.protocol.ConsistencyLevel;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.UUID;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,24 +28,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Owned by one shard at a time.
  */
 public final class CausalRequest {
-  private final String datacenter;
-  private final Predicate<NodeInfo> alive;
-  private final Consumer<CausalContext> changed;
-  private CausalContext context;
+  private final Replicas replicas;
+  private final CausalSession session;
 
-  /**
-   * @param datacenter data centre of this node
-   * @param changed receives the context after each change
-   */
-  public CausalRequest(
-      String datacenter,
-      Predicate<NodeInfo> alive,
-      CausalContext context,
-      Consumer<CausalContext> changed) {
-    this.datacenter = datacenter;
-    this.alive = alive;
-    this.context = context;
-    this.changed = changed;
+  public CausalRequest(Replicas replicas, CausalSession session) {
+    this.replicas = replicas;
+    this.session = session;
   }
 
   /** Identifies a partition in a context. The token is a hash of its key already. */
@@ -57,29 +44,17 @@ public final class CausalRequest {
         ^ Long.rotateLeft(id.getLeastSignificantBits(), Integer.SIZE);
   }
 
-  /** Marks the context as full if it has no room for a number of further partitions. */
-  public void reserve(int partitions) {
-    if (!context.isFull() && !context.hasRoomFor(partitions)) {
-      change(context.filled());
-    }
-  }
-
-  private void change(CausalContext next) {
-    context = next;
-    changed.accept(next);
-  }
-
   private List<SortedSet<UUID>> groups(TableMetadata table, long token) {
-    List<SortedSet<UUID>> groups = context.groups(partition(table, token));
+    List<SortedSet<UUID>> groups = session.context().groups(partition(table, token));
     if (groups.isEmpty()) {
-      reserve(1);
+      session.reserve(1);
     }
     return groups;
   }
 
   /** Returns the level of a request; at least QUORUM if the context is full. */
   private ConsistencyLevel level(ConsistencyLevel asked) {
-    if (!context.isFull()) {
+    if (!session.context().isFull()) {
       return asked;
     }
     return switch (asked) {
@@ -97,8 +72,8 @@ public final class CausalRequest {
       ClusterMetadata metadata, TableMetadata table, long token, ConsistencyLevel asked) {
     List<SortedSet<UUID>> groups = groups(table, token);
     RequestQuorum quorum = quorum(metadata, table, token, asked);
-    List<NodeInfo> replicas = metadata.replicas(table.keyspace(), token);
-    return quorum.with(SeenReplicas.ofRead(groups, replicas, quorum.targets()));
+    List<NodeInfo> owners = metadata.replicas(table.keyspace(), token);
+    return quorum.with(SeenReplicas.ofRead(groups, owners, quorum.targets()));
   }
 
   /** Returns the answers that a write needs. */
@@ -108,12 +83,14 @@ public final class CausalRequest {
     RequestQuorum quorum = quorum(metadata, table, token, asked);
     // If the context is full, later reads run at QUORUM, and find the write without the groups.
     return quorum.with(
-        SeenReplicas.ofWrite(context.isFull() ? List.of() : groups, quorum.targets(), alive));
+        SeenReplicas.ofWrite(
+            session.context().isFull() ? List.of() : groups, quorum.targets(), replicas::isAlive));
   }
 
   private RequestQuorum quorum(
       ClusterMetadata metadata, TableMetadata table, long token, ConsistencyLevel asked) {
-    return RequestQuorum.ofWrite(metadata, table.keyspace(), token, level(asked), datacenter);
+    return RequestQuorum.ofWrite(
+        metadata, table.keyspace(), token, level(asked), replicas.localDatacenter());
   }
 
   /**
@@ -122,7 +99,8 @@ public final class CausalRequest {
    */
   public <T> Answer<T, RequestFailure> noting(
       TableMetadata table, long token, RequestQuorum quorum, Answer<T, RequestFailure> answer) {
-    return new Noting<>(context.isFull() ? null : partition(table, token), quorum, answer);
+    return new Noting<>(
+        session.context().isFull() ? null : partition(table, token), quorum, answer);
   }
 
   private final class Noting<T> implements Answer<T, RequestFailure> {
@@ -141,7 +119,7 @@ public final class CausalRequest {
     @Override
     public void succeeded(T value) {
       if (partition != null) {
-        change(context.with(partition, quorum.holders()));
+        session.change(session.context().with(partition, quorum.holders()));
       }
       answer.succeeded(value);
     }

@@ -2,6 +2,7 @@ package io.quorate.coordinator.quorum;
 
 import io.quorate.coordinator.request.Coordinator;
 import io.quorate.coordinator.request.RangeRead;
+import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.tracing.Trace;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.sstable.IndexCommand;
@@ -18,12 +19,16 @@ import org.jspecify.annotations.Nullable;
  * <p>Safe for concurrent use.
  */
 public final class CoordinationTrace implements ReadObserver {
-  static final CoordinationTrace NONE = new CoordinationTrace(null);
+  public static final CoordinationTrace NONE = new CoordinationTrace(null);
 
   private final @Nullable Trace trace;
 
-  public CoordinationTrace(@Nullable Trace trace) {
+  private CoordinationTrace(@Nullable Trace trace) {
     this.trace = trace;
+  }
+
+  public static CoordinationTrace of(RequestContext request) {
+    return request.trace() == null ? NONE : new CoordinationTrace(request.trace());
   }
 
   /** Returns the receiver for the work of local reads; null without a trace. */
@@ -124,7 +129,7 @@ public final class CoordinationTrace implements ReadObserver {
     }
   }
 
-  void repairs(NodeInfo replica, byte[] missing) {
+  public void repairs(NodeInfo replica, byte[] missing) {
     if (trace != null) {
       trace.add(
           "read repair: sending " + replica.internode() + " " + missing.length + " missing bytes");
@@ -162,7 +167,7 @@ public final class CoordinationTrace implements ReadObserver {
     }
   }
 
-  void keepsHint(NodeInfo replica) {
+  public void keepsHint(NodeInfo replica) {
     if (trace != null) {
       trace.add("keeping a hint for " + replica.internode());
     }

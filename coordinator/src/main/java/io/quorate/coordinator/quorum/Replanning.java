@@ -37,14 +37,13 @@ public final class Replanning<T> extends TimeoutWheel.Entry implements Answer<T,
   private @Nullable RequestFailure unknownOutcome;
 
   private Replanning(
-      MetadataRing ring,
-      Internode internode,
+      Replicas replicas,
       long deadlineNanos,
       Answer<T, RequestFailure> answer,
       BiConsumer<ClusterMetadata, Answer<T, RequestFailure>> request,
       boolean isRepeatable) {
-    this.ring = ring;
-    this.internode = internode;
+    this.ring = replicas.ring();
+    this.internode = replicas.internode();
     this.deadlineNanos = deadlineNanos;
     this.answer = answer;
     this.request = request;
@@ -55,24 +54,22 @@ public final class Replanning<T> extends TimeoutWheel.Entry implements Answer<T,
    * @param request finds the replicas in the metadata and sends them the request
    */
   public static <T> void start(
-      MetadataRing ring,
-      Internode internode,
+      Replicas replicas,
       long deadlineNanos,
       Answer<T, RequestFailure> answer,
       BiConsumer<ClusterMetadata, Answer<T, RequestFailure>> request) {
-    new Replanning<>(ring, internode, deadlineNanos, answer, request, true).plan();
+    new Replanning<>(replicas, deadlineNanos, answer, request, true).plan();
   }
 
   /**
    * Starts a request that must not take effect twice. It is sent again only if it had no effect.
    */
   public static <T> void startOnce(
-      MetadataRing ring,
-      Internode internode,
+      Replicas replicas,
       long deadlineNanos,
       Answer<T, RequestFailure> answer,
       BiConsumer<ClusterMetadata, Answer<T, RequestFailure>> request) {
-    new Replanning<>(ring, internode, deadlineNanos, answer, request, false).plan();
+    new Replanning<>(replicas, deadlineNanos, answer, request, false).plan();
   }
 
   private void plan() {

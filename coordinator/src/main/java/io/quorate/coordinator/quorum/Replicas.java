@@ -4,7 +4,6 @@ import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.replica.AwaitedUpdates;
-import io.quorate.coordinator.replica.IndexRequest;
 import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.MetadataRing;
@@ -14,12 +13,11 @@ import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Done;
 import io.quorate.environment.MemoryBudget;
-import io.quorate.metadata.CanaryTable;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.InternalTable;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.sstable.ReadCommand;
-import io.quorate.sstable.index.Candidates;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.ReadResult;
 import java.util.UUID;
@@ -32,8 +30,7 @@ import org.jspecify.annotations.Nullable;
  * and nodes that are down by hints. {@code WriteCoordination}, {@code ReadCoordination} and {@code
  * RangeCoordination} decide which replicas they need, and ask them through this class.
  *
- * <p>Safe for use from every shard. All requests share one object, except those that are traced:
- * each of these has an object with its trace.
+ * <p>Safe for use from every shard.
  */
 public final class Replicas {
   /** The reason for which this node refuses its own part of a request that it coordinates. */
@@ -58,9 +55,8 @@ public final class Replicas {
   private final Hints hints;
   private final Predicate<UUID> liveness;
   private final MemoryBudget.Account memory;
-  private final LongAdder mismatches;
-  private final LongAdder repairs;
-  private final CoordinationTrace trace;
+  private final LongAdder mismatches = new LongAdder();
+  private final LongAdder repairs = new LongAdder();
 
   /**
    * @param hostId the id of this node
@@ -88,34 +84,10 @@ public final class Replicas {
     this.hints = hints;
     this.liveness = liveness;
     this.memory = memory;
-    this.mismatches = new LongAdder();
-    this.repairs = new LongAdder();
-    this.trace = CoordinationTrace.NONE;
   }
 
-  private Replicas(Replicas untraced, CoordinationTrace trace) {
-    this.hostId = untraced.hostId;
-    this.datacenter = untraced.datacenter;
-    this.clock = untraced.clock;
-    this.ring = untraced.ring;
-    this.internode = untraced.internode;
-    this.local = untraced.local;
-    this.hints = untraced.hints;
-    this.liveness = untraced.liveness;
-    this.memory = untraced.memory;
-    this.mismatches = untraced.mismatches;
-    this.repairs = untraced.repairs;
-    this.trace = trace;
-  }
-
-  /** Returns the same replicas for a request that is traced. */
-  public Replicas traced(CoordinationTrace ofRequest) {
-    return new Replicas(this, ofRequest);
-  }
-
-  /** The trace of the request that uses this object. Almost always an empty one. */
-  public CoordinationTrace trace() {
-    return trace;
+  public UUID localHostId() {
+    return hostId;
   }
 
   public String localDatacenter() {
@@ -128,7 +100,11 @@ public final class Replicas {
 
   /** Returns whether a replica is this node, or is believed to be alive. */
   public boolean isAlive(NodeInfo replica) {
-    return isLocal(replica) || liveness.test(replica.hostId());
+    return isAlive(replica.hostId());
+  }
+
+  public boolean isAlive(UUID node) {
+    return node.equals(hostId) || liveness.test(node);
   }
 
   public MetadataRing ring() {
@@ -156,22 +132,17 @@ public final class Replicas {
     return Math.clamp(internode.readTimes().percentile95Nanos(), minNanos, MAX_OVERDUE_NANOS);
   }
 
-  public void applyLocally(Mutation mutation, long epoch, Answer<Done, ReplicaRefusal> answer) {
-    local.apply(mutation, epoch, answer);
-  }
-
   /**
-   * Keeps a mutation for a replica. Canaries are not kept: the replica gets the next one when it is
-   * back.
+   * Keeps a mutation for a replica. Those of an {@link InternalTable} are not kept.
    *
    * @param epoch of the metadata under which the write was planned
    * @param stored called on this shard once the hint is durable; null when nobody waits for it
    */
   public void hint(NodeInfo replica, Mutation mutation, long epoch, @Nullable Runnable stored) {
-    if (mutation.tableId().equals(CanaryTable.ID)) {
+    if (InternalTable.of(mutation.tableId()) != null) {
       return;
     }
-    trace.keepsHint(replica);
+
     HintedMutation hint = new HintedMutation(epoch, mutation);
     hints.keep(replica.hostId(), hint.encode(), stored);
   }
@@ -189,7 +160,10 @@ public final class Replicas {
   }
 
   public void readLocally(
-      PartitionRead read, AwaitedUpdates updates, Answer<ReadResult, ReplicaRefusal> answer) {
+      PartitionRead read,
+      AwaitedUpdates updates,
+      CoordinationTrace trace,
+      Answer<ReadResult, ReplicaRefusal> answer) {
     local.read(
         new ReadCommand(
             read.table().id(), read.token(), read.key(), read.limits(), trace.readObserver()),
@@ -211,10 +185,6 @@ public final class Replicas {
         answer);
   }
 
-  public void searchLocally(IndexRequest request, Answer<Candidates, ReplicaRefusal> answer) {
-    local.search(request, answer);
-  }
-
   /**
    * Sends a replica the rows that it lacks. The answer comes when the replica has them, or refuses
    * them.
@@ -229,7 +199,7 @@ public final class Replicas {
       long deadlineNanos,
       Answer<Done, ReplicaRefusal> answer) {
     repairs.increment();
-    trace.repairs(replica, missing);
+
     Mutation mutation = Mutation.of(read.table().id(), read.token(), read.key(), missing);
     if (isLocal(replica)) {
       if (isStale(epoch)) {

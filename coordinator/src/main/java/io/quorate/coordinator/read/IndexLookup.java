@@ -5,12 +5,15 @@ import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.quorum.CoordinationTrace;
+import io.quorate.coordinator.quorum.Replanning;
 import io.quorate.coordinator.quorum.ReplicaOrder;
 import io.quorate.coordinator.quorum.ReplicaResponse;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.replica.AwaitedUpdates;
 import io.quorate.coordinator.replica.IndexRequest;
+import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.metadata.ClusterMetadata;
@@ -37,11 +40,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Owned by the calling shard.
  */
-public final class IndexLookup extends TimeoutWheel.Entry {
+final class IndexLookup extends TimeoutWheel.Entry {
   /** Limits the work of planning in a large cluster. The next lookup continues after them. */
   private static final int MAX_PIECES = 256;
 
   private final Replicas replicas;
+  private final CoordinationTrace trace;
   private final ClusterMetadata metadata;
   private final ConsistencyLevel level;
   private final long deadlineNanos;
@@ -86,32 +90,38 @@ public final class IndexLookup extends TimeoutWheel.Entry {
       Replicas replicas,
       ClusterMetadata metadata,
       IndexCommand command,
-      ConsistencyLevel level,
-      long deadlineNanos,
+      RequestContext context,
       Answer<Candidates, RequestFailure> answer) {
     this.replicas = replicas;
     this.metadata = metadata;
     this.command = command;
-    this.level = level;
-    this.deadlineNanos = deadlineNanos;
+    this.level = context.level();
+    this.deadlineNanos = context.deadlineNanos();
+    this.trace = CoordinationTrace.of(context);
     this.timeoutNanos = deadlineNanos - replicas.nowNanos();
     this.answer = answer;
   }
 
-  public static void start(
+  static void start(
       Replicas replicas,
-      ClusterMetadata metadata,
       String keyspace,
       IndexCommand command,
-      ConsistencyLevel level,
-      long deadlineNanos,
+      RequestContext context,
       Answer<Candidates, RequestFailure> answer) {
-    IndexLookup lookup = new IndexLookup(replicas, metadata, command, level, deadlineNanos, answer);
-    Optional<RequestFailure> unavailable = lookup.split(keyspace);
-    if (lookup.pieces.isEmpty()) {
+    Replanning.start(
+        replicas,
+        context.deadlineNanos(),
+        answer,
+        (metadata, planned) ->
+            new IndexLookup(replicas, metadata, command, context, planned).start(keyspace));
+  }
+
+  private void start(String keyspace) {
+    Optional<RequestFailure> unavailable = split(keyspace);
+    if (pieces.isEmpty()) {
       answer.failed(unavailable.orElseThrow());
     } else {
-      lookup.begin();
+      begin();
     }
   }
 
@@ -203,7 +213,7 @@ public final class IndexLookup extends TimeoutWheel.Entry {
         Answer.of(
             candidates -> addAnswer(request, candidates),
             refusal -> handleRefusal(request, refusal.why()));
-    replicas.trace().asksIndex(node, search.command());
+    trace.asksIndex(node, search.command());
     if (!replicas.isLocal(node)) {
       Internode internode = replicas.internode();
       ByteBuf message =
@@ -211,7 +221,7 @@ public final class IndexLookup extends TimeoutWheel.Entry {
               node.internode(),
               Verb.SEARCH_INDEX,
               256,
-              new ReplicaResponse<>(node, replicas.trace(), IndexRequest::readCandidates, taker),
+              new ReplicaResponse<>(node, trace, IndexRequest::readCandidates, taker),
               deadlineNanos,
               metadata.epoch());
       search.write(message);
@@ -219,12 +229,12 @@ public final class IndexLookup extends TimeoutWheel.Entry {
     } else if (replicas.isStale(metadata.epoch())) {
       taker.failed(Replicas.STALE);
     } else {
-      replicas.searchLocally(search, taker);
+      replicas.local().search(search, taker);
     }
   }
 
   private void addAnswer(Request request, Candidates candidates) {
-    replicas.trace().sentCandidates(request.node, candidates);
+    trace.sentCandidates(request.node, candidates);
     if (done) {
       return;
     }
@@ -253,7 +263,7 @@ public final class IndexLookup extends TimeoutWheel.Entry {
   }
 
   private void handleRefusal(Request request, String why) {
-    replicas.trace().refused(request.node, why);
+    trace.refused(request.node, why);
     refusals++;
     request.pieces.forEach(piece -> piece.asked.remove(request.node));
     ask();

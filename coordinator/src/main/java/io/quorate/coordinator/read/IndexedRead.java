@@ -1,10 +1,13 @@
 package io.quorate.coordinator.read;
 
 import io.quorate.coordinator.index.IndexCondition;
+import io.quorate.coordinator.quorum.Replicas;
+import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.request.Coordinator.PartitionRows;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RangeRead;
+import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.environment.MemoryBudget;
@@ -62,14 +65,8 @@ public final class IndexedRead {
   /** The result ends with the partition that reaches this size. */
   private static final int RESULT_BYTES = 1 << 20;
 
-  /** The requests that the two steps make, at the level and with the deadline of the read. */
-  public interface Requests {
-    void lookUp(IndexCommand command, Answer<Candidates, RequestFailure> answer);
-
-    void read(PartitionRead read, Answer<ReadResult, RequestFailure> answer);
-  }
-
-  private final Requests requests;
+  private final Replicas replicas;
+  private final RequestContext context;
   private final MemoryBudget.Account memory;
   private final RangeRead range;
   private final List<IndexCondition> conditions;
@@ -124,13 +121,14 @@ public final class IndexedRead {
    * @param conditions at least one; those that probably match few rows come first
    */
   public IndexedRead(
-      Requests requests,
-      MemoryBudget.Account memory,
+      Replicas replicas,
       RangeRead range,
       List<IndexCondition> conditions,
+      RequestContext context,
       Answer<RangeRows, RequestFailure> answer) {
-    this.requests = requests;
-    this.memory = memory;
+    this.replicas = replicas;
+    this.context = context;
+    this.memory = replicas.memory();
     this.range = range;
     this.conditions = conditions;
     this.answer = answer;
@@ -151,8 +149,11 @@ public final class IndexedRead {
             range.from(),
             range.lastToken(),
             Math.clamp(range.rowLimit(), LEAST_LIMIT, IndexCommand.MAX_LIMIT));
-    requests.lookUp(
+    IndexLookup.start(
+        replicas,
+        range.table().keyspace(),
         command,
+        context,
         Answer.of(
             candidates -> {
               lists.add(candidates, condition.index().isOfPartitions());
@@ -224,7 +225,8 @@ public final class IndexedRead {
         new ReadLimits(slices, wanted.includeStatic(), false, rowsLeft, wanted.nowSeconds());
     Read read = new Read(last);
     reads.add(read);
-    requests.read(new PartitionRead(range.table(), last.token(), last.key(), limits), read);
+    PartitionRead partition = new PartitionRead(range.table(), last.token(), last.key(), limits);
+    ReadCoordination.start(replicas, partition, context, read);
   }
 
   /** Returns the wanted slices of a partition, without the rows before the start of the range. */
@@ -246,7 +248,7 @@ public final class IndexedRead {
   }
 
   private boolean hold(long bytes) {
-    if (bytes < ReadCoordination.LARGE_BYTES) {
+    if (bytes < LocalReplica.LARGE_BYTES) {
       window = Math.min(2 * window, WINDOW);
       memory.change(bytes);
     } else if (memory.take(bytes)) {

@@ -5,17 +5,21 @@ import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.quorum.CoordinationTrace;
+import io.quorate.coordinator.quorum.Replanning;
 import io.quorate.coordinator.quorum.ReplicaOrder;
 import io.quorate.coordinator.quorum.ReplicaResponse;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.replica.AwaitedUpdates;
+import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.coordinator.replica.Reconciliation;
 import io.quorate.coordinator.request.Coordinator.PartitionRows;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RangeRead;
+import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.metadata.ClusterMetadata;
@@ -63,6 +67,7 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
   private static final int MAX_TRUNCATED_PIECES = 4;
 
   private final Replicas replicas;
+  private final CoordinationTrace trace;
   private final ClusterMetadata metadata;
   private final RangeRead read;
   private final ConsistencyLevel level;
@@ -88,33 +93,29 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
       Replicas replicas,
       ClusterMetadata metadata,
       RangeRead read,
-      ConsistencyLevel level,
       Set<UUID> without,
       boolean sendsRepairs,
-      long deadlineNanos,
+      RequestContext context,
       Answer<RangeRows, RequestFailure> answer) {
     this.without = without;
     this.sendsRepairs = sendsRepairs;
     this.replicas = replicas;
     this.metadata = metadata;
     this.read = read;
-    this.level = level;
-    this.deadlineNanos = deadlineNanos;
+    this.level = context.level();
+    this.deadlineNanos = context.deadlineNanos();
+    this.trace = CoordinationTrace.of(context);
     this.answer = answer;
     this.rowsLeft = read.rowLimit();
   }
 
+  /** Reads rows at the level of the context. */
   public static void start(
       Replicas replicas,
-      ClusterMetadata metadata,
       RangeRead read,
-      ConsistencyLevel level,
-      long deadlineNanos,
+      RequestContext context,
       Answer<RangeRows, RequestFailure> answer) {
-    boolean sendsRepairs = read.table().options().repairsOnRead();
-    new RangeCoordination(
-            replicas, metadata, read, level, Set.of(), sendsRepairs, deadlineNanos, answer)
-        .start();
+    start(replicas, read, Set.of(), read.table().options().repairsOnRead(), context, answer);
   }
 
   /**
@@ -124,14 +125,33 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
    */
   public static void startRepair(
       Replicas replicas,
-      ClusterMetadata metadata,
       RangeRead read,
       Set<UUID> without,
       long deadlineNanos,
       Answer<RangeRows, RequestFailure> answer) {
-    new RangeCoordination(
-            replicas, metadata, read, ConsistencyLevel.ALL, without, true, deadlineNanos, answer)
-        .start();
+    start(
+        replicas,
+        read,
+        without,
+        true,
+        new RequestContext(ConsistencyLevel.ALL, deadlineNanos),
+        answer);
+  }
+
+  private static void start(
+      Replicas replicas,
+      RangeRead read,
+      Set<UUID> without,
+      boolean sendsRepairs,
+      RequestContext context,
+      Answer<RangeRows, RequestFailure> answer) {
+    Replanning.start(
+        replicas,
+        context.deadlineNanos(),
+        answer,
+        (metadata, planned) ->
+            new RangeCoordination(replicas, metadata, read, without, sendsRepairs, context, planned)
+                .start());
   }
 
   private void start() {
@@ -250,9 +270,7 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
           @Override
           public void timedOut() {
             areSlow = true;
-            asked.stream()
-                .filter(replica -> !answered.contains(replica))
-                .forEach(replicas.trace()::isLate);
+            asked.stream().filter(replica -> !answered.contains(replica)).forEach(trace::isLate);
             ask();
           }
         };
@@ -296,7 +314,7 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
     }
 
     private void contact(NodeInfo replica) {
-      replicas.trace().asksForRange(replica, piece);
+      trace.asksForRange(replica, piece);
       Answer<RangeRows, ReplicaRefusal> taker =
           new Answer<>() {
             @Override
@@ -323,7 +341,7 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
               replica.internode(),
               Verb.READ_RANGE,
               128,
-              new ReplicaResponse<>(replica, replicas.trace(), ReadCodec::readRows, taker),
+              new ReplicaResponse<>(replica, trace, ReadCodec::readRows, taker),
               deadlineNanos,
               metadata.epoch());
       ReadCodec.writeRange(request, piece, updates);
@@ -332,7 +350,7 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
 
     /** Handles the refusal of a replica. */
     private void handleRefusal(NodeInfo replica, String why) {
-      replicas.trace().refused(replica, why);
+      trace.refused(replica, why);
       refusals++;
       asked.remove(replica);
       ask();
@@ -345,12 +363,12 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
     }
 
     private void addAnswer(NodeInfo replica, RangeRows value) {
-      replicas.trace().sentRange(replica, value);
+      trace.sentRange(replica, value);
       if (done) {
         return;
       }
       long bytes = value.sizeBytes();
-      if (heldBytes > 0 || bytes < ReadCoordination.LARGE_BYTES) {
+      if (heldBytes > 0 || bytes < LocalReplica.LARGE_BYTES) {
         replicas.memory().change(bytes); // as in ReadCoordination.hold
       } else if (!replicas.memory().take(bytes)) {
         fail(RequestFailure.noMemory());
@@ -366,7 +384,7 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
       if (!merged && quorum.isReachedBy(answered)) {
         merged = true;
         speculation.leaveWheel();
-        replicas.trace().reached(quorum);
+        trace.reached(quorum);
         merge();
       }
     }
@@ -433,6 +451,7 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
         if (missing != null) {
           PartitionRead repaired =
               new PartitionRead(read.table(), position.token, position.key, read.limits());
+          trace.repairs(answered.get(i), missing);
           replicas.repair(
               answered.get(i),
               repaired,

@@ -7,16 +7,24 @@ import io.quorate.coordinator.internode.Internode.Status;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.quorum.CausalRequest;
+import io.quorate.coordinator.quorum.CoordinationTrace;
+import io.quorate.coordinator.quorum.Replanning;
 import io.quorate.coordinator.quorum.ReplicaOrder;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.replica.AwaitedUpdates;
+import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.coordinator.replica.Reconciliation;
+import io.quorate.coordinator.request.CausalSession;
 import io.quorate.coordinator.request.PartitionRead;
+import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.TableMetadata;
+import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.row.Digest;
 import io.quorate.sstable.row.FragmentDiff;
 import io.quorate.sstable.row.ReadResult;
@@ -44,15 +52,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Owned by the calling shard.
  */
 public final class ReadCoordination extends TimeoutWheel.Entry {
-  /** Smaller answers are not counted against the memory budget, to save atomic operations. */
-  public static final int LARGE_BYTES = 8 << 10;
-
   /**
    * The least wait of a read that may ask early. The timer is not exact enough for a shorter one.
    */
   private static final long MIN_EARLY_NANOS = 5_000_000;
 
   private final Replicas replicas;
+  private final CoordinationTrace trace;
   private final PartitionRead read;
   private final RequestQuorum quorum;
 
@@ -84,36 +90,115 @@ public final class ReadCoordination extends TimeoutWheel.Entry {
       PartitionRead read,
       RequestQuorum quorum,
       @Nullable LocalRead own,
-      long deadlineNanos,
+      RequestContext context,
       Answer<ReadResult, RequestFailure> answer) {
     this.replicas = replicas;
     this.read = read;
     this.quorum = quorum;
     this.own = own;
     this.spare = ReplicaOrder.forRead(replicas, quorum);
-    this.deadlineNanos = deadlineNanos;
+    this.deadlineNanos = context.deadlineNanos();
+    this.trace = CoordinationTrace.of(context);
     this.updates = quorum.awaitedUpdates(deadlineNanos - replicas.nowNanos());
     this.answer = answer;
     this.contacts = new ArrayList<>(quorum.required());
   }
 
   /**
-   * @param own the read that has already begun on this node, when its answer is late or was a
-   *     refusal; null if there is none
+   * Starts a read at a level that is not serial. If this node alone is enough, it answers at once.
    */
   public static void start(
       Replicas replicas,
       PartitionRead read,
+      RequestContext context,
+      Answer<ReadResult, RequestFailure> answer) {
+    CausalSession session = context.session();
+    if (session != null) {
+      startCausal(replicas, read, new CausalRequest(replicas, session), context, answer);
+      return;
+    }
+    String keyspace = read.table().keyspace();
+    ConsistencyLevel level = context.level();
+    LocalRead own =
+        answersAlone(replicas, read.table(), read.token(), level) ? new LocalRead() : null;
+    if (own != null) {
+      CoordinationTrace trace = CoordinationTrace.of(context);
+      trace.readsAlone();
+      replicas.readLocally(
+          read,
+          RequestQuorum.awaitedUpdates(replicas.ring().metadata(), keyspace, read.token(), level),
+          trace,
+          own);
+      ReadResult result = own.result();
+      if (result != null) {
+        answer.succeeded(result);
+        return;
+      }
+    }
+    Replanning.start(
+        replicas,
+        context.deadlineNanos(),
+        answer,
+        (metadata, planned) -> {
+          RequestQuorum quorum =
+              RequestQuorum.ofRead(
+                  metadata, keyspace, read.token(), level, replicas.localDatacenter());
+          start(replicas, read, quorum, own, context, planned);
+        });
+  }
+
+  /** Returns whether this node's replica is enough for a read of a partition at a level. */
+  public static boolean answersAlone(
+      Replicas replicas, TableMetadata table, long token, ConsistencyLevel level) {
+    return RequestQuorum.isOfReader(
+        replicas.ring().metadata(),
+        table.keyspace(),
+        token,
+        level,
+        replicas.localHostId(),
+        replicas.localDatacenter());
+  }
+
+  private static void startCausal(
+      Replicas replicas,
+      PartitionRead read,
+      CausalRequest client,
+      RequestContext context,
+      Answer<ReadResult, RequestFailure> answer) {
+    Replanning.start(
+        replicas,
+        context.deadlineNanos(),
+        answer,
+        (metadata, planned) -> {
+          RequestQuorum quorum =
+              client.ofRead(metadata, read.table(), read.token(), context.level());
+          start(
+              replicas,
+              read,
+              quorum,
+              null,
+              context,
+              client.noting(read.table(), read.token(), quorum, planned));
+        });
+  }
+
+  /**
+   * @param own the read that has already begun on this node, when its answer is late or was a
+   *     refusal; null if there is none
+   */
+  private static void start(
+      Replicas replicas,
+      PartitionRead read,
       RequestQuorum quorum,
       @Nullable LocalRead own,
-      long deadlineNanos,
+      RequestContext context,
       Answer<ReadResult, RequestFailure> answer) {
     Optional<RequestFailure> unavailable = quorum.unavailable(replicas::isAlive);
     if (unavailable.isPresent()) {
       answer.failed(unavailable.get());
-      return;
+    } else {
+      new ReadCoordination(replicas, read, quorum, own, context, answer).begin();
     }
-    new ReadCoordination(replicas, read, quorum, own, deadlineNanos, answer).begin();
   }
 
   private void begin() {
@@ -264,7 +349,7 @@ public final class ReadCoordination extends TimeoutWheel.Entry {
       for (Contact contact : contacts) {
         contact.slow = !contact.hasAnswered();
         if (contact.slow) {
-          replicas.trace().isLate(contact.replica);
+          trace.isLate(contact.replica);
         }
       }
       // The slow replica may be the one that should return the rows.
@@ -276,7 +361,7 @@ public final class ReadCoordination extends TimeoutWheel.Entry {
     if (done) {
       return;
     }
-    replicas.trace().refused(contact.replica, why);
+    trace.refused(contact.replica, why);
     contact.refused = true;
     ask(true);
     failWithout(why);
@@ -325,7 +410,7 @@ public final class ReadCoordination extends TimeoutWheel.Entry {
       for (Contact contact : contacts) {
         if (!isAlone && contact.hasAnswered() && !first.digest().equals(contact.digest())) {
           replicas.countMismatch();
-          replicas.trace().foundMismatch();
+          trace.foundMismatch();
           readAllRows();
           return;
         }
@@ -333,7 +418,7 @@ public final class ReadCoordination extends TimeoutWheel.Entry {
       List<NodeInfo> answered = contacted(Contact::hasAnswered);
       if (quorum.isReachedBy(answered)) {
         finish();
-        replicas.trace().reached(quorum);
+        trace.reached(quorum);
         quorum.noteHolders(answered);
         succeed(first.result);
       }
@@ -342,7 +427,7 @@ public final class ReadCoordination extends TimeoutWheel.Entry {
     List<NodeInfo> complete = contacted(contact -> contact.result != null);
     if (quorum.isReachedBy(complete)) {
       finish();
-      replicas.trace().reached(quorum);
+      trace.reached(quorum);
       quorum.noteHolders(complete); // when the repairs are done
       reconcile(contacts.stream().filter(contact -> contact.result != null).toList());
     }
@@ -382,6 +467,7 @@ public final class ReadCoordination extends TimeoutWheel.Entry {
               ? null
               : FragmentDiff.missing(merged.everything(), contact.result.fragment());
       if (missing != null) {
+        trace.repairs(contact.replica, missing);
         replicas.repair(
             contact.replica, read, missing, quorum.epoch(), deadlineNanos, repairs.of(contact));
       }
@@ -393,7 +479,7 @@ public final class ReadCoordination extends TimeoutWheel.Entry {
     if (repairing) {
       repairing = false;
       leaveWheel();
-      replicas.trace().repaired();
+      trace.repaired();
       succeed(result);
     }
   }
@@ -439,7 +525,7 @@ public final class ReadCoordination extends TimeoutWheel.Entry {
    * and free its memory.
    */
   private void hold(int bytes) {
-    if (done || bytes < LARGE_BYTES) {
+    if (done || bytes < LocalReplica.LARGE_BYTES) {
       return;
     }
     if (heldBytes > 0) {
@@ -522,20 +608,20 @@ public final class ReadCoordination extends TimeoutWheel.Entry {
         }
         // Reading rows locally costs no more than computing their digest.
         rowsWanted = true;
-        replicas.trace().asksForRows(replica);
+        trace.asksForRows(replica);
         if (own != null && !own.isTakenOver()) {
           own.takeOver(this);
         } else {
-          replicas.readLocally(read, updates, this);
+          replicas.readLocally(read, updates, trace, this);
         }
         return;
       }
       request = new Response(rowsWanted);
       if (rowsWanted) {
-        replicas.trace().asksForRows(replica);
+        trace.asksForRows(replica);
         sendRead(replica, Verb.READ, request);
       } else {
-        replicas.trace().asksForDigest(replica);
+        trace.asksForDigest(replica);
         sendRead(replica, Verb.READ_DIGEST, request);
       }
     }
@@ -552,7 +638,7 @@ public final class ReadCoordination extends TimeoutWheel.Entry {
 
     @Override
     public void succeeded(ReadResult rows) {
-      replicas.trace().sentRows(replica, rows);
+      trace.sentRows(replica, rows);
       hold(rows.fragment().length);
       result = rows;
       digest = null;
@@ -584,7 +670,7 @@ public final class ReadCoordination extends TimeoutWheel.Entry {
           succeeded(Internode.decode(payload, ReadCodec::readResult));
         } else {
           Digest its = Internode.decode(payload, ReadCodec::readDigest);
-          replicas.trace().sentDigest(replica);
+          trace.sentDigest(replica);
           if (result == null) {
             digest = its;
           }
@@ -595,7 +681,7 @@ public final class ReadCoordination extends TimeoutWheel.Entry {
       @Override
       public void expired() {
         // The read has the same deadline, and handles it.
-        replicas.trace().isSilent(replica);
+        trace.isSilent(replica);
       }
     }
   }

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.paxos.Acceptor;
 import io.quorate.coordinator.paxos.RegisterFloor;
 import io.quorate.coordinator.paxos.RegisterRows;
 import io.quorate.coordinator.replica.AwaitedUpdates;
@@ -16,6 +17,7 @@ import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Done;
 import io.quorate.environment.Shard;
+import io.quorate.metadata.InternalTable;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.sstable.ReadCommand;
 import io.quorate.sstable.row.FragmentDiff;
@@ -81,10 +83,15 @@ public final class RangeFetch {
     }
   }
 
+  /** The services of the node that a fetch uses. */
+  public record Services(
+      Clock clock, Shard shard, Internode internode, LocalReplica local, Acceptor acceptor) {}
+
   private final Clock clock;
   private final Shard shard;
   private final Internode internode;
   private final LocalReplica local;
+  private final Acceptor acceptor;
   private final NodeInfo source;
   private final UUID table;
   private final boolean ofRegisters;
@@ -110,10 +117,7 @@ public final class RangeFetch {
    * @param bytesPerSecond rate limit of this fetch; 0 for none
    */
   public RangeFetch(
-      Clock clock,
-      Shard shard,
-      Internode internode,
-      LocalReplica local,
+      Services node,
       NodeInfo source,
       UUID table,
       boolean ofRegisters,
@@ -121,10 +125,11 @@ public final class RangeFetch {
       long lastToken,
       long bytesPerSecond,
       Listener listener) {
-    this.clock = clock;
-    this.shard = shard;
-    this.internode = internode;
-    this.local = local;
+    this.clock = node.clock;
+    this.shard = node.shard;
+    this.internode = node.internode;
+    this.local = node.local;
+    this.acceptor = node.acceptor;
     this.source = source;
     this.table = table;
     this.registerTables = List.of(table);
@@ -163,7 +168,7 @@ public final class RangeFetch {
           page -> received(page, from, epoch));
     } else if (hasFloor) {
       read(
-          RegisterRows.TABLE,
+          InternalTable.REGISTERS.id(),
           from,
           lastToken,
           registersOf(registerTables),
@@ -171,7 +176,7 @@ public final class RangeFetch {
           page -> received(page, from, epoch));
     } else {
       read(
-          RegisterRows.TABLE,
+          InternalTable.REGISTERS.id(),
           RangePosition.startOf(FLOOR_TOKEN),
           FLOOR_TOKEN,
           registersOf(List.of(RegisterRows.FLOOR_TABLE)),
@@ -204,7 +209,7 @@ public final class RangeFetch {
         };
     internode.ask(
         source.internode(),
-        Verb.READ_RANGE,
+        ofRegisters ? Verb.READ_REGISTERS : Verb.READ_RANGE,
         payload,
         epoch,
         clock.nanos() + PAGE_TIMEOUT_NANOS,
@@ -277,7 +282,7 @@ public final class RangeFetch {
         Answer<Done, ReplicaRefusal> answer =
             Answer.of(done -> applied(), refusal -> refused(partition, refusal));
         if (ofRegisters) {
-          local.applyRegisters(partition, answer);
+          acceptor.applyFetched(partition, answer);
         } else if (onlyMissing) {
           applyMissing(partition, epoch, answer);
         } else {
@@ -375,7 +380,7 @@ public final class RangeFetch {
     if (page.rows.partitions().isEmpty()) {
       fetchRegisters.run();
     } else {
-      local.applyRegisters(
+      acceptor.applyFetched(
           page.rows.partitions().getFirst(),
           Answer.of(done -> fetchRegisters.run(), refusal -> fail(refusal.why())));
     }

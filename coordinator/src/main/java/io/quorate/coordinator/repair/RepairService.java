@@ -8,11 +8,9 @@ import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.repair.RangeChecksum.Request;
 import io.quorate.coordinator.repair.RangeChecksum.Result;
-import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.replica.ReplicaService;
 import io.quorate.environment.Answer;
-import io.quorate.environment.Clock;
-import io.quorate.environment.Shards;
+import io.quorate.environment.Environment;
 import io.quorate.metadata.NodeInfo;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -24,21 +22,26 @@ public final class RepairService {
   /** The number of requests that are answered at the same time. Each of them reads the disk. */
   private static final int MAX_SUMMATIONS = 4;
 
-  private final Clock clock;
-  private final Shards shards;
+  private final Environment environment;
   private final Replicas replicas;
-  private final LocalReplica local;
   private final AtomicInteger running = new AtomicInteger();
 
   /** Registers a message handler, so it must be created before the messaging starts. */
-  public RepairService(
-      Clock clock, Shards shards, Replicas replicas, LocalReplica local, ReplicaService requests) {
-    this.clock = clock;
-    this.shards = shards;
+  public RepairService(Environment environment, Replicas replicas, ReplicaService requests) {
+    this.environment = environment;
     this.replicas = replicas;
-    this.local = local;
-    requests.onRangeRequest(
-        Verb.SUM_RANGE, Request::read, Request::table, Request::range, this::answer);
+    requests.onOwned(
+        Verb.SUM_RANGE,
+        Request::read,
+        request ->
+            new ReplicaService.Target(
+                request.table(), request.range().first(), request.range().last(), 0, false),
+        (from, epoch, deadline, request, reply) -> answer(request, deadline, reply));
+  }
+
+  /** Starts the repair of a table. Called on the shard that runs it. */
+  public void repair(TableRepair.Scope scope, TableRepair.Listener listener) {
+    new TableRepair(environment, replicas, this, scope, listener).start();
   }
 
   private void answer(Request request, long deadlineNanos, Reply reply) {
@@ -68,7 +71,13 @@ public final class RepairService {
   }
 
   private void sum(Request request, long deadlineNanos, Answer<Result, ReplicaRefusal> answer) {
-    RangeChecksum.start(clock, shards.currentOrFirst(), local, request, deadlineNanos, answer);
+    RangeChecksum.start(
+        environment.clock(),
+        environment.shards().currentOrFirst(),
+        replicas.local(),
+        request,
+        deadlineNanos,
+        answer);
   }
 
   /**

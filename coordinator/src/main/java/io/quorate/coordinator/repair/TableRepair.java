@@ -1,7 +1,7 @@
 package io.quorate.coordinator.repair;
 
-import io.quorate.coordinator.RingCoordinator;
 import io.quorate.coordinator.internode.ReplicaRefusal;
+import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.read.RangeCoordination;
 import io.quorate.coordinator.repair.RangeChecksum.Request;
 import io.quorate.coordinator.repair.RangeChecksum.Result;
@@ -12,6 +12,7 @@ import io.quorate.coordinator.request.RangeRead;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
+import io.quorate.environment.Environment;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
@@ -146,7 +147,7 @@ public final class TableRepair {
   private final Shard shard;
   private final MetadataRing ring;
   private final RepairService service;
-  private final RingCoordinator coordinator;
+  private final Replicas cluster;
   private final Scope scope;
   private final Listener listener;
   private final Set<String> problems = new LinkedHashSet<>();
@@ -158,26 +159,23 @@ public final class TableRepair {
   private int attempts;
   private int timesBusy;
 
-  public TableRepair(
-      Clock clock,
-      Randomness random,
-      Shard shard,
-      MetadataRing ring,
+  TableRepair(
+      Environment environment,
+      Replicas cluster,
       RepairService service,
-      RingCoordinator coordinator,
       Scope scope,
       Listener listener) {
-    this.clock = clock;
-    this.random = random;
-    this.shard = shard;
-    this.ring = ring;
+    this.clock = environment.clock();
+    this.random = environment.random();
+    this.shard = environment.shards().currentOrFirst();
+    this.ring = cluster.ring();
     this.service = service;
-    this.coordinator = coordinator;
+    this.cluster = cluster;
     this.scope = scope;
     this.listener = listener;
   }
 
-  public void start() {
+  void start() {
     compareFrom(Long.MIN_VALUE);
   }
 
@@ -223,8 +221,7 @@ public final class TableRepair {
     metadata.otherReplicas(keyspace, first).stream()
         .filter(replica -> !replicas.contains(replica) && !scope.absent.contains(replica.hostId()))
         .forEach(replicas::add);
-    boolean isWanted =
-        mustBeHere.stream().anyMatch(replica -> replica.hostId().equals(coordinator.localHostId()));
+    boolean isWanted = mustBeHere.stream().anyMatch(cluster::isLocal);
     // The first replica can change where the set of replicas does not.
     long last =
         scope.onlyFirstReplica
@@ -238,7 +235,7 @@ public final class TableRepair {
     }
     List<NodeInfo> live = new ArrayList<>();
     for (NodeInfo replica : replicas) {
-      if (coordinator.isAlive(replica.hostId())) {
+      if (cluster.isAlive(replica)) {
         live.add(replica);
       } else {
         problem(replica.internode() + " is down");
@@ -481,7 +478,8 @@ public final class TableRepair {
       }
       long begunNanos = clock.nanos();
       ReadLimits all = ReadLimits.all(clock.wallSeconds());
-      coordinator.repairRange(
+      RangeCoordination.startRepair(
+          cluster,
           new RangeRead(table, from, last, all, PAGE_ROWS, sinceMicros),
           without(),
           begunNanos + TIMEOUT_NANOS,

@@ -1,6 +1,5 @@
 package io.quorate.coordinator.replica;
 
-import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import java.util.UUID;
 
 /**
@@ -13,14 +12,5 @@ public record AwaitedRange(AwaitedUpdates updates, UUID table, long firstToken, 
   /** Returns whether the range has no token. Another node can ask for such a range. */
   public boolean isEmpty() {
     return firstToken > lastToken;
-  }
-
-  /** Returns whether the read waits for the updates of a partition. */
-  public boolean includes(Partition partition) {
-    boolean isOfDatacenter = !partition.scope().isEmpty();
-    return partition.token() >= firstToken
-        && partition.token() <= lastToken
-        && partition.table().equals(table)
-        && (updates.scope() == AwaitedUpdates.Scope.ALL || isOfDatacenter);
   }
 }

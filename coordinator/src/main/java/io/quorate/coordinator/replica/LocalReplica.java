@@ -1,8 +1,6 @@
 package io.quorate.coordinator.replica;
 
 import io.quorate.coordinator.internode.ReplicaRefusal;
-import io.quorate.coordinator.paxos.RegisterRows;
-import io.quorate.coordinator.read.ReadCoordination;
 import io.quorate.coordinator.request.Coordinator.PartitionRows;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.environment.Answer;
@@ -15,7 +13,9 @@ import io.quorate.sstable.RangeCommand;
 import io.quorate.sstable.RangePage;
 import io.quorate.sstable.ReadCommand;
 import io.quorate.sstable.StorageEngine;
+import io.quorate.sstable.commitlog.SyncStart;
 import io.quorate.sstable.index.Candidates;
+import io.quorate.sstable.row.ApplyCallback;
 import io.quorate.sstable.row.ApplyOutcome;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.Purge;
@@ -36,6 +36,9 @@ import java.util.function.ToLongFunction;
  * still queued.
  */
 public final class LocalReplica {
+  /** Smaller answers are not counted against the memory budget, to save atomic operations. */
+  public static final int LARGE_BYTES = 8 << 10;
+
   private static final int PAGE_BYTES = 1 << 20;
   private static final long RETRY_NANOS = 1_000_000;
 
@@ -43,94 +46,31 @@ public final class LocalReplica {
   private final StorageEngine engine;
   private final MemoryBudget.Account memory;
 
-  private Registers registers = new NoRegisters();
+  private final ReadBarrier barrier;
 
-  /** The registers of conditional updates, as far as other requests depend on them. */
-  public interface Registers {
+  /** The ways in which a mutation goes to the commit log. */
+  public enum Append {
+    /** The log is synced at once. */
+    SYNCED,
+    /** The record is synced with the next write of its shard, or when the writer asks for it. */
+    DEFERRED,
     /**
-     * This node has fetched registers, because it is a new owner. Called on the shard that owns
-     * them.
-     *
-     * @param answer told when they are in use
+     * Like {@link #DEFERRED}, for a mutation that belongs to the one before it in the same task. It
+     * is not refused as overload: the writer would repeat both, and the second would never have
+     * room.
      */
-    void fetched(PartitionRows registers, Answer<Done, ReplicaRefusal> answer);
-
-    /** See {@link LocalReplica#forgetRegisters}. */
-    void forgetAll(Runnable done);
-
-    /**
-     * Returns whether the rows of a token have all conditional updates that were accepted there.
-     * Called on the shard that owns the token, for each read.
-     */
-    boolean areApplied(long token);
-
-    /**
-     * Runs a read of a token range once the conditional updates that were accepted there are in the
-     * rows. Called on the shard that owns the range.
-     *
-     * @param answer gets a refusal if that takes too long
-     */
-    void await(AwaitedRange range, Answer<?, ReplicaRefusal> answer, Runnable read);
-  }
-
-  private static final class NoRegisters implements Registers {
-    @Override
-    public void forgetAll(Runnable done) {
-      done.run();
-    }
-
-    @Override
-    public void fetched(PartitionRows registers, Answer<Done, ReplicaRefusal> answer) {
-      answer.succeeded(Done.DONE);
-    }
-
-    @Override
-    public boolean areApplied(long token) {
-      return true;
-    }
-
-    @Override
-    public void await(AwaitedRange range, Answer<?, ReplicaRefusal> answer, Runnable read) {
-      read.run();
-    }
+    CONTINUED
   }
 
   /**
    * @param memory accounts for rows that are in transit from the owning shard to the calling one
    */
-  public LocalReplica(Shards shards, StorageEngine engine, MemoryBudget.Account memory) {
+  public LocalReplica(
+      Shards shards, StorageEngine engine, ReadBarrier barrier, MemoryBudget.Account memory) {
+    this.barrier = barrier;
     this.shards = shards;
     this.engine = engine;
     this.memory = memory;
-  }
-
-  /** Sets the registers. To be called before the messaging starts. */
-  public void use(Registers known) {
-    registers = known;
-  }
-
-  /** Applies registers of conditional updates that another owner has sent. */
-  public void applyRegisters(PartitionRows fetched, Answer<Done, ReplicaRefusal> answer) {
-    Shard caller = shards.currentOrFirst();
-    Answer<Done, ReplicaRefusal> back =
-        Answer.of(
-            done -> caller.execute(() -> answer.succeeded(done)),
-            refusal -> caller.execute(() -> answer.failed(refusal)));
-    apply(
-        Mutation.of(RegisterRows.TABLE, fetched.token(), fetched.key(), fetched.fragment()),
-        Answer.of(
-            done -> shards.owner(fetched.token()).execute(() -> registers.fetched(fetched, back)),
-            answer::failed));
-  }
-
-  /**
-   * Removes the registers of conditional updates from memory, as a restart does. Afterwards,
-   * requests for damaged registers are refused.
-   *
-   * @param done called on any shard
-   */
-  public void forgetRegisters(Runnable done) {
-    registers.forgetAll(done);
   }
 
   public StorageEngine engine() {
@@ -155,7 +95,24 @@ public final class LocalReplica {
     // Queued even if this is the calling shard: requests to other nodes are sent first.
     Shard owner = shards.owner(mutation.token());
     Shard caller = shards.currentOrFirst();
-    owner.execute(() -> engine.apply(mutation, epoch, caller, outcome -> applied(outcome, answer)));
+    owner.execute(() ->
+        applyOnOwner(mutation, epoch, Append.SYNCED, caller, outcome -> applied(outcome, answer)));
+  }
+
+  /**
+   * Passes a mutation to the storage engine. All mutations of this replica go through this method:
+   * those of clients, hints, repairs, streaming and Paxos. Called on the shard that owns the token.
+   *
+   * @param epoch as for {@link #apply}; {@link Long#MAX_VALUE} for an internal table
+   * @param caller the shard on which the callback runs, possibly before this method returns
+   */
+  public void applyOnOwner(
+      Mutation mutation, long epoch, Append append, Shard caller, ApplyCallback callback) {
+    switch (append) {
+      case SYNCED -> engine.apply(mutation, epoch, SyncStart.AT_ONCE, caller, callback);
+      case DEFERRED -> engine.apply(mutation, epoch, SyncStart.SHARED, caller, callback);
+      case CONTINUED -> engine.applySecond(mutation, SyncStart.SHARED, caller, callback);
+    }
   }
 
   private static void applied(ApplyOutcome outcome, Answer<Done, ReplicaRefusal> answer) {
@@ -203,10 +160,10 @@ public final class LocalReplica {
 
   private void readHere(
       ReadCommand command, AwaitedUpdates updates, Answer<ReadResult, ReplicaRefusal> answer) {
-    if (updates.isNone() || registers.areApplied(command.token())) {
+    if (updates.isNone() || barrier.isClear(command.token())) {
       engine.read(command, new EngineAnswer(answer));
     } else {
-      registers.await(
+      barrier.await(
           new AwaitedRange(updates, command.tableId(), command.token(), command.token()),
           answer,
           () -> engine.read(command, new EngineAnswer(answer)));
@@ -257,7 +214,7 @@ public final class LocalReplica {
     @Override
     public void succeeded(T rows) {
       long bytes = sizeBytes.applyAsLong(rows);
-      if (bytes < ReadCoordination.LARGE_BYTES) {
+      if (bytes < LARGE_BYTES) {
         caller.execute(() -> answer.succeeded(rows));
         return;
       }
@@ -349,7 +306,7 @@ public final class LocalReplica {
       AwaitedRange awaited = new AwaitedRange(updates, rest.tableId(), first, lastTokenOfShard());
       shards
           .owner(first)
-          .execute(updates.isNone() ? search : () -> registers.await(awaited, answer, search));
+          .execute(updates.isNone() ? search : () -> barrier.await(awaited, answer, search));
     }
 
     private long lastTokenOfShard() {
@@ -401,7 +358,7 @@ public final class LocalReplica {
         long last = Math.min(whole.endToken(), engine.lastToken(owner.index()));
         Runnable page = () -> runWithinBudget(owner, this::readPage);
         AwaitedRange awaited = new AwaitedRange(updates, whole.tableId(), from.token(), last);
-        owner.execute(() -> registers.await(awaited, answer, page));
+        owner.execute(() -> barrier.await(awaited, answer, page));
       } else {
         owner.execute(() -> runWithinBudget(owner, this::readPage));
       }

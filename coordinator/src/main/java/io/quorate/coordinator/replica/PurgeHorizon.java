@@ -1,8 +1,8 @@
 package io.quorate.coordinator.replica;
 
-import io.quorate.coordinator.write.BatchLog;
 import io.quorate.environment.Shards;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.InternalTable;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.TableMetadata;
@@ -172,7 +172,7 @@ public final class PurgeHorizon implements PurgeRule {
     State current = state;
     ClusterMetadata now = current.metadata;
     TableMetadata table = now.table(tableId);
-    if (isInternal(tableId) || settings.compaction().purgesByAge()) {
+    if (InternalTable.of(tableId) != null || settings.compaction().purgesByAge()) {
       return AFTER_GRACE.horizon(tableId, settings, nowSeconds);
     }
     // A node that is starting does not know the tables yet.
@@ -198,11 +198,6 @@ public final class PurgeHorizon implements PurgeRule {
         return everywhere;
       }
     };
-  }
-
-  /** Returns whether a table belongs to the nodes themselves, and is not in the schema. */
-  public static boolean isInternal(UUID tableId) {
-    return tableId.getMostSignificantBits() == BatchLog.TABLE.getMostSignificantBits();
   }
 
   private static Purge before(long seconds) {

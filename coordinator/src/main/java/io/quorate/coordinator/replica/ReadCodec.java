@@ -41,7 +41,7 @@ public final class ReadCodec {
   private static final int REVERSED = 2;
 
   /** A read that another node has sent. */
-  record Received<T>(T command, AwaitedUpdates updates) {}
+  public record Received<T>(T command, AwaitedUpdates updates) {}
 
   private ReadCodec() {}
 
@@ -74,7 +74,7 @@ public final class ReadCodec {
   }
 
   /** Decodes the output of {@link #writeRange} as a command for the storage engine. */
-  static Received<RangeCommand> readRange(ByteBuf in) {
+  public static Received<RangeCommand> readRange(ByteBuf in) {
     UUID table = readUuid(in);
     RangePosition from = readPosition(in);
     long lastToken = in.readLong();

@@ -1,24 +1,19 @@
 package io.quorate.coordinator.replica;
 
 import io.netty.buffer.ByteBuf;
-import io.quorate.coordinator.counter.CounterLeader;
-import io.quorate.coordinator.counter.ForwardedIncrement;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.Internode.Reply;
 import io.quorate.coordinator.internode.Internode.Status;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.internode.Verb;
-import io.quorate.coordinator.paxos.PaxosRequest;
-import io.quorate.coordinator.paxos.RegisterRows;
 import io.quorate.coordinator.replica.ReadCodec.Received;
 import io.quorate.coordinator.request.MetadataRing;
-import io.quorate.coordinator.write.BatchLog;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
-import io.quorate.environment.Endpoint;
 import io.quorate.metadata.CanaryTable;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.InternalTable;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.sstable.RangeCommand;
 import io.quorate.sstable.ReadCommand;
@@ -31,8 +26,6 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,57 +48,83 @@ public final class ReplicaService {
   private final LocalReplica local;
   private final AtomicLong waitingBytes = new AtomicLong();
 
+  /** Registers message handlers, so it must be created before the messaging starts. */
   public ReplicaService(UUID hostId, MetadataRing ring, Internode internode, LocalReplica local) {
     this.internode = internode;
     this.hostId = hostId;
     this.ring = ring;
     this.local = local;
+    handleRequests();
   }
 
-  /** Registers the message handlers. To be called before the messaging starts. */
-  public void handleRequests() {
+  /**
+   * The tokens that a request concerns.
+   *
+   * @param last the last token, inclusive
+   * @param slices the number of slices that the request reads, which take memory while it waits
+   * @param isFenced whether the request is refused if the table was truncated since it was planned
+   */
+  public record Target(UUID table, long first, long last, int slices, boolean isFenced) {
+    public static Target of(Mutation mutation) {
+      return new Target(mutation.tableId(), mutation.token(), mutation.token(), 0, false);
+    }
+
+    /**
+     * @param table the table whose owners may answer
+     */
+    public static Target of(UUID table, RangeCommand read) {
+      return new Target(
+          table, read.from().token(), read.endToken(), read.limits().slices().size(), false);
+    }
+
+    static Target of(ReadCommand read) {
+      return new Target(
+          read.tableId(), read.token(), read.token(), read.limits().slices().size(), false);
+    }
+  }
+
+  /**
+   * Registers the handler of a request that is served only if this node owns its tokens. To be
+   * called before the messaging starts.
+   */
+  public <T> void onOwned(
+      Verb verb,
+      Internode.Decoder<T> decoder,
+      Function<T, Target> target,
+      Internode.RequestHandler<T> handler) {
     internode.onRequest(
+        verb,
+        decoder,
+        (from, epoch, deadline, request, reply) ->
+            runWhenOwned(
+                target.apply(request),
+                epoch,
+                deadline,
+                reply,
+                () -> handler.handle(from, epoch, deadline, request, reply)));
+  }
+
+  private void handleRequests() {
+    onOwned(
         Verb.MUTATION,
         ReadCodec::readMutation,
+        Target::of,
         (from, epoch, deadline, mutation, reply) ->
-            runWhenOwned(
-                new Asked(
-                    mutation.tableId(), mutation.token(), mutation.token(), epoch, deadline, 0),
-                reply,
-                () -> local.apply(mutation, epoch, new Written(reply, deadline))));
-    internode.onRequest(
-        Verb.READ,
-        ReadCodec::readCommand,
-        (from, epoch, deadline, read, reply) -> read(epoch, deadline, read, reply, false));
-    internode.onRequest(
-        Verb.READ_DIGEST,
-        ReadCodec::readCommand,
-        (from, epoch, deadline, read, reply) -> read(epoch, deadline, read, reply, true));
-    internode.onRequest(
+            local.apply(mutation, epoch, new Written(reply, deadline)));
+    for (Verb verb : List.of(Verb.READ, Verb.READ_DIGEST)) {
+      onOwned(
+          verb,
+          ReadCodec::readCommand,
+          read -> Target.of(read.command()),
+          (from, epoch, deadline, read, reply) ->
+              local.read(
+                  read.command(), read.updates(), new Rows(reply, verb == Verb.READ_DIGEST)));
+    }
+    onOwned(
         Verb.READ_RANGE,
-        ReplicaService::readRange,
-        (from, epoch, deadline, received, reply) -> {
-          RangeCommand command = received.command();
-          UUID table = ownedTable(command);
-          Runnable read =
-              () ->
-                  local.readRange(
-                      command, received.updates(), new Encoded<>(reply, ReadCodec::writeRows));
-          if (table.equals(RegisterRows.FLOOR_TABLE)) {
-            whenApplied(epoch, deadline, 0, reply, read); // each node has its own
-          } else {
-            runWhenOwned(
-                new Asked(
-                    table,
-                    command.from().token(),
-                    command.endToken(),
-                    epoch,
-                    deadline,
-                    command.limits().slices().size()),
-                reply,
-                read);
-          }
-        });
+        ReadCodec::readRange,
+        read -> Target.of(read.command().tableId(), read.command()),
+        (from, epoch, deadline, read, reply) -> readRange(read, reply));
     internode.onRequest(
         Verb.SEARCH_INDEX,
         IndexRequest::read,
@@ -118,133 +137,9 @@ public final class ReplicaService {
             whenApplied(epoch, deadline, 0, reply, () -> ring.whenDurable(reply::ok)));
   }
 
-  private static Received<RangeCommand> readRange(ByteBuf payload) {
-    Received<RangeCommand> read = ReadCodec.readRange(payload);
-    ownedTable(read.command()); // refuses a message that wants other slices of the registers
-    return read;
-  }
-
-  /**
-   * Returns the table whose ownership counts. Registers belong to the owners of the rows, and a
-   * request wants only registers of one keyspace.
-   */
-  private static UUID ownedTable(RangeCommand command) {
-    return command.tableId().equals(RegisterRows.TABLE)
-        ? RegisterRows.tableOf(command.limits().slices())
-        : command.tableId();
-  }
-
-  /** Handles a request to one partition that this node owns. */
-  public interface PartitionHandler<T> {
-    void handle(Endpoint from, T request, long deadlineNanos, Reply reply);
-  }
-
-  /**
-   * Registers the handler of a request to one partition. To be called before the messaging starts.
-   *
-   * @param slices returns the number of slices that a request reads
-   * @param isFenced whether a request is refused if the table was truncated since it was planned
-   */
-  public <T> void onPartitionRequest(
-      Verb verb,
-      Internode.Decoder<T> decoder,
-      Function<T, PaxosRequest.Partition> partition,
-      ToIntFunction<T> slices,
-      Predicate<T> isFenced,
-      PartitionHandler<T> handler) {
-    internode.onRequest(
-        verb,
-        decoder,
-        (from, epoch, deadline, request, reply) -> {
-          PaxosRequest.Partition asked = partition.apply(request);
-          runWhenOwned(
-              new Asked(
-                  asked.table(),
-                  asked.token(),
-                  asked.token(),
-                  epoch,
-                  deadline,
-                  slices.applyAsInt(request)),
-              reply,
-              () -> {
-                if (isFenced.test(request) && isTruncatedSince(epoch, asked.table())) {
-                  reply.refused(Status.STALE_EPOCH, "the table was truncated");
-                } else {
-                  handler.handle(from, request, deadline, reply);
-                }
-              });
-        });
-  }
-
-  /** Handles a request to the rows of a token range that this node owns. */
-  public interface RangeHandler<T> {
-    void handle(T request, long deadlineNanos, Reply reply);
-  }
-
-  /**
-   * Registers the handler of a request to the rows of a token range. To be called before the
-   * messaging starts.
-   */
-  public <T> void onRangeRequest(
-      Verb verb,
-      Internode.Decoder<T> decoder,
-      Function<T, UUID> table,
-      Function<T, TokenRange> range,
-      RangeHandler<T> handler) {
-    internode.onRequest(
-        verb,
-        decoder,
-        (from, epoch, deadline, request, reply) -> {
-          TokenRange asked = range.apply(request);
-          runWhenOwned(
-              new Asked(table.apply(request), asked.first(), asked.last(), epoch, deadline, 0),
-              reply,
-              () -> handler.handle(request, deadline, reply));
-        });
-  }
-
-  private boolean isTruncatedSince(long epoch, UUID table) {
-    ClusterMetadata metadata = ring.metadata();
-    TableMetadata known = metadata.table(table);
-    return known != null && epoch < metadata.truncatedAt(known);
-  }
-
-  /** Registers the handler for increments of counters. To be called before the messaging starts. */
-  public void handleIncrements(CounterLeader leader) {
-    internode.onRequest(
-        Verb.INCREMENT,
-        ForwardedIncrement::read,
-        (from, epoch, deadline, request, reply) -> {
-          Mutation mutation = request.update().mutation();
-          runWhenOwned(
-              new Asked(mutation.tableId(), mutation.token(), mutation.token(), epoch, deadline, 0),
-              reply,
-              () ->
-                  leader.add(
-                      from,
-                      request,
-                      new CounterLeader.Increment(
-                          request.update(),
-                          request.level(),
-                          epoch,
-                          deadline,
-                          new ForwardedIncrement.Answerer(reply, epoch, ring))));
-        });
-  }
-
-  private void read(
-      long epoch, long deadline, Received<ReadCommand> read, Reply reply, boolean digest) {
-    ReadCommand command = read.command();
-    runWhenOwned(
-        new Asked(
-            command.tableId(),
-            command.token(),
-            command.token(),
-            epoch,
-            deadline,
-            command.limits().slices().size()),
-        reply,
-        () -> local.read(command, read.updates(), new Rows(reply, digest)));
+  /** Answers a read of a range whose ownership was checked. */
+  public void readRange(Received<RangeCommand> read, Reply reply) {
+    local.readRange(read.command(), read.updates(), new Encoded<>(reply, ReadCodec::writeRows));
   }
 
   private void search(long epoch, long deadline, IndexRequest request, Reply reply) {
@@ -253,8 +148,8 @@ public final class ReplicaService {
         () -> {
           boolean isCurrent = epoch == ring.metadata().epoch();
           for (TokenRange range : isCurrent ? List.<TokenRange>of() : request.owned()) {
-            Asked asked = new Asked(table, range.first(), range.last(), epoch, deadline, 0);
-            if (!isOwnedElseRefuse(asked, reply)) {
+            if (!isOwnedElseRefuse(
+                new Target(table, range.first(), range.last(), 0, false), epoch, reply)) {
               return;
             }
           }
@@ -263,58 +158,46 @@ public final class ReplicaService {
     whenApplied(epoch, deadline, request.owned().size(), reply, search);
   }
 
-  /**
-   * The tokens of a request, and the epoch of the metadata with which it was planned.
-   *
-   * @param first first token
-   * @param last last token
-   * @param slices the number of slices that the request reads
-   */
-  private record Asked(
-      UUID table, long first, long last, long epoch, long deadlineNanos, int slices) {}
-
   /** Runs a request if this node owns all its tokens. */
-  private void runWhenOwned(Asked asked, Reply reply, Runnable request) {
-    if (asked.table().equals(BatchLog.TABLE) || asked.table().equals(RegisterRows.TABLE)) {
+  public void runWhenOwned(
+      Target asked, long epoch, long deadlineNanos, Reply reply, Runnable request) {
+    InternalTable internal = InternalTable.of(asked.table());
+    if (internal != null && internal.placement() != InternalTable.Placement.REPLICATED) {
       reply.failed("this table can only be accessed by its own node");
-      return;
-    }
-    if (asked.epoch() == ring.metadata().epoch()) {
+    } else if (epoch == ring.metadata().epoch()) {
       request.run();
-      return;
+    } else {
+      Runnable checked =
+          () -> {
+            if (isOwnedElseRefuse(asked, epoch, reply)) {
+              request.run();
+            }
+          };
+      whenApplied(epoch, deadlineNanos, asked.slices(), reply, checked);
     }
-    whenApplied(
-        asked.epoch(),
-        asked.deadlineNanos(),
-        asked.slices(),
-        reply,
-        () -> {
-          if (isOwnedElseRefuse(asked, reply)) {
-            request.run();
-          }
-        });
   }
 
-  private boolean isOwnedElseRefuse(Asked asked, Reply reply) {
+  private boolean isOwnedElseRefuse(Target asked, long epoch, Reply reply) {
     ClusterMetadata metadata = ring.metadata();
     TableMetadata table =
-        asked.table().equals(CanaryTable.ID) ? CanaryTable.TABLE : metadata.table(asked.table());
+        asked.table().equals(CanaryTable.TABLE.id())
+            ? CanaryTable.TABLE
+            : metadata.table(asked.table());
     if (table == null) {
       reply.refused(Status.STALE_EPOCH, "table " + asked.table() + " no longer exists");
-    } else if (asked.epoch() < metadata.fence()) {
+    } else if (epoch < metadata.fence()) {
       reply.refused(
           Status.STALE_EPOCH,
-          "requests from before epoch "
-              + metadata.fence()
-              + " are refused; asked at "
-              + asked.epoch());
+          "requests from before epoch " + metadata.fence() + " are refused; asked at " + epoch);
     } else if (!metadata.ownsAll(hostId, table.keyspace(), asked.first(), asked.last())) {
       reply.refused(
           Status.NOT_OWNER,
           "this node does not own the requested range at epoch "
               + metadata.epoch()
               + "; asked at "
-              + asked.epoch());
+              + epoch);
+    } else if (asked.isFenced() && epoch < metadata.truncatedAt(table)) {
+      reply.refused(Status.STALE_EPOCH, "the table was truncated");
     } else {
       return true;
     }
@@ -325,7 +208,7 @@ public final class ReplicaService {
    * Runs a request once this node has applied the epoch with which it was planned. An invalid epoch
    * never arrives, so the memory of waiting requests is bounded.
    */
-  private void whenApplied(
+  public void whenApplied(
       long epoch, long deadlineNanos, int slices, Reply reply, Runnable request) {
     if (epoch <= ring.metadata().epoch()) {
       request.run();

@@ -6,6 +6,7 @@ import io.netty.buffer.Unpooled;
 import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.coordinator.request.Coordinator.PartitionRows;
 import io.quorate.environment.Invariant;
+import io.quorate.metadata.InternalTable;
 import io.quorate.protocol.Murmur3;
 import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.FragmentWriter;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * One logged batch, as a node keeps it in the {@link BatchLog} and sends it to another one.
  *
  * <pre>
- *   partition key := batch id 16 bytes, in the internal table {@link BatchLog#TABLE}
+ *   partition key := batch id 16 bytes, in the internal table {@code BATCH_LOG}
  *   cell 0        := mutations
  *   cell 1        := epoch i64
  *   cell 2        := isCopy u8 | partner 16 bytes | kept since i64 (missing if only the coordinator has
@@ -73,7 +74,7 @@ record BatchEntry(
       byte[] key = key(id);
       return Mutation.of(
           new FragmentWriter()
-              .begin(BatchLog.TABLE, Murmur3.token(key), key)
+              .begin(InternalTable.BATCH_LOG.id(), Murmur3.token(key), key)
               .partitionDeletion(micros, nowSeconds)
               .finish());
     }
@@ -84,7 +85,7 @@ record BatchEntry(
     byte[] key = key(id);
     FragmentWriter row =
         new FragmentWriter()
-            .begin(BatchLog.TABLE, Murmur3.token(key), key)
+            .begin(InternalTable.BATCH_LOG.id(), Murmur3.token(key), key)
             .beginRow(ROW_KEY)
             .rowLiveness(micros)
             .cell(0, null, micros, mutations)

@@ -16,6 +16,7 @@ import io.quorate.environment.Environment;
 import io.quorate.environment.LogLimit;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.InternalTable;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
@@ -54,9 +55,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class BatchLog {
   private static final Logger log = LoggerFactory.getLogger(BatchLog.class);
-
-  /** The internal table that holds the log. */
-  public static final UUID TABLE = new UUID(0x51_55_4F_52_41_54_40_00L, 1);
 
   private static final long REPLAY_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final long FINISH_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -270,7 +268,7 @@ public final class BatchLog {
   private void hasBefore(long epoch, RangePosition from, Consumer<Boolean> answer) {
     local.readRange(
         LocalReplica.rangeCommand(
-            TABLE,
+            InternalTable.BATCH_LOG.id(),
             from,
             Long.MAX_VALUE,
             ReadLimits.all(environment.clock().wallSeconds()),
@@ -366,7 +364,7 @@ public final class BatchLog {
       }
       local.readRange(
           LocalReplica.rangeCommand(
-              TABLE,
+              InternalTable.BATCH_LOG.id(),
               from,
               Long.MAX_VALUE,
               ReadLimits.all(environment.clock().wallSeconds()),

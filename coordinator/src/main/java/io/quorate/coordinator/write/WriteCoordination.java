@@ -6,9 +6,11 @@ import io.quorate.coordinator.internode.Internode.Status;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.quorum.CoordinationTrace;
 import io.quorate.coordinator.quorum.QuorumTracker;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
+import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
@@ -40,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WriteCoordination extends TimeoutWheel.Entry {
   private final Replicas replicas;
+  private final CoordinationTrace trace;
   private final Mutation mutation;
   private final RequestQuorum quorum;
   private final WriteType kind;
@@ -61,13 +64,14 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
       Mutation mutation,
       RequestQuorum quorum,
       WriteType kind,
-      long deadlineNanos,
+      RequestContext context,
       Answer<Done, RequestFailure> answer) {
     this.replicas = replicas;
     this.mutation = mutation;
     this.quorum = quorum;
     this.kind = kind;
-    this.deadlineNanos = deadlineNanos;
+    this.deadlineNanos = context.deadlineNanos();
+    this.trace = CoordinationTrace.of(context);
     this.waiting = answer;
   }
 
@@ -76,14 +80,14 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
       Mutation mutation,
       RequestQuorum quorum,
       WriteType kind,
-      long deadlineNanos,
+      RequestContext context,
       Answer<Done, RequestFailure> answer) {
     Optional<RequestFailure> unavailable = unavailable(replicas, quorum);
     if (unavailable.isPresent()) {
       answer.failed(unavailable.get());
       return;
     }
-    new WriteCoordination(replicas, mutation, quorum, kind, deadlineNanos, answer).send(false);
+    new WriteCoordination(replicas, mutation, quorum, kind, context, answer).send(false);
   }
 
   /**
@@ -95,9 +99,9 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
       Mutation mutation,
       RequestQuorum quorum,
       WriteType kind,
-      long deadlineNanos,
+      RequestContext context,
       Answer<Done, RequestFailure> answer) {
-    new WriteCoordination(replicas, mutation, quorum, kind, deadlineNanos, answer).send(true);
+    new WriteCoordination(replicas, mutation, quorum, kind, context, answer).send(true);
   }
 
   /** Returns the reason why a write would not be tried; empty if enough replicas are alive. */
@@ -112,12 +116,12 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
       if (replicas.isLocal(replica) && hasOwnCopy) {
         acknowledged(replica);
       } else if (replicas.isLocal(replica)) {
-        replicas.trace().asksToStore(replica, mutation.sizeBytes());
-        replicas.applyLocally(mutation, quorum.epoch(), new OwnCopy(replica));
+        trace.asksToStore(replica, mutation.sizeBytes());
+        replicas.local().apply(mutation, quorum.epoch(), new OwnCopy(replica));
       } else if (replicas.isAlive(replica)) {
         Internode internode = replicas.internode();
         byte[] bytes = mutation.bytes();
-        replicas.trace().asksToStore(replica, bytes.length);
+        trace.asksToStore(replica, bytes.length);
         internode.send(
             replica.internode(),
             internode
@@ -138,6 +142,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
   private void keepHint(NodeInfo replica) {
     exists();
     boolean counts = quorum.level() == ConsistencyLevel.ANY && waiting != null;
+    trace.keepsHint(replica);
     replicas.hint(replica, mutation, quorum.epoch(), counts ? () -> acknowledged(replica) : null);
   }
 
@@ -153,7 +158,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
   private void acknowledged(NodeInfo replica) {
     exists();
     if (quorum.answered(replica) && waiting != null) {
-      replicas.trace().reached(quorum);
+      trace.reached(quorum);
       leaveWheel();
       Answer<Done, RequestFailure> answer = waiting;
       waiting = null;
@@ -162,7 +167,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
   }
 
   private void refused(NodeInfo replica, String why) {
-    replicas.trace().refused(replica, why);
+    trace.refused(replica, why);
     if (quorum.level() == ConsistencyLevel.ANY) {
       keepHint(replica); // counts as an answer of the replica
       return;
@@ -213,7 +218,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
 
     @Override
     public void succeeded(Done done) {
-      replicas.trace().stored(replica);
+      trace.stored(replica);
       acknowledged(replica);
     }
 
@@ -236,7 +241,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
     @Override
     public void responded(Status status, ByteBuf payload) {
       if (status == Status.OK) {
-        replicas.trace().stored(replica);
+        trace.stored(replica);
         acknowledged(replica);
       } else {
         // Applies also if the replica no longer owns the row: the hint is sent to the current
@@ -247,7 +252,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
 
     @Override
     public void expired() {
-      replicas.trace().isSilent(replica);
+      trace.isSilent(replica);
       keepHint(replica);
     }
   }

@@ -76,8 +76,7 @@ class CountedOnceTest {
     RecordedAnswer<Done, RequestFailure> answer = new RecordedAnswer<>();
     first.onShard(() ->
         Replanning.<Done>start(
-            first.ring,
-            first.internode,
+            first.replicas,
             first.deadline(),
             answer,
             (metadata, planned) -> requests.add(planned)));

@@ -10,6 +10,7 @@ import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.paxos.SerialSimulation.Bug;
 import io.quorate.coordinator.request.PartitionRead;
+import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.environment.Done;
@@ -45,8 +46,7 @@ public class ConditionalUpdatesTest {
             true,
             new SwapStatement(1, expected, next),
             ConsistencyLevel.SERIAL,
-            ConsistencyLevel.QUORUM,
-            peer.deadline(),
+            new RequestContext(ConsistencyLevel.QUORUM, peer.deadline()),
             outcome));
     assertThat(nodes.world.runUntil(() -> !outcome.isOpen(), SimulatedReplicas.TIMEOUT_NANOS))
         .isTrue();
@@ -93,8 +93,7 @@ public class ConditionalUpdatesTest {
             isRepeatable,
             statement,
             ConsistencyLevel.SERIAL,
-            ConsistencyLevel.QUORUM,
-            peer.deadline(),
+            new RequestContext(ConsistencyLevel.QUORUM, peer.deadline()),
             outcome));
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS);
     return outcome.failure();
@@ -201,8 +200,7 @@ public class ConditionalUpdatesTest {
             false,
             new SwapStatement(1, 0, next - 1, next, padding),
             ConsistencyLevel.SERIAL,
-            ConsistencyLevel.QUORUM,
-            nodes.world.nowNanos() + LONG_NANOS,
+            new RequestContext(ConsistencyLevel.QUORUM, nodes.world.nowNanos() + LONG_NANOS),
             outcome));
     return outcome;
   }
@@ -233,8 +231,7 @@ public class ConditionalUpdatesTest {
             false,
             new SwapStatement(1, 0, 1),
             ConsistencyLevel.SERIAL,
-            ConsistencyLevel.ALL,
-            coordinator.deadline(),
+            new RequestContext(ConsistencyLevel.ALL, coordinator.deadline()),
             outcome));
     nodes.run(1_000_000);
     assertThat(outcome.failure().code()).isEqualTo(ErrorCode.UNAVAILABLE);
@@ -288,14 +285,18 @@ public class ConditionalUpdatesTest {
     RecordedAnswer<ReadResult, RequestFailure> read = new RecordedAnswer<>();
     peer.onShard(() ->
         peer.coordinator.write(
-            SimulatedReplicas.TABLE, row, ConsistencyLevel.ALL, peer.deadline(), written));
+            SimulatedReplicas.TABLE,
+            row,
+            new RequestContext(ConsistencyLevel.ALL, peer.deadline()),
+            written));
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS);
     assertThat(written.value()).isEqualTo(Done.DONE);
     PartitionRead ahead =
         new PartitionRead(
             SimulatedReplicas.TABLE, SimulatedReplicas.token(1), key, ReadLimits.all(expiry + 1));
-    peer.onShard(
-        () -> peer.coordinator.read(ahead, ConsistencyLevel.SERIAL, peer.deadline(), read));
+    peer.onShard(() ->
+        peer.coordinator.read(
+            ahead, new RequestContext(ConsistencyLevel.SERIAL, peer.deadline()), read));
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS);
     assertThat(SwapStatement.value(read.value().fragment())).isEqualTo(5);
   }
@@ -379,8 +380,7 @@ public class ConditionalUpdatesTest {
             false,
             new SwapStatement(1, 0, 1),
             ConsistencyLevel.SERIAL,
-            commit,
-            peer.deadline(),
+            new RequestContext(commit, peer.deadline()),
             outcome));
     nodes.run(2 * SimulatedReplicas.TIMEOUT_NANOS);
     return outcome;

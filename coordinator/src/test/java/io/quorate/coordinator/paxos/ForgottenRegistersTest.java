@@ -8,6 +8,7 @@ import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.paxos.PaxosRequest.Accept;
 import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.repair.RangeFetch;
+import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.environment.simulated.RecordedAnswer;
@@ -41,8 +42,7 @@ class ForgottenRegistersTest {
             false,
             new SwapStatement(1, expected, next),
             ConsistencyLevel.SERIAL,
-            ConsistencyLevel.QUORUM,
-            peer.deadline(),
+            new RequestContext(ConsistencyLevel.QUORUM, peer.deadline()),
             outcome));
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS);
     return outcome.value().applied();
@@ -60,8 +60,7 @@ class ForgottenRegistersTest {
         new Proposal(
             new ProposalNumber(ballot, 1), ProposalNumber.NONE, 0, 0, List.of(), new byte[0]);
     RecordedAnswer<PaxosReply, ReplicaRefusal> reply = new RecordedAnswer<>();
-    peer.onShard(
-        () -> peer.coordinator.serial().acceptor().handle(new Accept(PARTITION, null, old), reply));
+    peer.onShard(() -> peer.serial.acceptor().handle(new Accept(PARTITION, null, old), reply));
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS);
     return reply.value();
   }
@@ -138,10 +137,7 @@ class ForgottenRegistersTest {
     RecordedAnswer<PaxosReply, ReplicaRefusal> forgotten = new RecordedAnswer<>();
     ProposalNumber last = register(old).committedNumber();
     old.onShard(() ->
-        old.coordinator
-            .serial()
-            .acceptor()
-            .handle(new PaxosRequest.Forget(PARTITION, last, true), forgotten));
+        old.serial.acceptor().handle(new PaxosRequest.Forget(PARTITION, last, true), forgotten));
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS);
     assertThat(forgotten.value()).isInstanceOf(PaxosReply.Accepted.class);
 
@@ -150,11 +146,8 @@ class ForgottenRegistersTest {
     Partition other =
         new Partition(PARTITION.table(), SimulatedReplicas.token(2), SimulatedReplicas.key(2), "");
     RecordedAnswer<PaxosReply, ReplicaRefusal> reply = new RecordedAnswer<>();
-    next.onShard(() ->
-        next.coordinator
-            .serial()
-            .acceptor()
-            .handle(new PaxosRequest.Prepare(other, ballot), reply));
+    next.onShard(
+        () -> next.serial.acceptor().handle(new PaxosRequest.Prepare(other, ballot), reply));
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS);
     assertThat(reply.value()).isInstanceOf(PaxosReply.Higher.class);
   }
@@ -183,8 +176,7 @@ class ForgottenRegistersTest {
       PaxosRequest prepare =
           new PaxosRequest.Prepare(
               new Partition(table, PARTITION.token(), PARTITION.key(), ""), ballot);
-      old.onShard(
-          () -> old.coordinator.serial().acceptor().handle(prepare, new RecordedAnswer<>()));
+      old.onShard(() -> old.serial.acceptor().handle(prepare, new RecordedAnswer<>()));
     }
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS / 2);
     fetchRegisters(nodes.peer(2), old, tables);
@@ -195,10 +187,12 @@ class ForgottenRegistersTest {
     RecordedAnswer<String, String> fetched = new RecordedAnswer<>();
     next.onShard(() ->
         new RangeFetch(
-                next.environment.clock(),
-                next.firstShard(),
-                next.internode,
-                next.local,
+                new RangeFetch.Services(
+                    next.environment.clock(),
+                    next.firstShard(),
+                    next.internode,
+                    next.local,
+                    next.serial.acceptor()),
                 old.info,
                 tables.getFirst(),
                 true,

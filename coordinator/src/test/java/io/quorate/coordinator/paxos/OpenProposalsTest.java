@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.coordinator.SimulatedReplicas;
 import io.quorate.coordinator.SimulatedReplicas.Peer;
 import io.quorate.coordinator.internode.ReplicaRefusal;
+import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.simulated.RecordedAnswer;
 import io.quorate.metadata.NodeInfo;
@@ -49,8 +50,7 @@ class OpenProposalsTest {
             false,
             new SwapStatement(1, 0, 5),
             ConsistencyLevel.SERIAL,
-            ConsistencyLevel.QUORUM,
-            proposer.deadline(),
+            new RequestContext(ConsistencyLevel.QUORUM, proposer.deadline()),
             new RecordedAnswer<>()));
     nodes.run(TimeUnit.MICROSECONDS.toNanos(micros));
     proposer.host.crash();

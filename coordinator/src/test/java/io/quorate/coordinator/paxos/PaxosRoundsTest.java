@@ -9,6 +9,7 @@ import io.quorate.coordinator.paxos.PaxosRequest.Check;
 import io.quorate.coordinator.paxos.PaxosRequest.Commit;
 import io.quorate.coordinator.paxos.PaxosRequest.Prepare;
 import io.quorate.coordinator.paxos.PaxosRequest.Read;
+import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.environment.FileSystem;
@@ -61,8 +62,7 @@ class PaxosRoundsTest {
             false,
             new SwapStatement(1, expected, next),
             ConsistencyLevel.SERIAL,
-            level,
-            proposer.deadline(),
+            new RequestContext(level, proposer.deadline()),
             outcome));
     return outcome;
   }
@@ -146,8 +146,7 @@ class PaxosRoundsTest {
             false,
             new StatementBatchTest.ManyRows(70_000),
             ConsistencyLevel.SERIAL,
-            ConsistencyLevel.QUORUM,
-            proposer.deadline(),
+            new RequestContext(ConsistencyLevel.QUORUM, proposer.deadline()),
             outcome));
     assertThat(swap(0, 1)).isTrue();
     assertThat(outcome.failure().code()).isEqualTo(ErrorCode.INVALID);

@@ -60,8 +60,7 @@ class PaxosRulesTest {
       Answer<SerialStatement.Outcome, RequestFailure> answer) {
     proposer.onShard(() ->
         proposer
-            .coordinator
-            .serial()
+            .serial
             .proposer()
             .submit(
                 id,
@@ -102,8 +101,7 @@ class PaxosRulesTest {
   }
 
   private static void tell(Peer peer, PaxosRequest request) {
-    peer.onShard(
-        () -> peer.coordinator.serial().acceptor().handle(request, Answer.ended(() -> {})));
+    peer.onShard(() -> peer.serial.acceptor().handle(request, Answer.ended(() -> {})));
   }
 
   /** Proposes {@code y = 1} at A. Only C accepts it, and the client gets a time-out. */
@@ -207,7 +205,7 @@ class PaxosRulesTest {
         new Partition(
             SimulatedReplicas.TABLE_ID, SimulatedReplicas.token(1), SimulatedReplicas.key(1), "");
     if (rule) {
-      a.onShard(() -> a.coordinator.serial().sweep().sweep(0, () -> {}));
+      a.onShard(() -> a.serial.sweep().sweep(0, () -> {}));
     } else {
       ProposalNumber last =
           Objects.requireNonNull(

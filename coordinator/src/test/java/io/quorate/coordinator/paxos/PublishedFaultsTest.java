@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.SimulatedReplicas;
 import io.quorate.coordinator.SimulatedReplicas.Peer;
+import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement.Outcome;
 import io.quorate.environment.Answer;
@@ -51,8 +52,7 @@ class PublishedFaultsTest {
               true,
               new SwapStatement(1, seen, seen + 1),
               ConsistencyLevel.SERIAL,
-              ConsistencyLevel.QUORUM,
-              peer.deadline(),
+              new RequestContext(ConsistencyLevel.QUORUM, peer.deadline()),
               this));
     }
 
@@ -136,8 +136,7 @@ class PublishedFaultsTest {
               false,
               new SwapStatement(1, 0, 1),
               ConsistencyLevel.SERIAL,
-              ConsistencyLevel.QUORUM,
-              nodes.world.nowNanos() + CLIENT_NANOS,
+              new RequestContext(ConsistencyLevel.QUORUM, nodes.world.nowNanos() + CLIENT_NANOS),
               new RecordedAnswer<>()));
       nodes.run(TimeUnit.MICROSECONDS.toNanos(micros));
       cutOff(proposer);

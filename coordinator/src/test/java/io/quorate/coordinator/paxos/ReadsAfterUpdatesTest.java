@@ -8,6 +8,7 @@ import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.replica.AwaitedUpdates;
 import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
+import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.environment.simulated.RecordedAnswer;
@@ -65,8 +66,7 @@ class ReadsAfterUpdatesTest {
             false,
             new SwapStatement(1, 0, UPDATED),
             ConsistencyLevel.SERIAL,
-            level,
-            coordinator.deadline(),
+            new RequestContext(level, coordinator.deadline()),
             outcome));
     nodes.run(SHORT_NANOS);
     return outcome;

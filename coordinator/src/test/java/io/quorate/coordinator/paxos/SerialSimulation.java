@@ -7,6 +7,7 @@ import io.quorate.coordinator.paxos.PaxosRequest.Commit;
 import io.quorate.coordinator.request.Coordinator.PartitionRows;
 import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RangeRead;
+import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.environment.Answer;
@@ -216,8 +217,7 @@ final class SerialSimulation {
             false,
             swap(register, expected, end.next),
             ConsistencyLevel.SERIAL,
-            ConsistencyLevel.QUORUM,
-            begin + OPERATION_NANOS,
+            new RequestContext(ConsistencyLevel.QUORUM, begin + OPERATION_NANOS),
             end));
   }
 
@@ -232,8 +232,7 @@ final class SerialSimulation {
       peer.onShard(() ->
           peer.coordinator.readRange(
               range,
-              ConsistencyLevel.QUORUM,
-              deadline,
+              new RequestContext(ConsistencyLevel.QUORUM, deadline),
               Answer.of(
                   rows -> {
                     byte[] nothing = {0};
@@ -247,7 +246,7 @@ final class SerialSimulation {
         random.nextInt(2) == 0 ? ConsistencyLevel.SERIAL : ConsistencyLevel.QUORUM;
     PartitionRead read =
         new PartitionRead(SimulatedReplicas.TABLE, token, SimulatedReplicas.key(partition), all);
-    peer.onShard(() -> peer.coordinator.read(read, level, deadline, end));
+    peer.onShard(() -> peer.coordinator.read(read, new RequestContext(level, deadline), end));
   }
 
   private static SwapStatement swap(int register, long expected, long next) {
@@ -264,8 +263,7 @@ final class SerialSimulation {
             ReadLimits.all(1_800_000_000L));
     peer.coordinator.read(
         read,
-        ConsistencyLevel.QUORUM,
-        begin + OPERATION_NANOS,
+        new RequestContext(ConsistencyLevel.QUORUM, begin + OPERATION_NANOS),
         new Answer<ReadResult, RequestFailure>() {
           @Override
           public void succeeded(ReadResult rows) {
@@ -275,8 +273,7 @@ final class SerialSimulation {
                   peer.coordinator.write(
                       swap.table(),
                       applied.mutation(),
-                      ConsistencyLevel.QUORUM,
-                      begin + OPERATION_NANOS,
+                      new RequestContext(ConsistencyLevel.QUORUM, begin + OPERATION_NANOS),
                       new Answer<Done, RequestFailure>() {
                         @Override
                         public void succeeded(Done done) {
@@ -390,7 +387,7 @@ final class SerialSimulation {
     long duration = random.nextLong(TimeUnit.SECONDS.toNanos(2));
     switch (random.nextInt(6)) {
       case 5 -> List.copyOf(nodes.peers).forEach(this::powerLoss);
-      case 4 -> victim.onShard(() -> victim.coordinator.serial().sweep().sweep(0, () -> {}));
+      case 4 -> victim.onShard(() -> victim.serial.sweep().sweep(0, () -> {}));
       case 0 -> {
         for (Peer other : nodes.peers) {
           if (other != victim) {

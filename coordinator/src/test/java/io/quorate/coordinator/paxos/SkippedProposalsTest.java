@@ -62,8 +62,7 @@ class SkippedProposalsTest {
     RecordedAnswer<SerialStatement.Outcome, RequestFailure> outcome = new RecordedAnswer<>();
     proposer.onShard(() ->
         proposer
-            .coordinator
-            .serial()
+            .serial
             .proposer()
             .submit(
                 new UUID(1, next),
@@ -81,7 +80,7 @@ class SkippedProposalsTest {
   }
 
   private void tellB(PaxosRequest request) {
-    b.onShard(() -> b.coordinator.serial().acceptor().handle(request, Answer.ended(() -> {})));
+    b.onShard(() -> b.serial.acceptor().handle(request, Answer.ended(() -> {})));
     nodes.run(SHORT_NANOS);
   }
 

@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.coordinator.LeavingOwner;
 import io.quorate.coordinator.SimulatedReplicas;
 import io.quorate.coordinator.SimulatedReplicas.Peer;
-import io.quorate.coordinator.request.Coordinator;
+import io.quorate.coordinator.request.CausalSession;
 import io.quorate.coordinator.request.PartitionRead;
+import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Done;
 import io.quorate.environment.simulated.RecordedAnswer;
@@ -37,15 +38,17 @@ class CausalRequestTest {
       this.nodes = nodes;
     }
 
-    private Coordinator at(Peer node) {
-      return node.coordinator.causal(context, next -> context = next);
+    private RequestContext request(ConsistencyLevel level, long deadlineNanos) {
+      return new RequestContext(
+          level, deadlineNanos, null, new CausalSession(context, next -> context = next));
     }
 
     RecordedAnswer<Done, RequestFailure> write(Peer node, int key, ConsistencyLevel level) {
       RecordedAnswer<Done, RequestFailure> answer = new RecordedAnswer<>();
       byte[] mutation = nodes.mutation(key);
-      node.onShard(
-          () -> at(node).write(SimulatedReplicas.TABLE, mutation, level, node.deadline(), answer));
+      node.onShard(() ->
+          node.coordinator.write(
+              SimulatedReplicas.TABLE, mutation, request(level, node.deadline()), answer));
       nodes.run(MOMENT_NANOS);
       return answer;
     }
@@ -58,7 +61,7 @@ class CausalRequestTest {
               SimulatedReplicas.token(key),
               SimulatedReplicas.key(key),
               ReadLimits.all(1_800_000_000L));
-      node.onShard(() -> at(node).read(read, level, node.deadline(), answer));
+      node.onShard(() -> node.coordinator.read(read, request(level, node.deadline()), answer));
       nodes.run(MOMENT_NANOS);
       return answer;
     }

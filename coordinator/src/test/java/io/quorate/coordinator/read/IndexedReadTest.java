@@ -17,6 +17,7 @@ import io.quorate.coordinator.index.IndexCondition;
 import io.quorate.coordinator.request.Coordinator.PartitionRows;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.RangeRead;
+import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.simulated.RecordedAnswer;
 import io.quorate.metadata.ColumnMetadata;
@@ -226,8 +227,9 @@ class IndexedReadTest {
     ReadLimits limits = new ReadLimits(slices, true, false, Integer.MAX_VALUE, 1_800_000_000);
     RangeRead read = new RangeRead(TABLE, from, Long.MAX_VALUE, limits, 40);
     RecordedAnswer<RangeRows, RequestFailure> answer = new RecordedAnswer<>();
-    peer.onShard(
-        () -> peer.coordinator.readIndexed(read, List.of(wanted), level, peer.deadline(), answer));
+    peer.onShard(() ->
+        peer.coordinator.readIndexed(
+            read, List.of(wanted), new RequestContext(level, peer.deadline()), answer));
     nodes.world.runUntil(() -> !answer.isOpen(), 2 * TIMEOUT_NANOS);
     return answer;
   }

@@ -7,6 +7,7 @@ import io.quorate.coordinator.SimulatedReplicas.Peer;
 import io.quorate.coordinator.request.Coordinator.PartitionRows;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.RangeRead;
+import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.simulated.RecordedAnswer;
 import io.quorate.metadata.Replication;
@@ -86,7 +87,8 @@ class LimitPerPartitionTest {
               rowLimit);
       RecordedAnswer<RangeRows, RequestFailure> answer = new RecordedAnswer<>();
       first.onShard(() ->
-          first.coordinator.readRange(read, ConsistencyLevel.QUORUM, first.deadline(), answer));
+          first.coordinator.readRange(
+              read, new RequestContext(ConsistencyLevel.QUORUM, first.deadline()), answer));
       nodes.world.runUntil(() -> !answer.isOpen(), SimulatedReplicas.TIMEOUT_NANOS);
       answer.value().partitions().forEach(partition -> addLiveRows(partition, found));
       next = answer.value().next();

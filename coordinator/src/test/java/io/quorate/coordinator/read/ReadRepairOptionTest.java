@@ -4,10 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.SimulatedReplicas;
 import io.quorate.coordinator.SimulatedReplicas.Peer;
-import io.quorate.coordinator.request.Coordinator;
+import io.quorate.coordinator.request.CausalSession;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RangeRead;
+import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.simulated.RecordedAnswer;
 import io.quorate.metadata.Replication;
@@ -21,6 +22,7 @@ import io.quorate.sstable.row.ReadResult;
 import java.io.IOException;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -42,12 +44,16 @@ class ReadRepairOptionTest {
     nodes.run(TimeUnit.MILLISECONDS.toNanos(500));
   }
 
-  private void read(Coordinator coordinator, String option) {
+  private void read(@Nullable CausalSession session, String option) {
     PartitionRead read =
         new PartitionRead(
             table(option), SimulatedReplicas.token(KEY), SimulatedReplicas.key(KEY), ALL_ROWS);
     RecordedAnswer<ReadResult, RequestFailure> answer = new RecordedAnswer<>();
-    run(() -> coordinator.read(read, ConsistencyLevel.ALL, reader.deadline(), answer));
+    run(() ->
+        reader.coordinator.read(
+            read,
+            new RequestContext(ConsistencyLevel.ALL, reader.deadline(), null, session),
+            answer));
     assertThat(answer.value().liveRows()).isOne();
   }
 
@@ -59,7 +65,7 @@ class ReadRepairOptionTest {
   @ParameterizedTest
   @ValueSource(strings = {"NONE", "BLOCKING"})
   void aReadOfAPartitionFollowsTheOption(String option) {
-    read(reader.coordinator, option);
+    read(null, option);
     assertThat(nodes.peer(3).has(KEY)).isEqualTo(option.equals("BLOCKING"));
   }
 
@@ -69,7 +75,7 @@ class ReadRepairOptionTest {
     RecordedAnswer<RangeRows, RequestFailure> answer = new RecordedAnswer<>();
     run(() ->
         reader.coordinator.readRange(
-            allRows(option), ConsistencyLevel.ALL, reader.deadline(), answer));
+            allRows(option), new RequestContext(ConsistencyLevel.ALL, reader.deadline()), answer));
     assertThat(answer.value().partitions()).hasSize(1);
     assertThat(nodes.peer(3).has(KEY)).isEqualTo(option.equals("BLOCKING"));
   }
@@ -77,7 +83,7 @@ class ReadRepairOptionTest {
   /** The context says afterwards that each replica that was asked has the rows. */
   @Test
   void aReadWithACausalContextAlwaysRepairs() {
-    read(reader.coordinator.causal(CausalContext.EMPTY, next -> {}), "NONE");
+    read(new CausalSession(CausalContext.EMPTY, next -> {}), "NONE");
     assertThat(nodes.peer(3).has(KEY)).isTrue();
   }
 
@@ -85,8 +91,8 @@ class ReadRepairOptionTest {
   @Test
   void aRepairRoundAlwaysRepairs() {
     run(() ->
-        reader.coordinator.repairRange(
-            allRows("NONE"), Set.of(), reader.deadline(), new RecordedAnswer<>()));
+        RangeCoordination.startRepair(
+            reader.replicas, allRows("NONE"), Set.of(), reader.deadline(), new RecordedAnswer<>()));
     assertThat(nodes.peer(3).has(KEY)).isTrue();
   }
 

@@ -64,7 +64,7 @@ class TableRepairTest {
 
   private TableRepair.Report repair(Peer at) {
     Progress progress = new Progress();
-    at.onShard(() -> at.coordinator.repair(scope(TokenRange.ALL), progress));
+    at.onShard(() -> at.repairs.repair(scope(TokenRange.ALL), progress));
     assertThat(nodes.world.runUntil(() -> !progress.reports.isEmpty(), LIMIT_NANOS)).isTrue();
     assertThat(progress.shares).isSorted().endsWith(1.0);
     return progress.reports.getFirst();
@@ -180,14 +180,14 @@ class TableRepairTest {
     TableRepair.Scope lacking =
         new TableRepair.Scope(
             SimulatedReplicas.TABLE_ID, List.of(TokenRange.ALL), false, true, Set.of(), 0);
-    first.onShard(() -> first.coordinator.repair(lacking, progress));
+    first.onShard(() -> first.repairs.repair(lacking, progress));
     nodes.run(TimeUnit.SECONDS.toNanos(10));
     assertThat(progress.reports.getFirst().comparedBytes()).as("no replica lacks any").isZero();
 
     first.ring.adopt(nodes.metadata());
     second.ring.adopt(nodes.metadata());
     third.ring.adopt(nodes.metadata());
-    first.onShard(() -> first.coordinator.repair(lacking, progress));
+    first.onShard(() -> first.repairs.repair(lacking, progress));
     nodes.run(TimeUnit.SECONDS.toNanos(10));
     assertThat(progress.reports.getLast().differences()).isPositive();
     assertThat(third.has(1) && third.has(2)).isTrue();
@@ -211,7 +211,7 @@ class TableRepairTest {
     nodes.put(2, first, second);
     long token = SimulatedReplicas.token(1);
     Progress progress = new Progress();
-    first.onShard(() -> first.coordinator.repair(scope(new TokenRange(token, token)), progress));
+    first.onShard(() -> first.repairs.repair(scope(new TokenRange(token, token)), progress));
     nodes.run(TimeUnit.SECONDS.toNanos(5));
 
     assertThat(progress.reports.getFirst().skipped()).isEmpty();
@@ -258,7 +258,7 @@ class TableRepairTest {
     nodes.put(1, first, second);
     Progress progress = new Progress();
     progress.isCancelled = true;
-    first.onShard(() -> first.coordinator.repair(scope(TokenRange.ALL), progress));
+    first.onShard(() -> first.repairs.repair(scope(TokenRange.ALL), progress));
     nodes.run(TimeUnit.SECONDS.toNanos(1));
 
     assertThat(progress.reports).hasSize(1);

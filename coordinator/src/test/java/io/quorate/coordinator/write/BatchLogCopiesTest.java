@@ -9,6 +9,7 @@ import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Done;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.metadata.InternalTable;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.Replication;
 import io.quorate.protocol.ConsistencyLevel;
@@ -152,13 +153,13 @@ class BatchLogCopiesTest {
 
   @Test
   void aNodeThatCannotStoreTheBatchIsSkipped() {
-    nodes.peer(2).loseTable(BatchLog.TABLE);
+    nodes.peer(2).loseTable(InternalTable.BATCH_LOG.id());
     for (int i = 0; i < 5; i++) { // the first node to be asked is chosen at random
       RecordedAnswer<Done, RequestFailure> batch = write(ConsistencyLevel.ONE);
       nodes.run(MOMENT_NANOS);
       batch.value();
     }
-    nodes.peer(3).loseTable(BatchLog.TABLE);
+    nodes.peer(3).loseTable(InternalTable.BATCH_LOG.id());
     RecordedAnswer<Done, RequestFailure> batch = write(ConsistencyLevel.ONE);
     nodes.run(MOMENT_NANOS);
     assertThat(batch.failure().details())
@@ -170,7 +171,7 @@ class BatchLogCopiesTest {
   /** A full disk of the coordinator does not stop logged batches. */
   @Test
   void twoOtherNodesAreEnough() {
-    first.loseTable(BatchLog.TABLE);
+    first.loseTable(InternalTable.BATCH_LOG.id());
     RecordedAnswer<Done, RequestFailure> batch = write(ConsistencyLevel.ONE);
     nodes.run(MOMENT_NANOS);
     batch.value();

@@ -83,8 +83,7 @@ final class KeyCursor extends SelectCursor implements Answer<ReadResult, Request
         .coordinator()
         .read(
             new PartitionRead(plan.table(), key.token(), key.key(), limits),
-            context.parameters().consistency(),
-            execution.deadlineNanos,
+            context.request(context.parameters().consistency(), execution.deadlineNanos),
             this);
   }
 
@@ -111,8 +110,7 @@ final class KeyCursor extends SelectCursor implements Answer<ReadResult, Request
                 limits.withLiveRows(Integer.MAX_VALUE),
                 CHUNK_ROWS),
             searches,
-            context.parameters().consistency(),
-            execution.deadlineNanos,
+            context.request(context.parameters().consistency(), execution.deadlineNanos),
             Answer.of(rows -> succeeded(rowsOf(key, rows)), this::failed));
   }
 

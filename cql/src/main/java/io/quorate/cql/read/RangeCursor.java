@@ -105,8 +105,7 @@ final class RangeCursor extends SelectCursor implements Answer<RangeRows, Reques
         .coordinator()
         .readRange(
             new RangeRead(plan.table(), start, lastToken, limits, (int) wanted),
-            context.parameters().consistency(),
-            execution.deadlineNanos,
+            context.request(context.parameters().consistency(), execution.deadlineNanos),
             this);
   }
 
@@ -118,8 +117,7 @@ final class RangeCursor extends SelectCursor implements Answer<RangeRows, Reques
         .readIndexed(
             new RangeRead(plan.table(), start, lastToken, limits, indexedRows),
             searches,
-            context.parameters().consistency(),
-            execution.deadlineNanos,
+            context.request(context.parameters().consistency(), execution.deadlineNanos),
             this);
   }
 

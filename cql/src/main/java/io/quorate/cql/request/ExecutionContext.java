@@ -1,7 +1,8 @@
 package io.quorate.cql.request;
 
+import io.quorate.coordinator.request.CausalSession;
 import io.quorate.coordinator.request.Coordinator;
-import io.quorate.coordinator.tracing.Trace;
+import io.quorate.coordinator.request.RequestContext;
 import io.quorate.cql.functions.ScalarFunction;
 import io.quorate.cql.functions.TimeUuids;
 import io.quorate.environment.Clock;
@@ -10,6 +11,7 @@ import io.quorate.environment.Randomness;
 import io.quorate.metadata.roles.Access;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.CausalContext;
+import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ExecutionContext implements ScalarFunction.Context {
   private final NodeServices node;
+  private final @Nullable CausalSession session;
   private final MemoryBudget.Account memory;
   private final Access access;
   private final QueryParameters parameters;
@@ -53,25 +56,7 @@ public final class ExecutionContext implements ScalarFunction.Context {
       Clock clock,
       Randomness random,
       TimeUuids timeUuids,
-      Guardrails guardrails) {
-
-    /**
-     * Returns the services for a request. If it is traced or has a causal context, it gets a
-     * coordinator of its own.
-     */
-    NodeServices of(ResponseReceiver request, @Nullable CausalContext seen) {
-      Trace trace = request.trace();
-      if (trace == null && seen == null) {
-        return this;
-      }
-      Coordinator own = trace == null ? coordinator : coordinator.traced(trace);
-      if (seen != null) {
-        request.sees(seen);
-        own = own.causal(seen, request::sees);
-      }
-      return new NodeServices(own, clock, random, timeUuids, guardrails);
-    }
-  }
+      Guardrails guardrails) {}
 
   /**
    * Creates the context of a request.
@@ -87,7 +72,8 @@ public final class ExecutionContext implements ScalarFunction.Context {
       QueryParameters parameters,
       ResponseReceiver receiver) {
     this(
-        node.of(receiver, parameters.causalContext()),
+        node,
+        session(parameters.causalContext(), receiver),
         memory,
         access,
         parameters,
@@ -102,8 +88,18 @@ public final class ExecutionContext implements ScalarFunction.Context {
         receiver);
   }
 
+  private static @Nullable CausalSession session(
+      @Nullable CausalContext seen, ResponseReceiver receiver) {
+    if (seen == null) {
+      return null;
+    }
+    receiver.sees(seen);
+    return new CausalSession(seen, receiver::sees);
+  }
+
   private ExecutionContext(
       NodeServices node,
+      @Nullable CausalSession session,
       MemoryBudget.Account memory,
       Access access,
       QueryParameters parameters,
@@ -115,6 +111,7 @@ public final class ExecutionContext implements ScalarFunction.Context {
       Work work,
       ResponseReceiver receiver) {
     this.node = node;
+    this.session = session;
     this.memory = memory;
     this.access = access;
     this.parameters = parameters;
@@ -131,6 +128,7 @@ public final class ExecutionContext implements ScalarFunction.Context {
   public ExecutionContext withValues(BoundValues others) {
     return new ExecutionContext(
         node,
+        session,
         memory,
         access,
         parameters,
@@ -147,7 +145,18 @@ public final class ExecutionContext implements ScalarFunction.Context {
   public ExecutionContext at(
       long micros, long seconds, ElementIds ids, ChangeSize size, Work itsWork) {
     return new ExecutionContext(
-        node, memory, access, parameters, values, micros, seconds, ids, size, itsWork, receiver);
+        node,
+        session,
+        memory,
+        access,
+        parameters,
+        values,
+        micros,
+        seconds,
+        ids,
+        size,
+        itsWork,
+        receiver);
   }
 
   public MemoryBudget.Account memory() {
@@ -235,6 +244,11 @@ public final class ExecutionContext implements ScalarFunction.Context {
   public long deadlineNanos(long usualMillis) {
     return receiver.startNanos(node.clock())
         + (timeoutNanos < 0 ? TimeUnit.MILLISECONDS.toNanos(usualMillis) : timeoutNanos);
+  }
+
+  /** Returns the context for a request of this execution to the coordinator. */
+  public RequestContext request(ConsistencyLevel level, long deadlineNanos) {
+    return new RequestContext(level, deadlineNanos, receiver.trace(), session);
   }
 
   /**

@@ -1,6 +1,6 @@
 package io.quorate.cql.request;
 
-import io.quorate.coordinator.request.Coordinator;
+import io.quorate.coordinator.request.ClusterView;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.ErrorDetails;
@@ -54,9 +54,9 @@ public final class RequestException extends RuntimeException {
   }
 
   /** Refuses a statement that needs a timestamp of this node. Drivers then try the next node. */
-  public static RequestException wrongClock(Coordinator coordinator) {
+  public static RequestException wrongClock(ClusterView cluster) {
     return new RequestException(
-        ErrorCode.IS_BOOTSTRAPPING, coordinator.clockRefusal(), new ErrorDetails.None());
+        ErrorCode.IS_BOOTSTRAPPING, cluster.clockRefusal(), new ErrorDetails.None());
   }
 
   public Response.Failure response() {

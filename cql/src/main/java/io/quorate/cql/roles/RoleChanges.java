@@ -1,6 +1,6 @@
 package io.quorate.cql.roles;
 
-import io.quorate.coordinator.request.Coordinator;
+import io.quorate.coordinator.request.ClusterView;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.cql.expression.ResultRows;
 import io.quorate.cql.parser.ParsedStatement;
@@ -49,7 +49,7 @@ public final class RoleChanges {
   private static final long OWN_CHANGE_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final int OWN_CHANGES_AT_ONCE = 10;
 
-  private final Coordinator coordinator;
+  private final ClusterView cluster;
   private final Passwords passwords;
   private final Clock clock;
   private final Randomness random;
@@ -57,8 +57,8 @@ public final class RoleChanges {
   /** For each role, the time until which its changes of itself count against it. */
   private final Map<String, Long> busyUntilNanos = new HashMap<>();
 
-  public RoleChanges(Coordinator coordinator, Passwords passwords, Clock clock, Randomness random) {
-    this.coordinator = coordinator;
+  public RoleChanges(ClusterView cluster, Passwords passwords, Clock clock, Randomness random) {
+    this.cluster = cluster;
     this.passwords = passwords;
     this.clock = clock;
     this.random = random;
@@ -120,7 +120,7 @@ public final class RoleChanges {
     void start() {
       plan(); // a client without the permission must not be able to occupy the thread for hashes
       if (statement instanceof ParsedStatement.AlterRole alter
-          && alter.name().equals(client.access(coordinator.metadata().roles()).name())) {
+          && alter.name().equals(client.access(cluster.metadata().roles()).name())) {
         countOwnChange(alter.name());
       }
       if (statement instanceof ParsedStatement.RoleDefinition definition) {
@@ -156,7 +156,7 @@ public final class RoleChanges {
     }
 
     private RolePlanner.Planned plan() {
-      ClusterMetadata metadata = coordinator.metadata();
+      ClusterMetadata metadata = cluster.metadata();
       Schema schema = new Schema(metadata, firstSchema.system(), firstSchema.currentKeyspace());
       return new RolePlanner(schema, client.access(metadata.roles()), random)
           .plan(statement, passwordHash, tokenHash);
@@ -168,7 +168,7 @@ public final class RoleChanges {
           answer,
           () -> {
             RolePlanner.Planned planned = plan();
-            coordinator.change(
+            cluster.change(
                 planned.change(),
                 deadlineNanos,
                 Answer.of(outcome -> proposed(outcome, planned.warnings()), this::failed));
@@ -180,7 +180,7 @@ public final class RoleChanges {
         if (outcome instanceof ChangeOutcome.Unchanged) {
           generated.clear();
         }
-        coordinator.awaitAdoption(
+        cluster.awaitAdoption(
             deadlineNanos, Answer.of(down -> answer.accept(result(warnings, down)), this::failed));
       } else if (clock.nanos() - deadlineNanos < 0) {
         propose();

@@ -1,6 +1,6 @@
 package io.quorate.cql.schema;
 
-import io.quorate.coordinator.request.Coordinator;
+import io.quorate.coordinator.request.ClusterView;
 import io.quorate.cql.parser.ParsedStatement;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Schema;
@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Plans CREATE, ALTER and DROP KEYSPACE. A null result means that there is nothing to do. */
 final class KeyspaceChanges {
-  private final Coordinator coordinator;
+  private final ClusterView cluster;
 
-  KeyspaceChanges(Coordinator coordinator) {
-    this.coordinator = coordinator;
+  KeyspaceChanges(ClusterView cluster) {
+    this.cluster = cluster;
   }
 
   PlannedChange createKeyspace(
@@ -107,7 +107,7 @@ final class KeyspaceChanges {
             && applied.metadata().isMoving(change.name());
     List<String> down = new ArrayList<>();
     for (NodeInfo node : begins ? metadata.nodes() : List.<NodeInfo>of()) {
-      if (!coordinator.isAlive(node.hostId())) {
+      if (!cluster.isAlive(node.hostId())) {
         down.add(node.internode().toString());
       }
     }

@@ -1,6 +1,6 @@
 package io.quorate.cql.schema;
 
-import io.quorate.coordinator.request.Coordinator;
+import io.quorate.coordinator.request.ClusterView;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.cql.parser.ParsedStatement;
 import io.quorate.cql.request.ClientState;
@@ -27,14 +27,14 @@ import org.jspecify.annotations.Nullable;
 public final class SchemaChanges {
   private static final int MAX_ATTEMPTS = 8;
 
-  private final Coordinator coordinator;
+  private final ClusterView cluster;
   private final KeyspaceChanges keyspaces;
   private final TableChanges tables;
 
-  public SchemaChanges(Coordinator coordinator, Randomness random) {
-    this.coordinator = coordinator;
-    this.keyspaces = new KeyspaceChanges(coordinator);
-    this.tables = new TableChanges(coordinator, random);
+  public SchemaChanges(ClusterView cluster, Randomness random) {
+    this.cluster = cluster;
+    this.keyspaces = new KeyspaceChanges(cluster);
+    this.tables = new TableChanges(cluster, random);
   }
 
   public void run(
@@ -64,7 +64,7 @@ public final class SchemaChanges {
       answer.accept(Response.VoidResult.INSTANCE);
       return;
     }
-    coordinator.change(
+    cluster.change(
         MetadataChange.by(access.name(), planned.change()),
         deadlineNanos,
         new Answer<ChangeOutcome, RequestFailure>() {
@@ -98,7 +98,7 @@ public final class SchemaChanges {
               return;
             }
             Schema newer =
-                new Schema(coordinator.metadata(), schema.system(), schema.currentKeyspace());
+                new Schema(cluster.metadata(), schema.system(), schema.currentKeyspace());
             Errors.answering(
                 answer,
                 () ->

@@ -1,6 +1,6 @@
 package io.quorate.cql.schema;
 
-import io.quorate.coordinator.request.Coordinator;
+import io.quorate.coordinator.request.ClusterView;
 import io.quorate.cql.parser.ParsedStatement;
 import io.quorate.cql.parser.QualifiedName;
 import io.quorate.cql.request.RequestException;
@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
  * that there is nothing to do.
  */
 final class TableChanges {
-  private final Coordinator coordinator;
+  private final ClusterView cluster;
   private final Randomness random;
 
-  TableChanges(Coordinator coordinator, Randomness random) {
-    this.coordinator = coordinator;
+  TableChanges(ClusterView cluster, Randomness random) {
+    this.cluster = cluster;
     this.random = random;
   }
 
@@ -148,9 +148,9 @@ final class TableChanges {
    */
   private long droppedAtMicros(ParsedStatement.DropColumns drop) {
     Long given = drop.timestampMicros();
-    long micros = given == null ? coordinator.nextTimestampMicros() : given;
+    long micros = given == null ? cluster.nextTimestampMicros() : given;
     if (given == null && micros == QueryParameters.NO_TIMESTAMP) {
-      throw RequestException.wrongClock(coordinator);
+      throw RequestException.wrongClock(cluster);
     }
     return micros;
   }

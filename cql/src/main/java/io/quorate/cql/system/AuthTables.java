@@ -1,6 +1,6 @@
 package io.quorate.cql.system;
 
-import io.quorate.coordinator.request.Coordinator;
+import io.quorate.coordinator.request.ClusterView;
 import io.quorate.metadata.roles.Cidr;
 import io.quorate.metadata.roles.Permission;
 import io.quorate.metadata.roles.Role;
@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The tables of system_auth, which show the roles in the layout of Cassandra 5.0. */
 final class AuthTables {
-  private final Coordinator coordinator;
+  private final ClusterView cluster;
 
-  AuthTables(Coordinator coordinator) {
-    this.coordinator = coordinator;
+  AuthTables(ClusterView cluster) {
+    this.cluster = cluster;
   }
 
   List<VirtualTable> all() {
@@ -71,7 +71,7 @@ final class AuthTables {
         SystemTables.AUTH,
         name,
         columns,
-        rows -> coordinator.metadata().roles().all().forEach(role -> add.accept(role, rows)));
+        rows -> cluster.metadata().roles().all().forEach(role -> add.accept(role, rows)));
   }
 
   private static VirtualTable.Row begin(Role role, VirtualTable.Rows rows) {

@@ -1,6 +1,6 @@
 package io.quorate.cql.system;
 
-import io.quorate.coordinator.request.Coordinator;
+import io.quorate.coordinator.request.ClusterView;
 import io.quorate.environment.Done;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.KeyspaceMetadata;
@@ -27,7 +27,7 @@ final class EstimateTables {
   private static final String FIGURES =
       "range_start text CK, range_end text CK, mean_partition_size bigint, partitions_count bigint";
 
-  private final Coordinator coordinator;
+  private final ClusterView cluster;
   private final SystemTables.Sizes sizes;
 
   /**
@@ -47,8 +47,8 @@ final class EstimateTables {
     }
   }
 
-  EstimateTables(Coordinator coordinator, SystemTables.Sizes sizes) {
-    this.coordinator = coordinator;
+  EstimateTables(ClusterView cluster, SystemTables.Sizes sizes) {
+    this.cluster = cluster;
     this.sizes = sizes;
   }
 
@@ -65,10 +65,10 @@ final class EstimateTables {
         "system",
         name,
         columns,
-        rows -> coordinator.metadata().keyspaces().forEach(keyspace -> fill.accept(keyspace, rows)),
+        rows -> cluster.metadata().keyspaces().forEach(keyspace -> fill.accept(keyspace, rows)),
         (key, deadlineNanos, rows, answer) -> {
           KeyspaceMetadata keyspace =
-              coordinator.metadata().keyspace(new String(key, StandardCharsets.UTF_8));
+              cluster.metadata().keyspace(new String(key, StandardCharsets.UTF_8));
           if (keyspace != null) {
             fill.accept(keyspace, rows);
           }
@@ -108,7 +108,7 @@ final class EstimateTables {
 
   /** Returns the ranges of which this node is the first replica. */
   private List<Range> primaryRanges(KeyspaceMetadata keyspace) {
-    ClusterMetadata metadata = coordinator.metadata();
+    ClusterMetadata metadata = cluster.metadata();
     TokenRing ring = metadata.ring();
     return ranges(
         ring,
@@ -120,8 +120,8 @@ final class EstimateTables {
 
   /** Returns the ranges that this node owns in a ring of the nodes of its data centre. */
   private List<Range> localPrimaryRanges() {
-    ClusterMetadata metadata = coordinator.metadata();
-    NodeInfo self = metadata.node(coordinator.localHostId());
+    ClusterMetadata metadata = cluster.metadata();
+    NodeInfo self = metadata.node(cluster.localHostId());
     TokenRing ring =
         new TokenRing(
             metadata.nodes().stream()
@@ -131,7 +131,7 @@ final class EstimateTables {
   }
 
   private boolean isSelf(NodeInfo node) {
-    return node.hostId().equals(coordinator.localHostId());
+    return node.hostId().equals(cluster.localHostId());
   }
 
   /** Returns the chosen ranges of a ring. The range around the end of the ring has two parts. */

@@ -1,7 +1,7 @@
 package io.quorate.cql.system;
 
 import io.quorate.coordinator.index.ColumnIndex;
-import io.quorate.coordinator.request.Coordinator;
+import io.quorate.coordinator.request.ClusterView;
 import io.quorate.environment.Endpoint;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.KeyspaceMetadata;
@@ -22,11 +22,11 @@ final class NodeTables {
   private static final String PARTITIONER = "org.apache.cassandra.dht.Murmur3Partitioner";
   private static final String CQL_VERSION = "3.4.7";
 
-  private final Coordinator coordinator;
+  private final ClusterView cluster;
   private final String clusterName;
 
-  NodeTables(Coordinator coordinator, String clusterName) {
-    this.coordinator = coordinator;
+  NodeTables(ClusterView cluster, String clusterName) {
+    this.cluster = cluster;
     this.clusterName = clusterName;
   }
 
@@ -72,10 +72,10 @@ final class NodeTables {
 
   /** Lists the indexes that this node has built. As in Cassandra, table_name is the keyspace. */
   private void builtIndexes(VirtualTable.Rows rows) {
-    for (KeyspaceMetadata keyspace : coordinator.metadata().keyspaces()) {
+    for (KeyspaceMetadata keyspace : cluster.metadata().keyspaces()) {
       for (TableMetadata table : keyspace.tables().values()) {
         for (ColumnIndex index : ColumnIndex.of(table)) {
-          if (coordinator.isBuilt(table, index)) {
+          if (cluster.isBuilt(table, index)) {
             rows.begin()
                 .set("table_name", keyspace.name())
                 .set("index_name", index.metadata().name());
@@ -86,15 +86,15 @@ final class NodeTables {
   }
 
   private void local(VirtualTable.Rows rows) {
-    ClusterMetadata metadata = coordinator.metadata();
-    NodeInfo node = metadata.node(coordinator.localHostId());
+    ClusterMetadata metadata = cluster.metadata();
+    NodeInfo node = metadata.node(cluster.localHostId());
     VirtualTable.Row row =
         rows.begin()
             .set("key", "local")
             .set("bootstrapped", node == null ? "NEEDS_BOOTSTRAP" : "COMPLETED")
             .set("cluster_name", clusterName)
             .set("cql_version", CQL_VERSION)
-            .set("host_id", coordinator.localHostId())
+            .set("host_id", cluster.localHostId())
             .set("native_protocol_version", "5")
             .set("partitioner", PARTITIONER)
             .set("gossip_generation", 1)
@@ -115,9 +115,9 @@ final class NodeTables {
   }
 
   private List<NodeInfo> others() {
-    return coordinator.metadata().nodes().stream()
-        .filter(node -> !node.hostId().equals(coordinator.localHostId()))
-        .filter(node -> coordinator.isAlive(node.hostId()) || !hasLostAddress(node))
+    return cluster.metadata().nodes().stream()
+        .filter(node -> !node.hostId().equals(cluster.localHostId()))
+        .filter(node -> cluster.isAlive(node.hostId()) || !hasLostAddress(node))
         .toList();
   }
 
@@ -126,11 +126,11 @@ final class NodeTables {
    * down. Drivers would take them for one node.
    */
   private boolean hasLostAddress(NodeInfo down) {
-    return coordinator.metadata().nodes().stream()
+    return cluster.metadata().nodes().stream()
         .anyMatch(other ->
             !other.hostId().equals(down.hostId())
                 && other.nativeTransport().equals(down.nativeTransport())
-                && coordinator.isAlive(other.hostId()));
+                && cluster.isAlive(other.hostId()));
   }
 
   private void peers(VirtualTable.Rows rows) {
@@ -144,7 +144,7 @@ final class NodeTables {
             .set("rack", node.rack())
             .set("release_version", node.releaseVersion())
             .set("rpc_address", address(node.nativeTransport()))
-            .set("schema_version", coordinator.metadata().schemaVersion())
+            .set("schema_version", cluster.metadata().schemaVersion())
             .set("tokens", tokens(node));
       }
     }
@@ -163,7 +163,7 @@ final class NodeTables {
             .set("native_port", node.nativeTransport().port())
             .set("rack", node.rack())
             .set("release_version", node.releaseVersion())
-            .set("schema_version", coordinator.metadata().schemaVersion())
+            .set("schema_version", cluster.metadata().schemaVersion())
             .set("tokens", tokens(node));
       }
     }

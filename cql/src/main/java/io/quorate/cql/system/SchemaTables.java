@@ -2,7 +2,7 @@ package io.quorate.cql.system;
 
 import io.quorate.coordinator.index.ColumnIndex;
 import io.quorate.coordinator.index.TextAnalyzer;
-import io.quorate.coordinator.request.Coordinator;
+import io.quorate.coordinator.request.ClusterView;
 import io.quorate.metadata.ColumnMask;
 import io.quorate.metadata.ColumnMetadata;
 import io.quorate.metadata.ColumnMetadata.Kind;
@@ -50,13 +50,13 @@ final class SchemaTables {
       "keyspace_name text PK, table_name text CK, column_name text CK, clustering_order text,"
           + " column_name_bytes blob, kind text, position int, type text";
 
-  private final Coordinator coordinator;
+  private final ClusterView cluster;
 
   /** All virtual tables. */
   private final Supplier<Collection<VirtualTable>> virtualTables;
 
-  SchemaTables(Coordinator coordinator, Supplier<Collection<VirtualTable>> virtualTables) {
-    this.coordinator = coordinator;
+  SchemaTables(ClusterView cluster, Supplier<Collection<VirtualTable>> virtualTables) {
+    this.cluster = cluster;
     this.virtualTables = virtualTables;
   }
 
@@ -160,7 +160,7 @@ final class SchemaTables {
   /** The tables of users, and the system tables that clients expect to be stored. */
   private List<TableMetadata> tables() {
     List<TableMetadata> tables = new ArrayList<>();
-    for (KeyspaceMetadata keyspace : coordinator.metadata().keyspaces()) {
+    for (KeyspaceMetadata keyspace : cluster.metadata().keyspaces()) {
       tables.addAll(keyspace.tables().values());
     }
     virtualTables.get().stream()
@@ -171,7 +171,7 @@ final class SchemaTables {
   }
 
   private void keyspaces(VirtualTable.Rows rows) {
-    for (KeyspaceMetadata keyspace : coordinator.metadata().keyspaces()) {
+    for (KeyspaceMetadata keyspace : cluster.metadata().keyspaces()) {
       keyspace(rows, keyspace.name(), keyspace.durableWrites(), keyspace.replication())
           .set("commitlog_sync", keyspace.commitLogSync().text());
     }
@@ -312,7 +312,7 @@ final class SchemaTables {
             .set("index_name", index.metadata().name())
             .set("analyzer", keepsText ? "NoOpAnalyzer" : "NonTokenizingAnalyzer")
             .set("column_name", index.column().name())
-            .set("is_building", !coordinator.isBuilt(table, index))
+            .set("is_building", !cluster.isBuilt(table, index))
             .set("is_queryable", true)
             .set("is_string", ColumnIndex.isText(type))
             .set("table_name", table.name());
@@ -321,7 +321,7 @@ final class SchemaTables {
   }
 
   private void types(VirtualTable.Rows rows) {
-    for (KeyspaceMetadata keyspace : coordinator.metadata().keyspaces()) {
+    for (KeyspaceMetadata keyspace : cluster.metadata().keyspaces()) {
       for (CqlType.UserType type : keyspace.types().values()) {
         rows.begin()
             .set("keyspace_name", keyspace.name())

@@ -1,6 +1,7 @@
 package io.quorate.cql.system;
 
-import io.quorate.coordinator.request.Coordinator;
+import io.quorate.coordinator.request.ClusterView;
+import io.quorate.coordinator.request.Traces;
 import io.quorate.sstable.row.SizeEstimate;
 import io.quorate.sstable.row.TokenRange;
 import java.util.Collection;
@@ -32,23 +33,23 @@ public final class SystemTables {
     SizeEstimate estimate(UUID tableId, TokenRange tokens);
   }
 
-  public SystemTables(Coordinator coordinator, String clusterName, Sizes sizes) {
+  public SystemTables(ClusterView cluster, Traces traces, String clusterName, Sizes sizes) {
     this.clusterName = clusterName;
     Map<String, VirtualTable> sorted = new TreeMap<>();
-    for (VirtualTable table : new NodeTables(coordinator, clusterName).all()) {
+    for (VirtualTable table : new NodeTables(cluster, clusterName).all()) {
       sorted.put(table.metadata().toString(), table);
     }
     this.all = Collections.unmodifiableCollection(sorted.values());
-    for (VirtualTable table : new EstimateTables(coordinator, sizes).all()) {
+    for (VirtualTable table : new EstimateTables(cluster, sizes).all()) {
       sorted.put(table.metadata().toString(), table);
     }
-    for (VirtualTable table : new TraceTables(coordinator).all()) {
+    for (VirtualTable table : new TraceTables(cluster, traces).all()) {
       sorted.put(table.metadata().toString(), table);
     }
-    for (VirtualTable table : new AuthTables(coordinator).all()) {
+    for (VirtualTable table : new AuthTables(cluster).all()) {
       sorted.put(table.metadata().toString(), table);
     }
-    for (VirtualTable table : new SchemaTables(coordinator, () -> all).all()) {
+    for (VirtualTable table : new SchemaTables(cluster, () -> all).all()) {
       sorted.put(table.metadata().toString(), table);
     }
     for (VirtualTable table : all) {

@@ -1,7 +1,8 @@
 package io.quorate.cql.system;
 
-import io.quorate.coordinator.request.Coordinator;
+import io.quorate.coordinator.request.ClusterView;
 import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.coordinator.request.Traces;
 import io.quorate.coordinator.tracing.TraceIds;
 import io.quorate.coordinator.tracing.TraceRecord;
 import io.quorate.environment.Answer;
@@ -27,10 +28,12 @@ final class TraceTables {
   private static final String TRACES = "system_traces";
   private static final int UUID_BYTES = 16;
 
-  private final Coordinator coordinator;
+  private final ClusterView cluster;
+  private final Traces traces;
 
-  TraceTables(Coordinator coordinator) {
-    this.coordinator = coordinator;
+  TraceTables(ClusterView cluster, Traces traces) {
+    this.cluster = cluster;
+    this.traces = traces;
   }
 
   List<VirtualTable> all() {
@@ -53,7 +56,7 @@ final class TraceTables {
         TRACES,
         name,
         columns,
-        rows -> coordinator.latestTraces().forEach(trace -> fill.accept(trace, rows)),
+        rows -> traces.latest().forEach(trace -> fill.accept(trace, rows)),
         (key, deadlineNanos, rows, answer) -> find(key, deadlineNanos, rows, answer, fill));
   }
 
@@ -67,7 +70,7 @@ final class TraceTables {
       answer.succeeded(Done.DONE); // an empty value is no id
       return;
     }
-    coordinator.findTrace(
+    traces.find(
         new UUID(BigEndian.readLong(key, 0), BigEndian.readLong(key, Long.BYTES)),
         deadlineNanos,
         Answer.of(
@@ -125,7 +128,7 @@ final class TraceTables {
 
   /** Returns the node that has coordinated a request; null if it has left the cluster. */
   private @Nullable NodeInfo owner(UUID trace) {
-    for (NodeInfo node : coordinator.metadata().nodes()) {
+    for (NodeInfo node : cluster.metadata().nodes()) {
       if (TraceIds.isOf(trace, node.hostId())) {
         return node;
       }

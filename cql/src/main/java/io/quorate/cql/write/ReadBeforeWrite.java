@@ -143,8 +143,7 @@ final class ReadBeforeWrite implements Answer<ReadResult, RequestFailure> {
     Coordinator coordinator = context.coordinator();
     coordinator.read(
         new PartitionRead(table, coordinator.token(wanted.key), wanted.key, limits),
-        level,
-        deadlineNanos,
+        context.request(level, deadlineNanos),
         this);
   }
 

@@ -120,11 +120,16 @@ public final class Writes {
       TableMutation only = merged.get(0);
       context
           .coordinator()
-          .write(only.table(), only.mutation(), level, deadlineNanos, new WriteAnswer(answer));
+          .write(
+              only.table(),
+              only.mutation(),
+              context.request(level, deadlineNanos),
+              new WriteAnswer(answer));
     } else {
       context
           .coordinator()
-          .writeBatch(merged, logged, level, deadlineNanos, new WriteAnswer(answer));
+          .writeBatch(
+              merged, logged, context.request(level, deadlineNanos), new WriteAnswer(answer));
     }
   }
 
@@ -137,8 +142,7 @@ public final class Writes {
         .coordinator()
         .writeCounters(
             BatchMerge.withoutDeletedIncrements(mutations, context.work()),
-            level,
-            context.deadlineNanos(timeouts.writeMillis()),
+            context.request(level, context.deadlineNanos(timeouts.writeMillis())),
             new WriteAnswer(answer));
   }
 

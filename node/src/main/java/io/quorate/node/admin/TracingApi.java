@@ -17,7 +17,7 @@ final class TracingApi {
   private final Tracing tracing;
 
   TracingApi(AdministeredNode node) {
-    this.tracing = node.coordinator().tracing();
+    this.tracing = node.tracing();
   }
 
   void addTo(AdminServer server) {

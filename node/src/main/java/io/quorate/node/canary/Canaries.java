@@ -3,6 +3,7 @@ package io.quorate.node.canary;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.request.Coordinator;
+import io.quorate.coordinator.request.RequestContext;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Environment;
@@ -157,8 +158,7 @@ public final class Canaries implements NodeService {
       coordinator.write(
           CanaryTable.TABLE,
           row.mutation(version, clock.wallSeconds()),
-          ConsistencyLevel.QUORUM,
-          begunNanos + PATIENCE_NANOS,
+          new RequestContext(ConsistencyLevel.QUORUM, begunNanos + PATIENCE_NANOS),
           Answer.of(
               done -> {
                 acknowledged[number] = written;

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.request.Coordinator;
+import io.quorate.coordinator.request.RequestContext;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
 import io.quorate.protocol.ConsistencyLevel;
@@ -44,8 +45,7 @@ final class CanaryReader {
   void read(CanaryRow row, long deadlineNanos, Answer<RowVersion, String> answer) {
     coordinator.read(
         row.reading(clock.wallSeconds()),
-        ConsistencyLevel.QUORUM,
-        deadlineNanos,
+        new RequestContext(ConsistencyLevel.QUORUM, deadlineNanos),
         Answer.of(
             result ->
                 answer.succeeded(

@@ -3,6 +3,7 @@ package io.quorate.node.canary;
 import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.metadata.CanaryTable;
+import io.quorate.metadata.InternalTable;
 import io.quorate.protocol.Murmur3;
 import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.FragmentWriter;
@@ -62,7 +63,7 @@ record CanaryRow(UUID writer, int number) {
   /** Returns the mutation that writes a version. */
   byte[] mutation(long version, long nowSeconds) {
     return new FragmentWriter()
-        .begin(CanaryTable.ID, token(), key())
+        .begin(InternalTable.CANARIES.id(), token(), key())
         .beginRow(ROW_KEY)
         .expiringCell(
             CanaryTable.COLUMN, null, version, TTL_SECONDS, nowSeconds + TTL_SECONDS, new byte[0])

@@ -3,6 +3,7 @@ package io.quorate.node.monitor;
 import io.quorate.coordinator.RingCoordinator;
 import io.quorate.coordinator.internode.ClusterClock;
 import io.quorate.coordinator.internode.Internode;
+import io.quorate.coordinator.tracing.Tracing;
 import io.quorate.gossip.Membership;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
@@ -55,6 +56,7 @@ public record AdministeredNode(
     Membership membership,
     ClusterClock clock,
     RingCoordinator coordinator,
+    Tracing tracing,
     HintedHandoff hints,
     LackingNodes lackingNodes,
     Transitions transitions,

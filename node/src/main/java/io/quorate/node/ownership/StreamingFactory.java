@@ -1,8 +1,6 @@
 package io.quorate.node.ownership;
 
-import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.repair.RangeFetch;
-import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.replica.PurgeHorizon;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
@@ -48,8 +46,7 @@ public record StreamingFactory(
     Environment environment,
     Shard shard,
     StorageEngine engine,
-    Internode internode,
-    LocalReplica local,
+    RangeFetch.Services fetches,
     Path dataDirectory,
     long bytesPerSecond,
     Predicate<UUID> tables,
@@ -141,10 +138,7 @@ public record StreamingFactory(
 
   private RangeFetch fetch(Streaming.Piece piece, int share, RangeFetch.Listener listener) {
     return new RangeFetch(
-            environment.clock(),
-            shard,
-            internode,
-            local,
+            fetches,
             piece.source(),
             piece.table(),
             piece.ofRegisters(),

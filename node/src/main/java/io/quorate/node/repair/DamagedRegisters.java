@@ -1,13 +1,11 @@
 package io.quorate.node.repair;
 
-import io.quorate.coordinator.internode.Internode;
-import io.quorate.coordinator.paxos.RegisterRows;
 import io.quorate.coordinator.repair.RangeFetch;
-import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
 import io.quorate.environment.FileFailure;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.InternalTable;
 import io.quorate.metadata.KeyspaceMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RepairRound;
@@ -50,8 +48,7 @@ public final class DamagedRegisters implements NodeService {
   private static final long ROUND_LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private final RoundServices node;
-  private final Internode internode;
-  private final LocalReplica local;
+  private final RangeFetch.Services fetches;
   private final long bytesPerSecond;
 
   /** The reason of the last failure, which is not logged again. */
@@ -60,11 +57,9 @@ public final class DamagedRegisters implements NodeService {
   /**
    * @param bytesPerSecond rate limit for fetching; 0 for none
    */
-  public DamagedRegisters(
-      RoundServices node, Internode internode, LocalReplica local, long bytesPerSecond) {
+  public DamagedRegisters(RoundServices node, RangeFetch.Services fetches, long bytesPerSecond) {
     this.node = node;
-    this.internode = internode;
-    this.local = local;
+    this.fetches = fetches;
     this.bytesPerSecond = bytesPerSecond;
   }
 
@@ -80,12 +75,13 @@ public final class DamagedRegisters implements NodeService {
       node.engine()
           .maintenance()
           .salvage(
-              RegisterRows.TABLE, then(() -> local.forgetRegisters(new Refill()::removeRemains)));
+              InternalTable.REGISTERS.id(),
+              then(() -> fetches.acceptor().forgetRegisters(new Refill()::removeRemains)));
     }
   }
 
   private List<TokenRange> damagedTokens() {
-    return node.engine().damagedTokens().getOrDefault(RegisterRows.TABLE, List.of());
+    return node.engine().damagedTokens().getOrDefault(InternalTable.REGISTERS.id(), List.of());
   }
 
   private void after(long nanos, Runnable task) {
@@ -131,7 +127,7 @@ public final class DamagedRegisters implements NodeService {
 
   /** The restoration of the registers that are damaged at its start. */
   private final class Refill {
-    private final Set<Long> files = node.engine().quarantinedFiles(RegisterRows.TABLE);
+    private final Set<Long> files = node.engine().quarantinedFiles(InternalTable.REGISTERS.id());
     private final List<TokenRange> damaged = damagedTokens();
     private final ArrayDeque<Part> parts = new ArrayDeque<>();
 
@@ -147,12 +143,15 @@ public final class DamagedRegisters implements NodeService {
     void removeRemains() {
       node.engine()
           .flush(
-              RegisterRows.TABLE,
+              InternalTable.REGISTERS.id(),
               then(() ->
                   node.engine()
                       .maintenance()
                       .removeOld(
-                          RegisterRows.TABLE, damaged, Long.MAX_VALUE, then(this::requestRound))));
+                          InternalTable.REGISTERS.id(),
+                          damaged,
+                          Long.MAX_VALUE,
+                          then(this::requestRound))));
     }
 
     private void requestRound() {
@@ -211,7 +210,8 @@ public final class DamagedRegisters implements NodeService {
     private void fetchNext() {
       Part part = parts.poll();
       if (part == null) {
-        node.engine().flushAll(then(() -> local.forgetRegisters(this::answerRequests)));
+        node.engine()
+            .flushAll(then(() -> fetches.acceptor().forgetRegisters(this::answerRequests)));
         return;
       }
       RangeFetch.Listener listener =
@@ -251,10 +251,7 @@ public final class DamagedRegisters implements NodeService {
           };
       RangeFetch fetch =
           new RangeFetch(
-              node.environment().clock(),
-              node.shard(),
-              internode,
-              local,
+              fetches,
               part.source,
               part.table,
               part.content != Content.ROWS,
@@ -267,7 +264,7 @@ public final class DamagedRegisters implements NodeService {
     }
 
     private void answerRequests() {
-      node.engine().forgetQuarantined(RegisterRows.TABLE, files, then(this::end));
+      node.engine().forgetQuarantined(InternalTable.REGISTERS.id(), files, then(this::end));
     }
 
     private void end() {

@@ -1,15 +1,12 @@
 package io.quorate.node.repair;
 
-import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.repair.RangeFetch;
-import io.quorate.coordinator.replica.LocalReplica;
-import io.quorate.coordinator.write.BatchLog;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
-import io.quorate.metadata.CanaryTable;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.InternalTable;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.TableMetadata;
@@ -74,8 +71,7 @@ public final class DamagedRows implements NodeService {
   private final Lifecycle life;
   private final RaftMetadataRing ring;
   private final StorageEngine engine;
-  private final Internode internode;
-  private final LocalReplica local;
+  private final RangeFetch.Services fetches;
   private final Predicate<UUID> alive;
   private final Runnable countersRestored;
   private final long bytesPerSecond;
@@ -94,8 +90,7 @@ public final class DamagedRows implements NodeService {
    */
   public DamagedRows(
       RoundServices node,
-      Internode internode,
-      LocalReplica local,
+      RangeFetch.Services fetches,
       Predicate<UUID> alive,
       Runnable countersRestored,
       long bytesPerSecond,
@@ -106,8 +101,7 @@ public final class DamagedRows implements NodeService {
     this.life = node.life();
     this.ring = node.ring();
     this.engine = node.engine();
-    this.internode = internode;
-    this.local = local;
+    this.fetches = fetches;
     this.alive = alive;
     this.countersRestored = countersRestored;
     this.bytesPerSecond = bytesPerSecond;
@@ -129,7 +123,8 @@ public final class DamagedRows implements NodeService {
       Pause pause = pauses.get(id);
       boolean isDue = pause == null || environment.clock().nanos() - pause.untilNanos >= 0;
       TableMetadata table = metadata.table(id);
-      if (isDue && (id.equals(BatchLog.TABLE) || id.equals(CanaryTable.ID))) {
+      InternalTable internal = InternalTable.of(id);
+      if (isDue && internal != null && internal.onDamage() == InternalTable.OnDamage.DISCARD) {
         dropLostRows(id, again);
         return;
       } else if (isDue && table != null && canBegin(metadata, hostId)) {
@@ -368,10 +363,7 @@ public final class DamagedRows implements NodeService {
       TokenRange tokens = part.piece.tokens;
       RangeFetch fetch =
           new RangeFetch(
-              environment.clock(),
-              shard,
-              internode,
-              local,
+              fetches,
               part.source,
               table.id(),
               false,

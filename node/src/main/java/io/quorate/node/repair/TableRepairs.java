@@ -1,6 +1,6 @@
 package io.quorate.node.repair;
 
-import io.quorate.coordinator.RingCoordinator;
+import io.quorate.coordinator.repair.RepairService;
 import io.quorate.coordinator.repair.TableRepair;
 import io.quorate.coordinator.repair.TableRepair.Report;
 import io.quorate.coordinator.repair.TableRepair.Scope;
@@ -18,7 +18,7 @@ import java.util.function.LongConsumer;
  */
 public final class TableRepairs {
   private final Shard shard;
-  private final RingCoordinator coordinator;
+  private final RepairService service;
   private final Consumer<StorageTask> tasks;
   private final ArrayDeque<Wanted> waiting = new ArrayDeque<>();
   private boolean isRunning;
@@ -37,9 +37,9 @@ public final class TableRepairs {
    * @param shard runs all repairs
    * @param tasks receives each task
    */
-  public TableRepairs(Shard shard, RingCoordinator coordinator, Consumer<StorageTask> tasks) {
+  public TableRepairs(Shard shard, RepairService service, Consumer<StorageTask> tasks) {
     this.shard = shard;
-    this.coordinator = coordinator;
+    this.service = service;
     this.tasks = tasks;
   }
 
@@ -65,7 +65,7 @@ public final class TableRepairs {
    * @param progress receives the token up to which all rows have been repaired, on the shard
    * @param ended called on the shard when the task is over
    */
-  StorageTask add(
+  public StorageTask add(
       Scope scope,
       boolean isShown,
       BooleanSupplier isObsolete,
@@ -87,7 +87,7 @@ public final class TableRepairs {
     if (wanted != null) {
       isRunning = true;
       wanted.task.begin(0);
-      coordinator.repair(wanted.scope, new Running(wanted));
+      service.repair(wanted.scope, new Running(wanted));
     }
   }
 

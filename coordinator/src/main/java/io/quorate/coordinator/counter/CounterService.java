@@ -1,0 +1,106 @@
+package io.quorate.coordinator.counter;
+
+import io.quorate.coordinator.internode.ClusterClock;
+import io.quorate.coordinator.internode.Internode;
+import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.quorum.Replanning;
+import io.quorate.coordinator.quorum.Replicas;
+import io.quorate.coordinator.quorum.RequestQuorum;
+import io.quorate.coordinator.replica.ReplicaService;
+import io.quorate.coordinator.request.RequestContext;
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Clock;
+import io.quorate.environment.Done;
+import io.quorate.environment.Endpoint;
+import io.quorate.environment.Environment;
+import io.quorate.metadata.TableMetadata;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.sstable.row.Mutation;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The counters of this node. It sends the increments of its clients to a leader, and is the leader
+ * for the increments of other nodes. Safe for use from every shard.
+ */
+public final class CounterService {
+  private final Clock clock;
+  private final Replicas replicas;
+  private final CounterLeader leader;
+  private final long generation;
+  private final AtomicLong partGeneration;
+  private final AtomicLong increments = new AtomicLong();
+
+  /**
+   * Registers a message handler, so it must be created before the messaging starts.
+   *
+   * @param generation grows with each start of this node
+   */
+  public CounterService(
+      Environment environment,
+      long generation,
+      ClusterClock timestamps,
+      Replicas replicas,
+      ReplicaService requests) {
+    this.clock = environment.clock();
+    this.replicas = replicas;
+    this.generation = generation;
+    this.partGeneration = new AtomicLong(generation);
+    this.leader =
+        new CounterLeader(
+            environment.shards(),
+            new CounterLeader.Writer(
+                replicas.localHostId(), partGeneration::get, timestamps, replicas));
+    requests.onOwned(
+        Verb.INCREMENT,
+        ForwardedIncrement::read,
+        request -> ReplicaService.Target.of(request.update().mutation()),
+        this::lead);
+  }
+
+  private void lead(
+      Endpoint from,
+      long epoch,
+      long deadlineNanos,
+      ForwardedIncrement request,
+      Internode.Reply reply) {
+    ForwardedIncrement.Answerer answer =
+        new ForwardedIncrement.Answerer(reply, epoch, replicas.ring());
+    leader.add(
+        from,
+        request,
+        new CounterLeader.Increment(
+            request.update(), request.level(), epoch, deadlineNanos, answer));
+  }
+
+  /** Adds to the counters of one partition. */
+  public void increment(
+      TableMetadata table,
+      Mutation amounts,
+      RequestContext context,
+      Answer<Done, RequestFailure> answer) {
+    ConsistencyLevel level = context.level();
+    Replanning.startOnce(
+        replicas,
+        context.deadlineNanos(),
+        answer,
+        (metadata, planned) ->
+            CounterCoordination.start(
+                replicas,
+                leader,
+                new ForwardedIncrement(
+                    level, generation, increments.incrementAndGet(), new CounterUpdate(amounts)),
+                RequestQuorum.ofWrite(
+                    metadata, table.keyspace(), amounts.token(), level, replicas.localDatacenter()),
+                context,
+                planned));
+  }
+
+  /**
+   * Begins new parts of all counters. Called when this node may have lost totals that others have.
+   */
+  public void beginParts() {
+    long wallSeconds = clock.wallSeconds(); // generations are seconds, too
+    partGeneration.updateAndGet(last -> Math.max(last + 1, wallSeconds));
+  }
+}

@@ -1,0 +1,172 @@
+package io.quorate.coordinator.paxos;
+
+import io.netty.buffer.ByteBuf;
+import io.quorate.coordinator.internode.Internode.Reply;
+import io.quorate.coordinator.internode.Internode.Status;
+import io.quorate.coordinator.internode.TimeoutWheel;
+import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.quorum.Replicas;
+import io.quorate.coordinator.replica.ReplicaService;
+import io.quorate.coordinator.request.MetadataRing;
+import io.quorate.coordinator.request.PartitionRead;
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.coordinator.request.SerialStatement;
+import io.quorate.coordinator.request.SerialStatement.Outcome;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Endpoint;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.TableMetadata;
+import io.quorate.sstable.row.ReadLimits;
+import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Receives the conditional updates and SERIAL reads that other coordinators send to this node as
+ * their proposer. The query language plans each statement, and the {@link Proposer} decides it.
+ *
+ * <p>Safe for use from every shard.
+ */
+public final class ForwardedStatements {
+  /** The most memory that statements of other nodes take while they wait here. */
+  private static final long MAX_FORWARDED_BYTES = 32 << 20;
+
+  private final Replicas replicas;
+  private final MetadataRing ring;
+  private final Proposer proposer;
+  private final SerialStatement.Decoder statements;
+  private final AtomicLong forwardedBytes = new AtomicLong();
+
+  private ForwardedStatements(
+      Replicas replicas, Proposer proposer, SerialStatement.Decoder statements) {
+    this.replicas = replicas;
+    this.ring = replicas.ring();
+    this.proposer = proposer;
+    this.statements = statements;
+  }
+
+  /** Registers the message handler. To be called before the messaging starts. */
+  public static void serve(
+      Replicas replicas,
+      ReplicaService requests,
+      SerialService serial,
+      SerialStatement.Decoder statements) {
+    requests.onOwned(
+        Verb.SERIAL_STATEMENT,
+        SerialCodec::readRequest,
+        request ->
+            new ReplicaService.Target(
+                request.table(), request.token(), request.token(), request.slices(), true),
+        new ForwardedStatements(replicas, serial.proposer(), statements)::decide);
+  }
+
+  private void decide(
+      Endpoint from, long epoch, long deadlineNanos, SerialCodec.Request request, Reply reply) {
+    int bytes = ReplicaService.memoryBytes(reply, request.slices());
+    Decided answer = new Decided(reply, bytes);
+    replicas.internode().timeouts().enter(answer, deadlineNanos);
+    if (forwardedBytes.addAndGet(bytes) > MAX_FORWARDED_BYTES) {
+      answer.failed(RequestFailure.overloaded("Too many conditional updates wait at the replicas"));
+      return;
+    }
+    ReadLimits limits = request.read();
+
+    if (limits != null) {
+      TableMetadata table = ring.metadata().table(request.table());
+      if (table == null) {
+        answer.failed(RequestFailure.invalid("The table does not exist any more"));
+        return;
+      }
+      PartitionRead read = new PartitionRead(table, request.token(), request.key(), limits);
+      submit(from, request, new SerialRead(read), deadlineNanos, answer);
+    } else {
+      statements.decode(
+          request.update(),
+          new Answer<>() {
+            @Override
+            public void succeeded(SerialStatement statement) {
+              if (statement.table().id().equals(request.table())
+                  && Arrays.equals(statement.key(), request.key())) {
+                submit(from, request, statement, deadlineNanos, answer);
+              } else {
+                answer.failed(
+                    RequestFailure.invalid("A forwarded statement is for another partition"));
+              }
+            }
+
+            @Override
+            public void failed(RequestFailure failure) {
+              answer.failed(failure);
+            }
+          });
+    }
+  }
+
+  private void submit(
+      Endpoint from,
+      SerialCodec.Request request,
+      SerialStatement statement,
+      long deadlineNanos,
+      Answer<Outcome, RequestFailure> answer) {
+    proposer.submit(
+        request.id(),
+        request.isRepetition(),
+        statement,
+        request.token(),
+        request.serial(),
+        request.commit(),
+        datacenterOf(from),
+        deadlineNanos,
+        answer);
+  }
+
+  private String datacenterOf(Endpoint coordinator) {
+    for (NodeInfo node : ring.metadata().nodes()) {
+      if (node.internode().equals(coordinator)) {
+        return node.datacenter();
+      }
+    }
+    return replicas.localDatacenter(); // this node does not know the new one yet
+  }
+
+  /**
+   * Sends the outcome of a forwarded statement. The statement counts as waiting until then, or
+   * until its deadline: the second copy of a message gets no outcome.
+   */
+  private final class Decided extends TimeoutWheel.Entry
+      implements Answer<Outcome, RequestFailure> {
+    private final Reply reply;
+    private int bytes;
+
+    Decided(Reply reply, int bytes) {
+      this.reply = reply;
+      this.bytes = bytes;
+    }
+
+    void release() {
+      leaveWheel();
+      forwardedBytes.addAndGet(-bytes);
+      bytes = 0;
+    }
+
+    @Override
+    public void timedOut() {
+      release();
+    }
+
+    @Override
+    public void succeeded(Outcome outcome) {
+      release();
+      ByteBuf message = reply.begin(Status.OK, SerialCodec.sizeBytes(outcome));
+      SerialCodec.writeOutcome(message, outcome);
+      reply.send(message);
+    }
+
+    @Override
+    public void failed(RequestFailure failure) {
+      release();
+      ByteBuf message = reply.begin(Status.OK, 128);
+      SerialCodec.writeFailure(message, failure);
+      reply.send(message);
+    }
+  }
+}

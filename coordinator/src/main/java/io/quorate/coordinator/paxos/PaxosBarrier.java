@@ -1,0 +1,39 @@
+package io.quorate.coordinator.paxos;
+
+import io.quorate.coordinator.internode.ReplicaRefusal;
+import io.quorate.coordinator.replica.AwaitedRange;
+import io.quorate.coordinator.replica.ReadBarrier;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Clock;
+import io.quorate.environment.Shard;
+import io.quorate.environment.Shards;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The read barrier of conditional updates: the {@link OpenProposals} of all shards. The {@link
+ * Acceptor} records the proposals, and reads wait for them.
+ */
+public final class PaxosBarrier implements ReadBarrier {
+  private final Shards shards;
+  private final List<OpenProposals> ofShards = new ArrayList<>();
+
+  public PaxosBarrier(Clock clock, Shards shards) {
+    this.shards = shards;
+    shards.all().forEach(shard -> ofShards.add(new OpenProposals(clock, shard)));
+  }
+
+  OpenProposals of(Shard shard) {
+    return ofShards.get(shard.index());
+  }
+
+  @Override
+  public boolean isClear(long token) {
+    return of(shards.owner(token)).isEmpty();
+  }
+
+  @Override
+  public void await(AwaitedRange range, Answer<?, ReplicaRefusal> answer, Runnable read) {
+    of(shards.owner(range.firstToken())).await(range, answer, read);
+  }
+}

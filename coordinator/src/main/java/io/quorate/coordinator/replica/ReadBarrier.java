@@ -1,0 +1,20 @@
+package io.quorate.coordinator.replica;
+
+import io.quorate.coordinator.internode.ReplicaRefusal;
+import io.quorate.environment.Answer;
+
+/**
+ * Holds reads back until the rows have the updates that this replica has accepted, but not applied
+ * yet. Called on the shard that owns the tokens.
+ */
+public interface ReadBarrier {
+  /** Returns whether a read of a token can run at once. Called for each read above ONE. */
+  boolean isClear(long token);
+
+  /**
+   * Runs a read once the updates that are pending in its range have been applied.
+   *
+   * @param answer gets a refusal if that takes too long
+   */
+  void await(AwaitedRange range, Answer<?, ReplicaRefusal> answer, Runnable read);
+}

@@ -1,0 +1,51 @@
+package io.quorate.coordinator.request;
+
+import io.quorate.coordinator.index.ColumnIndex;
+import io.quorate.environment.Answer;
+import io.quorate.metadata.ChangeOutcome;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.TableMetadata;
+import io.quorate.protocol.QueryParameters;
+import java.util.List;
+import java.util.UUID;
+
+/**
+ * The cluster as this node sees it: the metadata, the live nodes and the clock. Called on a shard.
+ * Each answer arrives on that shard, exactly once.
+ */
+public interface ClusterView {
+  /** Returns the current metadata of this node. */
+  ClusterMetadata metadata();
+
+  /** Returns the host ID of this node. */
+  UUID localHostId();
+
+  /** Returns whether a node is considered alive. */
+  boolean isAlive(UUID hostId);
+
+  /** Returns whether all SSTables of a table on this node have an index. */
+  boolean isBuilt(TableMetadata table, ColumnIndex index);
+
+  /**
+   * Returns a write timestamp in microseconds that is greater than those of all writes that were
+   * acknowledged before, on any node; or {@link QueryParameters#NO_TIMESTAMP} while this node's
+   * clock is wrong.
+   */
+  long nextTimestampMicros();
+
+  /** Returns the reason why there is no timestamp, for the error message to the client. */
+  String clockRefusal();
+
+  /** Changes the metadata. The answer arrives when this node has applied the change. */
+  void change(
+      MetadataChange change, long deadlineNanos, Answer<ChangeOutcome, RequestFailure> answer);
+
+  /**
+   * Waits until all live nodes use the present metadata of this node, also after a restart.
+   *
+   * @param answer receives the nodes that are down. It fails if a live node does not confirm
+   */
+  void awaitAdoption(long deadlineNanos, Answer<List<NodeInfo>, RequestFailure> answer);
+}

@@ -1,0 +1,25 @@
+package io.quorate.coordinator.request;
+
+import io.quorate.coordinator.tracing.Trace;
+import io.quorate.protocol.ConsistencyLevel;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The parameters of one request to the {@link Coordinator}, besides its rows.
+ *
+ * @param deadlineNanos on the monotonic clock of the environment
+ * @param trace receives the steps of the request; null if it is not traced
+ * @param session the causal context of the client; null if it has none. Reads of one partition and
+ *     writes support it. Such a read returns nothing older than the client has read or written
+ *     before
+ */
+public record RequestContext(
+    ConsistencyLevel level,
+    long deadlineNanos,
+    @Nullable Trace trace,
+    @Nullable CausalSession session) {
+  /** Creates the context of a request without a trace and without a causal context. */
+  public RequestContext(ConsistencyLevel level, long deadlineNanos) {
+    this(level, deadlineNanos, null, null);
+  }
+}
