@@ -202,7 +202,8 @@ public final class SimulatedReplicas {
       this.info = info;
       environment = host.boot();
       ring = new SettableRing(environment, metadata);
-      internode = new Internode(environment, () -> ring.metadata().epoch());
+      internode =
+          new Internode(environment, () -> ring.metadata().epoch(), from -> true, from -> true);
       engine = StorageEngine.open(environment, Path.of("/data"), Murmur3::token, options);
       TableSettings settings = TableSettings.DEFAULT.withGcGraceSeconds(0);
       for (UUID table :

@@ -176,11 +176,11 @@ final class Assembly {
             features);
     RaftMetadataRing ring = new RaftMetadataRing(environment, shard, preparation());
     this.ring = ring;
-    this.internode = new Internode(environment, () -> ring.metadata().epoch());
+
     KnownAddresses known = new KnownAddresses(config);
     ring.onMetadata(known::metadataChanged);
-    internode.acceptOnlyFrom(known);
-    internode.recogniseNodes(known::isNode);
+    this.internode =
+        new Internode(environment, () -> ring.metadata().epoch(), known, known::isNode);
     this.membership = membership(known);
     this.requestMemory = new MemoryBudget(config.requestLimits().memoryBytes());
   }

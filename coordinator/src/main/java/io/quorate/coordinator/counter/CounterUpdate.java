@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Does no I/O. Not thread-safe.
  */
-public final class CounterUpdate {
+final class CounterUpdate {
   private final Mutation mutation;
   private final SortedMap<byte[], SortedMap<Integer, Long>> rows =
       new TreeMap<>(Arrays::compareUnsigned);
@@ -39,7 +39,7 @@ public final class CounterUpdate {
    * @param mutation has one cell without a path for each counter, with the amount to add as an i64
    * @throws MalformedException when the mutation has anything else
    */
-  public CounterUpdate(Mutation mutation) {
+  CounterUpdate(Mutation mutation) {
     this.mutation = mutation;
     FragmentReader fragment =
         new FragmentReader()
@@ -79,7 +79,7 @@ public final class CounterUpdate {
     return Arrays.copyOfRange(row.bytes(), row.keyOffset(), row.keyOffset() + row.keyLength());
   }
 
-  public Mutation mutation() {
+  Mutation mutation() {
     return mutation;
   }
 

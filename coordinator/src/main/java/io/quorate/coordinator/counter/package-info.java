@@ -1,4 +1,21 @@
-/** Increments of counters. */
+/**
+ * Increments of counters.
+ *
+ * <ul>
+ *   <li>{@code CounterService}: starts the increments of this node's clients, and receives those of
+ *       other nodes.
+ *   <li>{@code CounterCoordination}: sends one increment to a replica, its leader, as a {@code
+ *       ForwardedIncrement}.
+ *   <li>{@code CounterLeader}: adds to counters, in one {@code CounterQueue} for each partition.
+ *       {@code CounterUpdate}: the amounts and the totals.
+ *   <li>{@code SeenNumbers}: recognises increments that arrive twice.
+ * </ul>
+ *
+ * <p>Invariant: an amount is added at most once. Other replicas receive totals, which may arrive
+ * any number of times.
+ *
+ * <p>Threads: the queue of a partition belongs to the shard that owns its token.
+ */
 @NullMarked
 package io.quorate.coordinator.counter;
 

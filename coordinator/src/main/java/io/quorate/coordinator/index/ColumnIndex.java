@@ -50,7 +50,7 @@ public final class ColumnIndex implements SecondaryIndex {
   private final boolean isOrdered;
   private final String signature;
 
-  public ColumnIndex(TableMetadata table, IndexMetadata metadata) {
+  ColumnIndex(TableMetadata table, IndexMetadata metadata) {
     this.metadata = metadata;
     this.column = table.column(metadata);
     this.partitionKeyColumns = table.partitionKey().size();

@@ -195,13 +195,21 @@ public final class Internode {
   private final LogLimit logLimit;
   private final Map<Verb, RequestRoute<?>> requestRoutes = new EnumMap<>(Verb.class);
   private final Map<Verb, OneWayRoute<?>> oneWayRoutes = new EnumMap<>(Verb.class);
-  private Predicate<Endpoint> known = address -> true;
-  private Predicate<Endpoint> nodes = address -> true;
+  private final Predicate<Endpoint> known;
+  private final Predicate<Endpoint> nodes;
 
   /**
    * @param epoch returns this node's metadata epoch, which is part of every message
+   * @param known returns whether an address is known; from other addresses only gossip is accepted
+   * @param nodes returns whether an address belongs to a node in the metadata
    */
-  public Internode(Environment environment, LongSupplier epoch) {
+  public Internode(
+      Environment environment,
+      LongSupplier epoch,
+      Predicate<Endpoint> known,
+      Predicate<Endpoint> nodes) {
+    this.known = known;
+    this.nodes = nodes;
     this.clock = environment.clock();
     this.shards = environment.shards();
     this.messaging = environment.messaging();
@@ -220,23 +228,6 @@ public final class Internode {
   /** Registers the handler of a one-way message. To be called before the messaging starts. */
   public <T> void onOneWay(Verb verb, Decoder<T> decoder, OneWayHandler<T> handler) {
     oneWayRoutes.put(verb, new OneWayRoute<>(decoder, handler));
-  }
-
-  /**
-   * Sets the known addresses; from others only gossip is accepted. To be called before the
-   * messaging starts.
-   */
-  public void acceptOnlyFrom(Predicate<Endpoint> knownAddresses) {
-    known = knownAddresses;
-  }
-
-  /**
-   * Sets the addresses of the nodes in the metadata. To be called before the messaging starts.
-   *
-   * @param isNode returns whether an address belongs to a node in the metadata
-   */
-  public void recogniseNodes(Predicate<Endpoint> isNode) {
-    nodes = isNode;
   }
 
   /** Returns the timeouts of the current shard. */
@@ -284,13 +275,9 @@ public final class Internode {
     return lanes.get(shards.currentOrFirst().index());
   }
 
-  /** Returns a buffer with the header of a request. Append the payload, then call {@link #send}. */
-  public ByteBuf request(
-      Endpoint to, Verb verb, int payloadBytes, Pending pending, long deadlineNanos) {
-    return request(to, verb, payloadBytes, pending, deadlineNanos, epoch.getAsLong());
-  }
-
   /**
+   * Returns a buffer with the header of a request. Append the payload, then call {@link #send}.
+   *
    * @param to the node that will answer
    * @param plannedEpoch epoch of the metadata with which the request was planned
    */

@@ -1,4 +1,21 @@
-/** Messages between nodes, and the clock of the cluster. */
+/**
+ * Messages between nodes, and time.
+ *
+ * <ul>
+ *   <li>{@code Internode}: requests and responses. {@code Verb} names the messages. {@code
+ *       ReplicaRefusal}: the reason why a request has no result.
+ *   <li>{@code TimeoutWheel}: the deadlines of a shard's requests.
+ *   <li>{@code ResponseTimes}: decides when an answer is overdue, for speculative retries. {@code
+ *       SlowReplicas}: the nodes that reads avoid, like Cassandra's dynamic snitch.
+ *   <li>{@code ClusterClock}: the clock that all nodes follow. {@code ClockLead} selects it, and
+ *       {@code HybridClock} takes write timestamps from it.
+ * </ul>
+ *
+ * <p>Invariant: each request ends once, with a response or at its deadline.
+ *
+ * <p>Threads: {@code Internode} and the clocks can be used from every shard. Each shard has its own
+ * timeouts and response times.
+ */
 @NullMarked
 package io.quorate.coordinator.internode;
 

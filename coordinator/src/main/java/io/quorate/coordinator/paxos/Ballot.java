@@ -10,9 +10,9 @@ import java.util.UUID;
  * @param micros microseconds since the Unix epoch, or more if a later ballot is known
  * @param node the host ID of the proposer, which makes ballots unique
  */
-public record Ballot(long micros, UUID node) implements Comparable<Ballot> {
+record Ballot(long micros, UUID node) implements Comparable<Ballot> {
   /** The ballot before all others. */
-  public static final Ballot NONE = new Ballot(0, new UUID(0, 0));
+  static final Ballot NONE = new Ballot(0, new UUID(0, 0));
 
   /** Orders by time, then by the bytes of the host ID, as the cells of {@link RegisterRows} do. */
   @Override

@@ -114,11 +114,6 @@ final class HeldRegisters {
             }));
   }
 
-  /** Returns a register that is in memory, because it was used in the same task. */
-  PaxosRegister current(Partition partition) {
-    return Objects.requireNonNull(held.get(partition), "the register is in use").register;
-  }
-
   /** Replaces a register after its change was written to the storage engine. */
   void replace(Partition partition, PaxosRegister after) {
     Held known = held.get(partition);

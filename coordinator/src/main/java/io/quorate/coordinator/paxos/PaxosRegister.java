@@ -19,7 +19,7 @@ public record PaxosRegister(
     Ballot promised, @Nullable Proposal accepted, @Nullable Proposal committed) {
 
   /** The register of a partition without conditional updates. */
-  public static final PaxosRegister EMPTY = new PaxosRegister(Ballot.NONE, null, null);
+  static final PaxosRegister EMPTY = new PaxosRegister(Ballot.NONE, null, null);
 
   /** Returns whether the replica may promise to follow a new ballot. */
   public boolean mayPromise(Ballot ballot) {
@@ -49,18 +49,18 @@ public record PaxosRegister(
   }
 
   /** Returns the latest ballot that this register knows. */
-  public Ballot latestBallot() {
+  Ballot latestBallot() {
     return Ballot.later(
         promised, Ballot.later(acceptedNumber().ballot(), committedNumber().ballot()));
   }
 
   /** Returns the epoch of the latest proposal; 0 if there is none. */
-  public long epoch() {
+  long epoch() {
     return Math.max(
         accepted == null ? 0 : accepted.epoch(), committed == null ? 0 : committed.epoch());
   }
 
-  public ProposalNumber acceptedNumber() {
+  ProposalNumber acceptedNumber() {
     return accepted == null ? ProposalNumber.NONE : accepted.number();
   }
 
@@ -72,7 +72,7 @@ public record PaxosRegister(
    * Returns the accepted proposal if this replica does not know whether it was chosen; otherwise
    * null.
    */
-  public @Nullable Proposal open() {
+  @Nullable Proposal open() {
     return acceptedNumber().compareTo(committedNumber()) > 0 ? accepted : null;
   }
 

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Owned by the shard of the proposer.
  */
-public final class PaxosRound extends TimeoutWheel.Entry {
+final class PaxosRound extends TimeoutWheel.Entry {
 
   /** Receives the end of a round: {@link #granted} or {@link #failed} is called, once. */
   interface Listener {

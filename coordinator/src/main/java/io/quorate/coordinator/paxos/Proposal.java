@@ -23,12 +23,12 @@ public record Proposal(
     List<StatementOutcome> outcomes,
     byte[] mutation) {
 
-  public boolean isEmpty() {
+  boolean isEmpty() {
     return mutation.length == 0;
   }
 
   /** Returns the memory that its update and its outcomes take. */
-  public long sizeBytes() {
+  long sizeBytes() {
     long bytes = mutation.length;
     for (StatementOutcome outcome : outcomes) {
       bytes += outcome.rows().length;

@@ -16,19 +16,19 @@ import java.util.UUID;
  *   outcome  := statement 16 bytes | applied u8 | rows length u32 | rows
  * </pre>
  */
-public final class ProposalCodec {
+final class ProposalCodec {
   /** The year 2200. A later ballot is damaged; it would leave no room for the ballots after it. */
   private static final long LATEST_MICROS = 7_258_118_400_000_000L;
 
   private ProposalCodec() {}
 
-  public static void writeBallot(ByteBuf out, Ballot ballot) {
+  static void writeBallot(ByteBuf out, Ballot ballot) {
     out.writeLong(ballot.micros());
     writeUuid(out, ballot.node());
   }
 
   /** Decodes a ballot, and checks its time. */
-  public static Ballot readBallot(ByteBuf in) {
+  static Ballot readBallot(ByteBuf in) {
     long micros = in.readLong();
     if (micros < 0 || micros > LATEST_MICROS) {
       throw new IllegalArgumentException("a ballot at the invalid time " + micros);
@@ -36,16 +36,16 @@ public final class ProposalCodec {
     return new Ballot(micros, readUuid(in));
   }
 
-  public static void writeNumber(ByteBuf out, ProposalNumber number) {
+  static void writeNumber(ByteBuf out, ProposalNumber number) {
     writeBallot(out, number.ballot());
     out.writeInt(number.sequence());
   }
 
-  public static ProposalNumber readNumber(ByteBuf in) {
+  static ProposalNumber readNumber(ByteBuf in) {
     return new ProposalNumber(readBallot(in), in.readInt());
   }
 
-  public static void write(ByteBuf out, Proposal proposal) {
+  static void write(ByteBuf out, Proposal proposal) {
     writeNumber(out, proposal.number());
     writeNumber(out, proposal.predecessor());
     out.writeLong(proposal.epoch());
@@ -54,7 +54,7 @@ public final class ProposalCodec {
     writeBytes(out, proposal.mutation());
   }
 
-  public static Proposal read(ByteBuf in) {
+  static Proposal read(ByteBuf in) {
     return new Proposal(
         readNumber(in),
         readNumber(in),
@@ -64,7 +64,7 @@ public final class ProposalCodec {
         readBytes(in));
   }
 
-  public static void writeOutcomes(ByteBuf out, List<StatementOutcome> outcomes) {
+  static void writeOutcomes(ByteBuf out, List<StatementOutcome> outcomes) {
     out.writeShort(outcomes.size());
     for (StatementOutcome outcome : outcomes) {
       writeUuid(out, outcome.statement());
@@ -73,7 +73,7 @@ public final class ProposalCodec {
     }
   }
 
-  public static List<StatementOutcome> readOutcomes(ByteBuf in) {
+  static List<StatementOutcome> readOutcomes(ByteBuf in) {
     int count = in.readUnsignedShort();
     List<StatementOutcome> outcomes = new ArrayList<>();
     for (int i = 0; i < count; i++) {

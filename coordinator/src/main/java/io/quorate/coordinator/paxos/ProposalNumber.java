@@ -5,9 +5,9 @@ package io.quorate.coordinator.paxos;
  *
  * @param sequence counts from 1
  */
-public record ProposalNumber(Ballot ballot, int sequence) implements Comparable<ProposalNumber> {
+record ProposalNumber(Ballot ballot, int sequence) implements Comparable<ProposalNumber> {
   /** The proposal number before all others. */
-  public static final ProposalNumber NONE = new ProposalNumber(Ballot.NONE, 0);
+  static final ProposalNumber NONE = new ProposalNumber(Ballot.NONE, 0);
 
   @Override
   public int compareTo(ProposalNumber other) {

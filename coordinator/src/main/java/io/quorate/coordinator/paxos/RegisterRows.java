@@ -49,14 +49,13 @@ public final class RegisterRows {
   public static final UUID FLOOR_TABLE = new UUID(0, 0);
 
   /** The time for which the outcome of a statement is kept. */
-  public static final int OUTCOME_SECONDS = 600;
+  static final int OUTCOME_SECONDS = 600;
 
   /**
    * Stored like an outcome when the replica skips a proposal ({@link PaxosRegister#isSkippedBy}),
    * so that it still knows this after a restart. No statement has this id.
    */
-  public static final StatementOutcome SKIPPED =
-      new StatementOutcome(new UUID(0, 0), false, new byte[0]);
+  static final StatementOutcome SKIPPED = new StatementOutcome(new UUID(0, 0), false, new byte[0]);
 
   private static final int TABLE_PREFIX_BYTES = 17;
 
@@ -71,7 +70,7 @@ public final class RegisterRows {
    *
    * @param scope the data centre whose replicas decide; empty if all decide
    */
-  public static byte[] key(UUID table, String scope) {
+  static byte[] key(UUID table, String scope) {
     return Unpooled.buffer(32)
         .writeBytes(tablePrefix(table))
         .writeBytes(scope.getBytes(StandardCharsets.UTF_8))
@@ -81,7 +80,7 @@ public final class RegisterRows {
   }
 
   /** Returns the slice with the registers of a table, and with the outcomes beside them. */
-  public static Slice ofTable(UUID table) {
+  static Slice ofTable(UUID table) {
     byte[] start = tablePrefix(table);
     byte[] end = Arrays.copyOf(start, start.length + 1);
     end[start.length] = (byte) 0xFF;
@@ -97,7 +96,7 @@ public final class RegisterRows {
   }
 
   /** Returns the first of the tables whose registers a range read wants. */
-  public static UUID tableOf(List<Slice> slices) {
+  static UUID tableOf(List<Slice> slices) {
     if (slices.isEmpty() || !slices.stream().allMatch(RegisterRows::isOfOneTable)) {
       throw new IllegalArgumentException("not the registers of whole tables");
     }
@@ -130,7 +129,7 @@ public final class RegisterRows {
   }
 
   /** Returns the slices of the outcomes of some statements. */
-  public static List<Slice> outcomes(byte[] register, List<UUID> statements) {
+  static List<Slice> outcomes(byte[] register, List<UUID> statements) {
     return statements.stream()
         .distinct()
         .map(statement -> outcomeKey(register, statement))
@@ -147,7 +146,7 @@ public final class RegisterRows {
    * @param outcomes outcomes to store beside it
    * @param nowSeconds wall clock, from which the outcomes expire
    */
-  public static Mutation change(
+  static Mutation change(
       long token,
       byte[] key,
       byte[] register,
@@ -191,7 +190,7 @@ public final class RegisterRows {
    *
    * @param timestampMicros not before any ballot of the register
    */
-  public static Mutation deletion(
+  static Mutation deletion(
       long token, byte[] key, byte[] register, long timestampMicros, long nowSeconds) {
     return Mutation.of(
         new FragmentWriter()
@@ -217,7 +216,7 @@ public final class RegisterRows {
   }
 
   /** Decodes a register from a fragment of the internal table; empty if it has no row. */
-  public static PaxosRegister register(byte[] fragment, byte[] register) {
+  static PaxosRegister register(byte[] fragment, byte[] register) {
     FragmentReader entries = new FragmentReader().reset(fragment);
     for (FragmentReader.Entry entry = entries.next();
         entry != FragmentReader.Entry.END;
@@ -248,7 +247,7 @@ public final class RegisterRows {
   }
 
   /** Returns the registers with {@link #SKIPPED} in a fragment of the internal table. */
-  public static List<Key> skipped(byte[] fragment) {
+  static List<Key> skipped(byte[] fragment) {
     List<Key> found = new ArrayList<>();
     forEachRow(
         fragment,
@@ -322,7 +321,7 @@ public final class RegisterRows {
   }
 
   /** Decodes the outcomes in a fragment that was read with {@link #outcomes(byte[], List)}. */
-  public static List<StatementOutcome> outcomes(byte[] fragment) {
+  static List<StatementOutcome> outcomes(byte[] fragment) {
     List<StatementOutcome> found = new ArrayList<>();
     FragmentReader entries = new FragmentReader().reset(fragment);
     RowReader row = new RowReader();

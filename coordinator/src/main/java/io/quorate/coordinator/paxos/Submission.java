@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Owned by the shard of the partition; the answer arrives on the shard that has submitted it.
  */
-public final class Submission extends TimeoutWheel.Entry {
+final class Submission extends TimeoutWheel.Entry {
   final UUID id;
   final SerialStatement statement;
 

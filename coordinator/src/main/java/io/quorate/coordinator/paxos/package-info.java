@@ -1,20 +1,51 @@
 /**
- * The rules of conditional updates and SERIAL reads. Each partition has a register at each of its
- * replicas, and its updates are decided by Multi-Paxos on these registers.
+ * Conditional updates, which Cassandra calls lightweight transactions, and SERIAL reads. The
+ * replicas of each partition decide on its updates with Multi-Paxos. Each of them is an acceptor,
+ * and one of them is also the proposer.
+ *
+ * <p>The way of a statement:
  *
  * <ul>
- *   <li>{@link io.quorate.coordinator.paxos.Ballot}: identifies a proposer for some time. {@link
- *       io.quorate.coordinator.paxos.ProposalNumber}: the number of one proposal of a ballot.
- *   <li>{@link io.quorate.coordinator.paxos.Proposal}: an update that a majority accepts or not.
- *       {@link io.quorate.coordinator.paxos.StatementOutcome}: the outcome of one of its
- *       statements.
- *   <li>{@link io.quorate.coordinator.paxos.PaxosRegister}: the state of one partition at one
- *       replica, and the rules by which it answers.
- *   <li>{@link io.quorate.coordinator.paxos.RegisterRows}: registers as rows of an internal table.
+ *   <li>{@code SerialService}: connects the following. {@code SerialCoordination}: sends one
+ *       statement to the proposer of its partition, in the form of {@code SerialCodec}. {@code
+ *       ForwardedStatements} receives it there. {@code SerialRead}: a read as a statement.
+ *   <li>{@code Proposer}: has a {@code PaxosQueue} for each partition. {@code Submission}: a
+ *       statement in a queue. {@code StatementBatch}: evaluates the statements that are decided
+ *       together.
+ *   <li>{@code PaxosRound}: sends one {@code PaxosRequest} to all acceptors, and counts each {@code
+ *       PaxosReply}. {@code PaxosRepair}: makes sure that a majority has the rows. {@code
+ *       PaxosCommit}: applies an update everywhere.
+ *   <li>{@code Acceptor}: answers proposers. {@code HeldRegisters}: its registers in memory.
  * </ul>
  *
- * <p>Everything here is immutable, and nothing does I/O. The messages, the disk and the queues are
- * in {@code io.quorate.coordinator}.
+ * <p>The rules, which are immutable and do no I/O:
+ *
+ * <ul>
+ *   <li>{@code Ballot}: one node's attempt to propose. {@code ProposalNumber}: the place of a
+ *       proposal in its ballot.
+ *   <li>{@code Proposal}: an update, with a {@code StatementOutcome} for each of its statements.
+ *       {@code ProposalCodec} encodes it.
+ *   <li>{@code PaxosRegister}: the state of one partition at one acceptor. {@code RegisterRows}:
+ *       registers as rows of an internal table.
+ * </ul>
+ *
+ * <p>Between and after statements:
+ *
+ * <ul>
+ *   <li>{@code PaxosBarrier}: makes reads wait for {@code OpenProposals}, and refuses them after
+ *       {@code SkippedProposals}.
+ *   <li>{@code RegisterSweep}: finds open proposals after a restart, and deletes unused registers.
+ *       {@code RegisterFloor}: replaces the promises of deleted registers.
+ * </ul>
+ *
+ * <p>Invariants:
+ *
+ * <ul>
+ *   <li>An acceptor grants a request only after its register is on disk.
+ *   <li>A proposal changes rows only after a majority has accepted it.
+ * </ul>
+ *
+ * <p>Threads: the queue and the register of a partition belong to the shard that owns its token.
  */
 @NullMarked
 package io.quorate.coordinator.paxos;

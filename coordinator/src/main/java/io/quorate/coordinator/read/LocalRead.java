@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Owned by the calling shard.
  */
-public final class LocalRead implements Answer<ReadResult, ReplicaRefusal> {
+final class LocalRead implements Answer<ReadResult, ReplicaRefusal> {
   private @Nullable ReadResult result;
   private @Nullable ReplicaRefusal refusal;
   private @Nullable Answer<ReadResult, ReplicaRefusal> successor;
 
   /** Returns the rows; null if there are none yet. */
-  public @Nullable ReadResult result() {
+  @Nullable ReadResult result() {
     return result;
   }
 

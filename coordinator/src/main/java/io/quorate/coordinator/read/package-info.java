@@ -1,4 +1,21 @@
-/** Reads of partitions and of token ranges. */
+/**
+ * Reads, with speculative retries and read repair.
+ *
+ * <ul>
+ *   <li>{@code ReadCoordination}: one read of one partition. {@code LocalRead}: the answer of this
+ *       node, when it is enough.
+ *   <li>{@code RangeCoordination}: one read of partitions in token order.
+ *   <li>{@code IndexedRead}: one read through secondary indexes. An {@code IndexLookup} asks the
+ *       replicas for candidates, and {@code CandidateLists} intersects the answers for several
+ *       conditions.
+ *   <li>{@code ReadRepairs}: the repairs that the answer of a read waits for.
+ * </ul>
+ *
+ * <p>Invariant: a read at QUORUM is answered after the rows that it returns are on a quorum, unless
+ * its table has {@code read_repair = 'NONE'}.
+ *
+ * <p>Threads: a read belongs to the shard that received it.
+ */
 @NullMarked
 package io.quorate.coordinator.read;
 

@@ -1,4 +1,18 @@
-/** Anti-entropy repair, and streaming. */
+/**
+ * Anti-entropy repair, and streaming.
+ *
+ * <ul>
+ *   <li>{@code TableRepair}: compares the replicas of a table, and reads the ranges that differ,
+ *       which repairs them.
+ *   <li>{@code RepairService}: starts repairs, and asks replicas for checksums of their rows.
+ *       {@code RangeChecksum} computes them.
+ *   <li>{@code RangeFetch}: streams a token range from another node to this one.
+ * </ul>
+ *
+ * <p>The module {@code node} decides when these run.
+ *
+ * <p>Threads: a repair or a fetch belongs to the shard that started it.
+ */
 @NullMarked
 package io.quorate.coordinator.repair;
 

@@ -1,4 +1,27 @@
-/** This node as a replica. */
+/**
+ * This node as a replica.
+ *
+ * <ul>
+ *   <li>{@code LocalReplica}: reads and writes the rows of this node, from any shard.
+ *   <li>{@code ReplicaService}: receives the requests of other coordinators, and checks their
+ *       epoch. {@code ReadCodec} and {@code IndexRequest} encode them.
+ *   <li>{@code ReadBarrier}: holds a read back while updates of its rows are pending. {@code
+ *       AwaitedUpdates} and {@code AwaitedRange} select these updates.
+ *   <li>{@code Reconciliation}: merges the rows of several replicas.
+ *   <li>{@code PurgeHorizon}: tells compaction which tombstones all replicas have.
+ * </ul>
+ *
+ * <p>Invariants:
+ *
+ * <ul>
+ *   <li>All mutations enter the storage engine through {@code LocalReplica.applyOnOwner}.
+ *   <li>A replica refuses a request that was planned before the last change of ownership, or before
+ *       the last repair round.
+ * </ul>
+ *
+ * <p>Threads: a request moves to the shard that owns its token, and the answer returns to the
+ * calling shard.
+ */
 @NullMarked
 package io.quorate.coordinator.replica;
 

@@ -1,4 +1,19 @@
-/** The requests that the query language makes of the cluster. */
+/**
+ * The interface between the query language and the coordinator. It has no logic of its own.
+ *
+ * <ul>
+ *   <li>{@code Coordinator}: reads and writes rows. {@code ClusterView}: the metadata, the live
+ *       nodes and the clock. {@code Traces}: the traces of requests.
+ *   <li>{@code RequestContext}: the consistency level, the deadline and the trace of a request.
+ *       {@code CausalSession}: the causal context of its client.
+ *   <li>{@code PartitionRead}, {@code RangeRead}, {@code SerialStatement}: the rows that a request
+ *       reads, and a conditional update.
+ *   <li>{@code RequestFailure}: the reason why a request failed, and whether it may have had an
+ *       effect.
+ *   <li>{@code MetadataRing}: the metadata ring, as requests use it. The module {@code node}
+ *       implements it with Raft.
+ * </ul>
+ */
 @NullMarked
 package io.quorate.coordinator.request;
 

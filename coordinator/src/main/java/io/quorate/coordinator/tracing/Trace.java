@@ -113,12 +113,8 @@ public final class Trace {
     return limitBytes + ENTRY_BYTES + CUT.length();
   }
 
-  long startedMicros() {
-    return startedMicros;
-  }
-
   /** Returns the content of the trace as it is now. */
-  public synchronized TraceRecord record() {
+  synchronized TraceRecord record() {
     return new TraceRecord(id, client, request, parameters, startedMicros, durationMicros, events);
   }
 }

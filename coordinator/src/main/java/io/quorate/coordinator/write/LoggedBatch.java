@@ -31,7 +31,7 @@ import java.util.function.Consumer;
  *
  * <p>Owned by the calling shard.
  */
-public final class LoggedBatch extends TimeoutWheel.Entry {
+final class LoggedBatch extends TimeoutWheel.Entry {
   /** If a node has not answered after this time, the next one is asked too. */
   private static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 

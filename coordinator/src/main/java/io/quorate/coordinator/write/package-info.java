@@ -1,4 +1,18 @@
-/** Writes, logged batches and the delivery of hints. */
+/**
+ * Writes, logged batches and hinted handoff.
+ *
+ * <ul>
+ *   <li>{@code WriteCoordination}: sends one mutation to all replicas, and counts their answers.
+ *   <li>{@code BatchLog}: completes logged batches after a crash. {@code LoggedBatch}: one batch at
+ *       its coordinator. {@code BatchEntry}: its form on disk and in messages.
+ *   <li>{@code HintDelivery}: sends a stored hint to the present owners of its row.
+ * </ul>
+ *
+ * <p>Invariant: a write is never undone. Each replica that did not acknowledge it gets a hint,
+ * unless all replicas refused it.
+ *
+ * <p>Threads: a write belongs to the shard that received it.
+ */
 @NullMarked
 package io.quorate.coordinator.write;
 
