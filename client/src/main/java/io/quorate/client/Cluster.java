@@ -34,8 +34,8 @@ final class Cluster {
   private final SessionConfig config;
   private final EventLoopGroup loops;
   private final Map<InetSocketAddress, NodePool> pools = new ConcurrentHashMap<>();
-  private final AtomicInteger turn = new AtomicInteger();
-  private final RepeatBudget repeatBudget = new RepeatBudget(turn);
+  private final AtomicInteger rotation = new AtomicInteger();
+  private final RepeatBudget repeatBudget = new RepeatBudget(rotation);
   private final AtomicBoolean refreshScheduled = new AtomicBoolean();
   private volatile Routes routes = new Routes(TokenMap.NONE, "", Map.of());
   private final NodePool.Observer observer = new PoolObserver();
@@ -280,7 +280,7 @@ final class Cluster {
 
   /** Returns the nodes to try for a statement, in order. */
   Routes.Route route(Statement statement) {
-    return routes.of(statement, turn.getAndIncrement() & Integer.MAX_VALUE);
+    return routes.of(statement, rotation.getAndIncrement() & Integer.MAX_VALUE);
   }
 
   /**

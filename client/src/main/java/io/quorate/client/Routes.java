@@ -109,14 +109,14 @@ final class Routes {
   /**
    * Returns the nodes to try, in order.
    *
-   * @param turn the number of the statement, which selects the first node of each group
+   * @param rotation the number of the statement, which selects the first node of each group
    */
-  Route of(Statement statement, int turn) {
+  Route of(Statement statement, int rotation) {
     PreparedStatement prepared = statement.prepared();
     long token = token(prepared, statement.values());
     NodePool[] owners = replicas(prepared, token);
     boolean decidesFirst = prepared != null && prepared.isConditional() && owners.length > 0;
-    return new Route(token, owners, decidesFirst ? 0 : turn);
+    return new Route(token, owners, decidesFirst ? 0 : rotation);
   }
 
   private static long token(@Nullable PreparedStatement prepared, BoundValues values) {
@@ -143,7 +143,7 @@ final class Routes {
   final class Route implements Iterator<NodePool> {
     private final long token;
     private final NodePool[] owners;
-    private final int turn;
+    private final int rotation;
     private int group;
     private int position;
 
@@ -155,10 +155,10 @@ final class Routes {
 
     private @Nullable NodePool following;
 
-    private Route(long token, NodePool[] owners, int turn) {
+    private Route(long token, NodePool[] owners, int rotation) {
       this.token = token;
       this.owners = owners;
-      this.turn = turn;
+      this.rotation = rotation;
       this.following = find();
     }
 
@@ -171,7 +171,7 @@ final class Routes {
       for (; group < 3; group++) {
         NodePool[] pools = group == 0 ? owners : group == 1 ? near : far;
         while (position < pools.length) {
-          NodePool pool = pools[(int) ((turn + (long) position++) % pools.length)];
+          NodePool pool = pools[(int) ((rotation + (long) position++) % pools.length)];
           if (group > 0 && isOwner(pool)) {
             continue;
           }

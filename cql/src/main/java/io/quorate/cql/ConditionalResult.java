@@ -108,7 +108,7 @@ final class ConditionalResult {
   }
 
   private RowSource source(byte[] fragment, List<ColumnMetadata> columns, RowBuffer buffer) {
-    context.work().resetTurn();
+    context.work().resetTimeSlice();
     RowSource source = new RowSource(ColumnSlots.of(table, columns), buffer);
     source.begin(context.coordinator().token(key), key, fragment, false);
     return source;

@@ -54,7 +54,7 @@ abstract class SelectCursor {
   /** The position of the group's first row, if the groups are sorted. */
   private byte @Nullable [] groupSortKey;
 
-  /** True while {@link #addPartition} has stopped because the turn was over. */
+  /** True while {@link #addPartition} has stopped because the time slice was over. */
   private boolean isPaused;
 
   /** True if the last partition was left before its last row. */
@@ -111,8 +111,8 @@ abstract class SelectCursor {
    * @param reached the row at which the read was cut off, so that more rows may follow; null if the
    *     partition was read to its end; empty if the next piece was read already
    * @param isLimited whether the replicas applied the limit per partition
-   * @return false if the turn is over. After a pause, the caller repeats the call for the other
-   *     rows
+   * @return false if the time slice is over. After a pause, the caller repeats the call for the
+   *     other rows
    */
   final boolean addPartition(
       long token, byte[] key, byte[] fragment, byte @Nullable [] reached, boolean isLimited) {
@@ -146,7 +146,7 @@ abstract class SelectCursor {
   }
 
   private boolean pauses() {
-    isPaused = context.work().isTurnOver();
+    isPaused = context.work().isTimeSliceOver();
     return isPaused;
   }
 

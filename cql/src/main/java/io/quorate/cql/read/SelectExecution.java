@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * the limit is reached, or no rows are left.
  *
  * <p>Owned by the shard that runs it. The coordinator may answer a read before the call returns.
- * {@link #advance} turns this recursion into a loop, so that a million partitions do not need a
- * million stack frames. The execution {@linkplain #pause pauses} when its turn is over ({@link
- * Work}).
+ * {@link #advance} time slices this recursion into a loop, so that a million partitions do not need
+ * a million stack frames. The execution {@linkplain #pause pauses} when its time slice is over
+ * ({@link Work}).
  */
 final class SelectExecution {
   /** Each slice of a read counts as this number of bytes of {@link Work}. */
@@ -54,7 +54,7 @@ final class SelectExecution {
       Consumer<Response> answer) {
     SelectExecution execution;
     try {
-      context.work().resetTurn();
+      context.work().resetTimeSlice();
       execution =
           new SelectExecution(shard, plan, keys, context, deadlineNanos, knownMetadata, answer);
     } catch (RuntimeException e) {
@@ -103,9 +103,9 @@ final class SelectExecution {
     do {
       again = false;
       try {
-        // The turn goes on during a read, because the read may run on this shard.
+        // The time slice goes on during a read, because the read may run on this shard.
         context.work().examined(SLICE_BYTES * cursor.slices.size());
-        if (context.work().isTurnOver()) {
+        if (context.work().isTimeSliceOver()) {
           pause(0, this::advance);
         } else {
           cursor.read();
@@ -132,7 +132,7 @@ final class SelectExecution {
             failed(RequestFailure.readTimeout(context.parameters().consistency(), 0, 1, false));
           } else {
             rows.hold(-heldBytes);
-            context.work().resetTurn();
+            context.work().resetTimeSlice();
             rest.run();
           }
         });

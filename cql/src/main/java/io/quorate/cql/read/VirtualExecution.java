@@ -131,7 +131,7 @@ final class VirtualExecution {
 
   private static Response.Rows run(
       SelectPlan plan, List<VirtualTable.Row> virtualRows, ExecutionContext context) {
-    context.work().resetTurn();
+    context.work().resetTimeSlice();
     VirtualExecution execution = new VirtualExecution(plan, context);
     try {
       execution.partitions(virtualRows).forEach(execution::addPartition);

@@ -10,16 +10,16 @@ import io.quorate.environment.Clock;
  * <p>Memory is limited by the bytes that are computed for one row of a SELECT, or for a whole
  * write.
  *
- * <p>Time is limited by <em>turns</em>. A turn begins at the first reading of the clock, and is
- * over after 10 ms. A SELECT then pauses before its next row, so that other requests can run. A
- * request that cannot pause is refused one second later. Most requests are too small to read the
- * clock.
+ * <p>Time is limited by <em>time slices</em>. A time slice begins at the first reading of the
+ * clock, and is over after 10 ms. A SELECT then pauses before its next row, so that other requests
+ * can run. A request that cannot pause is refused one second later. Most requests are too small to
+ * read the clock.
  *
  * <p>Owned by one shard at a time.
  */
 public final class Work {
   private static final long MAX_BYTES = 128 << 20;
-  private static final long TURN_NANOS = 10_000_000;
+  private static final long TIME_SLICE_NANOS = 10_000_000;
   private static final long MAX_OVERTIME_NANOS = 1_000_000_000;
 
   /** The clock is read after this number of bytes. */
@@ -28,7 +28,7 @@ public final class Work {
   /** Each report counts as at least this number of bytes, since {@code exp} of 5 bytes is slow. */
   private static final int STEP_BYTES = 64;
 
-  private enum Turn {
+  private enum TimeSlice {
     UNTIMED,
     RUNNING,
     OVER
@@ -37,9 +37,9 @@ public final class Work {
   private final Clock clock;
   private long computedBytes;
   private long uncheckedBytes;
-  private Turn turn = Turn.UNTIMED;
+  private TimeSlice slice = TimeSlice.UNTIMED;
 
-  /** The end of the turn, or of the overtime if the turn is over. */
+  /** The end of the time slice, or of the overtime if the time slice is over. */
   private long endNanos;
 
   public Work(Clock clock) {
@@ -63,7 +63,7 @@ public final class Work {
   /**
    * Reports work that takes time, but no memory.
    *
-   * @throws RequestException if the turn has been over for too long
+   * @throws RequestException if the time slice has been over for too long
    */
   public void examined(long bytes) {
     uncheckedBytes += STEP_BYTES + bytes;
@@ -75,15 +75,15 @@ public final class Work {
 
   private void checkTime() {
     long nowNanos = clock.nanos();
-    if (turn == Turn.UNTIMED) {
-      turn = Turn.RUNNING;
-      endNanos = nowNanos + TURN_NANOS;
+    if (slice == TimeSlice.UNTIMED) {
+      slice = TimeSlice.RUNNING;
+      endNanos = nowNanos + TIME_SLICE_NANOS;
     } else if (nowNanos - endNanos > 0) {
-      if (turn == Turn.OVER) {
+      if (slice == TimeSlice.OVER) {
         throw RequestException.invalid(
             "The statement computes for more than a second for one row or one write");
       }
-      turn = Turn.OVER;
+      slice = TimeSlice.OVER;
       endNanos = nowNanos + MAX_OVERTIME_NANOS;
     }
   }
@@ -100,12 +100,12 @@ public final class Work {
     computedBytes = 0;
   }
 
-  public boolean isTurnOver() {
-    return turn == Turn.OVER;
+  public boolean isTimeSliceOver() {
+    return slice == TimeSlice.OVER;
   }
 
-  /** Forgets the time of the last turn. Called after a pause, and after other waits. */
-  public void resetTurn() {
-    turn = Turn.UNTIMED;
+  /** Forgets the time of the last time slice. Called after a pause, and after other waits. */
+  public void resetTimeSlice() {
+    slice = TimeSlice.UNTIMED;
   }
 }

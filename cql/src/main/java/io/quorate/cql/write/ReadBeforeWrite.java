@@ -99,7 +99,7 @@ final class ReadBeforeWrite implements Answer<ReadResult, RequestFailure> {
       Errors.answering(answer, this::step);
     }
     running = false;
-    work.resetTurn();
+    work.resetTimeSlice();
   }
 
   /** Starts the next read, or passes on the mutations. */

@@ -135,7 +135,7 @@ final class CopyFrom {
       while (row != null && number < last && !writer.isStopped()) {
         number++;
         if (number > skipped) {
-          awaitTurn(number - skipped, beginNanos);
+          keepRate(number - skipped, beginNanos);
           writer.write(number, row);
         }
         row = next(in);
@@ -148,7 +148,7 @@ final class CopyFrom {
   }
 
   /** Waits until the rate of the user allows the next row. Ends early when Ctrl-C is pressed. */
-  private void awaitTurn(long row, long beginNanos) {
+  private void keepRate(long row, long beginNanos) {
     long perSecond = command.number(CopyOption.INGESTRATE);
     if (perSecond > 0) {
       long dueNanos = beginNanos + (long) (row * 1e9 / perSecond);
