@@ -14,15 +14,10 @@ import java.util.zip.CRC32C;
  * </pre>
  *
  * @param content the content, for error messages, such as "the manifest of a table"
- * @param oldestVersion the oldest version that can be read
- * @param version the version that is written, and the newest that can be read
  */
-public record CheckedFile(String content, int magic, int oldestVersion, int version) {
+public record CheckedFile(String content, int magic, int version) {
   private static final int HEADER_BYTES = 6;
   private static final int CHECKSUM_BYTES = 4;
-
-  /** The content of a file. */
-  public record Stored(int version, ByteBuffer body) {}
 
   /** Returns the bytes of a file. */
   public byte[] encode(ByteBuffer body) {
@@ -37,13 +32,13 @@ public record CheckedFile(String content, int magic, int oldestVersion, int vers
   }
 
   /**
-   * Reads a file.
+   * Reads the body of a file.
    *
    * @throws CorruptFileException when it is damaged, or has another content
    * @throws MissingKeyException when it is encrypted, and the file system lacks its key
    * @throws IOException also when its version cannot be read, such as that of a later release
    */
-  public Stored read(FileSystem files, Path path) throws IOException {
+  public ByteBuffer read(FileSystem files, Path path) throws IOException {
     byte[] bytes = files.readAll(path);
     if (bytes.length < HEADER_BYTES + CHECKSUM_BYTES) {
       throw new CorruptFileException(path, "it has only " + bytes.length + " bytes");
@@ -59,16 +54,16 @@ public record CheckedFile(String content, int magic, int oldestVersion, int vers
       throw new CorruptFileException(path, "it is not " + content);
     }
     int found = Short.toUnsignedInt(file.getShort());
-    if (found < oldestVersion || found > version) {
-      throw new IOException(
-          path
-              + " has version "
-              + found
-              + " of its format; this release reads "
-              + (oldestVersion == version ? "" : oldestVersion + " to ")
-              + version);
+    if (found != version) {
+      throw new IOException(otherVersion(path, found, version));
     }
-    return new Stored(found, file.limit(bytes.length - CHECKSUM_BYTES).slice());
+    return file.limit(bytes.length - CHECKSUM_BYTES).slice();
+  }
+
+  /** Returns the error message for an intact file that another release has written. */
+  public static String otherVersion(Path path, int found, int known) {
+    return "%s was written by %s version of Quorate, and only that version can read it (format %d, not %d)"
+        .formatted(path, found < known ? "an earlier" : "a later", found, known);
   }
 
   /** Returns the checksum of all bytes before the last four. */

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** If this breaks, a node that lost power starts with a wrong list of its files, or with none. */
 class CheckedFileTest {
   private static final Path FILE = Path.of("/data/MANIFEST");
-  private static final CheckedFile FORMAT = new CheckedFile("a list", 0x5154_5354, 2, 3);
+  private static final CheckedFile FORMAT = new CheckedFile("a list", 0x5154_5354, 2);
 
   private static SimulatedFileSystem disk(long seed) throws IOException {
     SimulatedFileSystem disk =
@@ -32,7 +32,7 @@ class CheckedFileTest {
   }
 
   private static String read(FileSystem disk) throws IOException {
-    return StandardCharsets.UTF_8.decode(FORMAT.read(disk, FILE).body()).toString();
+    return StandardCharsets.UTF_8.decode(FORMAT.read(disk, FILE)).toString();
   }
 
   private static void put(SimulatedFileSystem disk, byte[] bytes) throws IOException {
@@ -44,7 +44,6 @@ class CheckedFileTest {
   void theFormatDoesNotChange() throws IOException {
     SimulatedFileSystem disk = disk(1);
     put(disk, HexFormat.of().parseHex("51545354" + "0002" + "6f6c64" + "56d4018b"));
-    assertThat(FORMAT.read(disk, FILE).version()).isEqualTo(2);
     assertThat(read(disk)).isEqualTo("old");
   }
 
@@ -102,20 +101,19 @@ class CheckedFileTest {
   void aFileOfAnotherVersionIsRefusedButNotDamaged() throws IOException {
     SimulatedFileSystem disk = disk(1);
     for (int version : new int[] {1, 4, 0xFFFF}) {
-      new CheckedFile("a list", FORMAT.magic(), version, version).write(disk, FILE, body("x"));
+      new CheckedFile("a list", FORMAT.magic(), version).write(disk, FILE, body("x"));
       assertThatThrownBy(() -> read(disk))
           .isExactlyInstanceOf(IOException.class)
           .hasMessage(
-              "/data/MANIFEST has version "
-                  + version
-                  + " of its format; this release reads 2 to 3");
+              "/data/MANIFEST was written by %s version of Quorate, and only that version can read it (format %d, not 2)",
+              version < 2 ? "an earlier" : "a later", version);
     }
   }
 
   @Test
   void aFileWithAnotherContentIsRefused() throws IOException {
     SimulatedFileSystem disk = disk(1);
-    new CheckedFile("a map", 7, 3, 3).write(disk, FILE, body("x"));
+    new CheckedFile("a map", 7, 3).write(disk, FILE, body("x"));
     assertThatThrownBy(() -> read(disk))
         .isInstanceOf(CorruptFileException.class)
         .hasMessageContaining("it is not a list");

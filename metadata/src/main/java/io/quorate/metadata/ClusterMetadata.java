@@ -3,8 +3,6 @@ package io.quorate.metadata;
 import io.quorate.metadata.roles.Resource;
 import io.quorate.metadata.roles.Role;
 import io.quorate.metadata.roles.Roles;
-import io.quorate.protocol.types.CqlType;
-import io.quorate.protocol.types.CqlType.UserType;
 import io.quorate.sstable.row.TokenRange;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -13,7 +11,6 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -247,8 +244,7 @@ public final class ClusterMetadata {
     Topology ended =
         new Topology(
             topology.nodesAfter(), List.of(), topology.ownershipEpoch(), topology.removed());
-    return new ClusterMetadata(
-        epoch, schemaEpoch, new TreeMap<>(keyspaces), ended, features, repairRounds, roles);
+    return new ClusterMetadata(epoch, schemaEpoch, keyspaces, ended, features, repairRounds, roles);
   }
 
   /**
@@ -437,52 +433,18 @@ public final class ClusterMetadata {
 
   /** Applies a change. Deterministic: gives the same result on all members of the metadata ring. */
   public ChangeOutcome apply(MetadataChange change) {
+    SchemaRules schema = new SchemaRules(this, keyspaces);
     return switch (change) {
-      case MetadataChange.CreateKeyspace create -> {
-        String name = create.keyspace().name();
-        if (keyspaces.containsKey(name)) {
-          yield create.ifNotExists()
-              ? new ChangeOutcome.Unchanged()
-              : new ChangeOutcome.AlreadyExists(
-                  name, "", "Cannot add existing keyspace \"" + name + "\"");
-        }
-        yield createKeyspace(create.keyspace());
-      }
-      case MetadataChange.AlterKeyspace alter -> {
-        KeyspaceMetadata old = keyspaces.get(alter.name());
-        yield old == null ? unknownKeyspace(alter.name()) : alterKeyspace(old, alter);
-      }
-      case MetadataChange.DropKeyspace drop -> {
-        if (!keyspaces.containsKey(drop.name())) {
-          yield drop.ifExists() ? new ChangeOutcome.Unchanged() : unknownKeyspace(drop.name());
-        }
-        SortedMap<String, KeyspaceMetadata> kept = new TreeMap<>(keyspaces);
-        kept.remove(drop.name());
-        yield schema(kept, topology.withoutAlterationOf(drop.name()));
-      }
-      case MetadataChange.CreateTable create -> createTable(create);
-      case MetadataChange.AlterTable alter -> {
-        KeyspaceMetadata keyspace = keyspaces.get(alter.after().keyspace());
-        yield keyspace == null
-                || !alter.before().equals(keyspace.table(alter.before().name()))
-                || !acceptsIndexes(keyspace, alter.after())
-            ? new ChangeOutcome.Conflict()
-            : schemaWith(keyspace.with(alter.after()));
-      }
-      case MetadataChange.DropTable drop -> {
-        KeyspaceMetadata keyspace = keyspaces.get(drop.keyspace());
-        if (keyspace == null || keyspace.table(drop.name()) == null) {
-          yield drop.ifExists()
-              ? new ChangeOutcome.Unchanged()
-              : new ChangeOutcome.Invalid(
-                  "Table '" + drop.keyspace() + "." + drop.name() + "' doesn't exist");
-        }
-        yield schemaWith(keyspace.withoutTable(drop.name()));
-      }
+      case MetadataChange.CreateKeyspace create -> schema.createKeyspace(create);
+      case MetadataChange.AlterKeyspace alter -> schema.alterKeyspace(alter);
+      case MetadataChange.DropKeyspace drop -> schema.dropKeyspace(drop);
+      case MetadataChange.CreateTable create -> schema.createTable(create);
+      case MetadataChange.AlterTable alter -> schema.alterTable(alter);
+      case MetadataChange.DropTable drop -> schema.dropTable(drop);
       case MetadataChange.TruncateTable truncate -> truncate(truncate.table());
-      case MetadataChange.CreateType create -> createType(create);
-      case MetadataChange.AlterType alter -> alterType(alter);
-      case MetadataChange.DropType drop -> dropType(drop);
+      case MetadataChange.CreateType create -> schema.createType(create);
+      case MetadataChange.AlterType alter -> schema.alterType(alter);
+      case MetadataChange.DropType drop -> schema.dropType(drop);
       case MetadataChange.RegisterNode register -> {
         String lacking = lacking(register.node());
         yield lacking == null
@@ -538,14 +500,7 @@ public final class ClusterMetadata {
   private ChangeOutcome with(Roles changed, long newEpoch) {
     return new ChangeOutcome.Applied(
         new ClusterMetadata(
-            this,
-            newEpoch,
-            schemaEpoch,
-            new TreeMap<>(keyspaces),
-            topology,
-            features,
-            repairRounds,
-            changed));
+            this, newEpoch, schemaEpoch, keyspaces, topology, features, repairRounds, changed));
   }
 
   private @Nullable String lacking(NodeInfo node) {
@@ -575,14 +530,7 @@ public final class ClusterMetadata {
     more.add(feature);
     return new ChangeOutcome.Applied(
         new ClusterMetadata(
-            this,
-            epoch + 1,
-            schemaEpoch,
-            new TreeMap<>(keyspaces),
-            topology,
-            more,
-            repairRounds,
-            roles));
+            this, epoch + 1, schemaEpoch, keyspaces, topology, more, repairRounds, roles));
   }
 
   /** Returns the repair rounds after a change of the topology. */
@@ -610,14 +558,7 @@ public final class ClusterMetadata {
         ? new ChangeOutcome.Conflict()
         : new ChangeOutcome.Applied(
             new ClusterMetadata(
-                this,
-                epoch + 1,
-                schemaEpoch,
-                new TreeMap<>(keyspaces),
-                topology,
-                features,
-                next,
-                roles));
+                this, epoch + 1, schemaEpoch, keyspaces, topology, features, next, roles));
   }
 
   /** Returns the repair rounds after a change; null if the change comes too late. */
@@ -694,7 +635,7 @@ public final class ClusterMetadata {
                   this,
                   epoch + 1,
                   schemaEpoch,
-                  new TreeMap<>(keyspaces),
+                  keyspaces,
                   changed.topology(),
                   features,
                   roundsWith(changed.topology()),
@@ -703,72 +644,6 @@ public final class ClusterMetadata {
       case Topology.Outcome.Conflict conflict -> new ChangeOutcome.Conflict();
       case Topology.Outcome.Refused refused -> new ChangeOutcome.Invalid(refused.why());
     };
-  }
-
-  /** Creates a keyspace, unless changes of ownership in progress would overlap in it. */
-  private ChangeOutcome createKeyspace(KeyspaceMetadata keyspace) {
-    ChangeOutcome.@Nullable Invalid overlap = overlapIn(keyspace);
-    return overlap == null ? schemaWith(keyspace) : overlap;
-  }
-
-  /** Returns the error if changes in progress would overlap in a keyspace; otherwise null. */
-  private ChangeOutcome.@Nullable Invalid overlapIn(KeyspaceMetadata keyspace) {
-    List<Overlaps.Overlap> overlaps =
-        Overlaps.of(topology.nodes(), topology.transitions(), List.of(keyspace));
-    if (overlaps.isEmpty()) {
-      return null;
-    }
-    Overlaps.Overlap overlap = overlaps.getFirst();
-    return new ChangeOutcome.Invalid(
-        "keyspace "
-            + keyspace.name()
-            + " cannot have this replication before "
-            + Overlaps.name(overlap.one())
-            + " or "
-            + Overlaps.name(overlap.other())
-            + " has ended: they would overlap in it");
-  }
-
-  private ChangeOutcome createTable(MetadataChange.CreateTable create) {
-    TableMetadata table = create.table();
-    KeyspaceMetadata keyspace = keyspaces.get(table.keyspace());
-    if (keyspace == null) {
-      return unknownKeyspace(table.keyspace());
-    }
-    if (keyspace.table(table.name()) != null) {
-      return create.ifNotExists()
-          ? new ChangeOutcome.Unchanged()
-          : new ChangeOutcome.AlreadyExists(
-              table.keyspace(),
-              table.name(),
-              "Cannot add already existing table \""
-                  + table.name()
-                  + "\" to keyspace \""
-                  + table.keyspace()
-                  + "\"");
-    }
-    for (ColumnMetadata column : table.columns()) {
-      for (UserType used : UserTypes.in(column.type())) {
-        UserType known = keyspace.type(used.name());
-        if (known == null || !known.freeze().equals(used.freeze())) {
-          return new ChangeOutcome.Conflict();
-        }
-      }
-    }
-    return acceptsIndexes(keyspace, table)
-        ? schemaWith(keyspace.with(table))
-        : new ChangeOutcome.Conflict();
-  }
-
-  /** Returns whether no other table has an index of the same name. */
-  private boolean acceptsIndexes(KeyspaceMetadata keyspace, TableMetadata table) {
-    for (IndexMetadata index : table.indexes()) {
-      TableMetadata owner = keyspace.tableOfIndex(index.name());
-      if (owner != null && !owner.id().equals(table.id())) {
-        return false;
-      }
-    }
-    return true;
   }
 
   private ChangeOutcome truncate(UUID id) {
@@ -784,136 +659,6 @@ public final class ClusterMetadata {
             this, epoch + 1, schemaEpoch, changed, topology, features, repairRounds, roles));
   }
 
-  private ChangeOutcome createType(MetadataChange.CreateType create) {
-    UserType type = create.type();
-    KeyspaceMetadata keyspace = keyspaces.get(type.keyspace());
-    if (keyspace == null) {
-      return unknownKeyspace(type.keyspace());
-    }
-    if (keyspace.type(type.name()) != null) {
-      return create.ifNotExists()
-          ? new ChangeOutcome.Unchanged()
-          : new ChangeOutcome.Invalid("A user type with name '" + type.name() + "' already exists");
-    }
-    return schemaWith(keyspace.withNewType(type, epoch + 1));
-  }
-
-  private ChangeOutcome alterType(MetadataChange.AlterType alter) {
-    KeyspaceMetadata keyspace = keyspaces.get(alter.after().keyspace());
-    if (keyspace == null || !alter.before().equals(keyspace.type(alter.before().name()))) {
-      return new ChangeOutcome.Conflict();
-    }
-    boolean grows = alter.after().fieldNames().size() > alter.before().fieldNames().size();
-    if (grows && !keyspace.tablesBlockingNewField(alter.before()).isEmpty()) {
-      return new ChangeOutcome.Conflict(); // a table was created since the change was planned
-    }
-    SortedMap<String, UserType> types = new TreeMap<>();
-    keyspace
-        .types()
-        .forEach((name, type) ->
-            types.put(
-                name,
-                name.equals(alter.after().name())
-                    ? alter.after()
-                    : (UserType) UserTypes.replace(type, alter.after())));
-    SortedMap<String, TableMetadata> tables = new TreeMap<>();
-    keyspace
-        .tables()
-        .forEach((name, table) -> {
-          List<ColumnMetadata> columns = new ArrayList<>();
-          for (ColumnMetadata column : table.columns()) {
-            CqlType changed = UserTypes.replace(column.type(), alter.after());
-            columns.add(column.withType(changed));
-          }
-          tables.put(name, table.withColumns(columns));
-        });
-    return schemaWith(keyspace.with(tables, types));
-  }
-
-  private ChangeOutcome dropType(MetadataChange.DropType drop) {
-    KeyspaceMetadata keyspace = keyspaces.get(drop.keyspace());
-    if (keyspace == null || keyspace.type(drop.name()) == null) {
-      return drop.ifExists()
-          ? new ChangeOutcome.Unchanged()
-          : new ChangeOutcome.Invalid(
-              "Type '" + drop.keyspace() + "." + drop.name() + "' doesn't exist");
-    }
-    String inUse = UserTypes.findUse(keyspace, drop.name());
-    if (inUse != null) {
-      return new ChangeOutcome.Invalid(
-          "Cannot drop user type '"
-              + drop.keyspace()
-              + "."
-              + drop.name()
-              + "' as it is still used by "
-              + inUse);
-    }
-    return schemaWith(keyspace.withoutType(drop.name()));
-  }
-
-  private static ChangeOutcome unknownKeyspace(String name) {
-    return new ChangeOutcome.Invalid("Keyspace '" + name + "' doesn't exist");
-  }
-
-  private ChangeOutcome alterKeyspace(KeyspaceMetadata old, MetadataChange.AlterKeyspace alter) {
-    SortedMap<String, KeyspaceMetadata> changed = new TreeMap<>(keyspaces);
-    changed.put(
-        old.name(),
-        new KeyspaceMetadata(
-            old.name(),
-            alter.replication(),
-            alter.durableWrites(),
-            alter.commitLogSync(),
-            old.tables(),
-            old.types(),
-            old.truncations(),
-            old.typeEpochs()));
-    if (old.replication().equals(alter.replication())) {
-      return schema(changed);
-    }
-    return alterReplication(new Transition.Alteration(old.name(), old.replication()), changed);
-  }
-
-  /**
-   * Gives a keyspace another replication. This takes effect at once if no rows have to move.
-   *
-   * @param changed all keyspaces, this one with its new replication
-   */
-  private ChangeOutcome alterReplication(
-      Transition.Alteration alteration, SortedMap<String, KeyspaceMetadata> changed) {
-    KeyspaceMetadata keyspace = Objects.requireNonNull(changed.get(alteration.keyspace()));
-    Transition underWay = topology.alterationOf(keyspace.name());
-    if (underWay != null) {
-      boolean undoes =
-          underWay.alteration() != null
-              && underWay.alteration().before().equals(keyspace.replication());
-      return undoes
-              && topology.cancel(underWay.number(), epoch + 1)
-                  instanceof Topology.Outcome.Changed cancelled
-          ? schema(changed, cancelled.topology())
-          : new ChangeOutcome.Invalid(
-              "the replication of keyspace "
-                  + keyspace.name()
-                  + " is already being changed: wait for the end of change "
-                  + underWay.number()
-                  + " (nodetool cluster status)");
-    }
-    if (keyspace.tables().isEmpty()) {
-      ChangeOutcome.@Nullable Invalid overlap = overlapIn(keyspace);
-      return overlap == null ? schema(changed, ownedSince(epoch + 1)) : overlap;
-    }
-    return switch (topology.alter(alteration, changed.values(), epoch + 1)) {
-      case Topology.Outcome.Changed begun -> schema(changed, begun.topology());
-      case Topology.Outcome.Unchanged unchanged -> schema(changed, ownedSince(epoch + 1));
-      case Topology.Outcome.Refused refused -> new ChangeOutcome.Invalid(refused.why());
-      case Topology.Outcome.Conflict conflict -> new ChangeOutcome.Conflict();
-    };
-  }
-
-  private Topology ownedSince(long changedAt) {
-    return new Topology(topology.nodes(), topology.transitions(), changedAt, topology.removed());
-  }
-
   /** Cancels a transition. An altered keyspace gets its previous replication. */
   private ChangeOutcome cancel(long number) {
     Transition transition = topology.transition(number);
@@ -924,7 +669,7 @@ public final class ClusterMetadata {
     }
     SortedMap<String, KeyspaceMetadata> changed = new TreeMap<>(keyspaces);
     changed.replaceAll((name, keyspace) -> alteration.undoneIn(keyspace));
-    return schema(changed, cancelled.topology());
+    return withSchema(changed, cancelled.topology());
   }
 
   private static boolean contains(Map<String, KeyspaceMetadata> schema, Resource resource) {
@@ -933,17 +678,8 @@ public final class ClusterMetadata {
         && (resource.kind() != Resource.Kind.TABLE || keyspace.table(resource.name()) != null);
   }
 
-  private ChangeOutcome schemaWith(KeyspaceMetadata keyspace) {
-    SortedMap<String, KeyspaceMetadata> changed = new TreeMap<>(keyspaces);
-    changed.put(keyspace.name(), keyspace);
-    return schema(changed);
-  }
-
-  private ChangeOutcome schema(SortedMap<String, KeyspaceMetadata> changed) {
-    return schema(changed, topology);
-  }
-
-  private ChangeOutcome schema(SortedMap<String, KeyspaceMetadata> changed, Topology owned) {
+  /** Applies a change of the schema. Permissions on the objects that it drops go with them. */
+  ChangeOutcome withSchema(SortedMap<String, KeyspaceMetadata> changed, Topology owned) {
     Roles kept =
         dropsSome(changed)
             ? roles.withoutPermissionsOn(

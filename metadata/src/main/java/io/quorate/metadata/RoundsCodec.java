@@ -1,101 +1,76 @@
 package io.quorate.metadata;
 
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
-import java.util.Map;
-import java.util.SortedMap;
-import java.util.SortedSet;
-import java.util.TreeMap;
-import java.util.UUID;
 
-/** Encodes {@link RepairRounds} in a snapshot of the metadata; see {@link MetadataCodec}. */
+/**
+ * Encodes {@link RepairRounds} for {@link MetadataCodec}: one record with the components in their
+ * order.
+ */
 final class RoundsCodec {
   private RoundsCodec() {}
 
-  static void write(DataOutputStream out, RepairRounds rounds) throws IOException {
+  static void write(MetadataOutput out, RepairRounds rounds) throws IOException {
     RepairRound newest = rounds.newest();
     out.writeLong(newest.number());
-    out.writeUTF(newest.step().name());
+    out.writeEnum(newest.step());
     out.writeLong(newest.stepEpoch());
-    MetadataCodec.writeUuids(out, newest.awaited());
-    MetadataCodec.writeUuids(out, newest.absent());
+    out.writeUuids(newest.awaited());
+    out.writeUuids(newest.absent());
     out.writeLong(newest.startSeconds());
     out.writeLong(newest.marginSeconds());
     out.writeLong(newest.leastMicros());
-    MetadataCodec.writeUuids(out, newest.lacking());
+    out.writeUuids(newest.lacking());
     out.writeLong(rounds.fence());
     out.writeLong(rounds.equalSeconds());
     out.writeLong(rounds.horizonSeconds());
     out.writeLong(rounds.latestHorizonSeconds());
-    out.writeInt(rounds.compareSince().size());
-    for (Map.Entry<UUID, Long> since : rounds.compareSince().entrySet()) {
-      MetadataCodec.writeUuid(out, since.getKey());
-      out.writeLong(since.getValue());
-    }
-    out.writeInt(rounds.absences().size());
-    for (Map.Entry<UUID, RepairRounds.Absence> absent : rounds.absences().entrySet()) {
-      MetadataCodec.writeUuid(out, absent.getKey());
-      out.writeLong(absent.getValue().horizonSeconds());
-      out.writeLong(absent.getValue().sinceMicros());
-      out.writeBoolean(absent.getValue().isBack());
-      out.writeLong(absent.getValue().closedRound());
-    }
+    out.writeMap(rounds.compareSince(), MetadataOutput::writeUuid, MetadataOutput::writeLong);
+    out.writeMap(rounds.absences(), MetadataOutput::writeUuid, RoundsCodec::writeAbsence);
     out.writeLong(rounds.leastBeforeMicros());
     out.writeLong(rounds.comparedSinceMicros());
     out.writeInt(rounds.moved());
     out.writeLong(rounds.compared());
+    out.endRecord();
   }
 
-  static RepairRounds read(DataInputStream in) throws IOException {
-    RepairRound newest = readRound(in);
-    long fence = in.readLong();
-    long equalSeconds = in.readLong();
-    long horizonSeconds = in.readLong();
-    long latestHorizonSeconds = in.readLong();
-    SortedMap<UUID, Long> compareSince = new TreeMap<>();
-    for (int left = in.readInt(); left > 0; left--) {
-      compareSince.put(MetadataCodec.readUuid(in), in.readLong());
-    }
-    SortedMap<UUID, RepairRounds.Absence> absences = new TreeMap<>();
-    for (int left = in.readInt(); left > 0; left--) {
-      absences.put(
-          MetadataCodec.readUuid(in),
-          new RepairRounds.Absence(in.readLong(), in.readLong(), in.readBoolean(), in.readLong()));
-    }
-    return new RepairRounds(
-        newest,
-        fence,
-        equalSeconds,
-        horizonSeconds,
-        latestHorizonSeconds,
-        compareSince,
-        absences,
-        in.readLong(),
-        in.readLong(),
-        in.readInt(),
-        in.readLong());
+  private static void writeAbsence(MetadataOutput out, RepairRounds.Absence absence)
+      throws IOException {
+    out.writeLong(absence.horizonSeconds());
+    out.writeLong(absence.sinceMicros());
+    out.writeBoolean(absence.isBack());
+    out.writeLong(absence.closedRound());
   }
 
-  private static RepairRound readRound(DataInputStream in) throws IOException {
-    long number = in.readLong();
-    String step = in.readUTF();
-    long stepEpoch = in.readLong();
-    SortedSet<UUID> awaited = MetadataCodec.readUuids(in);
-    SortedSet<UUID> absent = MetadataCodec.readUuids(in);
-    try {
-      return new RepairRound(
-          number,
-          RepairRound.Step.valueOf(step),
-          stepEpoch,
-          awaited,
-          absent,
-          in.readLong(),
-          in.readLong(),
-          in.readLong(),
-          MetadataCodec.readUuids(in));
-    } catch (IllegalArgumentException e) {
-      throw new IOException("unknown step " + step + " of a repair round", e);
-    }
+  static RepairRounds read(MetadataInput in) throws IOException {
+    return in.endRecord(
+        new RepairRounds(
+            readRound(in),
+            in.readLong(),
+            in.readLong(),
+            in.readLong(),
+            in.readLong(),
+            in.readMap(MetadataInput::readUuid, MetadataInput::readLong),
+            in.readMap(MetadataInput::readUuid, RoundsCodec::readAbsence),
+            in.readLong(),
+            in.readLong(),
+            in.readInt(),
+            in.readLong()));
+  }
+
+  private static RepairRound readRound(MetadataInput in) throws IOException {
+    return new RepairRound(
+        in.readLong(),
+        in.readEnum(RepairRound.Step.values()),
+        in.readLong(),
+        in.readUuids(),
+        in.readUuids(),
+        in.readLong(),
+        in.readLong(),
+        in.readLong(),
+        in.readUuids());
+  }
+
+  private static RepairRounds.Absence readAbsence(MetadataInput in) throws IOException {
+    return new RepairRounds.Absence(in.readLong(), in.readLong(), in.readBoolean(), in.readLong());
   }
 }

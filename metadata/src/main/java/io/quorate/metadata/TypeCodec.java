@@ -8,12 +8,9 @@ import io.quorate.protocol.types.CqlType.SetType;
 import io.quorate.protocol.types.CqlType.TupleType;
 import io.quorate.protocol.types.CqlType.UserType;
 import io.quorate.protocol.types.CqlType.VectorType;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * Binary encoding of CQL types. A user type includes its fields, so that a type can be decoded
@@ -35,11 +32,11 @@ final class TypeCodec {
 
   private TypeCodec() {}
 
-  static void write(DataOutputStream out, CqlType type) throws IOException {
+  static void write(MetadataOutput out, CqlType type) throws IOException {
     switch (type) {
       case Scalar scalar -> {
         out.writeByte(SCALAR);
-        out.writeUTF(scalar.toString());
+        out.writeEnum(scalar);
       }
       case ListType list -> {
         out.writeByte(LIST);
@@ -59,10 +56,7 @@ final class TypeCodec {
       }
       case TupleType tuple -> {
         out.writeByte(TUPLE);
-        out.writeInt(tuple.fieldTypes().size());
-        for (CqlType field : tuple.fieldTypes()) {
-          write(out, field);
-        }
+        out.writeList(tuple.fieldTypes(), TypeCodec::write);
       }
       case UserType user -> {
         out.writeByte(USER);
@@ -83,10 +77,10 @@ final class TypeCodec {
     }
   }
 
-  static CqlType read(DataInputStream in) throws IOException {
+  static CqlType read(MetadataInput in) throws IOException {
     int code = in.readByte();
     return switch (code) {
-      case SCALAR -> Scalar.valueOf(in.readUTF().toUpperCase(Locale.ROOT));
+      case SCALAR -> in.readEnum(Scalar.values());
       case LIST -> {
         boolean frozen = in.readBoolean();
         yield new ListType(read(in), frozen);
@@ -99,27 +93,28 @@ final class TypeCodec {
         boolean frozen = in.readBoolean();
         yield new MapType(read(in), read(in), frozen);
       }
-      case TUPLE -> {
-        List<CqlType> fields = new ArrayList<>();
-        for (int left = in.readInt(); left > 0; left--) {
-          fields.add(read(in));
-        }
-        yield new TupleType(fields);
-      }
+      case TUPLE -> new TupleType(in.readList(TypeCodec::read));
       case USER -> {
         boolean frozen = in.readBoolean();
-        String keyspace = in.readUTF();
-        String name = in.readUTF();
+        String keyspace = in.readText();
+        String name = in.readText();
         List<String> fieldNames = new ArrayList<>();
         List<CqlType> fieldTypes = new ArrayList<>();
         for (int left = in.readInt(); left > 0; left--) {
-          fieldNames.add(in.readUTF());
+          fieldNames.add(in.readText());
           fieldTypes.add(read(in));
         }
         yield new UserType(keyspace, name, fieldNames, fieldTypes, frozen);
       }
       case VECTOR -> new VectorType(read(in), in.readInt());
-      default -> throw new IOException("type of unknown kind " + code);
+      default -> throw MetadataInput.unknown("kind " + code + " of type");
     };
+  }
+
+  static UserType readUserType(MetadataInput in) throws IOException {
+    if (read(in) instanceof UserType user) {
+      return user;
+    }
+    throw new IOException("another type stands in the place of a user type");
   }
 }

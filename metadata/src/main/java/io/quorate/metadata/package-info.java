@@ -6,8 +6,9 @@
  *   <li>{@link io.quorate.metadata.MetadataChange}: a command of the metadata ring's log. {@link
  *       io.quorate.metadata.ChangeOutcome}: its result.
  *   <li>{@link io.quorate.metadata.Feature}: names of features that the previous release lacks.
- *   <li>{@code MetadataCodec}, {@code OptionsCodec}, {@code TypeCodec}, {@code RoundsCodec}: the
- *       encoding in the log and in snapshots.
+ *   <li>{@link io.quorate.metadata.MetadataCodec}: the encoding in the log, in snapshots and in
+ *       backups. {@code SchemaCodec}, {@code TypeCodec}, {@code RolesCodec} and {@code RoundsCodec}
+ *       encode its parts, with {@code MetadataOutput} and {@code MetadataInput}.
  * </ul>
  *
  * <p>Schema:
@@ -17,6 +18,7 @@
  *       {@link io.quorate.metadata.ColumnMetadata}, {@link io.quorate.metadata.TableOptions}:
  *       keyspaces, tables, columns and options. A column may have a {@link
  *       io.quorate.metadata.ColumnMask}.
+ *   <li>{@code SchemaRules}: applies the changes of the schema.
  *   <li>{@code UserTypes}: finds and replaces user types inside other types.
  *   <li>{@link io.quorate.metadata.SchemaRestore}: plans the changes that bring back the schema of
  *       a backup. {@link io.quorate.metadata.RestoredTable} matches the columns of one table.

@@ -19,6 +19,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -100,6 +101,29 @@ class ClusterMetadataTest {
     assertThat(MetadataCodec.encode(decoded)).isEqualTo(bytes);
     assertThat(decoded.schemaVersion()).isEqualTo(metadata.schemaVersion());
     assertThat(decoded.table("ks", "t")).isEqualTo(TABLE);
+  }
+
+  /** Metadata that ignored the section would differ from those of the other nodes. */
+  @Test
+  void anUnknownSectionIsAnError() {
+    byte[] bytes = MetadataCodec.encode(new MetadataChange.CreateTable(TABLE, false));
+    bytes[bytes.length - 3] = 9; // the end of the table, before "if not exists"
+    assertThatThrownBy(() -> MetadataCodec.decodeChange(bytes))
+        .hasMessage(
+            "cannot decode metadata: section 9 of TableMetadata is unknown; a later release may have written it");
+  }
+
+  /** If this breaks, an addition has changed the bytes of metadata that do not use it. */
+  @Test
+  void theFormatDoesNotChange() {
+    ClusterMetadata metadata =
+        applied(ClusterMetadata.EMPTY, new MetadataChange.RegisterNode(node(1, "dc", "r", 5)));
+    metadata = applied(metadata, new MetadataChange.CreateKeyspace(KEYSPACE, false));
+    metadata = applied(metadata, new MetadataChange.CreateType(ADDRESS, false));
+    metadata = applied(metadata, new MetadataChange.CreateTable(TABLE, false));
+    CRC32C crc = new CRC32C();
+    crc.update(MetadataCodec.encode(metadata));
+    assertThat(crc.getValue()).isEqualTo(0xE02A_D2DAL);
   }
 
   @Test

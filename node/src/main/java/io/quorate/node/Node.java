@@ -94,6 +94,7 @@ public final class Node {
       Path data = config.dataDirectory();
       environment.files().createDirectories(data);
       directoryLock = environment.files().lock(data.resolve("lock"));
+      NodeIdentity.check(environment.files(), data);
       boolean isNew = !environment.files().exists(data.resolve("storage"));
       StartReserve.release(environment.files(), data);
       NodeIdentity identity =

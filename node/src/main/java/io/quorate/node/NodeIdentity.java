@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /**
@@ -19,21 +21,23 @@ import java.util.zip.CRC32C;
  * even if the wall clock was set back.
  *
  * <pre>
- *   file `identity` := text lines `version 4`, `host_id UUID`, `cluster_name NAME`, `generation N`,
+ *   file `identity` := text lines `version 5`, `host_id UUID`, `cluster_name NAME`, `generation N`,
  *                      `state new`, `state member` or `state left`, `crc32c HEX` over the bytes
- *                      of the lines before; version 2 had no state, version 1 had no checksum, either;
- *                      there is no version 3, which a single flipped bit would turn into 1
+ *                      of the lines before
  * </pre>
  *
- * <p>The file is written after the directories of all other data were created. An identity without
- * these directories, or directories without an identity, show that a disk is not mounted.
+ * <p>The version is that of the whole data directory. The file is written after the directories of
+ * all other data were created. An identity without these directories, or directories without an
+ * identity, show that a disk is not mounted.
  */
-record NodeIdentity(UUID hostId, String clusterName, long generation, State state) {
+public record NodeIdentity(UUID hostId, String clusterName, long generation, State state) {
   private static final String FILE = "identity";
+  private static final int VERSION = 5;
+  private static final Pattern FIRST_LINE = Pattern.compile("version ([0-9]{1,4})\n");
   private static final String CRC = "crc32c ";
 
   /** The membership of the node, as far as it knows. */
-  enum State {
+  public enum State {
     /**
      * It started with an empty directory and may not vote in the metadata ring yet; see {@link
      * io.quorate.node.metadata.VotingRight}.
@@ -41,6 +45,18 @@ record NodeIdentity(UUID hostId, String clusterName, long generation, State stat
     NEW,
     MEMBER,
     LEFT
+  }
+
+  /**
+   * Checks the identity file, if there is one, and changes nothing.
+   *
+   * @throws StartupException when it is damaged, or another version has written the directory
+   */
+  public static void check(FileSystem files, Path directory) throws IOException {
+    Path file = directory.resolve(FILE);
+    if (files.exists(file)) {
+      parse(file, files.readAll(file));
+    }
   }
 
   /**
@@ -127,7 +143,9 @@ record NodeIdentity(UUID hostId, String clusterName, long generation, State stat
 
   private byte[] bytes() {
     String text =
-        "version 4\nhost_id "
+        "version "
+            + VERSION
+            + "\nhost_id "
             + hostId
             + "\ncluster_name "
             + clusterName
@@ -148,14 +166,18 @@ record NodeIdentity(UUID hostId, String clusterName, long generation, State stat
 
   private static NodeIdentity parse(Path file, byte[] bytes) {
     String text = new String(bytes, StandardCharsets.UTF_8);
-    if (!text.startsWith("version 1\n")) {
-      int end = text.lastIndexOf(CRC);
-      String lines = end < 0 ? "" : text.substring(0, end);
-      int crc = crc(lines.getBytes(StandardCharsets.UTF_8));
-      boolean isKnown = text.startsWith("version 2\n") || text.startsWith("version 4\n");
-      if (!isKnown || !text.equals(lines + CRC + HexFormat.of().toHexDigits(crc) + "\n")) {
-        throw new StartupException(file + " is damaged or of a later version");
-      }
+    Matcher first = FIRST_LINE.matcher(text);
+    int end = text.lastIndexOf(CRC);
+    String lines = end < 0 ? "" : text.substring(0, end);
+    int crc = crc(lines.getBytes(StandardCharsets.UTF_8));
+    if (!first.lookingAt() || !text.equals(lines + CRC + HexFormat.of().toHexDigits(crc) + "\n")) {
+      throw new StartupException(file + " is damaged");
+    }
+    int version = Integer.parseInt(first.group(1));
+    if (version != VERSION) {
+      throw new StartupException(
+          "data directory %s was written by %s version of Quorate: start it with that version, or use an empty directory"
+              .formatted(file.getParent(), version < VERSION ? "an earlier" : "a later"));
     }
     Map<String, String> fields = new LinkedHashMap<>();
     for (String line : text.lines().toList()) {
@@ -169,7 +191,7 @@ record NodeIdentity(UUID hostId, String clusterName, long generation, State stat
           UUID.fromString(fields.getOrDefault("host_id", "")),
           fields.getOrDefault("cluster_name", ""),
           Long.parseLong(fields.getOrDefault("generation", "")),
-          State.valueOf(fields.getOrDefault("state", "member").toUpperCase(Locale.ROOT)));
+          State.valueOf(fields.getOrDefault("state", "").toUpperCase(Locale.ROOT)));
     } catch (IllegalArgumentException e) {
       throw new StartupException(file + " is damaged: " + e.getMessage());
     }

@@ -620,7 +620,7 @@ class BadInputTest {
     byte[] said =
         RawClient.bytes(out -> {
           out.writeBytes("QRTN");
-          out.writeByte(1);
+          out.writeByte(2);
           out.writeByte(cluster.length());
           out.writeBytes(cluster);
           out.writeByte("127.0.16.9".length());

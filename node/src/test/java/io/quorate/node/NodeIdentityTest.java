@@ -16,7 +16,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -74,17 +73,6 @@ class NodeIdentityTest {
           .isInstanceOf(StartupException.class)
           .hasMessageContaining(IDENTITY.toString());
     }
-  }
-
-  @Test
-  void filesOfEarlierVersionsAreRead() throws IOException {
-    UUID id = new UUID(7, 7);
-    disk.createDirectories(DATA);
-    PARTS.forEach(this::make);
-    writeToAllParts();
-    write(IDENTITY, "version 1\nhost_id " + id + "\ncluster_name ring\ngeneration 5\n");
-    assertThat(begin().hostId()).isEqualTo(id);
-    assertThat(begin().state()).isEqualTo(NodeIdentity.State.MEMBER);
   }
 
   @Test

@@ -103,7 +103,7 @@ final class PeerMessages {
     byte[] said =
         RawClient.bytes(out -> {
           out.writeBytes("QRTN");
-          out.writeByte(1);
+          out.writeByte(2);
           out.writeByte(4);
           out.writeBytes("test");
           out.writeByte(host.length());

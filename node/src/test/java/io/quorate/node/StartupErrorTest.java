@@ -7,13 +7,16 @@ import io.quorate.node.ServerProcesses.Server;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -121,12 +124,37 @@ class StartupErrorTest {
   @Test
   void aDamagedIdentity() throws Exception {
     Path data = Files.createDirectories(directory.resolve("data"));
-    Files.writeString(data.resolve("identity"), "version 1\nhost_id me\n");
+    Files.writeString(data.resolve("identity"), "version 5\nhost_id me\n");
     Map<String, Integer> before = contents(data);
     Server server = servers.start(directory, yaml("127.0.17.7"));
-    assertRefused(server, data.resolve("identity") + " is damaged: Invalid UUID string: me");
+    assertRefused(server, data.resolve("identity") + " is damaged");
     before.put("lock", Arrays.hashCode(new byte[0]));
     assertThat(contents(data)).isEqualTo(before);
+  }
+
+  @Test
+  void aDataDirectoryOfAnotherVersion() throws Exception {
+    for (int version : new int[] {4, 6}) {
+      Path home = Files.createDirectories(directory.resolve("version" + version));
+      Path data = Files.createDirectories(home.resolve("data"));
+      String lines = "version " + version + "\nhost_id " + new UUID(1, 2) + "\nstate member\n";
+      CRC32C crc = new CRC32C();
+      crc.update(lines.getBytes(StandardCharsets.UTF_8));
+      Files.writeString(
+          data.resolve("identity"), lines + "crc32c %08x\n".formatted(crc.getValue()));
+      Files.createFile(data.resolve("lock"));
+      Files.writeString(
+          Files.createDirectories(data.resolve("storage")).resolve("1.sst"), "precious");
+      Map<String, Integer> before = contents(data);
+      assertRefused(
+          servers.start(home, yaml("127.0.17.7")),
+          "data directory "
+              + data
+              + " was written by "
+              + (version == 4 ? "an earlier" : "a later")
+              + " version of Quorate: start it with that version, or use an empty directory");
+      assertThat(contents(data)).isEqualTo(before);
+    }
   }
 
   @Test

@@ -48,9 +48,6 @@ import org.jspecify.annotations.Nullable;
  * can be torn. It was not acknowledged and is truncated. A bad frame that is followed by a good one
  * is corruption, and the log refuses to open.
  *
- * <p>Version 1 had no item 5 and no configuration in its snapshot; its voters were always those of
- * item 4. It can be read, and is continued as version 2.
- *
  * <p>After a failed write or sync nothing more is written, because the contents of the disk are
  * unknown. The exception is a full disk: the partial write is truncated, and may be repeated.
  *
@@ -62,7 +59,7 @@ final class DurableLog {
   static final int HEADER_BYTES = 20;
   static final int FRAME_HEADER_BYTES = 16;
   static final CheckedFile SNAPSHOT =
-      new CheckedFile("the snapshot of a raft log", 0x5152_4653, 1, VERSION);
+      new CheckedFile("the snapshot of a raft log", 0x5152_4653, VERSION);
   static final byte HARD_STATE = 1;
   static final byte ENTRY = 2;
   static final byte RESTART = 3;

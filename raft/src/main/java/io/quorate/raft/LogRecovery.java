@@ -48,7 +48,6 @@ final class LogRecovery {
   private List<PeerId> initialVoters;
 
   private Snapshot snapshot;
-  private boolean snapshotLacksConfiguration;
   private HardState hardState = HardState.INITIAL;
   private long lastNumber;
   private long lastSequence;
@@ -118,24 +117,18 @@ final class LogRecovery {
     if (!files.exists(path)) {
       return;
     }
-    CheckedFile.Stored stored = DurableLog.SNAPSHOT.read(files, path);
-    ByteBuffer bytes = stored.body();
+    ByteBuffer bytes = DurableLog.SNAPSHOT.read(files, path);
     bytes.getShort();
     long index = bytes.getLong();
     long term = bytes.getLong();
-    snapshotLacksConfiguration = stored.version() == 1;
-    Configuration configuration =
-        snapshotLacksConfiguration
-            ? snapshot.configuration()
-            : configuration(path, readBytes(bytes));
+    Configuration configuration = configuration(path, readBytes(bytes));
     snapshot = new Snapshot(index, term, configuration, readBytes(bytes));
   }
 
-  /** Sets the initial voters in an empty snapshot, or in one of version 1. */
+  /** Sets the initial voters in an empty snapshot. */
   private void completeSnapshot() {
-    if (snapshot.isEmpty() || snapshotLacksConfiguration) {
-      Configuration initial = Configuration.of(initialVoters);
-      snapshot = new Snapshot(snapshot.index(), snapshot.term(), initial, snapshot.data());
+    if (snapshot.isEmpty()) {
+      snapshot = Snapshot.initial(Configuration.of(initialVoters));
     }
   }
 
@@ -159,9 +152,8 @@ final class LogRecovery {
       throw new LogCorruption(path + " is not a raft file of the expected type");
     }
     int version = bytes.getShort();
-    if (version < 1 || version > VERSION) {
-      throw new IOException(
-          path + " has version " + version + ", this release reads 1 to " + VERSION);
+    if (version != VERSION) {
+      throw new IOException(CheckedFile.otherVersion(path, version, VERSION));
     }
     bytes.getShort();
   }

@@ -31,9 +31,8 @@ import java.util.zip.CRC32C;
  * The encoding of messages. Numbers are big-endian.
  *
  * <pre>
- * message   u8 version | ring | u8 kind | fields in the record's order | u32 crc32c of all before it
- * version   2: of ring 0; 3: of a later ring
- * ring      nothing in version 2; in version 3 its number and nonce: u64 | u64
+ * message   u8 version = 3 | ring | u8 kind | fields in the record's order | u32 crc32c of all before it
+ * ring      u64 number | u64 nonce
  * field     long and index: u64 | int: u32 | boolean: u8, 0 or 1
  *           bytes: u32 length | bytes
  *           peer: its name as bytes, in UTF-8
@@ -43,8 +42,7 @@ import java.util.zip.CRC32C;
  * </pre>
  */
 final class MessageCodec {
-  private static final int VERSION = 2;
-  private static final int VERSION_WITH_RING = 3;
+  private static final int VERSION = 3;
   private static final int MIN_MESSAGE_BYTES = 6;
   private static final int MIN_ENTRY_BYTES = 21;
 
@@ -62,11 +60,7 @@ final class MessageCodec {
 
   static byte[] encode(Ring ring, Message message) {
     ByteBuf out = Unpooled.buffer(64);
-    if (ring.number() == 0) {
-      out.writeByte(VERSION);
-    } else {
-      out.writeByte(VERSION_WITH_RING).writeLong(ring.number()).writeLong(ring.nonce());
-    }
+    out.writeByte(VERSION).writeLong(ring.number()).writeLong(ring.nonce());
     switch (message) {
       case PreVoteRequest m -> kind(out, 1, m.term(), m.lastIndex(), m.lastTerm());
       case PreVoteReply m -> kind(out, 2, m.term()).writeBoolean(m.granted());
@@ -128,14 +122,14 @@ final class MessageCodec {
     }
     in.writerIndex(bodyBytes);
     int version = in.readUnsignedByte();
-    if (version != VERSION && version != VERSION_WITH_RING) {
+    if (version != VERSION) {
       throw new MalformedRaftMessage("raft message version " + version + " is unknown");
     }
-    if (version == VERSION_WITH_RING && in.readableBytes() <= 2 * Long.BYTES) {
+    if (in.readableBytes() <= 2 * Long.BYTES) {
       throw new MalformedRaftMessage("a raft message is truncated within its ring");
     }
-    long ringNumber = version == VERSION ? 0 : in.readLong();
-    long ringNonce = version == VERSION ? 0 : in.readLong();
+    long ringNumber = in.readLong();
+    long ringNonce = in.readLong();
     int kind = in.readUnsignedByte();
     try {
       Message message = read(kind, in);

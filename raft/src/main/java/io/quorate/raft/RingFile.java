@@ -25,8 +25,7 @@ import java.util.Locale;
  * </pre>
  */
 final class RingFile {
-  private static final CheckedFile FORMAT =
-      new CheckedFile("the name of a ring", 0x5152_4652, 1, 1);
+  private static final CheckedFile FORMAT = new CheckedFile("the name of a ring", 0x5152_4652, 1);
 
   private RingFile() {}
 
@@ -47,7 +46,7 @@ final class RingFile {
     if (!files.exists(path)) {
       return Ring.FIRST;
     }
-    ByteBuffer body = FORMAT.read(files, path).body();
+    ByteBuffer body = FORMAT.read(files, path);
     try {
       body.getShort();
       return Ring.read(body);

@@ -176,39 +176,6 @@ class DurableLogTest {
     assertThat(last.entries()).isEmpty();
   }
 
-  /** The bytes of a log of version 1: two voters, two entries, and a snapshot of the first one. */
-  @Test
-  void aLogOfVersion1IsReadAndContinued() throws IOException {
-    ByteBuf header = Unpooled.buffer();
-    header.writeInt(DurableLog.SEGMENT_MAGIC).writeShort(1).writeShort(0).writeLong(1);
-    header.writeInt(DurableLog.crc(header, 0, header.writerIndex()));
-    ByteBuf payload = Unpooled.buffer();
-    payload.writeByte(4).writeByte(2);
-    payload.writeBytes(new byte[] {2, 'n', '1', 2, 'n', '2'});
-    payload.writeByte(1).writeLong(3).writeLong(1).writeByte(0);
-    for (Entry entry : List.of(entry(1, 1), entry(2, 3))) {
-      payload.writeByte(2).writeLong(entry.term()).writeLong(entry.index());
-      payload.writeInt(entry.command().length).writeBytes(entry.command());
-    }
-    ByteBuf frame = Unpooled.buffer();
-    frame.writeInt(0).writeInt(payload.readableBytes()).writeLong(1).writeBytes(payload);
-    frame.setInt(0, DurableLog.crc(frame, 4, frame.writerIndex() - 4));
-    write("log-0000000001.raft", Unpooled.wrappedBuffer(header, frame));
-    ByteBuf snapshot = Unpooled.buffer();
-    snapshot.writeInt(DurableLog.SNAPSHOT.magic()).writeShort(1).writeShort(0);
-    snapshot.writeLong(1).writeLong(1).writeInt(3).writeBytes(new byte[] {7, 8, 9});
-    snapshot.writeInt(DurableLog.crc(snapshot, 0, snapshot.writerIndex()));
-    write("snapshot", snapshot);
-
-    LogRecovery recovery = LogRecovery.read(files, DIRECTORY, List.of(new PeerId("n9")));
-    assertThat(recovery.snapshot())
-        .isEqualTo(new Snapshot(1, 1, CONFIGURATION, new byte[] {7, 8, 9}));
-    DurableLog log = new DurableLog(files, DIRECTORY, SEGMENT_BYTES, recovery);
-    log.append(null, null, List.of(entry(3, 3)));
-    files.losePower();
-    assertThat(read(files).entries()).containsExactly(entry(2, 3), entry(3, 3));
-  }
-
   @Test
   void aLogOfALaterVersionIsRefused() throws IOException {
     ByteBuf header = Unpooled.buffer();
@@ -218,7 +185,7 @@ class DurableLogTest {
 
     assertThatThrownBy(() -> read(files))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("has version 3, this release reads 1 to 2");
+        .hasMessageContaining("was written by a later version");
   }
 
   private void write(String name, ByteBuf bytes) throws IOException {

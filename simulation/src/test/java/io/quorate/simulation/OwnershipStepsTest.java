@@ -22,7 +22,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -83,19 +82,14 @@ class OwnershipStepsTest {
       throws IOException {
     byte[] first = MetadataCodec.encode(one);
     byte[] second = MetadataCodec.encode(other);
-    int features = 4;
-    int transitions =
-        MetadataCodec.encode(cluster()).length - features - 1; // offset of the transitions
+    // The transitions are the last section: a tag, a count, the list, and the end of the record.
+    int list = MetadataCodec.encode(cluster()).length + Integer.BYTES;
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     DataOutputStream out = new DataOutputStream(bytes);
-    out.writeByte(5);
-    out.write(second, 1, transitions - 1); // as in version 3
+    out.write(second, 0, list - Integer.BYTES);
     out.writeInt(2);
-    for (byte[] each : List.of(first, second)) {
-      out.write(each, transitions + 1, each.length - features - transitions - 1);
-      out.writeInt(0); // no other dead nodes
-    }
-    out.write(Arrays.copyOfRange(second, second.length - features, second.length));
+    out.write(first, list, first.length - 1 - list);
+    out.write(second, list, second.length - list);
     return MetadataCodec.decode(bytes.toByteArray());
   }
 

@@ -4,6 +4,8 @@ import io.quorate.environment.Environment;
 import io.quorate.environment.encrypted.KeySource;
 import io.quorate.environment.real.RealEnvironment;
 import io.quorate.metadata.InternalTable;
+import io.quorate.node.NodeIdentity;
+import io.quorate.node.config.StartupException;
 import io.quorate.node.keys.Encryption;
 import io.quorate.protocol.Murmur3;
 import io.quorate.sstable.EngineOptions;
@@ -86,6 +88,7 @@ public final class PointInTimeCommand implements Callable<Integer> {
     Restore restored;
     try (RealEnvironment real = new RealEnvironment(1, failure -> {});
         Closeable lock = real.environment().files().lock(data.resolve("lock"))) {
+      NodeIdentity.check(real.environment().files(), data);
       restored =
           Restore.to(
               withKeys(real.environment()),
@@ -96,6 +99,8 @@ public final class PointInTimeCommand implements Callable<Integer> {
               EngineOptions.DEFAULT,
               new Progress(out));
       deleteHints();
+    } catch (StartupException e) {
+      throw new CommandFailed(String.valueOf(e.getMessage()), e);
     }
     out.printf(
         "restored %,d writes up to %s; skipped %,d newer ones and %,d of tables that do not"

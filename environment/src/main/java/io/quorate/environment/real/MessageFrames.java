@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * the node that opened it.
  *
  * <pre>
- *   hello   := 'Q' 'R' 'T' 'N' | version u8 = 1 | text cluster | text host | port u16 | crc32c u32
+ *   hello   := 'Q' 'R' 'T' 'N' | version u8 = 2 | text cluster | text host | port u16 | crc32c u32
  *   text    := length u8 | UTF-8 bytes                   (crc32c over all that precedes it)
  *   frame   := length u32 | crc32c u32 | message         (length and checksum of the message)
  *   stream  := hello frame*
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class MessageFrames {
   static final int HEADER_BYTES = 8;
   private static final int MAGIC = 0x5152544E;
-  private static final int VERSION = 1;
+  private static final int VERSION = 2;
   private static final int MAX_TEXT_BYTES = 255;
 
   private MessageFrames() {}

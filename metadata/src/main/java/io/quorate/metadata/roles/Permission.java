@@ -1,6 +1,6 @@
 package io.quorate.metadata.roles;
 
-/** An action on a {@link Resource}. The metadata store the positions: add new ones at the end. */
+/** An action on a {@link Resource}. The metadata store the names: never rename one. */
 public enum Permission {
   CREATE,
   ALTER,

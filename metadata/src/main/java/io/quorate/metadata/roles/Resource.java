@@ -39,7 +39,7 @@ public record Resource(Kind kind, String keyspace, String name) implements Compa
    */
   public static final Set<String> PROTECTED_KEYSPACES = Set.of("system_auth", "system_traces");
 
-  /** The kinds of resources. The metadata store the positions: add new ones at the end. */
+  /** The kinds of resources. The metadata store the names: never rename one. */
   public enum Kind {
     ALL_KEYSPACES,
     KEYSPACE,

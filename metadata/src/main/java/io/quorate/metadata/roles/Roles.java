@@ -30,7 +30,7 @@ public final class Roles {
   /** The roles that log in without their name. */
   private record Proofs(Map<String, Role> byIdentity, Map<String, Role> byTokenHash) {}
 
-  Roles(long epoch, SortedMap<String, Role> byName) {
+  public Roles(long epoch, SortedMap<String, Role> byName) {
     this.epoch = epoch;
     this.byName = PersistentMap.copyOf(byName);
   }

@@ -14,7 +14,6 @@
  *   <li>{@link io.quorate.metadata.roles.RoleUsage}: counts the connections, requests and scans of
  *       a role on this node.
  *   <li>{@link io.quorate.metadata.roles.Cidr}: a network from which a role may connect.
- *   <li>{@link io.quorate.metadata.roles.RolesCodec}: the encoding in the metadata ring.
  * </ul>
  *
  * <p>Invariant: nothing that is derived from the roles outlives them. A change creates a new {@code

@@ -20,7 +20,7 @@ import java.nio.file.Path;
 public record ClosedRound(long number, boolean isClean) {
   private static final String FILE_NAME = "ROUND";
   private static final CheckedFile FORMAT =
-      new CheckedFile("the last repair round", 0x5152_4E44, 1, 1);
+      new CheckedFile("the last repair round", 0x5152_4E44, 1);
 
   private static final ClosedRound NONE = new ClosedRound(0, false);
 
@@ -35,7 +35,7 @@ public record ClosedRound(long number, boolean isClean) {
     if (!files.exists(path)) {
       return NONE;
     }
-    ByteBuffer in = FORMAT.read(files, path).body();
+    ByteBuffer in = FORMAT.read(files, path);
     return new ClosedRound(in.getLong(), in.get() == 1);
   }
 

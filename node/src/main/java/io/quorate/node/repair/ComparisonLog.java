@@ -37,7 +37,7 @@ final class ComparisonLog {
   private static final Logger log = LoggerFactory.getLogger(ComparisonLog.class);
   private static final String FILE_NAME = "COMPARISON";
   private static final CheckedFile FORMAT =
-      new CheckedFile("the progress of a comparison", 0x5143_4D50, 1, 1);
+      new CheckedFile("the progress of a comparison", 0x5143_4D50, 1);
 
   /**
    * A write has all tables. With many of them, it records several steps: one for each 16 tables.
@@ -73,7 +73,7 @@ final class ComparisonLog {
         new ComparisonLog(files, background, directory.resolve(FILE_NAME), round);
     try {
       if (files.exists(opened.file)) {
-        opened.read(FORMAT.read(files, opened.file).body());
+        opened.read(FORMAT.read(files, opened.file));
       }
     } catch (IOException e) {
       log.warn("the comparison of replicas begins again: {}", FileFailure.describe(e));

@@ -82,9 +82,7 @@ final class CommitLogFormat {
       } catch (IllegalArgumentException e) {
         throw new IOException(
             directory.resolve(name)
-                + " is not a commit-log segment of version "
-                + VERSION
-                + ": drain the node with the build that wrote it, or move the file away",
+                + " has no valid name for a commit-log segment: move the file away",
             e);
       }
     }

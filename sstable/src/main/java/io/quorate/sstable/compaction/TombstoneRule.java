@@ -44,7 +44,7 @@ public record TombstoneRule(
       long purgeableBefore,
       long nowSeconds) {
     DropTimes times = statistics.dropTimes();
-    if (!enabled || times == null || nowSeconds - times.writtenSeconds() < intervalSeconds) {
+    if (!enabled || nowSeconds - times.writtenSeconds() < intervalSeconds) {
       return 0;
     }
     double share = times.shareBefore(purgeableBefore);

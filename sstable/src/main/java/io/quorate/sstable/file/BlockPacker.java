@@ -25,8 +25,8 @@ import io.quorate.sstable.row.StoreKey;
  * </pre>
  *
  * <p>The first entry of a block has PARTITION and shares nothing. So a packed block begins with a
- * byte of 80 or more, while the unpacked blocks of versions 1 and 2 begin with 0. Values mostly
- * share their flags and the high bytes of their timestamps.
+ * byte of 80 or more, while unpacked blocks begin with 0. Values mostly share their flags and the
+ * high bytes of their timestamps.
  *
  * <p>Reused, not thread-safe.
  */

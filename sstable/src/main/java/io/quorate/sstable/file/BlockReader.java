@@ -107,7 +107,7 @@ final class BlockReader {
     }
     if (BlockUnpacker.isPacked(packed.bytes())) {
       new BlockUnpacker(partitioner).unpack(path, packed.bytes(), packed.length(), block);
-    } else {
+    } else { // a block of postings
       block.clear();
       block.put(packed.bytes(), 0, packed.length());
     }

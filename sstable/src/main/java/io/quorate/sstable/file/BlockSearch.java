@@ -39,9 +39,6 @@ final class BlockSearch {
   private int blockCount;
   private boolean complete;
 
-  /** True once a packed block was found. Then blocks that are not packed have postings. */
-  private boolean hasPackedBlocks;
-
   /** True if the last found block has postings. */
   private boolean isOfPostings;
 
@@ -144,17 +141,17 @@ final class BlockSearch {
       return false;
     }
     if (content[0] > 0) {
-      // A filter begins with the number of probes, a data block with 0 or a byte of 80 or more.
+      // A filter begins with the number of probes, postings with 0, data with 80 or more.
       complete = true;
       return true;
     }
-    isOfPostings = hasPackedBlocks && !BlockUnpacker.isPacked(content);
+    isOfPostings = !BlockUnpacker.isPacked(content);
     if (isOfPostings) {
       return true;
     }
-    hasPackedBlocks = BlockUnpacker.isPacked(content);
+
     try {
-      cursor.reset(BlockUnpacker.searchable(path, content, partitioner));
+      cursor.reset(BlockUnpacker.unpacked(path, content, content.length, partitioner));
       if (!cursor.next() || compareToLast() <= 0) {
         return false;
       }

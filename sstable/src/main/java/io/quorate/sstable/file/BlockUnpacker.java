@@ -19,7 +19,7 @@ import java.util.Arrays;
  * Entry := sharedLength uvarint | restLength uvarint | valueLength uvarint | rest of key | value
  * </pre>
  *
- * <p>Files of versions 1 and 2 store data blocks in this form.
+ * <p>Files store posting blocks in this form, too.
  *
  * <p>The checksum was verified before, so only array bounds are checked. Reused, not thread-safe.
  */
@@ -62,12 +62,6 @@ final class BlockUnpacker {
 
   private static int restartCount(int entryCount) {
     return (entryCount + RESTART_INTERVAL - 1) / RESTART_INTERVAL;
-  }
-
-  /** The searchable block for the content of a stored block, packed or not. */
-  static byte[] searchable(Path file, byte[] content, Partitioner partitioner)
-      throws CorruptFileException {
-    return isPacked(content) ? unpacked(file, content, content.length, partitioner) : content;
   }
 
   /** The searchable block for a packed block, which is the first part of an array. */

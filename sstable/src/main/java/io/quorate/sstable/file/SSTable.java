@@ -1,5 +1,6 @@
 package io.quorate.sstable.file;
 
+import io.quorate.environment.CheckedFile;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.FileSystem.StoredFile;
@@ -66,9 +67,6 @@ public final class SSTable {
   private final Map<SSTableIndex, BlockCache.OfTable> cachedPostings = new LinkedHashMap<>();
   private final Partitioner partitioner;
 
-  /** Version of the file format. */
-  private final int version;
-
   private final AtomicInteger references = new AtomicInteger(1);
   private final LongAdder falsePositives = new LongAdder();
   private volatile boolean obsolete;
@@ -88,8 +86,7 @@ public final class SSTable {
       Map<String, List<PostingSegment>> postings,
       int level,
       BlockCache cache,
-      Partitioner partitioner,
-      int version)
+      Partitioner partitioner)
       throws IOException {
     this.files = files;
     this.path = path;
@@ -105,7 +102,7 @@ public final class SSTable {
     this.cache = cache;
     this.cachedBlocks = cache.ofTable(index.blockCount());
     this.partitioner = partitioner;
-    this.version = version;
+
     this.postings = postings;
     postings.values().stream()
         .flatMap(List::stream)
@@ -153,8 +150,7 @@ public final class SSTable {
               readPostings(path, file, footer, memory),
               level,
               cache,
-              partitioner,
-              version(footer));
+              partitioner);
       isOpen = true;
       return table;
     } catch (MalformedException e) {
@@ -169,11 +165,11 @@ public final class SSTable {
 
   private static Map<String, List<PostingSegment>> readPostings(
       Path path, StoredFile file, byte[] footer, NativeMemory memory) throws IOException {
-    if (version(footer) < SSTableFormat.VERSION_WITH_POSTINGS) {
-      return Map.of();
-    }
     long position = sectionPosition(footer, INDEX_SECTION) + sectionLength(footer, INDEX_SECTION);
     long length = file.size() - footer.length - position;
+    if (length == 0) {
+      return Map.of();
+    }
     byte[] directories =
         StoredBlock.read(path, file, position, Math.clamp(length, 0, Integer.MAX_VALUE));
     return PostingSegment.read(path, directories, memory);
@@ -200,14 +196,10 @@ public final class SSTable {
     if ((int) crc.getValue() != ByteReader.intAt(footer, crcOffset)) {
       throw new CorruptFileException(path, "checksum of the footer is wrong");
     }
-    int version = version(footer);
-    if (version < 1 || version > SSTableFormat.VERSION_WITH_POSTINGS) {
-      throw new IOException(path + " has SSTable version " + version + ", not supported");
+    int version = ByteReader.unsignedShortAt(footer, footer.length - 16);
+    if (version != SSTableFormat.VERSION) {
+      throw new IOException(CheckedFile.otherVersion(path, version, SSTableFormat.VERSION));
     }
-  }
-
-  private static int version(byte[] footer) {
-    return ByteReader.unsignedShortAt(footer, footer.length - 16);
   }
 
   /**
@@ -287,9 +279,9 @@ public final class SSTable {
     return token > max ? 1 : index.blocksBelow(token, min, max) / index.blockCount();
   }
 
-  /** Returns whether a new file would have the same format and settings. */
+  /** Returns whether a new file would have the same settings. */
   public boolean isWrittenAs(SSTableSettings settings) {
-    return version >= SSTableFormat.VERSION && settings.equals(statistics.written());
+    return settings.equals(statistics.written());
   }
 
   /** Returns whether the file is unencrypted although new files are encrypted. */

@@ -5,7 +5,7 @@ package io.quorate.sstable.file;
  *
  * <pre>
  * File   := (data block | posting block)* | filter block | statistics block | index block
- *         | [block with the directories of the postings]              only in version 4
+ *         | [block with the directories of the postings]              only with secondary indexes
  *         | footer
  * Footer := filterPosition i64 | filterLength u32 | statisticsPosition i64 | statisticsLength u32
  *         | indexPosition i64 | indexLength u32 | version u16 | reserved u16 (0)
@@ -16,14 +16,7 @@ final class SSTableFormat {
   /** "QUORATE" and 0x53. */
   static final long MAGIC = 0x5155_4F52_4154_4553L;
 
-  /**
-   * The written version. Versions 1 and 2 can be read: their data blocks are not packed ({@link
-   * BlockPacker}), and version 1 has fewer statistics.
-   */
-  static final int VERSION = 3;
-
-  /** The version of files with secondary indexes. They are the only difference. */
-  static final int VERSION_WITH_POSTINGS = 4;
+  static final int VERSION = 4;
 
   static final int FOOTER_BYTES = 52;
 

@@ -21,10 +21,6 @@ final class SSTableScan extends EntryCursor {
   private final @Nullable IntConsumer passOver;
   private final PackedEntries packed;
 
-  /** Reads the blocks of files of versions 1 and 2, which are not packed. */
-  private final BlockCursor unpacked = new BlockCursor();
-
-  private boolean isPacked;
   private int block = -1;
 
   /** True if the cursor is at an entry of the block. */
@@ -75,13 +71,8 @@ final class SSTableScan extends EntryCursor {
     standing = false;
     try {
       ByteWriter content = blocks.content(wanted);
-      isPacked = BlockUnpacker.isPacked(content.bytes());
-      if (isPacked) {
-        packed.over(content.bytes(), content.length());
-        valueBytes = content.bytes();
-      } else {
-        unpacked.reset(content.bytes(), content.length());
-      }
+      packed.over(content.bytes(), content.length());
+      valueBytes = content.bytes();
     } catch (CorruptFileException e) {
       passOverOrFail(e);
     }
@@ -92,15 +83,10 @@ final class SSTableScan extends EntryCursor {
       throw damage;
     }
     passOver.accept(block);
-    isPacked = true;
     packed.end();
   }
 
   private boolean nextInBlock() throws IOException {
-    return isPacked ? nextPacked() : nextUnpacked();
-  }
-
-  private boolean nextPacked() throws IOException {
     try {
       standing = packed.next();
     } catch (MalformedException | IndexOutOfBoundsException e) {
@@ -117,24 +103,12 @@ final class SSTableScan extends EntryCursor {
     return standing;
   }
 
-  private boolean nextUnpacked() {
-    standing = unpacked.next();
-    keyBytes = unpacked.key;
-    keyLength = unpacked.keyLength;
-    hasPartitionersToken = false;
-    valueBytes = unpacked.content();
-    valueOffset = unpacked.valueOffset;
-    valueLength = unpacked.valueLength;
-    return standing;
-  }
-
   @Override
   public boolean seekAtOrAfter(byte[] key, int length) throws IOException {
     int wanted = index.blockOf(key, length);
     if (wanted == index.blockCount()) {
       block = wanted;
       standing = false;
-      isPacked = true;
       packed.end();
       return false;
     }

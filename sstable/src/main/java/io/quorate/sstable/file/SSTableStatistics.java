@@ -7,7 +7,6 @@ import io.quorate.sstable.row.RowReader;
 import io.quorate.sstable.row.Slice;
 import java.util.Arrays;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Statistics of an SSTable. Reads use them to skip the SSTable without reading its data.
@@ -24,9 +23,6 @@ import org.jspecify.annotations.Nullable;
  *   contents: 1 heads, 2 static rows, 4 row deletions, 8 columns of many cells
  * </pre>
  *
- * <p>Files of version 1 have no settings. Files of versions 1 and 2 may have no drop times, or no
- * sizes of partitions.
- *
  * @param tombstoneCount number of deletions of any kind, without expiring cells
  * @param dataBytes size of keys and values before compression
  * @param minLocalSeconds time of the first tombstone or expiry; {@link Long#MAX_VALUE} when there
@@ -40,9 +36,8 @@ import org.jspecify.annotations.Nullable;
  * @param columnIds ids of the columns of all cells, ascending
  * @param minRow lower bound of the regular rows' keys; {@link RowKeys#highest} when there are none
  * @param maxRow upper bound of the regular rows' keys; {@link RowKeys#LOWEST} when there are none
- * @param written the settings with which the file was written; null when unknown
- * @param dropTimes when tombstones were made and values expire; null when unknown
- * @param partitionSizes null when unknown
+ * @param written the settings with which the file was written
+ * @param dropTimes when tombstones were made and values expire
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record SSTableStatistics(
@@ -63,9 +58,9 @@ public record SSTableStatistics(
     int[] columnIds,
     byte[] minRow,
     byte[] maxRow,
-    @Nullable SSTableSettings written,
-    @Nullable DropTimes dropTimes,
-    @Nullable PartitionSizes partitionSizes) {
+    SSTableSettings written,
+    DropTimes dropTimes,
+    PartitionSizes partitionSizes) {
   private static final int HEADS = 1;
   private static final int STATICS = 2;
   private static final int ROW_DELETIONS = 4;
@@ -143,15 +138,9 @@ public record SSTableStatistics(
     }
     out.putLengthPrefixed(minRow, 0, minRow.length);
     out.putLengthPrefixed(maxRow, 0, maxRow.length);
-    if (written != null) {
-      written.write(out);
-      if (dropTimes != null) {
-        dropTimes.write(out);
-        if (partitionSizes != null) {
-          partitionSizes.write(out);
-        }
-      }
-    }
+    written.write(out);
+    dropTimes.write(out);
+    partitionSizes.write(out);
   }
 
   static SSTableStatistics read(byte[] content) {
@@ -190,9 +179,9 @@ public record SSTableStatistics(
         columnIds,
         bytes(in),
         bytes(in),
-        in.hasRemaining() ? SSTableSettings.read(in) : null,
-        in.hasRemaining() ? DropTimes.read(in) : null,
-        in.hasRemaining() ? PartitionSizes.read(in) : null);
+        SSTableSettings.read(in),
+        DropTimes.read(in),
+        PartitionSizes.read(in));
   }
 
   private static byte[] bytes(ByteReader in) {

@@ -198,13 +198,11 @@ public final class SSTableWriter {
     written.write(content);
     appendBlock(content, BlockCompression.NONE, footer);
     appendBlock(index, settings.compression(), footer);
-    if (postings.isEmpty()) {
-      footer.putShort(SSTableFormat.VERSION);
-    } else {
+    if (!postings.isEmpty()) {
       StoredBlock.append(
           waiting, directories.bytes(), directories.length(), settings.compression());
-      footer.putShort(SSTableFormat.VERSION_WITH_POSTINGS);
     }
+    footer.putShort(SSTableFormat.VERSION);
     footer.putShort(0);
     CRC32C crc = new CRC32C();
     crc.update(footer.bytes(), 0, footer.length());

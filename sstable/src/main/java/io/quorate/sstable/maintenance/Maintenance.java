@@ -111,8 +111,8 @@ public final class Maintenance {
   }
 
   /**
-   * Rewrites SSTables that have an older format, other settings than the table has now, or a
-   * secondary index that was dropped.
+   * Rewrites SSTables that have other settings than the table has now, or a secondary index that
+   * was dropped.
    */
   public StorageTask upgrade(UUID tableId, Answer<Done, IOException> answer) {
     return rewriteEach(

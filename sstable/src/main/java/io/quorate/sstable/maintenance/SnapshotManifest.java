@@ -48,7 +48,7 @@ public record SnapshotManifest(
     List<TableFiles> tables) {
   static final String FILE_NAME = "MANIFEST";
   private static final CheckedFile FORMAT =
-      new CheckedFile("the manifest of a snapshot", 0x5153_4E50, 2, 2);
+      new CheckedFile("the manifest of a snapshot", 0x5153_4E50, 3);
 
   public SnapshotManifest {
     tables = List.copyOf(tables);
@@ -196,7 +196,7 @@ public record SnapshotManifest(
    * @throws CorruptFileException when it is damaged
    */
   static SnapshotManifest load(FileSystem files, Path directory) throws IOException {
-    return decode(ByteReader.of(FORMAT.read(files, directory.resolve(FILE_NAME)).body()));
+    return decode(ByteReader.of(FORMAT.read(files, directory.resolve(FILE_NAME))));
   }
 
   private static SnapshotManifest decode(ByteReader in) {

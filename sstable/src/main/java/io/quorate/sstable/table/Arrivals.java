@@ -39,7 +39,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class Arrivals {
   private static final String FILE_NAME = "ARRIVALS";
   private static final CheckedFile FORMAT =
-      new CheckedFile("a list of the least timestamps", 0x5141_5252, 1, 1);
+      new CheckedFile("a list of the least timestamps", 0x5141_5252, 1);
 
   /**
    * @param leastMicros least timestamp since the last report; {@link Long#MAX_VALUE} without data
@@ -67,7 +67,7 @@ public final class Arrivals {
     Path path = directory.resolve(FILE_NAME);
     Map<UUID, Since> tables = new TreeMap<>();
     if (files.exists(path)) {
-      ByteReader in = ByteReader.of(FORMAT.read(files, path).body());
+      ByteReader in = ByteReader.of(FORMAT.read(files, path));
       for (int left = in.readInt(); left > 0; left--) {
         tables.put(new UUID(in.readLong(), in.readLong()), new Since(in.readLong(), in.readLong()));
       }

@@ -23,7 +23,7 @@ public final class StorageTask {
     SCRUB,
     /** Reading and verifying every block. */
     VERIFY,
-    /** Rewriting SSTables that have an old format or old settings. */
+    /** Rewriting SSTables that have old settings. */
     UPGRADE,
     /** Rewriting SSTables that lack a secondary index. */
     INDEX_BUILD,

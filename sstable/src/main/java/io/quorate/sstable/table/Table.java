@@ -139,10 +139,8 @@ public final class Table {
     Histogram cells = Histogram.EMPTY;
     for (SSTable sstable : version.tables()) {
       PartitionSizes sizes = sstable.statistics().partitionSizes();
-      if (sizes != null) { // an earlier version has written none
-        bytes = bytes.plus(sizes.bytes());
-        cells = cells.plus(sizes.cells());
-      }
+      bytes = bytes.plus(sizes.bytes());
+      cells = cells.plus(sizes.cells());
     }
     return new TableHistograms(reads, writes, searched, bytes, cells);
   }

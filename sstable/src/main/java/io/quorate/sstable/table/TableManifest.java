@@ -36,7 +36,7 @@ public record TableManifest(
     UUID tableId, TableSettings settings, int generation, List<Listed> files) {
   public static final String FILE_NAME = "MANIFEST";
   private static final CheckedFile FORMAT =
-      new CheckedFile("the manifest of a table", 0x514D_414E, 3, 3);
+      new CheckedFile("the manifest of a table", 0x514D_414E, 3);
 
   /**
    * An SSTable of the table.
@@ -102,7 +102,7 @@ public record TableManifest(
 
   public static TableManifest load(FileSystem fileSystem, Path directory) throws IOException {
     Path path = directory.resolve(FILE_NAME);
-    ByteReader in = ByteReader.of(FORMAT.read(fileSystem, path).body());
+    ByteReader in = ByteReader.of(FORMAT.read(fileSystem, path));
     UUID tableId = new UUID(in.readLong(), in.readLong());
     double bloomChance = Double.longBitsToDouble(in.readLong());
     BlockCompression compression = BlockCompression.ofCode(in.readByte());

@@ -24,7 +24,7 @@ import java.util.UUID;
 public final class Truncations {
   private static final String FILE_NAME = "TRUNCATIONS";
   private static final CheckedFile FORMAT =
-      new CheckedFile("a list of truncations", 0x5154_524E, 1, 1);
+      new CheckedFile("a list of truncations", 0x5154_524E, 1);
 
   private final FileSystem files;
   private final Path path;
@@ -41,7 +41,7 @@ public final class Truncations {
     Path path = directory.resolve(FILE_NAME);
     Map<UUID, Long> epochs = new TreeMap<>();
     if (files.exists(path)) {
-      ByteReader in = ByteReader.of(FORMAT.read(files, path).body());
+      ByteReader in = ByteReader.of(FORMAT.read(files, path));
       for (int left = in.readInt(); left > 0; left--) {
         epochs.put(new UUID(in.readLong(), in.readLong()), in.readLong());
       }

@@ -105,7 +105,7 @@ class PackedBlockTest {
     assertThat(packed.length()).isEqualTo(size);
     byte[] exactlyLong = packed.toBytes();
     unpacker.unpack(FILE, packed.bytes(), packed.length(), unpacked);
-    assertThat(BlockUnpacker.searchable(FILE, exactlyLong, PARTITIONER))
+    assertThat(BlockUnpacker.unpacked(FILE, exactlyLong, exactlyLong.length, PARTITIONER))
         .isEqualTo(unpacked.toBytes());
     cursor.reset(unpacked.bytes(), unpacked.length());
     assertCursorWalks(entries);
@@ -181,7 +181,7 @@ class PackedBlockTest {
     packer.add(step, false, new byte[9], 0, 9);
     byte[] packed = packer.finish().toBytes();
     packed[packed.length - 1]++;
-    assertThatThrownBy(() -> BlockUnpacker.searchable(FILE, packed, PARTITIONER))
+    assertThatThrownBy(() -> BlockUnpacker.unpacked(FILE, packed, packed.length, PARTITIONER))
         .isInstanceOf(CorruptFileException.class);
   }
 }

@@ -13,8 +13,6 @@ import io.quorate.environment.FileSystem.Operation;
 import io.quorate.environment.simulated.RecordedAnswer;
 import io.quorate.sstable.EngineFixture;
 import io.quorate.sstable.EngineOptions;
-import io.quorate.sstable.RangeCommand;
-import io.quorate.sstable.RangePage;
 import io.quorate.sstable.ReadEffort;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.compaction.CompactionSettings;
@@ -22,21 +20,15 @@ import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.RandomFragments;
-import io.quorate.sstable.row.RangePosition;
-import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.table.PurgeRule;
-import io.quorate.sstable.table.ReadFailure;
 import io.quorate.sstable.table.StorageTask;
 import io.quorate.sstable.table.TableManifest;
 import io.quorate.sstable.table.TableSettings;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -467,60 +459,6 @@ class MaintenanceTest {
     assertThat(TokenRange.allContain(List.of(TokenRange.ALL), Long.MIN_VALUE, Long.MAX_VALUE))
         .isTrue();
     assertThat(TokenRange.allContain(List.of(new TokenRange(0, 9)), 8, 11)).isFalse();
-  }
-
-  /** Reads files that were written by the versions 1 and 2. */
-  @ParameterizedTest
-  @ValueSource(ints = {1, 2})
-  void filesOfOldVersionsAreReadAndUpgraded(int version) throws IOException {
-    EngineFixture fixture = new EngineFixture(SMALL, 1);
-    fixture.host.kill();
-    Path directory = DIRECTORY.resolve("tables").resolve(TABLE.toString());
-    fixture.host.disk().createDirectories(directory);
-    byte[] golden;
-    try (InputStream in =
-        Objects.requireNonNull(
-            getClass().getResourceAsStream("/golden/version-" + version + ".sst"))) {
-      golden = in.readAllBytes();
-    }
-    try (var file =
-        fixture
-            .host
-            .disk()
-            .open(directory.resolve("1.sst"), io.quorate.environment.FileSystem.Mode.CREATE)) {
-      file.write(ByteBuffer.wrap(golden), 0);
-      file.sync();
-    }
-    new TableManifest(
-            TABLE,
-            TableSettings.DEFAULT,
-            0,
-            List.of(new TableManifest.Listed(1, Long.MIN_VALUE, Long.MAX_VALUE, 0, false)))
-        .store(fixture.host.disk(), directory);
-    fixture.reopen();
-    assertThat(goldenRows(fixture)).isEqualTo(120);
-    fixture.succeed(done -> fixture.engine.maintenance().upgrade(TABLE, done));
-    fixture.world.runFor(SECOND);
-    assertThat(fixture.files(".sst")).noneMatch(path -> path.endsWith("1.sst"));
-    assertThat(goldenRows(fixture)).isEqualTo(120);
-    List<Path> newest = fixture.files(".sst");
-    fixture.succeed(done -> fixture.engine.maintenance().upgrade(TABLE, done));
-    assertThat(fixture.files(".sst")).as("what is new is left alone").isEqualTo(newest);
-  }
-
-  private static int goldenRows(EngineFixture fixture) {
-    RecordedAnswer<RangePage, ReadFailure> page = new RecordedAnswer<>();
-    RangeCommand all =
-        new RangeCommand(
-            TABLE,
-            RangePosition.startOf(Long.MIN_VALUE),
-            Long.MAX_VALUE,
-            ReadLimits.all(1),
-            Integer.MAX_VALUE,
-            1 << 20);
-    fixture.environment.shards().get(0).execute(() -> fixture.engine.readRange(all, page));
-    fixture.world.runUntil(() -> !page.isOpen(), 10 * SECOND);
-    return page.value().liveRows();
   }
 
   @Test

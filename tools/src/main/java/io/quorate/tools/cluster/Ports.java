@@ -73,7 +73,7 @@ final class Ports {
               .at("data_directory")
               .text();
       if (data.isEmpty()) {
-        return null; // another program, or a node of an earlier build
+        return null; // another program
       }
       Path node = Path.of(data).getParent();
       return node == null || node.getParent() == null ? Path.of(data) : node.getParent();

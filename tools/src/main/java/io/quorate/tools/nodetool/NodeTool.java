@@ -390,7 +390,7 @@ public final class NodeTool implements Callable<Integer> {
     return work("/v1/scrub", "scrubbed", keyspace, table);
   }
 
-  @Command(description = "Rewrites files that have an older format or other settings.")
+  @Command(description = "Rewrites files that were written with other settings.")
   int upgradesstables(
       @Parameters(arity = "0..1", index = "0", paramLabel = TABLES) @Nullable String keyspace,
       @Parameters(arity = "0..1", index = "1", paramLabel = "TABLE") @Nullable String table) {

@@ -124,7 +124,7 @@ final class Reports {
     return lines + problems(problems);
   }
 
-  /** Adds nothing for a node without TLS, which may also be of an earlier version. */
+  /** Adds nothing for a node without TLS. */
   private static void addTls(Lines lines, Json tls) {
     if (tls.isNull()) {
       return;

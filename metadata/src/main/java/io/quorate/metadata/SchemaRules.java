@@ -1,0 +1,271 @@
+package io.quorate.metadata;
+
+import io.quorate.protocol.types.CqlType;
+import io.quorate.protocol.types.CqlType.UserType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rules by which {@link ClusterMetadata#apply} changes keyspaces, tables and user types. A
+ * change that was planned with an outdated definition ends in a conflict, and is planned again.
+ * Immutable.
+ */
+final class SchemaRules {
+  private final ClusterMetadata metadata;
+  private final SortedMap<String, KeyspaceMetadata> keyspaces;
+  private final Topology topology;
+  private final long nextEpoch;
+
+  SchemaRules(ClusterMetadata metadata, SortedMap<String, KeyspaceMetadata> keyspaces) {
+    this.metadata = metadata;
+    this.keyspaces = keyspaces;
+    this.topology = metadata.topology();
+    this.nextEpoch = metadata.epoch() + 1;
+  }
+
+  ChangeOutcome createKeyspace(MetadataChange.CreateKeyspace create) {
+    String name = create.keyspace().name();
+    if (keyspaces.containsKey(name)) {
+      return create.ifNotExists()
+          ? new ChangeOutcome.Unchanged()
+          : new ChangeOutcome.AlreadyExists(
+              name, "", "Cannot add existing keyspace \"" + name + "\"");
+    }
+    ChangeOutcome.@Nullable Invalid overlap = overlapIn(create.keyspace());
+    return overlap == null ? schemaWith(create.keyspace()) : overlap;
+  }
+
+  ChangeOutcome alterKeyspace(MetadataChange.AlterKeyspace alter) {
+    KeyspaceMetadata old = keyspaces.get(alter.name());
+    if (old == null) {
+      return unknownKeyspace(alter.name());
+    }
+    SortedMap<String, KeyspaceMetadata> changed = new TreeMap<>(keyspaces);
+    changed.put(
+        old.name(),
+        new KeyspaceMetadata(
+            old.name(),
+            alter.replication(),
+            alter.durableWrites(),
+            alter.commitLogSync(),
+            old.tables(),
+            old.types(),
+            old.truncations(),
+            old.typeEpochs()));
+    if (old.replication().equals(alter.replication())) {
+      return metadata.withSchema(changed, topology);
+    }
+    return alterReplication(new Transition.Alteration(old.name(), old.replication()), changed);
+  }
+
+  /**
+   * Gives a keyspace another replication. This takes effect at once if no rows have to move.
+   *
+   * @param changed all keyspaces, this one with its new replication
+   */
+  private ChangeOutcome alterReplication(
+      Transition.Alteration alteration, SortedMap<String, KeyspaceMetadata> changed) {
+    KeyspaceMetadata keyspace = Objects.requireNonNull(changed.get(alteration.keyspace()));
+    Transition underWay = topology.alterationOf(keyspace.name());
+    if (underWay != null) {
+      boolean undoes =
+          underWay.alteration() != null
+              && underWay.alteration().before().equals(keyspace.replication());
+      return undoes
+              && topology.cancel(underWay.number(), nextEpoch)
+                  instanceof Topology.Outcome.Changed cancelled
+          ? metadata.withSchema(changed, cancelled.topology())
+          : new ChangeOutcome.Invalid(
+              "the replication of keyspace "
+                  + keyspace.name()
+                  + " is already being changed: wait for the end of change "
+                  + underWay.number()
+                  + " (nodetool cluster status)");
+    }
+    if (keyspace.tables().isEmpty()) {
+      ChangeOutcome.@Nullable Invalid overlap = overlapIn(keyspace);
+      return overlap == null ? metadata.withSchema(changed, ownedSince(nextEpoch)) : overlap;
+    }
+    return switch (topology.alter(alteration, changed.values(), nextEpoch)) {
+      case Topology.Outcome.Changed begun -> metadata.withSchema(changed, begun.topology());
+      case Topology.Outcome.Unchanged unchanged ->
+          metadata.withSchema(changed, ownedSince(nextEpoch));
+      case Topology.Outcome.Refused refused -> new ChangeOutcome.Invalid(refused.why());
+      case Topology.Outcome.Conflict conflict -> new ChangeOutcome.Conflict();
+    };
+  }
+
+  private Topology ownedSince(long changedAt) {
+    return new Topology(topology.nodes(), topology.transitions(), changedAt, topology.removed());
+  }
+
+  /** Returns the error if changes in progress would overlap in a keyspace; otherwise null. */
+  private ChangeOutcome.@Nullable Invalid overlapIn(KeyspaceMetadata keyspace) {
+    List<Overlaps.Overlap> overlaps =
+        Overlaps.of(topology.nodes(), topology.transitions(), List.of(keyspace));
+    if (overlaps.isEmpty()) {
+      return null;
+    }
+    Overlaps.Overlap overlap = overlaps.getFirst();
+    return new ChangeOutcome.Invalid(
+        "keyspace "
+            + keyspace.name()
+            + " cannot have this replication before "
+            + Overlaps.name(overlap.one())
+            + " or "
+            + Overlaps.name(overlap.other())
+            + " has ended: they would overlap in it");
+  }
+
+  ChangeOutcome dropKeyspace(MetadataChange.DropKeyspace drop) {
+    if (!keyspaces.containsKey(drop.name())) {
+      return drop.ifExists() ? new ChangeOutcome.Unchanged() : unknownKeyspace(drop.name());
+    }
+    SortedMap<String, KeyspaceMetadata> kept = new TreeMap<>(keyspaces);
+    kept.remove(drop.name());
+    return metadata.withSchema(kept, topology.withoutAlterationOf(drop.name()));
+  }
+
+  ChangeOutcome createTable(MetadataChange.CreateTable create) {
+    TableMetadata table = create.table();
+    KeyspaceMetadata keyspace = keyspaces.get(table.keyspace());
+    if (keyspace == null) {
+      return unknownKeyspace(table.keyspace());
+    }
+    if (keyspace.table(table.name()) != null) {
+      return create.ifNotExists()
+          ? new ChangeOutcome.Unchanged()
+          : new ChangeOutcome.AlreadyExists(
+              table.keyspace(),
+              table.name(),
+              "Cannot add already existing table \""
+                  + table.name()
+                  + "\" to keyspace \""
+                  + table.keyspace()
+                  + "\"");
+    }
+    for (ColumnMetadata column : table.columns()) {
+      for (UserType used : UserTypes.in(column.type())) {
+        UserType known = keyspace.type(used.name());
+        if (known == null || !known.freeze().equals(used.freeze())) {
+          return new ChangeOutcome.Conflict();
+        }
+      }
+    }
+    return acceptsIndexes(keyspace, table)
+        ? schemaWith(keyspace.with(table))
+        : new ChangeOutcome.Conflict();
+  }
+
+  ChangeOutcome alterTable(MetadataChange.AlterTable alter) {
+    KeyspaceMetadata keyspace = keyspaces.get(alter.after().keyspace());
+    return keyspace == null
+            || !alter.before().equals(keyspace.table(alter.before().name()))
+            || !acceptsIndexes(keyspace, alter.after())
+        ? new ChangeOutcome.Conflict()
+        : schemaWith(keyspace.with(alter.after()));
+  }
+
+  /** Returns whether no other table has an index of the same name. */
+  private static boolean acceptsIndexes(KeyspaceMetadata keyspace, TableMetadata table) {
+    for (IndexMetadata index : table.indexes()) {
+      TableMetadata owner = keyspace.tableOfIndex(index.name());
+      if (owner != null && !owner.id().equals(table.id())) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  ChangeOutcome dropTable(MetadataChange.DropTable drop) {
+    KeyspaceMetadata keyspace = keyspaces.get(drop.keyspace());
+    if (keyspace == null || keyspace.table(drop.name()) == null) {
+      return drop.ifExists()
+          ? new ChangeOutcome.Unchanged()
+          : new ChangeOutcome.Invalid(
+              "Table '" + drop.keyspace() + "." + drop.name() + "' doesn't exist");
+    }
+    return schemaWith(keyspace.withoutTable(drop.name()));
+  }
+
+  ChangeOutcome createType(MetadataChange.CreateType create) {
+    UserType type = create.type();
+    KeyspaceMetadata keyspace = keyspaces.get(type.keyspace());
+    if (keyspace == null) {
+      return unknownKeyspace(type.keyspace());
+    }
+    if (keyspace.type(type.name()) != null) {
+      return create.ifNotExists()
+          ? new ChangeOutcome.Unchanged()
+          : new ChangeOutcome.Invalid("A user type with name '" + type.name() + "' already exists");
+    }
+    return schemaWith(keyspace.withNewType(type, nextEpoch));
+  }
+
+  ChangeOutcome alterType(MetadataChange.AlterType alter) {
+    KeyspaceMetadata keyspace = keyspaces.get(alter.after().keyspace());
+    if (keyspace == null || !alter.before().equals(keyspace.type(alter.before().name()))) {
+      return new ChangeOutcome.Conflict();
+    }
+    boolean grows = alter.after().fieldNames().size() > alter.before().fieldNames().size();
+    if (grows && !keyspace.tablesBlockingNewField(alter.before()).isEmpty()) {
+      return new ChangeOutcome.Conflict(); // a table was created since the change was planned
+    }
+    SortedMap<String, UserType> types = new TreeMap<>();
+    keyspace
+        .types()
+        .forEach((name, type) ->
+            types.put(
+                name,
+                name.equals(alter.after().name())
+                    ? alter.after()
+                    : (UserType) UserTypes.replace(type, alter.after())));
+    SortedMap<String, TableMetadata> tables = new TreeMap<>();
+    keyspace
+        .tables()
+        .forEach((name, table) -> {
+          List<ColumnMetadata> columns = new ArrayList<>();
+          for (ColumnMetadata column : table.columns()) {
+            CqlType changed = UserTypes.replace(column.type(), alter.after());
+            columns.add(column.withType(changed));
+          }
+          tables.put(name, table.withColumns(columns));
+        });
+    return schemaWith(keyspace.with(tables, types));
+  }
+
+  ChangeOutcome dropType(MetadataChange.DropType drop) {
+    KeyspaceMetadata keyspace = keyspaces.get(drop.keyspace());
+    if (keyspace == null || keyspace.type(drop.name()) == null) {
+      return drop.ifExists()
+          ? new ChangeOutcome.Unchanged()
+          : new ChangeOutcome.Invalid(
+              "Type '" + drop.keyspace() + "." + drop.name() + "' doesn't exist");
+    }
+    String inUse = UserTypes.findUse(keyspace, drop.name());
+    if (inUse != null) {
+      return new ChangeOutcome.Invalid(
+          "Cannot drop user type '"
+              + drop.keyspace()
+              + "."
+              + drop.name()
+              + "' as it is still used by "
+              + inUse);
+    }
+    return schemaWith(keyspace.withoutType(drop.name()));
+  }
+
+  private static ChangeOutcome unknownKeyspace(String name) {
+    return new ChangeOutcome.Invalid("Keyspace '" + name + "' doesn't exist");
+  }
+
+  private ChangeOutcome schemaWith(KeyspaceMetadata keyspace) {
+    SortedMap<String, KeyspaceMetadata> changed = new TreeMap<>(keyspaces);
+    changed.put(keyspace.name(), keyspace);
+    return metadata.withSchema(changed, topology);
+  }
+}
