@@ -404,8 +404,6 @@
                 <configuration>
                   <propertyName>test.coverage</propertyName>
                   <includes><include>io.quorate.*</include></includes>
-                  <!-- Servers with planted mistakes are loaded by such a class loader. -->
-                  <exclClassLoaders>java.net.URLClassLoader</exclClassLoaders>
                 </configuration>
               </execution>
             </executions>

@@ -17,6 +17,8 @@
   <properties>
     <test.jvms>1</test.jvms>
     <test.jit>-XX:+TieredCompilation -Xms1g -Xmn700m</test.jit>
+    <!-- The coverage agent would add at least a quarter to the longest tests of the build. -->
+    <jacoco.skip>true</jacoco.skip>
   </properties>
 
   <dependencies>
