@@ -1,5 +1,6 @@
 package io.quorate.tools;
 
+import io.quorate.node.api.Json;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
@@ -73,17 +74,23 @@ public final class AdminClient {
     }
   }
 
+  /** Sends {@code GET path} and returns the answer, a record of {@code io.quorate.node.api}. */
+  public <T> T get(String path, Class<T> type) {
+    return get(path, Map.of(), type);
+  }
+
+  public <T> T get(String path, Map<String, String> parameters, Class<T> type) {
+    return parse(get(path, parameters), type);
+  }
+
   /** Returns the body of the response to {@code GET path}. */
   public String get(String path, Map<String, String> parameters) {
     return ok(ask("GET", path, parameters));
   }
 
-  public Json json(String path) {
-    return json(path, Map.of());
-  }
-
-  public Json json(String path, Map<String, String> parameters) {
-    return parsed(get(path, parameters));
+  /** Sends {@code POST path} and returns the answer. */
+  public <T> T post(String path, Map<String, String> parameters, Class<T> type) {
+    return parse(post(path, parameters), type);
   }
 
   /** Sends {@code POST path} and returns the body of the response. */
@@ -92,11 +99,15 @@ public final class AdminClient {
   }
 
   /** Parses a response body as JSON. */
-  public Json parsed(String body) {
+  public <T> T parse(String body, Class<T> type) {
     try {
-      return Json.parse(body);
+      return Json.read(body, type);
     } catch (IOException e) {
-      throw new CommandFailed(host + ":" + port + " answered with text that is not JSON", e);
+      String why = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
+      throw new CommandFailed(
+          "cannot read the answer of %s:%d (%s): is it a node of this version?"
+              .formatted(host, port, why),
+          e);
     }
   }
 

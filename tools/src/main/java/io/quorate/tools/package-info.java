@@ -4,8 +4,7 @@
  * <ul>
  *   <li>{@link io.quorate.tools.Quorate}: the root command. All exceptions become one line and an
  *       exit code here. {@code CommandSuggestions}: the names that a user may have meant.
- *   <li>{@link io.quorate.tools.AdminClient}, {@link io.quorate.tools.Json}: client for a node's
- *       admin interface.
+ *   <li>{@link io.quorate.tools.AdminClient}: client for a node's admin interface.
  *   <li>{@link io.quorate.tools.CredentialOptions}: the options for the login and for TLS. They and
  *       a {@link io.quorate.tools.LocalLogin} give the {@link io.quorate.tools.ClientCredentials}.
  *       {@code CertificatesCommand} makes certificates.

@@ -143,6 +143,7 @@ class ArchitectureTest {
           "io.quorate.node.config",
           "io.quorate.node.keys",
           "io.quorate.node.clients",
+          "io.quorate.node.api",
           "io.quorate.node.monitor",
           "io.quorate.node.admin",
           "io.quorate.node");

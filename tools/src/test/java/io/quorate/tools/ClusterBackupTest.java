@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
+import io.quorate.node.api.ClusterAnswers.Epochs;
+import io.quorate.node.api.SnapshotAnswers.FoundBackup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -172,14 +174,16 @@ class ClusterBackupTest {
   void aNodeThatOwnsMoreRowsNeedsTheExportsOfTheOthers() {
     node(1).tool(0, "backup", "one", "app");
     AdminClient first = new AdminClient(SUBNET + 1, 7080, 60_000);
-    assertThat(first.json("/v1/backup", Map.of("name", "one")).bool("own_export_suffices"))
+    assertThat(
+            first.get("/v1/backup", Map.of("name", "one"), FoundBackup.class).ownExportSuffices())
         .isTrue();
 
     session.execute("DROP TABLE app.t");
     session.execute(
         "ALTER KEYSPACE app WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 2}");
-    first.json("/v1/epoch");
-    assertThat(first.json("/v1/backup", Map.of("name", "one")).bool("own_export_suffices"))
+    first.get("/v1/epoch", Epochs.class);
+    assertThat(
+            first.get("/v1/backup", Map.of("name", "one"), FoundBackup.class).ownExportSuffices())
         .isFalse();
   }
 
@@ -260,7 +264,7 @@ class ClusterBackupTest {
     Awaitility.await()
         .atMost(Duration.ofSeconds(60))
         .until(() -> {
-          snapshot.put("epoch", first.json("/v1/epoch").text("epoch"));
+          snapshot.put("epoch", Long.toString(first.get("/v1/epoch", Epochs.class).epoch()));
           return IntStream.rangeClosed(1, 3).allMatch(number -> isTaken(number, snapshot));
         });
     first.post("/v1/snapshots/export", Map.of("name", "two"));
@@ -334,7 +338,7 @@ class ClusterBackupTest {
     try {
       assertThat(node(2).tool(0, "backup", "busy")).contains("backup busy is complete: 3 nodes");
       AdminClient first = new AdminClient(SUBNET + 1, 7080, 60_000);
-      long epoch = first.json("/v1/epoch").number("epoch");
+      long epoch = first.get("/v1/epoch", Epochs.class).epoch();
       session.execute("TRUNCATE app.t");
       assertThat(
               first

@@ -3,6 +3,7 @@ package io.quorate.tools;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.node.api.NodeAnswers.Info;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,7 +56,8 @@ class CredentialOptionsTest {
   @Test
   void aTokenDoesNotLeaveThisMachineWithoutTls() {
     ClientCredentials token = new ClientCredentials(null, "", "secret", null);
-    assertThatThrownBy(() -> new AdminClient("192.0.2.1", 7080, 1, token).json("/v1/info"))
+    assertThatThrownBy(
+            () -> new AdminClient("192.0.2.1", 7080, 1, token).get("/v1/info", Info.class))
         .hasMessage("a token is sent to 192.0.2.1 only with TLS: add --ssl");
   }
 }

@@ -50,8 +50,8 @@ class NodeToolTest {
     return node.tool(code, words.split(" "));
   }
 
-  private Json json(String words) throws IOException {
-    return Json.parse(tool("-o json " + words));
+  private JsonValue json(String words) throws IOException {
+    return JsonValue.parse(tool("-o json " + words));
   }
 
   private static void fitsInto80Columns(String report) {
@@ -147,7 +147,7 @@ class NodeToolTest {
         .contains("(bytes)")
         .containsPattern("\n99% +[0-9.]+ +[0-9.]+ +1\\.00 +[0-9]+ +[0-9]+\n")
         .endsWith("\n\n");
-    Json figures = json("tablehistograms shop.visits").elements().getFirst();
+    JsonValue figures = json("tablehistograms shop.visits").elements().getFirst();
     assertThat(figures.at("write_micros").number("count")).isEqualTo(100);
     assertThat(figures.at("write_micros").real("p99")).isPositive();
     assertThat(figures.at("partition_cells").number("count")).isEqualTo(10);

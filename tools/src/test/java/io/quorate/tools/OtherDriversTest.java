@@ -104,17 +104,17 @@ class OtherDriversTest {
   /** Checks what a script has printed. */
   private static void assertTraces(Result result) throws IOException {
     assertThat(result.code()).as("%s%s", result.output(), result.errors()).isZero();
-    List<Json> traces = Json.parse(result.output()).elements();
+    List<JsonValue> traces = JsonValue.parse(result.output()).elements();
     assertThat(traces)
         .extracting(trace -> trace.text("query"))
         .containsExactly("INSERT INTO t (k, v) VALUES (1, 'a')", "SELECT v FROM t WHERE k = 1");
-    for (Json trace : traces) {
+    for (JsonValue trace : traces) {
       assertThat(trace.text("request")).isEqualTo("Execute CQL3 query");
       assertThat(trace.text("coordinator")).startsWith(SUBNET);
       assertThat(trace.text("client")).startsWith("127.0.");
       assertThat(trace.number("micros")).isPositive();
       assertThat(trace.number("started")).isCloseTo(Instant.now().getEpochSecond(), within(600L));
-      List<Json> events = trace.at("events").elements();
+      List<JsonValue> events = trace.at("events").elements();
       assertThat(events)
           .allSatisfy(
               event -> assertThat(event.text("source")).isEqualTo(trace.text("coordinator")));
@@ -136,7 +136,7 @@ class OtherDriversTest {
         .containsExactly("refused", "b", "unauthorized");
   }
 
-  private static List<String> activities(Json trace) {
+  private static List<String> activities(JsonValue trace) {
     return trace.at("events").elements().stream().map(event -> event.text("activity")).toList();
   }
 

@@ -3,6 +3,9 @@ package io.quorate.tools;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.quorate.node.api.Json;
+import io.quorate.node.api.RingAnswers.Survey;
+import io.quorate.tools.nodetool.PartialAnswer;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -147,7 +150,9 @@ class QuorateTest {
         "/v1/metadata",
         exchange -> {
           requests.incrementAndGet();
-          byte[] body = "{\"majority_lost\": true}".getBytes(StandardCharsets.UTF_8);
+          byte[] body =
+              Json.write(PartialAnswer.of(Survey.class, "{\"majority_lost\": true}"))
+                  .getBytes(StandardCharsets.UTF_8);
           exchange.sendResponseHeaders(200, body.length);
           exchange.getResponseBody().write(body);
           exchange.close();

@@ -1,6 +1,7 @@
 package io.quorate.tools;
 
 import io.quorate.client.Session;
+import io.quorate.node.api.NodeAnswers.Info;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -116,7 +117,7 @@ final class TestCluster implements AutoCloseable {
   }
 
   long pendingHints(int number) {
-    return admin(number).json("/v1/info").at("hints").number("pending");
+    return admin(number).get("/v1/info", Info.class).hints().pending();
   }
 
   /** Returns a session with the first running node. */

@@ -1,6 +1,5 @@
 package io.quorate.node.admin;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -24,6 +23,7 @@ import io.quorate.environment.Network.Handler;
 import io.quorate.environment.Timer;
 import io.quorate.environment.TlsMode;
 import io.quorate.metadata.roles.Permission;
+import io.quorate.node.api.Json;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -103,6 +103,19 @@ final class AdminServer {
       List<String> values = parameters.get(name);
       return values == null || values.isEmpty() ? null : values.getFirst();
     }
+
+    /** Returns the first value of a parameter, or refuses the request. */
+    String required(String name) {
+      String value = parameter(name);
+      if (value == null) {
+        throw new IllegalArgumentException("parameter '" + name + "' is missing");
+      }
+      return value;
+    }
+
+    boolean isTrue(String name) {
+      return "true".equals(parameter(name));
+    }
   }
 
   /** Computes the response to a request at once. */
@@ -132,13 +145,9 @@ final class AdminServer {
       return new Reply(status, "text/plain; charset=utf-8", body);
     }
 
-    /** Returns a value of maps, lists, texts and numbers as JSON. */
+    /** Returns a value as {@link Json}. */
     static Reply json(Object value) {
-      try {
-        return new Reply(200, "application/json", JSON.std.asString(value) + "\n");
-      } catch (IOException e) {
-        return error(500, "cannot encode the response: " + e.getMessage());
-      }
+      return new Reply(200, "application/json", Json.write(value) + "\n");
     }
 
     static Reply error(int status, String message) {

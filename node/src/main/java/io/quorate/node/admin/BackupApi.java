@@ -1,10 +1,8 @@
 package io.quorate.node.admin;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileFailure;
-import io.quorate.environment.FileSystem;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.KeyspaceMetadata;
 import io.quorate.metadata.NodeInfo;
@@ -12,17 +10,24 @@ import io.quorate.metadata.Replication;
 import io.quorate.metadata.SchemaRestore;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
+import io.quorate.node.api.ClusterAnswers.Epochs;
+import io.quorate.node.api.Json;
+import io.quorate.node.api.SnapshotAnswers.BackupManifest;
+import io.quorate.node.api.SnapshotAnswers.BackupNode;
+import io.quorate.node.api.SnapshotAnswers.Backups;
+import io.quorate.node.api.SnapshotAnswers.FoundBackup;
+import io.quorate.node.api.SnapshotAnswers.ListedBackup;
 import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.node.monitor.BackupTimes;
 import io.quorate.sstable.maintenance.SnapshotManifest;
 import io.quorate.sstable.row.TokenRange;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -71,11 +76,8 @@ final class BackupApi {
 
   private void epoch(Consumer<Reply> reply) {
     ClusterMetadata metadata = node.metadata();
-    Map<String, Object> answer = new LinkedHashMap<>();
-    answer.put("epoch", metadata.epoch());
-    answer.put("ownership_epoch", metadata.ownershipEpoch());
-    answer.put("ownership_is_changing", metadata.isChanging());
-    reply.accept(Reply.json(answer));
+    reply.accept(
+        Reply.json(new Epochs(metadata.epoch(), metadata.ownershipEpoch(), metadata.isChanging())));
   }
 
   /** Works on the exports of a backup, on a background thread. */
@@ -120,7 +122,7 @@ final class BackupApi {
             SavedSchema.read(exports.getFirst().origin(), request).keyspaces().values(),
             node.metadata(),
             environment.random()::nextUuid);
-    boolean alters = "true".equals(request.parameter("alter"));
+    boolean alters = request.isTrue("alter");
     SchemaRestoration restoration =
         new SchemaRestoration(environment.clock(), node, request.role(), plan, alters, reply);
     environment.shards().currentOrFirst().execute(restoration::start);
@@ -154,31 +156,25 @@ final class BackupApi {
             node.engine()
                 .snapshots()
                 .allExported(
-                    directory,
-                    snapshots.answering(
-                        reply,
-                        exports -> {
-                          List<Object> backups = new ArrayList<>();
-                          for (var backup : exports.entrySet()) {
-                            backups.add(entry(directory, backup.getKey(), backup.getValue()));
-                          }
-                          return Map.of("directory", directory.toString(), "backups", backups);
-                        })));
+                    directory, snapshots.answering(reply, exports -> backups(directory, exports))));
   }
 
-  private Object entry(Path directory, String name, List<SnapshotManifest> exports) {
-    SnapshotManifest first = exports.getFirst();
-    Map<String, Object> entry = new LinkedHashMap<>();
-    entry.put("backup", name);
-    entry.put(
-        "state", environment.files().exists(manifest(directory, name)) ? "COMPLETE" : "INCOMPLETE");
-    entry.put("created_millis", first.createdMillis());
-    entry.put("nodes", exports.size());
-    entry.put("cluster_nodes", first.origin().hosts().size());
-    entry.put("tables", first.tables().stream().map(SnapshotManifest.TableFiles::name).toList());
-    entry.put("files", exports.stream().mapToInt(SnapshotManifest::fileCount).sum());
-    entry.put("bytes", exports.stream().mapToLong(SnapshotManifest::bytes).sum());
-    return entry;
+  private Backups backups(Path directory, Map<String, List<SnapshotManifest>> exportsByName) {
+    List<ListedBackup> backups = new ArrayList<>();
+    exportsByName.forEach((name, exports) -> {
+      SnapshotManifest first = exports.getFirst();
+      backups.add(
+          new ListedBackup(
+              name,
+              environment.files().exists(manifest(directory, name)) ? "COMPLETE" : "INCOMPLETE",
+              first.createdMillis(),
+              exports.size(),
+              first.origin().hosts().size(),
+              first.tables().stream().map(SnapshotManifest.TableFiles::name).toList(),
+              exports.stream().mapToInt(SnapshotManifest::fileCount).sum(),
+              exports.stream().mapToLong(SnapshotManifest::bytes).sum()));
+    });
+    return new Backups(directory.toString(), backups);
   }
 
   /** Returns the exports with a name, and the manifest if there is one. */
@@ -189,25 +185,31 @@ final class BackupApi {
         (directory, exports) -> reply.accept(Reply.json(describe(request, directory, exports))));
   }
 
-  private Object describe(Request request, Path directory, List<SnapshotManifest> exports)
+  private FoundBackup describe(Request request, Path directory, List<SnapshotManifest> exports)
       throws IOException {
-    FileSystem files = environment.files();
-    Path manifest = manifest(directory, SnapshotApi.name(request));
-    Map<String, @Nullable Object> answer = new LinkedHashMap<>();
-    answer.put("directory", directory.toString());
-    answer.put(
-        "manifest", files.exists(manifest) ? JSON.std.anyFrom(files.readAll(manifest)) : null);
-
-    answer.put(
-        "exports", exports.stream().map(export -> export.origin().hostId().toString()).toList());
     Collection<KeyspaceMetadata> keyspaces =
         exports.isEmpty()
             ? List.of()
             : SavedSchema.read(exports.getFirst().origin(), request).keyspaces().values();
-    answer.put("keyspaces", keyspaces.stream().map(KeyspaceMetadata::name).toList());
-    answer.put("tables", keyspaces.stream().mapToInt(keyspace -> keyspace.tables().size()).sum());
-    answer.put("own_export_suffices", exports.stream().anyMatch(this::hasOwnedTokens));
-    return answer;
+    return new FoundBackup(
+        directory.toString(),
+        readManifest(manifest(directory, SnapshotApi.name(request))),
+        exports.stream().map(export -> export.origin().hostId()).toList(),
+        keyspaces.stream().map(KeyspaceMetadata::name).toList(),
+        keyspaces.stream().mapToInt(keyspace -> keyspace.tables().size()).sum(),
+        exports.stream().anyMatch(this::hasOwnedTokens));
+  }
+
+  private @Nullable BackupManifest readManifest(Path file) throws IOException {
+    if (!environment.files().exists(file)) {
+      return null;
+    }
+    String text = new String(environment.files().readAll(file), StandardCharsets.UTF_8);
+    try {
+      return Json.read(text, BackupManifest.class);
+    } catch (IOException e) {
+      throw new IOException(file + " is not the manifest of a backup: " + e.getMessage(), e);
+    }
   }
 
   /** Returns whether an export is that of this node, and has all tokens that it owns now. */
@@ -238,7 +240,7 @@ final class BackupApi {
             reply.accept(Reply.json(complete(request, directory, exports, absent))));
   }
 
-  private Object complete(
+  private BackupManifest complete(
       Request request, Path directory, List<SnapshotManifest> exports, List<String> absent)
       throws IOException {
     String name = SnapshotApi.name(request);
@@ -261,27 +263,22 @@ final class BackupApi {
       }
     }
     checkRestorable(own, SavedSchema.read(own.origin(), request));
-    Map<String, @Nullable Object> manifest = new LinkedHashMap<>();
-    manifest.put("backup", name);
-    manifest.put("cluster", own.origin().cluster());
-    manifest.put("created", Instant.ofEpochMilli(own.createdMillis()).toString());
-    manifest.put("epoch", own.origin().epoch());
-    manifest.put("tables", own.tables().stream().map(SnapshotManifest.TableFiles::name).toList());
-    List<Object> nodes = new ArrayList<>();
+    List<BackupNode> nodes = new ArrayList<>();
     for (UUID host : own.origin().hosts()) {
-      Map<String, Object> entry = new LinkedHashMap<>();
-      entry.put("host_id", host.toString());
       NodeInfo info = node.metadata().member(host);
-      entry.put("address", info == null ? "" : info.internode().toString());
-      entry.put("backed_up", !absent.contains(host.toString()));
-      nodes.add(entry);
+      String address = info == null ? "" : info.internode().toString();
+      nodes.add(new BackupNode(host, address, !absent.contains(host.toString())));
     }
-    manifest.put("nodes", nodes);
-    environment
-        .files()
-        .replace(
-            manifest(directory, name),
-            JSON.std.with(JSON.Feature.PRETTY_PRINT_OUTPUT).asBytes(manifest));
+    BackupManifest manifest =
+        new BackupManifest(
+            name,
+            own.origin().cluster(),
+            Instant.ofEpochMilli(own.createdMillis()).toString(),
+            own.origin().epoch(),
+            own.tables().stream().map(SnapshotManifest.TableFiles::name).toList(),
+            nodes);
+    byte[] bytes = Json.writeIndented(manifest).getBytes(StandardCharsets.UTF_8);
+    environment.files().replace(manifest(directory, name), bytes);
     times.record(BackupTimes.Event.BACKUP);
     return manifest;
   }

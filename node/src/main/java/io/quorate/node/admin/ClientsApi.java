@@ -4,12 +4,10 @@ import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
-import io.quorate.node.clients.ConnectedClient;
+import io.quorate.node.api.NodeAnswers.ClientList;
+import io.quorate.node.clients.Clients;
 import io.quorate.node.monitor.AdministeredNode;
 import java.io.IOException;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 
 /**
@@ -63,31 +61,7 @@ final class ClientsApi {
   }
 
   private void list(Request request, Consumer<Reply> reply) {
-    node.clients()
-        .describe(clients -> {
-          List<Map<String, Object>> connections =
-              clients.stream().map(ClientsApi::describe).toList();
-          reply.accept(
-              Reply.json(
-                  Map.of(
-                      "accepts_clients",
-                      node.clients().isListening(),
-                      "connections",
-                      connections)));
-        });
-  }
-
-  private static Map<String, Object> describe(ConnectedClient client) {
-    Map<String, Object> entry = new LinkedHashMap<>();
-    entry.put("address", client.address().toString());
-    entry.put("role", client.role());
-    entry.put("shard", client.shard());
-    entry.put("driver_name", client.driver());
-    entry.put("driver_version", client.driverVersion());
-    entry.put("protocol_version", client.protocolVersion());
-    entry.put("requests", client.requests());
-    entry.put("running_requests", client.running());
-    entry.put("waiting_requests", client.waiting());
-    return entry;
+    Clients clients = node.clients();
+    clients.describe(open -> reply.accept(Reply.json(new ClientList(clients.isListening(), open))));
   }
 }

@@ -5,6 +5,10 @@ import io.quorate.environment.Environment;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.encrypted.MasterKeys;
 import io.quorate.node.admin.AdminServer.Reply;
+import io.quorate.node.api.NodeAnswers.EncryptionStatus;
+import io.quorate.node.api.NodeAnswers.KeyState;
+import io.quorate.node.api.NodeAnswers.KeyUse;
+import io.quorate.node.api.TaskAnswers.StartedTasks;
 import io.quorate.node.keys.DataFiles.Area;
 import io.quorate.node.keys.Encryption;
 import io.quorate.node.keys.Encryption.Amount;
@@ -61,7 +65,7 @@ final class EncryptionApi {
                       400,
                       "encryption is off: set encryption_key_file or encryption_key_command in"
                           + " quorate.yaml, and restart the node"));
-      server.get("/v1/encryption", AdminServer.json(request -> Map.of("enabled", false)));
+      server.get("/v1/encryption", AdminServer.json(request -> new EncryptionStatus(false, null)));
       server.post("/v1/encryption/rotate", off);
       server.post("/v1/encryption/rewrite", off);
       return;
@@ -91,13 +95,13 @@ final class EncryptionApi {
     });
   }
 
-  private Map<String, Object> describe(Map<Group, Amount> counted) {
+  private EncryptionStatus describe(Map<Group, Amount> counted) {
     MasterKeys keys = encryption.keys();
     Set<String> ids = new LinkedHashSet<>(keys.ids());
     counted.keySet().stream().map(Group::keyId).filter(Objects::nonNull).sorted().forEach(ids::add);
-    List<Object> described = new ArrayList<>();
+    List<KeyState> described = new ArrayList<>();
     for (String id : ids) {
-      Map<String, Object> areas = areas(counted, id);
+      Map<String, Amount> areas = areas(counted, id);
       String state;
       if (id.equals(keys.currentId())) {
         state = "current";
@@ -106,37 +110,26 @@ final class EncryptionApi {
       } else {
         state = areas.isEmpty() ? "unused" : "needed";
       }
-      Map<String, Object> key = new LinkedHashMap<>();
-      key.put("id", id);
-      key.put("state", state);
-      key.put("areas", areas);
-      described.add(key);
+      described.add(new KeyState(id, state, areas));
     }
-    Map<String, Object> answer = new LinkedHashMap<>();
-    answer.put("enabled", true);
-    answer.put("keys", described);
-    answer.put("unencrypted", areas(counted, null));
-    return answer;
+    return new EncryptionStatus(true, new KeyUse(described, areas(counted, null)));
   }
 
-  private static Map<String, Object> areas(Map<Group, Amount> counted, @Nullable String keyId) {
-    Map<String, Object> areas = new LinkedHashMap<>();
+  private static Map<String, Amount> areas(Map<Group, Amount> counted, @Nullable String keyId) {
+    Map<String, Amount> areas = new LinkedHashMap<>();
     for (Area area : Area.values()) {
       Amount amount = counted.get(new Group(keyId, area));
       if (amount != null) {
-        Map<String, Long> entry = new LinkedHashMap<>();
-        entry.put("files", amount.files());
-        entry.put("bytes", amount.bytes());
-        areas.put(area.name().toLowerCase(Locale.ROOT), entry);
+        areas.put(area.name().toLowerCase(Locale.ROOT), amount);
       }
     }
     return areas;
   }
 
-  private Object rotate() {
+  private StartedTasks rotate() {
     StorageTask task = new StorageTask(StorageTask.Kind.KEY_ROTATION, "encryption keys");
     node.tasks().add(task);
-    Object begun = Map.of("tasks", ids(List.of(task)));
+    StartedTasks begun = new StartedTasks(null, ids(List.of(task)));
     rotations.execute(() -> {
       try {
         int changed = encryption.rotate(node.config().backupDirectory(), node.hostId(), task);
@@ -152,12 +145,12 @@ final class EncryptionApi {
   }
 
   /** Includes the internal tables, such as the log of batches. */
-  private Object rewrite() {
+  private StartedTasks rewrite() {
     List<StorageTask> tasks =
         node.engine().tableIds().stream()
             .map(id -> node.engine().maintenance().encrypt(id, Answer.ended(() -> {})))
             .toList();
-    return Map.of("tables", tasks.size(), "tasks", ids(tasks));
+    return new StartedTasks(tasks.size(), ids(tasks));
   }
 
   private List<Long> ids(List<StorageTask> tasks) {

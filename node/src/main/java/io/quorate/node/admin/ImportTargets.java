@@ -61,7 +61,7 @@ final class ImportTargets implements SnapshotImport.Targets {
         omissions,
         ownedByKeyspace.computeIfAbsent(
             table.keyspace(), keyspace -> metadata.ownedTokens(node.hostId(), keyspace)),
-        "true".equals(request.parameter("merge")) ? PurgedTombstones.IGNORED : purged(table));
+        request.isTrue("merge") ? PurgedTombstones.IGNORED : purged(table));
   }
 
   private SavedSchema schema(Origin origin) throws IOException {

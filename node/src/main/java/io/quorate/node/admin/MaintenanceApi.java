@@ -7,24 +7,25 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
+import io.quorate.node.api.TaskAnswers.Compactions;
+import io.quorate.node.api.TaskAnswers.EndedCompaction;
+import io.quorate.node.api.TaskAnswers.RateLimit;
+import io.quorate.node.api.TaskAnswers.StartedTasks;
+import io.quorate.node.api.TaskAnswers.Task;
+import io.quorate.node.api.TaskAnswers.Work;
 import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.node.monitor.Tasks;
-import io.quorate.sstable.maintenance.CompactionHistory;
 import io.quorate.sstable.maintenance.CompactionOptions;
-import io.quorate.sstable.maintenance.CompactionStats;
 import io.quorate.sstable.maintenance.Maintenance;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.table.StorageTask;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Compaction and other tasks on SSTables.
@@ -72,7 +73,7 @@ final class MaintenanceApi {
   }
 
   private void repair(Request request, Consumer<Reply> reply) {
-    boolean onlyFirstReplica = "true".equals(request.parameter("primary"));
+    boolean onlyFirstReplica = request.isTrue("primary");
     long bytesPerSecond = node.config().streamBytesPerSecond();
     each((table, ended) -> node.repairs().add(table.id(), onlyFirstReplica, bytesPerSecond, ended))
         .handle(request, reply);
@@ -82,29 +83,21 @@ final class MaintenanceApi {
     return node.engine().maintenance();
   }
 
-  private Object tasks() {
+  private List<Task> tasks() {
     return node.tasks().all().stream().map(this::describe).toList();
   }
 
-  private Map<String, @Nullable Object> describe(Tasks.Task task) {
+  private Task describe(Tasks.Task task) {
     StorageTask work = task.work();
-    long nowMicros = environment.clock().wallMicros();
-    Map<String, @Nullable Object> entry = new LinkedHashMap<>();
-    entry.put("id", task.id());
-    entry.put("kind", work.kind().name().toLowerCase(Locale.ROOT));
-
-    entry.put("what", node.subjectOf(work));
-    entry.put("state", work.state().name());
-    entry.put("done_bytes", work.doneBytes());
-    entry.put("total_bytes", work.totalBytes());
-    entry.put("started_seconds_ago", (nowMicros - task.startedMicros()) / 1_000_000);
+    Work progress = node.describe(work); // first, so that a task that is over has its result
     IOException failure = work.failure();
-    entry.put("outcome", failure == null ? work.outcome() : FileFailure.describe(failure));
     Object result = work.result();
-    if (result != null) {
-      entry.put("result", SnapshotApi.describeResult(result));
-    }
-    return entry;
+    return new Task(
+        task.id(),
+        progress,
+        (environment.clock().wallMicros() - task.startedMicros()) / 1_000_000,
+        failure == null ? work.outcome() : FileFailure.describe(failure),
+        result == null ? null : SnapshotApi.describeResult(result));
   }
 
   private Tasks.Task task(Request request) {
@@ -119,7 +112,7 @@ final class MaintenanceApi {
     return task;
   }
 
-  private Object cancel(Request request) {
+  private Task cancel(Request request) {
     Tasks.Task task = task(request);
     boolean isStream = task.work().kind() == StorageTask.Kind.STREAM;
     if (isStream && !task.isOver() && !node.rebuild().cancel(task.work())) {
@@ -129,46 +122,37 @@ final class MaintenanceApi {
     return describe(task);
   }
 
-  private Object stats() {
-    CompactionStats stats = maintenance().stats();
-    Map<String, Object> answer = new LinkedHashMap<>();
-    answer.put("pending", stats.pending());
-    answer.put("running", stats.running());
-    answer.put("completed", stats.completed());
-    answer.put("failed", stats.failed());
-    answer.put("read_bytes", stats.readBytes());
-    answer.put("written_bytes", stats.writtenBytes());
-    answer.put("throughput_bytes_per_second", maintenance().options().bytesPerSecond());
-    answer.put(
-        "tasks",
-        node.tasks().all().stream().filter(task -> !task.isOver()).map(this::describe).toList());
-    return answer;
+  private Compactions stats() {
+    return new Compactions(
+        maintenance().stats(), limit(), tasks().stream().filter(task -> !task.isOver()).toList());
   }
 
-  private Object history() {
-    return maintenance().history().entries().stream().map(this::ended).toList();
+  private RateLimit limit() {
+    return new RateLimit(maintenance().options().bytesPerSecond());
   }
 
-  private Map<String, Object> ended(CompactionHistory.Entry compaction) {
-    Map<String, Object> entry = new LinkedHashMap<>();
-    entry.put("table", node.tableName(compaction.tableId()));
-    entry.put("kind", compaction.kind().name().toLowerCase(Locale.ROOT));
-    entry.put("ended_millis", compaction.endedMicros() / 1_000);
-    entry.put("took_millis", compaction.tookNanos() / 1_000_000);
-    entry.put("input_sstables", compaction.inputs());
-    entry.put("input_bytes", compaction.inputBytes());
-    entry.put("written_bytes", compaction.writtenBytes());
-    return entry;
+  private List<EndedCompaction> history() {
+    return maintenance().history().entries().stream()
+        .map(entry ->
+            new EndedCompaction(
+                node.tableName(entry.tableId()),
+                entry.kind().name().toLowerCase(Locale.ROOT),
+                entry.endedMicros() / 1_000,
+                entry.tookNanos() / 1_000_000,
+                entry.inputs(),
+                entry.inputBytes(),
+                entry.writtenBytes()))
+        .toList();
   }
 
-  private Object setThroughput(Request request) {
+  private RateLimit setThroughput(Request request) {
     String text = request.parameter("mib");
     if (text == null || !text.matches("[0-9]{1,9}")) {
       throw new IllegalArgumentException("'mib' must be a number of MiB a second; 0 is no limit");
     }
     CompactionOptions options = maintenance().options();
     maintenance().configure(options.withBytesPerSecond(Long.parseLong(text) << 20));
-    return Map.of("throughput_bytes_per_second", maintenance().options().bytesPerSecond());
+    return limit();
   }
 
   /** Returns the token ranges of which this node is a replica. */
@@ -215,7 +199,7 @@ final class MaintenanceApi {
         }
       }
       if (!waits) {
-        reply.accept(Reply.json(Map.of("tables", tables.size(), "tasks", ids)));
+        reply.accept(Reply.json(new StartedTasks(tables.size(), ids)));
       }
       oneEnded.run();
     };
@@ -229,7 +213,7 @@ final class MaintenanceApi {
       }
     }
     return failures.isEmpty()
-        ? Reply.json(Map.of("tables", ended.size(), "tasks", ids))
+        ? Reply.json(new StartedTasks(ended.size(), ids))
         : Reply.error(500, String.join("; ", failures));
   }
 }

@@ -3,6 +3,12 @@ package io.quorate.node.admin;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
+import io.quorate.node.api.RingAnswers.MemberState;
+import io.quorate.node.api.RingAnswers.RaftMember;
+import io.quorate.node.api.RingAnswers.RaftState;
+import io.quorate.node.api.RingAnswers.Recovered;
+import io.quorate.node.api.RingAnswers.Survey;
+import io.quorate.node.api.RingAnswers.Transfer;
 import io.quorate.node.metadata.MetadataRecovery;
 import io.quorate.node.metadata.RaftMetadataRing;
 import io.quorate.node.monitor.AdministeredNode;
@@ -12,14 +18,12 @@ import io.quorate.raft.RecoveryPlan;
 import io.quorate.raft.RingEvidence;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The metadata ring.
@@ -48,27 +52,26 @@ final class MetadataRingApi {
     server.post("/v1/metadata/recover", this::recover);
   }
 
-  private Object raft() {
+  private RaftState raft() {
     RaftStatus status = node.raft().status();
     Map<PeerId, NodeInfo> nodes = nodes();
-    Map<String, @Nullable Object> raft = new LinkedHashMap<>();
-    raft.put("self", status.self().toString());
-    raft.put("ring", status.ring().toString());
-    raft.put("role", status.role().name());
-    raft.put("term", status.term());
-    raft.put("leader", status.leader() == null ? null : status.leader().toString());
-    raft.put("commit_index", status.commitIndex());
-    raft.put("applied_index", status.appliedIndex());
-    raft.put("last_index", status.lastIndex());
-    raft.put("snapshot_index", status.snapshotIndex());
-    raft.put("leader_changes", status.leaderChanges());
-    raft.put("voters", status.voters().stream().map(PeerId::toString).toList());
-    raft.put("outgoing_voters", status.outgoingVoters().stream().map(PeerId::toString).toList());
-    raft.put("state_differs_at", status.stateDiffersAt());
-    raft.put("members", members(status, nodes));
-    raft.put("warnings", warnings(status, nodes));
-    raft.put("failure", status.failure());
-    return raft;
+    return new RaftState(
+        status.self(),
+        status.ring().toString(),
+        status.role().name(),
+        status.term(),
+        status.leader(),
+        status.commitIndex(),
+        status.appliedIndex(),
+        status.lastIndex(),
+        status.snapshotIndex(),
+        status.leaderChanges(),
+        List.copyOf(status.voters()),
+        List.copyOf(status.outgoingVoters()),
+        status.stateDiffersAt(),
+        members(status, nodes),
+        warnings(status, nodes),
+        status.failure());
   }
 
   private Map<PeerId, NodeInfo> nodes() {
@@ -78,38 +81,31 @@ final class MetadataRingApi {
   }
 
   /** Describes the voters, the other nodes of the cluster, and the followers of this leader. */
-  private List<Object> members(RaftStatus status, Map<PeerId, NodeInfo> nodes) {
+  private List<RaftMember> members(RaftStatus status, Map<PeerId, NodeInfo> nodes) {
     Map<PeerId, RaftStatus.PeerStatus> followers = new TreeMap<>();
     status.peers().forEach(peer -> followers.put(peer.peer(), peer));
     Set<PeerId> all = new TreeSet<>(nodes.keySet());
     all.addAll(status.voters());
     all.addAll(status.outgoingVoters());
     all.addAll(followers.keySet());
-    List<Object> members = new ArrayList<>();
+    List<RaftMember> members = new ArrayList<>();
     for (PeerId peer : all) {
       NodeInfo info = nodes.get(peer);
       RaftStatus.PeerStatus follower = followers.get(peer);
-      Map<String, @Nullable Object> entry = new LinkedHashMap<>();
-      entry.put("peer", peer.toString());
-      entry.put("kind", kind(status, peer));
-      entry.put("witness", info != null && info.isWitness());
-      entry.put("datacenter", info == null ? null : info.datacenter());
-      entry.put("rack", info == null ? null : info.rack());
-      entry.put("status", info == null ? "UNKNOWN" : node.isAlive(info.hostId()) ? "UP" : "DOWN");
-      // Only the leader knows the progress of the others.
       boolean isSelf = peer.equals(status.self());
-      entry.put(
-          "match_index",
-          isSelf
-              ? Long.valueOf(status.lastIndex())
-              : follower == null ? null : follower.matchIndex());
-      entry.put(
-          "lag",
-          isSelf && status.self().equals(status.leader())
-              ? Long.valueOf(0)
-              : follower == null ? null : follower.lag());
-      entry.put("active", isSelf || (follower != null && follower.isActive()));
-      members.add(entry);
+      Long matchIndex = follower == null ? null : follower.matchIndex();
+      Long lag = follower == null ? null : follower.lag();
+      members.add(
+          new RaftMember(
+              peer,
+              kind(status, peer),
+              info != null && info.isWitness(),
+              info == null ? null : info.datacenter(),
+              info == null ? null : info.rack(),
+              info == null ? "UNKNOWN" : node.statusOf(info),
+              isSelf ? Long.valueOf(status.lastIndex()) : matchIndex,
+              isSelf && peer.equals(status.leader()) ? Long.valueOf(0) : lag,
+              isSelf || (follower != null && follower.isActive())));
     }
     return members;
   }
@@ -157,45 +153,39 @@ final class MetadataRingApi {
     return warnings;
   }
 
-  private static Map<String, @Nullable Object> describe(MetadataRecovery.Findings findings) {
+  private static Survey describe(MetadataRecovery.Findings findings) {
     RecoveryPlan plan = findings.plan();
-    Map<String, @Nullable Object> answer = new LinkedHashMap<>();
-    answer.put("ring", plan.ring().toString());
-    answer.put("majority_lost", plan.refusal() == null);
-    answer.put("because", plan.refusal());
-    answer.put("founder", plan.founder() == null ? null : plan.founder().toString());
-    answer.put("certain_index", plan.certainIndex());
-    answer.put("uncertain_entries", plan.uncertain());
-    Map<String, Object> dropped = new LinkedHashMap<>();
-    plan.dropped().forEach((peer, entries) -> dropped.put(peer.toString(), entries));
-    answer.put("dropped_entries", dropped);
-    answer.put("answering_voters", texts(plan.answering()));
-    answer.put("lost_voters", texts(plan.lost()));
-    List<Object> members = new ArrayList<>();
-    findings.answers().forEach((peer, evidence) -> members.add(describe(evidence)));
-    answer.put("members", members);
-    answer.put("silent", texts(findings.silent()));
-    return answer;
+    return new Survey(
+        plan.ring().toString(),
+        plan.refusal() == null,
+        plan.refusal(),
+        plan.founder(),
+        plan.certainIndex(),
+        plan.uncertain(),
+        plan.dropped(),
+        sorted(plan.answering()),
+        sorted(plan.lost()),
+        findings.answers().values().stream().map(MetadataRingApi::describe).toList(),
+        sorted(findings.silent()));
   }
 
-  private static Object describe(RingEvidence evidence) {
-    Map<String, @Nullable Object> entry = new LinkedHashMap<>();
-    entry.put("peer", evidence.self().toString());
-    entry.put("ring", evidence.ring().toString());
-    entry.put("term", evidence.term());
-    entry.put("leader", evidence.leader() == null ? null : evidence.leader().toString());
-    entry.put("leaderless_ms", evidence.leaderlessMillis());
-    entry.put("commit_index", evidence.commitIndex());
-    entry.put("last_index", evidence.lastIndex());
-    entry.put("voters", texts(evidence.voters()));
-    entry.put("outgoing_voters", texts(evidence.outgoing()));
-    entry.put("failure", evidence.failure());
-    entry.put("withholds_vote", evidence.withholdsVote());
-    return entry;
+  private static MemberState describe(RingEvidence evidence) {
+    return new MemberState(
+        evidence.self(),
+        evidence.ring().toString(),
+        evidence.term(),
+        evidence.leader(),
+        evidence.leaderlessMillis(),
+        evidence.commitIndex(),
+        evidence.lastIndex(),
+        sorted(evidence.voters()),
+        sorted(evidence.outgoing()),
+        evidence.failure(),
+        evidence.withholdsVote());
   }
 
-  private static List<String> texts(Collection<PeerId> peers) {
-    return peers.stream().sorted().map(PeerId::toString).toList();
+  private static List<PeerId> sorted(Collection<PeerId> peers) {
+    return peers.stream().sorted().toList();
   }
 
   private void recover(Request request, Consumer<Reply> reply) {
@@ -205,11 +195,9 @@ final class MetadataRingApi {
                 switch (outcome) {
                   case MetadataRecovery.Refused refused ->
                       Reply.error(409, "nothing was done: " + refused.why());
-                  case MetadataRecovery.Started started -> {
-                    Map<String, @Nullable Object> answer = describe(started.findings());
-                    answer.put("followers", texts(started.followers()));
-                    yield Reply.json(answer);
-                  }
+                  case MetadataRecovery.Started started ->
+                      Reply.json(
+                          new Recovered(describe(started.findings()), sorted(started.followers())));
                 }));
   }
 
@@ -225,6 +213,6 @@ final class MetadataRingApi {
       return;
     }
     node.raft().transferLeadership(peer);
-    reply.accept(Reply.json(Map.of("transferring_to", peer.toString())));
+    reply.accept(Reply.json(new Transfer(peer)));
   }
 }

@@ -2,12 +2,12 @@ package io.quorate.node.admin;
 
 import io.quorate.environment.Environment;
 import io.quorate.node.admin.AdminServer.Reply;
+import io.quorate.node.api.OverviewAnswers.SeenProblem;
 import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.node.monitor.ClusterPoll;
 import io.quorate.node.monitor.Overview;
 import io.quorate.node.monitor.OwnMetrics;
 import io.quorate.node.monitor.ProblemWatch;
-import io.quorate.node.state.Problem;
 
 /**
  * The state of the whole cluster in one answer, for people who watch it.
@@ -40,6 +40,7 @@ final class OverviewApi {
                 reply.accept(Reply.json(new Overview(node, answers, poll.silent()).describe()))));
     server.get(
         "/v1/problems",
-        AdminServer.json(request -> problems.all().stream().map(Problem::describe).toList()));
+        AdminServer.json(
+            request -> problems.all().stream().map(each -> SeenProblem.of(each, null)).toList()));
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.node.admin;
 
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
+import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
@@ -10,6 +11,12 @@ import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.Transition;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
+import io.quorate.node.api.OwnershipAnswers.Begun;
+import io.quorate.node.api.OwnershipAnswers.Change;
+import io.quorate.node.api.OwnershipAnswers.Changes;
+import io.quorate.node.api.OwnershipAnswers.Participant;
+import io.quorate.node.api.OwnershipAnswers.Plan;
+import io.quorate.node.api.TaskAnswers.StartedTasks;
 import io.quorate.node.metadata.NodeLookup;
 import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.node.monitor.Tasks;
@@ -17,7 +24,6 @@ import io.quorate.node.ownership.OwnershipPlan;
 import io.quorate.node.ownership.Streaming;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -68,67 +74,53 @@ final class OwnershipApi {
     server.post("/v1/transition/skip", this::skip);
   }
 
-  private Map<String, @Nullable Object> transition() {
-    Map<String, @Nullable Object> answer = new LinkedHashMap<>();
+  private Changes transition() {
     ClusterMetadata metadata = node.metadata();
     Map<Long, Streaming.Progress> fetching = node.transitions().progress();
-    answer.put("epoch", metadata.epoch());
-    answer.put("state", node.life().state().name());
-    answer.put(
-        "transitions",
-        metadata.transitions().stream()
-            .map(each -> describe(metadata, each, fetching.get(each.number())))
-            .toList());
     Streaming.Progress all =
         fetching.values().stream().reduce(Streaming.Progress::and).orElse(null);
-    Streaming.Progress progress = all != null ? all : node.rebuild().progress();
-    answer.put("fetching", progress == null ? null : describe(progress));
-    return answer;
+    return new Changes(
+        metadata.epoch(),
+        node.life().state().name(),
+        metadata.transitions().stream()
+            .map(each -> describe(metadata, each, fetching.get(each.number())))
+            .toList(),
+        all != null ? all : node.rebuild().progress());
   }
 
-  private static Object describe(Streaming.Progress progress) {
-    Map<String, @Nullable Object> entry = new LinkedHashMap<>();
-    entry.put("done_pieces", progress.donePieces());
-    entry.put("pieces", progress.pieces());
-    entry.put("bytes", progress.bytes());
-    entry.put("trouble", progress.trouble());
-    return entry;
-  }
-
-  private Object describe(
+  private Change describe(
       ClusterMetadata metadata, Transition transition, Streaming.@Nullable Progress fetching) {
-    Map<String, @Nullable Object> entry = new LinkedHashMap<>();
-    entry.put("number", transition.number());
-    entry.put("kind", transition.kind().name());
-    entry.put("step", transition.step().name());
     NodeInfo moving = transition.node();
-    entry.put("node", moving == null ? null : describe(moving));
     Transition.Alteration alteration = transition.alteration();
-    entry.put("keyspace", alteration == null ? null : alteration.keyspace());
     NodeInfo replaced = transition.replaced() == null ? null : metadata.node(transition.replaced());
-    entry.put("replaced", replaced == null ? null : describe(replaced));
-    entry.put("others", describe(metadata, transition.others()));
-    entry.put("awaited", describe(metadata, transition.awaited()));
-    entry.put("receivers", describe(metadata, transition.receivers()));
-    entry.put("fetching", fetching == null ? null : describe(fetching));
-    return entry;
+    return new Change(
+        transition.number(),
+        transition.kind().name(),
+        transition.step().name(),
+        moving == null ? null : describe(moving),
+        alteration == null ? null : alteration.keyspace(),
+        replaced == null ? null : describe(replaced),
+        describe(metadata, transition.others()),
+        describe(metadata, transition.awaited()),
+        describe(metadata, transition.receivers()),
+        fetching);
   }
 
-  private List<Object> describe(ClusterMetadata metadata, Collection<UUID> hostIds) {
+  private List<Participant> describe(ClusterMetadata metadata, Collection<UUID> hostIds) {
     return metadata.members().stream()
         .filter(member -> hostIds.contains(member.hostId()))
         .map(this::describe)
         .toList();
   }
 
-  private Object describe(NodeInfo info) {
-    Map<String, Object> entry = new LinkedHashMap<>();
-    entry.put("host_id", info.hostId().toString());
-    entry.put("address", info.internode().toString());
-    entry.put("status", node.isAlive(info.hostId()) ? "UP" : "DOWN");
-    entry.put("rack", info.rack());
-    entry.put("tokens", info.tokens().size());
-    return entry;
+  private Participant describe(NodeInfo info) {
+    return new Participant(
+        info.hostId(),
+        info.internode(),
+        node.statusOf(info),
+        info.rack(),
+        info.tokens().size(),
+        null);
   }
 
   private void plan(Request request, Consumer<Reply> reply) {
@@ -141,7 +133,7 @@ final class OwnershipApi {
               OwnershipPlan.of(
                   now,
                   new MetadataChange.BeginTransition(
-                      Transition.Kind.LEAVE, leaving(now, request), null, isForced(request)));
+                      Transition.Kind.LEAVE, leaving(now, request), null, request.isTrue("force")));
           case "removenode" -> OwnershipPlan.of(now, removal(now, request));
           case "replace" -> OwnershipPlan.replace(now, named(now, request));
           case "move" ->
@@ -153,21 +145,17 @@ final class OwnershipApi {
               throw new IllegalArgumentException(
                   "'kind' must be join, decommission, removenode, replace or move");
         };
-    Map<String, @Nullable Object> answer = new LinkedHashMap<>();
-    answer.put("kind", kind);
     // These nodes must be dead when the change starts, since nothing informs them.
-    answer.put(
-        "alive",
+    List<Endpoint> alive =
         plan.dead().stream()
             .filter(dead -> node.isAlive(dead.hostId()))
-            .map(dead -> dead.internode().toString())
-            .toList());
-    plan.describe(
+            .map(NodeInfo::internode)
+            .toList();
+    plan.preview(
         node.engine(),
         node.hostId(),
         node.config().streamBytesPerSecond(),
-        answer,
-        () -> reply.accept(Reply.json(answer)));
+        preview -> reply.accept(Reply.json(new Plan(kind, alive, preview))));
   }
 
   private NodeInfo self(ClusterMetadata now) {
@@ -208,21 +196,9 @@ final class OwnershipApi {
     begin(new MetadataChange.BeginTransition(Transition.Kind.MOVE, moved, null, false), reply);
   }
 
-  private static boolean isForced(Request request) {
-    return "true".equals(request.parameter("force"));
-  }
-
   /** Returns the node that a request names, by host ID, address or endpoint. */
   private static NodeInfo named(ClusterMetadata metadata, Request request) {
-    return NodeLookup.find(metadata, parameter(request, "node"));
-  }
-
-  private static String parameter(Request request, String name) {
-    String given = request.parameter(name);
-    if (given == null) {
-      throw new IllegalArgumentException("parameter '" + name + "' is missing");
-    }
-    return given;
+    return NodeLookup.find(metadata, request.required("node"));
   }
 
   private void decommission(Request request, Consumer<Reply> reply) {
@@ -236,7 +212,8 @@ final class OwnershipApi {
       return;
     }
     begin(
-        new MetadataChange.BeginTransition(Transition.Kind.LEAVE, self, null, isForced(request)),
+        new MetadataChange.BeginTransition(
+            Transition.Kind.LEAVE, self, null, request.isTrue("force")),
         reply);
   }
 
@@ -252,7 +229,7 @@ final class OwnershipApi {
             request.parameter("keyspace"),
             task -> {
               Tasks.Task known = Objects.requireNonNull(node.tasks().of(task));
-              reply.accept(Reply.json(Map.of("tasks", List.of(known.id()))));
+              reply.accept(Reply.json(new StartedTasks(null, List.of(known.id()))));
             },
             why -> reply.accept(Reply.error(409, why)),
             () -> {});
@@ -261,7 +238,7 @@ final class OwnershipApi {
   /** Creates the removal of the nodes that a request names. */
   private static MetadataChange.BeginTransition removal(ClusterMetadata now, Request request) {
     List<NodeInfo> gone = new ArrayList<>();
-    for (String name : parameter(request, "node").split(",", -1)) {
+    for (String name : request.required("node").split(",", -1)) {
       NodeInfo found = NodeLookup.find(now, name);
       if (!gone.contains(found)) {
         gone.add(found);
@@ -274,8 +251,8 @@ final class OwnershipApi {
         gone.getFirst(),
         null,
         others,
-        isForced(request),
-        "true".equals(request.parameter("accept_data_loss")));
+        request.isTrue("force"),
+        request.isTrue("accept_data_loss"));
   }
 
   private void remove(Request request, Consumer<Reply> reply) {
@@ -376,17 +353,14 @@ final class OwnershipApi {
     change(
         begin,
         () -> {
-          Map<String, @Nullable Object> answer = transition();
           ClusterMetadata metadata = node.metadata();
           Transition begun = metadata.transitionOf(begin.node().hostId());
-          answer.put("begun", begun == null ? null : describe(metadata, begun, null));
-          return answer;
+          return new Begun(transition(), begun == null ? null : describe(metadata, begun, null));
         },
         reply);
   }
 
-  private void change(
-      MetadataChange change, Supplier<Map<String, @Nullable Object>> done, Consumer<Reply> reply) {
+  private void change(MetadataChange change, Supplier<Record> done, Consumer<Reply> reply) {
     long patienceNanos = TimeUnit.MILLISECONDS.toNanos(node.config().metadataTimeoutMillis());
     node.ring()
         .change(

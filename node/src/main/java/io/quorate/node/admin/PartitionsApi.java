@@ -4,13 +4,14 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
+import io.quorate.node.api.TableAnswers.TopPartition;
+import io.quorate.node.api.TableAnswers.TopPartitions;
 import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.node.monitor.KeyText;
 import io.quorate.sstable.UsedPartitions;
 import io.quorate.sstable.UsedPartitions.Partition;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
@@ -50,11 +51,7 @@ final class PartitionsApi {
     int count = count(request.parameter("count"));
     node.engine()
         .usedPartitions(used -> {
-          Map<String, Object> answer = new LinkedHashMap<>();
-          answer.put("sampled_reads", used.reads());
-          answer.put("sampled_writes", used.writes());
-          answer.put(
-              "partitions",
+          List<TopPartition> top =
               used.partitions().stream()
                   .filter(each -> wanted.contains(each.tableId()))
                   .filter(each -> each.reads() + each.writes() >= LEAST_SAMPLES)
@@ -63,8 +60,8 @@ final class PartitionsApi {
                           .reversed())
                   .limit(count)
                   .map(each -> describe(metadata, each, used))
-                  .toList());
-          reply.accept(Reply.json(answer));
+                  .toList();
+          reply.accept(Reply.json(new TopPartitions(used.reads(), used.writes(), top)));
         });
   }
 
@@ -78,16 +75,15 @@ final class PartitionsApi {
     return Integer.parseInt(text);
   }
 
-  private static Map<String, Object> describe(
+  private static TopPartition describe(
       ClusterMetadata metadata, Partition partition, UsedPartitions used) {
     TableMetadata table = Objects.requireNonNull(metadata.table(partition.tableId()));
-    Map<String, Object> entry = new LinkedHashMap<>();
-    entry.put("keyspace", table.keyspace());
-    entry.put("table", table.name());
-    entry.put("key", KeyText.of(table, partition.key()));
-    entry.put("share_of_reads", share(partition.reads(), used.reads()));
-    entry.put("share_of_writes", share(partition.writes(), used.writes()));
-    return entry;
+    return new TopPartition(
+        table.keyspace(),
+        table.name(),
+        KeyText.of(table, partition.key()),
+        share(partition.reads(), used.reads()),
+        share(partition.writes(), used.writes()));
   }
 
   private static double share(long part, long all) {

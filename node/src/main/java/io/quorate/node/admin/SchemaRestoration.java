@@ -13,12 +13,12 @@ import io.quorate.metadata.roles.Permission;
 import io.quorate.metadata.roles.Resource;
 import io.quorate.metadata.roles.Role;
 import io.quorate.node.admin.AdminServer.Reply;
+import io.quorate.node.api.SnapshotAnswers.SchemaProgress;
 import io.quorate.node.monitor.AdministeredNode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -127,7 +127,6 @@ final class SchemaRestoration implements Answer<ChangeOutcome, RequestFailure> {
   }
 
   private void answer() {
-    reply.accept(
-        Reply.json(Map.of("left", left.size(), "notes", notes, "differences", plan.differences())));
+    reply.accept(Reply.json(new SchemaProgress(left.size(), notes, plan.differences())));
   }
 }

@@ -9,6 +9,14 @@ import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
+import io.quorate.node.api.SnapshotAnswers.Cleared;
+import io.quorate.node.api.SnapshotAnswers.Contents;
+import io.quorate.node.api.SnapshotAnswers.Created;
+import io.quorate.node.api.SnapshotAnswers.Exported;
+import io.quorate.node.api.SnapshotAnswers.Intact;
+import io.quorate.node.api.SnapshotAnswers.ListedSnapshot;
+import io.quorate.node.api.SnapshotAnswers.Verified;
+import io.quorate.node.api.TaskAnswers.StartedTasks;
 import io.quorate.node.metadata.RaftMetadataRing;
 import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.node.monitor.Tasks;
@@ -24,7 +32,6 @@ import io.quorate.sstable.table.StorageTask;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -71,9 +78,7 @@ final class SnapshotApi {
     server.get("/v1/snapshots", this::list);
     server.post(
         "/v1/snapshots/clear",
-        (request, reply) ->
-            snapshots()
-                .clear(name(request), answering(reply, cleared -> Map.of("snapshot", cleared))));
+        (request, reply) -> snapshots().clear(name(request), answering(reply, Cleared::new)));
     server.post("/v1/snapshots/verify", this::verify);
     server.post("/v1/snapshots/export", this::export);
     server.post("/v1/snapshots/import", this::importFrom);
@@ -107,17 +112,9 @@ final class SnapshotApi {
     };
   }
 
-  private static String required(Request request, String parameter) {
-    String value = request.parameter(parameter);
-    if (value == null || value.isEmpty()) {
-      throw new IllegalArgumentException("parameter '" + parameter + "' is missing");
-    }
-    return value;
-  }
-
   /** Returns the name of a snapshot, which is also the name of its directory. */
   static String name(Request request) {
-    return checkedName(required(request, "name"));
+    return checkedName(request.required("name"));
   }
 
   private static String checkedName(String name) {
@@ -252,40 +249,27 @@ final class SnapshotApi {
         SavedSchema.of(metadata.keyspaces(), request).encode());
   }
 
-  static Map<String, Object> describe(SnapshotManifest manifest) {
-    Map<String, Object> described = new LinkedHashMap<>();
-    described.put("snapshot", manifest.name());
-    described.put("series", manifest.series());
-    described.put("created_millis", manifest.createdMillis());
-    described.put("expires_millis", manifest.expiresMillis());
-    described.put("epoch", manifest.origin().epoch());
-    described.put("tables", manifest.tables().stream().map(TableFiles::name).toList());
-    described.put("files", manifest.fileCount());
-    described.put("bytes", manifest.bytes());
-    return described;
+  private static Contents contents(SnapshotManifest manifest) {
+    return new Contents(
+        manifest.series(),
+        manifest.createdMillis(),
+        manifest.expiresMillis(),
+        manifest.origin().epoch(),
+        manifest.tables().stream().map(TableFiles::name).toList(),
+        manifest.fileCount(),
+        manifest.bytes());
   }
 
   private void list(Request request, Consumer<Reply> reply) {
-    snapshots()
-        .list(
-            answering(
-                reply,
-                listed -> {
-                  List<Object> all = new ArrayList<>();
-                  for (Snapshots.Listed one : listed) {
-                    Map<String, Object> entry = new LinkedHashMap<>();
-                    SnapshotManifest manifest = one.manifest();
-                    entry.put("snapshot", one.name());
-                    entry.put("state", manifest == null ? "DAMAGED" : "COMPLETE");
-                    if (manifest != null) {
-                      entry.putAll(describe(manifest));
-                      entry.put("own_bytes", one.ownBytes());
-                      entry.put("new_bytes", one.newBytes());
-                    }
-                    all.add(entry);
-                  }
-                  return all;
-                }));
+    snapshots().list(answering(reply, all -> all.stream().map(SnapshotApi::describe).toList()));
+  }
+
+  private static ListedSnapshot describe(Snapshots.Listed one) {
+    SnapshotManifest manifest = one.manifest();
+    return manifest == null
+        ? new ListedSnapshot(one.name(), "DAMAGED", null)
+        : new ListedSnapshot(
+            one.name(), "COMPLETE", new Intact(contents(manifest), one.ownBytes(), one.newBytes()));
   }
 
   private interface LongWork<T> {
@@ -300,7 +284,7 @@ final class SnapshotApi {
     }
     // The result is available from the task.
     Tasks.Task task = node.tasks().of(work.begin(Answer.ended(() -> {})));
-    reply.accept(Reply.json(Map.of("tasks", task == null ? List.of() : List.of(task.id()))));
+    reply.accept(Reply.json(new StartedTasks(null, task == null ? List.of() : List.of(task.id()))));
   }
 
   private void verify(Request request, Consumer<Reply> reply) {
@@ -330,8 +314,8 @@ final class SnapshotApi {
                   name,
                   wanted(request),
                   new ImportTargets(environment.clock(), node, request),
-                  "true".equals(request.parameter("only_verify")),
-                  "true".equals(request.parameter("skip_damaged")));
+                  request.isTrue("only_verify"),
+                  request.isTrue("skip_damaged"));
           this.<SnapshotImport.Imported>begin(
               request,
               reply,
@@ -357,35 +341,15 @@ final class SnapshotApi {
   }
 
   /** Describes the result of a task on snapshots. */
-  static Map<String, Object> describeResult(Object result) {
-    Map<String, Object> described = new LinkedHashMap<>();
-    switch (result) {
-      case SnapshotManifest made -> described.putAll(describe(made));
-      case Snapshots.Verified verified -> {
-        described.put("snapshot", verified.name());
-        described.put("problems", verified.problems());
-      }
-      case SnapshotExport.Exported exported -> {
-        described.put("snapshot", exported.name());
-        described.put("files", exported.files());
-        described.put("bytes", exported.bytes());
-        described.put("copied_files", exported.copiedFiles());
-        described.put("copied_bytes", exported.copiedBytes());
-      }
-      case SnapshotImport.Imported imported -> {
-        described.put("tables", imported.tables());
-        described.put("hosts", imported.hosts().stream().map(UUID::toString).toList());
-        described.put("absent_hosts", imported.absentHosts().stream().map(UUID::toString).toList());
-        described.put("copied_files", imported.copiedFiles());
-        described.put("rewritten_files", imported.rewrittenFiles());
-        described.put("missing_files", imported.missingFiles());
-        described.put("damaged_files", imported.damagedFiles());
-        described.put("bytes", imported.bytes());
-        described.put("omissions", imported.omissions());
-      }
+  static Record describeResult(Object result) {
+    return switch (result) {
+      case SnapshotManifest made -> new Created(made.name(), contents(made));
+      case Snapshots.Verified verified -> new Verified(verified.name(), verified.problems());
+      case SnapshotExport.Exported it ->
+          new Exported(it.name(), it.files(), it.bytes(), it.copiedFiles(), it.copiedBytes());
+      case SnapshotImport.Imported imported -> imported;
       default -> throw new IllegalArgumentException("not a result of work on snapshots: " + result);
-    }
-    return described;
+    };
   }
 
   private static Predicate<String> wanted(Request request) {

@@ -1,15 +1,24 @@
 package io.quorate.node.admin;
 
+import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import io.quorate.gossip.Member;
-import io.quorate.gossip.Membership;
 import io.quorate.hintedhandoff.HintStats;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.TokenRing;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
+import io.quorate.node.api.ClusterAnswers.Description;
+import io.quorate.node.api.ClusterAnswers.GossipState;
+import io.quorate.node.api.ClusterAnswers.NodeStatus;
+import io.quorate.node.api.ClusterAnswers.RingToken;
+import io.quorate.node.api.ClusterAnswers.Status;
+import io.quorate.node.api.NodeAnswers.DeletedHints;
+import io.quorate.node.api.NodeAnswers.HintCounts;
+import io.quorate.node.api.NodeAnswers.Info;
+import io.quorate.node.api.NodeAnswers.Versions;
 import io.quorate.node.config.ReleaseVersion;
 import io.quorate.node.metadata.NodeLookup;
 import io.quorate.node.monitor.AdministeredNode;
@@ -19,10 +28,8 @@ import io.quorate.node.monitor.ProblemWatch;
 import io.quorate.node.monitor.RepairStatus;
 import io.quorate.node.monitor.StorageWatch;
 import io.quorate.node.state.Problem;
-import io.quorate.raft.RaftStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -76,7 +83,10 @@ final class StatusApi {
     server.get("/v1/ring", AdminServer.json(this::ring));
     server.get("/v1/describecluster", AdminServer.json(request -> describeCluster()));
     server.get("/v1/gossip", AdminServer.json(request -> gossip()));
-    server.get("/v1/version", AdminServer.json(request -> version()));
+    server.get(
+        "/v1/version",
+        AdminServer.json(
+            request -> new Versions(node.self().releaseVersion(), ReleaseVersion.OWN)));
     server.post("/v1/hints/truncate", this::truncateHints);
   }
 
@@ -130,54 +140,43 @@ final class StatusApi {
     };
   }
 
-  private Object status() {
+  private Status status() {
     ClusterMetadata metadata = node.metadata();
     Map<UUID, Member> members = new TreeMap<>();
     node.membership().members().forEach(member -> members.put(member.hostId(), member));
     Map<UUID, Double> owned = metadata.ring().shares();
-    List<Object> nodes = new ArrayList<>();
+    List<NodeStatus> nodes = new ArrayList<>();
     for (NodeInfo info : metadata.members()) {
       Member member = members.get(info.hostId());
       // The other nodes see this node as down when it drains.
       boolean isGone = info.hostId().equals(node.hostId()) && node.life().isDraining();
-      boolean alive = node.isAlive(info.hostId()) && !isGone;
-      Map<String, @Nullable Object> entry = new LinkedHashMap<>();
-      entry.put("host_id", info.hostId().toString());
-      entry.put("address", info.internode().toString());
-      entry.put("native_address", info.nativeTransport().toString());
-      entry.put("datacenter", info.datacenter());
-      entry.put("rack", info.rack());
-      entry.put("status", alive ? "UP" : "DOWN");
-      entry.put(
-          "state",
-          AdministeredNode.ownershipState(
-              metadata, info.hostId(), member == null ? "UNKNOWN" : member.status().name()));
-      entry.put("role", info.isWitness() ? "witness" : "data");
-      entry.put("load_bytes", member == null ? 0 : member.loadBytes());
-      entry.put("metadata_epoch", member == null ? 0 : member.metadataEpoch());
-      entry.put("tokens", info.tokens().size());
-      entry.put("owns", owned.getOrDefault(info.hostId(), 0.0));
-      entry.put("release_version", info.releaseVersion());
-      nodes.add(entry);
-    }
-    RaftStatus raft = node.raft().status();
-    Map<String, @Nullable Object> status = new LinkedHashMap<>();
-    status.put("cluster", node.config().clusterName());
-    status.put("host_id", node.hostId().toString());
-    status.put("node_state", node.life().state().name());
-    status.put("epoch", metadata.epoch());
-    status.put("metadata_leader", raft.leader() == null ? null : raft.leader().toString());
-    status.put("nodes", nodes);
-    status.put("repair", RepairStatus.of(node));
-    status.put("problems", problems.ofThisNode().stream().map(Problem::what).toList());
-    return status;
-  }
 
-  private Object version() {
-    Map<String, Object> version = new LinkedHashMap<>();
-    version.put("release_version", node.self().releaseVersion());
-    version.put("version", ReleaseVersion.OWN);
-    return version;
+      String gossiped = member == null ? "UNKNOWN" : member.status().name();
+      nodes.add(
+          new NodeStatus(
+              info.hostId(),
+              info.internode(),
+              info.nativeTransport(),
+              info.datacenter(),
+              info.rack(),
+              isGone ? "DOWN" : node.statusOf(info),
+              AdministeredNode.ownershipState(metadata, info.hostId(), gossiped),
+              info.isWitness() ? "witness" : "data",
+              member == null ? 0 : member.loadBytes(),
+              member == null ? 0 : member.metadataEpoch(),
+              info.tokens().size(),
+              owned.getOrDefault(info.hostId(), 0.0),
+              info.releaseVersion()));
+    }
+    return new Status(
+        node.config().clusterName(),
+        node.hostId(),
+        node.life().state().name(),
+        metadata.epoch(),
+        node.raft().status().leader(),
+        nodes,
+        RepairStatus.of(node),
+        problems.ofThisNode().stream().map(Problem::what).toList());
   }
 
   private void truncateHints(Request request, Consumer<Reply> reply) {
@@ -190,49 +189,44 @@ final class StatusApi {
                 reply.accept(
                     deleted < 0
                         ? Reply.error(500, "not all hints were deleted: see the log of this node")
-                        : Reply.json(Map.of("deleted", deleted))));
+                        : Reply.json(new DeletedHints(deleted))));
   }
 
-  private Object info() {
+  private Info info() {
     Runtime runtime = Runtime.getRuntime();
     HintStats hints = node.hints().stats();
-    Map<String, Object> info = new LinkedHashMap<>();
-    info.put("host_id", node.hostId().toString());
-    info.put("state", node.life().state().name());
-    info.put("version", ReleaseVersion.OWN);
-    info.put("release_version", node.self().releaseVersion());
-    info.put("datacenter", node.self().datacenter());
-    info.put("rack", node.self().rack());
-    info.put("data_directory", node.config().dataDirectory().toAbsolutePath().toString());
-    info.put("generation", node.generation());
-    info.put("uptime_seconds", (environment.clock().nanos() - startedNanos) / 1_000_000_000);
-    info.put("heap_used_bytes", runtime.totalMemory() - runtime.freeMemory());
-    info.put("heap_max_bytes", runtime.maxMemory());
-    info.put("shards", environment.shards().count());
-    info.put("connections", node.clients().connectionCount());
-    info.put("epoch", node.metadata().epoch());
-    info.put("block_cache_bytes", node.engine().cachedBytes());
-    info.put("index_bytes", node.watch().figures().indexBytes());
-    info.put("replayed_mutations", node.engine().replayedRecords());
-    info.put("digest_mismatches", node.coordinator().digestMismatches());
-    info.put("read_repairs", node.coordinator().readRepairs());
-    info.put("clock_offset_seconds", node.clock().offsetSeconds());
-    info.put("tls", node.tlsKeys().status().describe());
-    Map<String, Object> hinted = new LinkedHashMap<>();
-    hinted.put("stored", hints.stored());
-    hinted.put("delivered", hints.delivered());
-    hinted.put("refused", hints.refused());
-    hinted.put("expired", hints.expired());
-    hinted.put("pending", hints.targets().stream().mapToLong(HintStats.Target::hints).sum());
-    info.put("hints", hinted);
+    long pending = hints.targets().stream().mapToLong(HintStats.Target::hints).sum();
     StorageWatch.Space space = node.watch().space();
-    info.put("disk_usable_bytes", space.usableBytes());
-    info.put("disk_total_bytes", space.totalBytes());
-    info.put("problems", problems.ofThisNode().stream().map(Problem::what).toList());
-    return info;
+    return new Info(
+        node.hostId(),
+        node.life().state().name(),
+        ReleaseVersion.OWN,
+        node.self().releaseVersion(),
+        node.self().datacenter(),
+        node.self().rack(),
+        node.config().dataDirectory().toAbsolutePath().toString(),
+        node.generation(),
+        (environment.clock().nanos() - startedNanos) / 1_000_000_000,
+        runtime.totalMemory() - runtime.freeMemory(),
+        runtime.maxMemory(),
+        environment.shards().count(),
+        node.clients().connectionCount(),
+        node.metadata().epoch(),
+        node.engine().cachedBytes(),
+        node.watch().figures().indexBytes(),
+        node.engine().replayedRecords(),
+        node.coordinator().digestMismatches(),
+        node.coordinator().readRepairs(),
+        node.clock().offsetSeconds(),
+        node.tlsKeys().status(),
+        new HintCounts(
+            hints.stored(), hints.delivered(), hints.refused(), hints.expired(), pending),
+        space.usableBytes(),
+        space.totalBytes(),
+        problems.ofThisNode().stream().map(Problem::what).toList());
   }
 
-  private Object ring(Request request) {
+  private List<RingToken> ring(Request request) {
     ClusterMetadata metadata = node.metadata();
     TokenRing now = metadata.ring();
     TokenRing after = metadata.settled().ring();
@@ -243,51 +237,47 @@ final class StatusApi {
     for (int range = 0; range < now.rangeCount(); range++) {
       owners.put(now.token(range), now.owner(range));
     }
-    List<Object> tokens = new ArrayList<>();
-    owners.forEach((token, owner) -> {
-      Map<String, Object> entry = new LinkedHashMap<>();
-      entry.put("token", Long.toString(token));
-      entry.put("host_id", owner.hostId().toString());
-      entry.put("address", owner.internode().toString());
-      entry.put("datacenter", owner.datacenter());
-      entry.put("rack", owner.rack());
-      entry.put("status", node.isAlive(owner.hostId()) ? "UP" : "DOWN");
-      entry.put("state", AdministeredNode.ownershipState(metadata, owner.hostId(), "UNKNOWN"));
-      String keyspace = request.parameter("keyspace");
-      if (keyspace != null) {
-        TablesApi.keyspace(metadata, keyspace);
-        entry.put(
-            "replicas",
-            metadata.replicas(keyspace, token).stream()
-                .map(replica -> replica.internode().toString())
-                .toList());
-      }
-      tokens.add(entry);
-    });
+    String keyspace = request.parameter("keyspace");
+    if (keyspace != null) {
+      TablesApi.keyspace(metadata, keyspace);
+    }
+    List<RingToken> tokens = new ArrayList<>();
+    owners.forEach((token, owner) ->
+        tokens.add(
+            new RingToken(
+                Long.toString(token),
+                owner.hostId(),
+                owner.internode(),
+                owner.datacenter(),
+                owner.rack(),
+                node.statusOf(owner),
+                AdministeredNode.ownershipState(metadata, owner.hostId(), "UNKNOWN"),
+                keyspace == null
+                    ? null
+                    : metadata.replicas(keyspace, token).stream()
+                        .map(NodeInfo::internode)
+                        .toList())));
     return tokens;
   }
 
-  private Object describeCluster() {
+  private Description describeCluster() {
     ClusterMetadata metadata = node.metadata();
-    Map<String, @Nullable Object> cluster = new LinkedHashMap<>();
-    cluster.put("name", node.config().clusterName());
-    cluster.put("partitioner", "org.apache.cassandra.dht.Murmur3Partitioner");
-    cluster.put("epoch", metadata.epoch());
-    cluster.put(
-        "transitions",
-        metadata.transitions().stream().map(each -> each.describe() + ", " + each.step()).toList());
-    cluster.put("schema_version", metadata.schemaVersion().toString());
-    cluster.put("schema_versions", schemaVersions(metadata));
-    cluster.put("features", List.copyOf(metadata.features()));
-    cluster.put("features_to_come", featuresToCome(metadata));
-    Map<String, Object> keyspaces = new TreeMap<>();
+    Map<String, Map<String, String>> keyspaces = new TreeMap<>();
     metadata.keyspaces().forEach(k -> keyspaces.put(k.name(), k.replication().asMap()));
-    cluster.put("keyspaces", keyspaces);
-    return cluster;
+    return new Description(
+        node.config().clusterName(),
+        "org.apache.cassandra.dht.Murmur3Partitioner",
+        metadata.epoch(),
+        metadata.transitions().stream().map(each -> each.describe() + ", " + each.step()).toList(),
+        metadata.schemaVersion(),
+        schemaVersions(metadata),
+        List.copyOf(metadata.features()),
+        featuresToCome(metadata),
+        keyspaces);
   }
 
   /** Returns the addresses of the nodes by the schema version that each node has reported. */
-  private Map<String, List<String>> schemaVersions(ClusterMetadata metadata) {
+  private Map<String, List<Endpoint>> schemaVersions(ClusterMetadata metadata) {
     Map<UUID, String> reported = new HashMap<>();
     for (Member member : node.membership().members()) {
       UUID version = member.schemaVersion();
@@ -296,20 +286,20 @@ final class StatusApi {
       }
     }
     reported.put(node.hostId(), metadata.schemaVersion().toString());
-    Map<String, List<String>> versions = new TreeMap<>();
+    Map<String, List<Endpoint>> versions = new TreeMap<>();
     for (NodeInfo info : metadata.members()) {
       String version =
           node.isAlive(info.hostId())
               ? reported.getOrDefault(info.hostId(), "UNKNOWN")
               : "UNREACHABLE";
-      versions.computeIfAbsent(version, v -> new ArrayList<>()).add(info.internode().toString());
+      versions.computeIfAbsent(version, v -> new ArrayList<>()).add(info.internode());
     }
     return versions;
   }
 
   /** Returns the features that only some nodes support, with the nodes that do not. */
-  private static Map<String, List<String>> featuresToCome(ClusterMetadata metadata) {
-    Map<String, List<String>> lacking = new TreeMap<>();
+  private static Map<String, List<Endpoint>> featuresToCome(ClusterMetadata metadata) {
+    Map<String, List<Endpoint>> lacking = new TreeMap<>();
     for (NodeInfo knowing : metadata.members()) {
       for (String feature : knowing.features()) {
         if (!metadata.features().contains(feature)) {
@@ -317,7 +307,7 @@ final class StatusApi {
               feature,
               metadata.members().stream()
                   .filter(node -> !node.features().contains(feature))
-                  .map(node -> node.internode().toString())
+                  .map(NodeInfo::internode)
                   .sorted()
                   .toList());
         }
@@ -326,20 +316,18 @@ final class StatusApi {
     return lacking;
   }
 
-  private Object gossip() {
-    List<Object> members = new ArrayList<>();
-    for (Membership.Report report : node.membership().reports()) {
-      Map<String, Object> entry = new LinkedHashMap<>();
-      entry.put("host_id", report.hostId().toString());
-      entry.put("address", report.member() == null ? "" : report.member().endpoint().toString());
-      entry.put("alive", report.isAlive());
-      entry.put("suspect", report.isSuspect());
-      entry.put("phi", report.phi());
-      entry.put("generation", report.generation());
-      entry.put("heartbeat", report.heartbeat());
-      entry.put("attributes", report.lines());
-      members.add(entry);
-    }
-    return members;
+  private List<GossipState> gossip() {
+    return node.membership().reports().stream()
+        .map(report ->
+            new GossipState(
+                report.hostId(),
+                report.member() == null ? "" : report.member().endpoint().toString(),
+                report.isAlive(),
+                report.isSuspect(),
+                report.phi(),
+                report.generation(),
+                report.heartbeat(),
+                report.lines()))
+        .toList();
   }
 }

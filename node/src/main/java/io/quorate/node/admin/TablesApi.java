@@ -3,20 +3,24 @@ package io.quorate.node.admin;
 import io.quorate.environment.Answer;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.KeyspaceMetadata;
+import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
+import io.quorate.node.api.TableAnswers.Endpoints;
+import io.quorate.node.api.TableAnswers.Flushed;
+import io.quorate.node.api.TableAnswers.TableInfo;
+import io.quorate.node.api.TableAnswers.TableSize;
 import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.node.monitor.CompositeKey;
 import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.InvalidValueException;
 import io.quorate.protocol.types.Literals;
+import io.quorate.sstable.table.TableStats;
 import java.util.ArrayList;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -46,56 +50,52 @@ final class TablesApi {
   private void tables(Request request, Consumer<Reply> reply) {
     ClusterMetadata metadata = node.metadata();
     List<TableMetadata> wanted = wanted(metadata, request);
-    List<Map<String, Object>> stats = new ArrayList<>();
+    TableInfo[] infos = new TableInfo[wanted.size()];
     AtomicInteger open = new AtomicInteger(wanted.size());
     if (wanted.isEmpty()) {
-      reply.accept(Reply.json(stats));
+      reply.accept(Reply.json(List.of()));
     }
-    for (TableMetadata table : wanted) {
-      Map<String, Object> entry = new LinkedHashMap<>();
-      entry.put("keyspace", table.keyspace());
-      entry.put("table", table.name());
-      entry.put("id", table.id().toString());
-      stats.add(entry);
+    for (int i = 0; i < infos.length; i++) {
+      int index = i;
+      TableMetadata table = wanted.get(i);
       node.engine()
           .tableStats(
               table.id(),
-              found -> {
-                if (found != null) {
-                  entry.put("memtable_bytes", found.memtableBytes());
-                  entry.put("sstables", found.tableCount());
-                  entry.put("quarantined", found.quarantinedCount());
-                  entry.put("disk_bytes", found.diskBytes());
-                  entry.put("filter_false_positives", found.filterFalsePositives());
-                  entry.put("pending_compactions", found.pendingCompactions());
-                  entry.put("estimated_partitions", found.estimatedPartitions());
-                  entry.put("tombstones", found.tombstones());
-                }
+              stats -> {
+                infos[index] =
+                    new TableInfo(table.keyspace(), table.name(), table.id(), size(stats));
                 if (open.decrementAndGet() == 0) {
-                  reply.accept(Reply.json(stats));
+                  reply.accept(Reply.json(List.of(infos)));
                 }
               });
     }
   }
 
-  private Object endpoints(Request request) {
+  private static @Nullable TableSize size(@Nullable TableStats stats) {
+    return stats == null
+        ? null
+        : new TableSize(
+            stats.memtableBytes(),
+            stats.tableCount(),
+            stats.quarantinedCount(),
+            stats.diskBytes(),
+            stats.filterFalsePositives(),
+            stats.pendingCompactions(),
+            stats.estimatedPartitions(),
+            stats.tombstones());
+  }
+
+  private Endpoints endpoints(Request request) {
     ClusterMetadata metadata = node.metadata();
     TableMetadata table = table(metadata, request);
-    String key = request.parameter("key");
-    if (key == null) {
-      throw new IllegalArgumentException("parameter 'key' is missing");
-    }
-    byte[] bytes = partitionKey(table, key);
-    long token = Murmur3.token(bytes);
-    Map<String, Object> answer = new LinkedHashMap<>();
-    answer.put("token", Long.toString(token));
-    answer.put("key", HexFormat.of().formatHex(bytes));
-    answer.put(
-        "replicas",
+    byte[] key = partitionKey(table, request.required("key"));
+    long token = Murmur3.token(key);
+    return new Endpoints(
+        Long.toString(token),
+        HexFormat.of().formatHex(key),
         metadata.replicas(table.keyspace(), token).stream()
-            .map(replica -> replica.nativeTransport().toString())
+            .map(NodeInfo::nativeTransport)
             .toList());
-    return answer;
   }
 
   /** Parses a partition key as in {@code nodetool getendpoints}: components separated by colons. */
@@ -130,7 +130,7 @@ final class TablesApi {
           if (open.decrementAndGet() == 0) {
             reply.accept(
                 failures.isEmpty()
-                    ? Reply.json(Map.of("tables", tables.size()))
+                    ? Reply.json(new Flushed(tables.size()))
                     : Reply.error(500, String.join("; ", failures)));
           }
         };

@@ -1,16 +1,16 @@
 package io.quorate.node.admin;
 
-import io.quorate.environment.Background;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
+import io.quorate.node.api.NodeAnswers.ShardLoad;
+import io.quorate.node.api.NodeAnswers.ShardRequests;
+import io.quorate.node.api.NodeAnswers.Threads;
 import io.quorate.node.clients.ConnectedClient;
 import io.quorate.node.monitor.AdministeredNode;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -61,39 +61,21 @@ final class ThreadsApi {
     environment.shards().currentOrFirst().schedule(LIMIT_NANOS, () -> once.accept(null));
   }
 
-  private Map<String, Object> describe(
-      AtomicLongArray delays, @Nullable List<ConnectedClient> clients) {
-    List<Map<String, @Nullable Object>> shards = new ArrayList<>();
+  private Threads describe(AtomicLongArray delays, @Nullable List<ConnectedClient> clients) {
+    List<ShardLoad> shards = new ArrayList<>();
     for (int shard = 0; shard < delays.length(); shard++) {
-      shards.add(shard(shard, delays.get(shard), clients));
+      long nanos = delays.get(shard);
+      Long micros = nanos == NOT_KNOWN ? null : nanos / 1_000;
+      shards.add(new ShardLoad(shard, micros, clients == null ? null : requests(shard, clients)));
     }
-    Map<String, Object> answer = new LinkedHashMap<>();
-    answer.put("shards", shards);
-    answer.put("threads", environment.background().load().stream().map(ThreadsApi::work).toList());
-    answer.put("dropped_messages", environment.messaging().dropped());
-    return answer;
+    return new Threads(shards, environment.background().load(), environment.messaging().dropped());
   }
 
-  private static Map<String, @Nullable Object> shard(
-      int shard, long delayNanos, @Nullable List<ConnectedClient> clients) {
-    Map<String, @Nullable Object> entry = new LinkedHashMap<>();
-    entry.put("shard", shard);
-    entry.put("delay_micros", delayNanos == NOT_KNOWN ? null : delayNanos / 1_000);
-    if (clients != null) {
-      List<ConnectedClient> own = clients.stream().filter(c -> c.shard() == shard).toList();
-      entry.put("connections", own.size());
-      entry.put("running_requests", own.stream().mapToInt(ConnectedClient::running).sum());
-      entry.put("waiting_requests", own.stream().mapToInt(ConnectedClient::waiting).sum());
-    }
-    return entry;
-  }
-
-  private static Map<String, Object> work(Background.Load load) {
-    Map<String, Object> entry = new LinkedHashMap<>();
-    entry.put("name", load.name());
-    entry.put("threads", load.threads());
-    entry.put("running", load.running());
-    entry.put("waiting", load.waiting());
-    return entry;
+  private static ShardRequests requests(int shard, List<ConnectedClient> clients) {
+    List<ConnectedClient> own = clients.stream().filter(c -> c.shard() == shard).toList();
+    return new ShardRequests(
+        own.size(),
+        own.stream().mapToInt(ConnectedClient::runningRequests).sum(),
+        own.stream().mapToInt(ConnectedClient::waitingRequests).sum());
   }
 }

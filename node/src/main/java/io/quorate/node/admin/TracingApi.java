@@ -2,8 +2,8 @@ package io.quorate.node.admin;
 
 import io.quorate.coordinator.tracing.Tracing;
 import io.quorate.node.admin.AdminServer.Request;
+import io.quorate.node.api.NodeAnswers.TraceProbability;
 import io.quorate.node.monitor.AdministeredNode;
-import java.util.Map;
 
 /**
  * The share of requests that are traced although their clients have not asked for it.
@@ -25,11 +25,11 @@ final class TracingApi {
     server.post("/v1/traceprobability", AdminServer.json(this::change));
   }
 
-  private Object probability() {
-    return Map.of("trace_probability", tracing.probability());
+  private TraceProbability probability() {
+    return new TraceProbability(tracing.probability());
   }
 
-  private Object change(Request request) {
+  private TraceProbability change(Request request) {
     String text = request.parameter("value");
     if (text == null || !text.matches("0|1|[01]?\\.[0-9]{1,12}")) {
       throw new IllegalArgumentException(

@@ -7,20 +7,20 @@ import io.quorate.environment.Endpoint;
  *
  * @param role the role that has logged in; empty if none has
  * @param shard index of the shard that owns the connection
- * @param driver name of the driver, as the client states it; empty if it does not
+ * @param driverName name of the driver, as the client states it; empty if it does not
  * @param driverVersion version of the driver, likewise
  * @param protocolVersion version of the native protocol; 0 before the client has sent STARTUP
  * @param requests number of requests since the connection was opened
- * @param running requests that have no answer yet
- * @param waiting requests that were received and wait for memory
+ * @param runningRequests requests that have no answer yet
+ * @param waitingRequests requests that were received and wait for memory
  */
 public record ConnectedClient(
     Endpoint address,
     String role,
     int shard,
-    String driver,
+    String driverName,
     String driverVersion,
     int protocolVersion,
     long requests,
-    int running,
-    int waiting) {}
+    int runningRequests,
+    int waitingRequests) {}

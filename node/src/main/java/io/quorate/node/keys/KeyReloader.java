@@ -143,9 +143,9 @@ public final class KeyReloader {
     X509Certificate certificate = firstToExpire;
     Tls used = tls;
     return new TlsStatus(
-        config.clients(),
-        config.admin(),
-        config.internode(),
+        config.clients().toString(),
+        config.admin().toString(),
+        config.internode().toString(),
         used == null ? 0 : used.plaintextNodeConnections(),
         certificate == null ? 0 : certificate.getNotAfter().toInstant().getEpochSecond());
   }

@@ -11,6 +11,7 @@ import io.quorate.metadata.TableMetadata;
 import io.quorate.metadata.Transition;
 import io.quorate.node.access.AuditLog;
 import io.quorate.node.access.Authenticator;
+import io.quorate.node.api.TaskAnswers.Work;
 import io.quorate.node.canary.CanaryReport;
 import io.quorate.node.clients.Clients;
 import io.quorate.node.config.NodeConfig;
@@ -29,6 +30,7 @@ import io.quorate.node.state.Lifecycle;
 import io.quorate.raft.RaftNode;
 import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.table.StorageTask;
+import java.util.Locale;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -98,10 +100,19 @@ public record AdministeredNode(
     return table == null ? String.valueOf(id) : table.keyspace() + "." + table.name();
   }
 
-  /** Returns the name of the snapshot or the table that a task works on. */
-  public String subjectOf(StorageTask task) {
+  /** Returns {@code UP} or {@code DOWN}. */
+  public String statusOf(NodeInfo other) {
+    return isAlive(other.hostId()) ? "UP" : "DOWN";
+  }
+
+  public Work describe(StorageTask task) {
     String snapshot = task.snapshot();
-    return snapshot == null ? tableName(task.tableId()) : snapshot;
+    return new Work(
+        task.kind().name().toLowerCase(Locale.ROOT),
+        snapshot == null ? tableName(task.tableId()) : snapshot,
+        task.state().name(),
+        task.doneBytes(),
+        task.totalBytes());
   }
 
   /** Returns the state of a node that is joining, leaving or moving; else {@code otherwise}. */

@@ -60,7 +60,7 @@ public final class ClusterPoll {
    * @param figures null if it has refused
    * @param refusal the reason; empty if it has not refused
    */
-  public record Heard(@Nullable NodeMetrics figures, String refusal) {}
+  public record Heard(@Nullable ReportedMetrics figures, String refusal) {}
 
   public ClusterPoll(Environment environment, AdministeredNode node, OwnMetrics own) {
     this.environment = environment;
@@ -80,7 +80,7 @@ public final class ClusterPoll {
                 own.ask(figures -> shard.execute(() -> answer(reply, figures))));
   }
 
-  private static void answer(Internode.Reply reply, NodeMetrics figures) {
+  private static void answer(Internode.Reply reply, ReportedMetrics figures) {
     ByteBuf response = reply.begin(Internode.Status.OK, 1 << 10);
     figures.write(response);
     reply.send(response);
@@ -139,7 +139,7 @@ public final class ClusterPoll {
                   info.internode(),
                   Verb.FIGURES,
                   beganNanos + PATIENCE_NANOS,
-                  NodeMetrics::read,
+                  ReportedMetrics::read,
                   Answer.of(
                       figures -> heard(hostId, new Heard(figures, "")),
                       refusal -> refused(hostId, refusal.why())));

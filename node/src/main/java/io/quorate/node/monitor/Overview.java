@@ -3,9 +3,17 @@ package io.quorate.node.monitor;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.TableMetadata;
+import io.quorate.node.api.OverviewAnswers.ClusterOverview;
+import io.quorate.node.api.OverviewAnswers.NodeOverview;
+import io.quorate.node.api.OverviewAnswers.NodeWork;
+import io.quorate.node.api.OverviewAnswers.Reported;
+import io.quorate.node.api.OverviewAnswers.RingOverview;
+import io.quorate.node.api.OverviewAnswers.SeenProblem;
+import io.quorate.node.api.OverviewAnswers.TableLoad;
 import io.quorate.node.monitor.ClusterPoll.Heard;
 import io.quorate.node.state.Alert;
 import io.quorate.node.state.Problem;
+import io.quorate.raft.PeerId;
 import io.quorate.raft.RaftStatus;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -13,6 +21,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -27,68 +36,53 @@ import org.jspecify.annotations.Nullable;
 public record Overview(AdministeredNode node, Map<UUID, Heard> answers, Set<UUID> silent) {
   private static final int MAX_TABLES = 50;
 
-  public Map<String, @Nullable Object> describe() {
+  public ClusterOverview describe() {
     ClusterMetadata metadata = node.metadata();
-    List<Map<String, @Nullable Object>> nodes = new ArrayList<>();
     Map<UUID, Double> owned = metadata.ring().shares();
-    for (NodeInfo info : members(metadata)) {
-      Map<String, @Nullable Object> entry = node(metadata, info);
-      entry.put("owns", owned.getOrDefault(info.hostId(), 0.0));
-      nodes.add(entry);
-    }
-    List<Map<String, Object>> tables = tables(metadata);
-    Map<String, @Nullable Object> overview = new LinkedHashMap<>();
-    overview.put("cluster", node.config().clusterName());
-    overview.put("answered_by", node.self().internode().toString());
-    overview.put("problems", problems(metadata));
-    overview.put("nodes", nodes);
-    overview.put("tables", tables.stream().limit(MAX_TABLES).toList());
-    overview.put("more_tables", Math.max(0, tableCount() - MAX_TABLES));
-    overview.put("tasks", tasks(metadata));
-    overview.put("metadata", ring(metadata));
-    return overview;
+    return new ClusterOverview(
+        node.config().clusterName(),
+        node.self().internode(),
+        problems(metadata),
+        members(metadata).stream().map(info -> node(metadata, info, owned)).toList(),
+        tables(metadata),
+        Math.max(0, tableCount() - MAX_TABLES),
+        tasks(metadata),
+        ring(metadata));
   }
 
   private static List<NodeInfo> members(ClusterMetadata metadata) {
     return metadata.members().stream().sorted(Comparator.comparing(NodeInfo::internode)).toList();
   }
 
-  private @Nullable NodeMetrics figuresOf(NodeInfo info) {
+  private @Nullable ReportedMetrics figuresOf(NodeInfo info) {
     Heard heard = answers.get(info.hostId());
     return heard == null ? null : heard.figures();
   }
 
-  private Map<String, @Nullable Object> node(ClusterMetadata metadata, NodeInfo info) {
-    Map<String, @Nullable Object> entry = new LinkedHashMap<>();
-    entry.put("host_id", info.hostId().toString());
-    entry.put("address", info.internode().toString());
-    entry.put("datacenter", info.datacenter());
-    entry.put("rack", info.rack());
-    entry.put("role", info.isWitness() ? "witness" : "data");
-    entry.put("state", state(metadata, info));
+  private NodeOverview node(ClusterMetadata metadata, NodeInfo info, Map<UUID, Double> owned) {
     Heard heard = answers.get(info.hostId());
-    NodeMetrics figures = heard == null ? null : heard.figures();
-    if (figures == null) {
-      entry.put("note", heard == null ? null : "it gives no figures: " + heard.refusal());
-      return entry;
-    }
-    entry.put("version", figures.version());
-    entry.put("requests_per_second", figures.requests());
-    entry.put("errors_per_second", figures.errors());
-    entry.put("reads", latency(figures.reads()));
-    entry.put("writes", latency(figures.writes()));
-    entry.put("load_bytes", figures.loadBytes());
-    entry.put("disk_usable_bytes", figures.usableBytes());
-    entry.put("disk_total_bytes", figures.totalBytes());
-    entry.put("problems", figures.problems().size());
-    entry.put("tasks", figures.tasks().size());
-    entry.put("metadata_lag", newestIndex() - figures.appliedIndex());
-    return entry;
+    ReportedMetrics figures = figuresOf(info);
+    return new NodeOverview(
+        info.hostId(),
+        info.internode(),
+        info.datacenter(),
+        info.rack(),
+        info.isWitness() ? "witness" : "data",
+        state(metadata, info),
+        heard == null || figures != null ? null : "it sends no metrics: " + heard.refusal(),
+        figures == null
+            ? null
+            : new Reported(
+                figures.load(),
+                figures.problems().size(),
+                figures.tasks().size(),
+                newestIndex() - figures.appliedIndex()),
+        owned.getOrDefault(info.hostId(), 0.0));
   }
 
-  /** Returns {@code UP}, {@code DOWN}, {@code SILENT} or the state of a node that is in neither. */
+  /** Returns {@code UP}, {@code DOWN}, {@code SILENT}, or a state such as {@code JOINING}. */
   private String state(ClusterMetadata metadata, NodeInfo info) {
-    NodeMetrics figures = figuresOf(info);
+    ReportedMetrics figures = figuresOf(info);
     if (figures == null && !node.isAlive(info.hostId())) {
       return "DOWN";
     }
@@ -101,30 +95,18 @@ public record Overview(AdministeredNode node, Map<UUID, Heard> answers, Set<UUID
     return AdministeredNode.ownershipState(metadata, info.hostId(), "UP");
   }
 
-  private static Map<String, Object> latency(NodeMetrics.Latency latency) {
-    Map<String, Object> entry = new LinkedHashMap<>();
-    entry.put("per_second", latency.perSecond());
-    entry.put("p50_micros", latency.medianMicros());
-    entry.put("p99_micros", latency.p99Micros());
-    return entry;
-  }
-
   private long newestIndex() {
-    return answers.values().stream()
-        .map(Heard::figures)
-        .mapToLong(figures -> figures == null ? 0 : figures.appliedIndex())
-        .max()
-        .orElse(0);
+    return allFigures().stream().mapToLong(ReportedMetrics::appliedIndex).max().orElse(0);
   }
 
   /**
    * Returns the problems of all nodes. Equal ones are listed once, with the nodes that see them.
    */
-  private List<Map<String, Object>> problems(ClusterMetadata metadata) {
+  private List<SeenProblem> problems(ClusterMetadata metadata) {
     Map<Problem, List<String>> seenBy = new LinkedHashMap<>();
     List<String> silentHosts = new ArrayList<>();
     for (NodeInfo info : members(metadata)) {
-      NodeMetrics figures = figuresOf(info);
+      ReportedMetrics figures = figuresOf(info);
       if (figures != null) {
         figures
             .problems()
@@ -147,41 +129,30 @@ public record Overview(AdministeredNode node, Map<UUID, Heard> answers, Set<UUID
             Comparator.comparing(
                     (Map.Entry<Problem, List<String>> each) -> each.getKey().isCritical())
                 .reversed())
-        .map(each -> {
-          Map<String, Object> entry = each.getKey().describe();
-          entry.put("seen_by", each.getValue());
-          return entry;
-        })
+        .map(each -> SeenProblem.of(each.getKey(), each.getValue()))
         .toList();
   }
 
-  private List<NodeMetrics> allFigures() {
-    List<NodeMetrics> all = new ArrayList<>();
-    for (Heard heard : answers.values()) {
-      NodeMetrics figures = heard.figures();
-      if (figures != null) {
-        all.add(figures);
-      }
-    }
-    return all;
+  private List<ReportedMetrics> allFigures() {
+    return answers.values().stream().map(Heard::figures).filter(Objects::nonNull).toList();
   }
 
   /** Returns the number of tables. Each node has all of them, but sends only the busiest ones. */
   private int tableCount() {
-    return allFigures().stream().mapToInt(NodeMetrics::tableCount).max().orElse(0);
+    return allFigures().stream().mapToInt(ReportedMetrics::tableCount).max().orElse(0);
   }
 
   /**
    * Returns the sums over all nodes, busiest tables first. A sum is incomplete if a node has sent a
    * part of its tables, without this one.
    */
-  private List<Map<String, Object>> tables(ClusterMetadata metadata) {
-    Map<UUID, NodeMetrics.OfTable> sums = new TreeMap<>();
+  private List<TableLoad> tables(ClusterMetadata metadata) {
+    Map<UUID, ReportedMetrics.OfTable> sums = new TreeMap<>();
     List<Set<UUID>> parts = new ArrayList<>();
-    for (NodeMetrics figures : allFigures()) {
+    for (ReportedMetrics figures : allFigures()) {
       Set<UUID> sent = new HashSet<>();
-      for (NodeMetrics.OfTable table : figures.tables()) {
-        sums.merge(table.id(), table, NodeMetrics.OfTable::plus);
+      for (ReportedMetrics.OfTable table : figures.tables()) {
+        sums.merge(table.id(), table, ReportedMetrics.OfTable::plus);
         sent.add(table.id());
       }
       if (sent.size() < figures.tableCount()) {
@@ -191,70 +162,44 @@ public record Overview(AdministeredNode node, Map<UUID, Heard> answers, Set<UUID
     return sums.values().stream()
         .sorted(
             Comparator.comparingDouble(
-                    (NodeMetrics.OfTable table) -> table.reads() + table.writes())
-                .thenComparingLong(NodeMetrics.OfTable::bytes)
+                    (ReportedMetrics.OfTable table) -> table.reads() + table.writes())
+                .thenComparingLong(ReportedMetrics.OfTable::bytes)
                 .reversed())
+        .filter(sum -> metadata.table(sum.id()) != null)
+        .limit(MAX_TABLES)
         .map(sum -> {
-          Map<String, Object> entry = describe(metadata.table(sum.id()), sum);
-          if (parts.stream().anyMatch(sent -> !sent.contains(sum.id()))) {
-            entry.put("incomplete", true);
-          }
-          return entry;
+          TableMetadata table = Objects.requireNonNull(metadata.table(sum.id()));
+          Boolean incomplete =
+              parts.stream().allMatch(sent -> sent.contains(sum.id())) ? null : true;
+          return new TableLoad(
+              table.keyspace(), table.name(), sum.bytes(), sum.reads(), sum.writes(), incomplete);
         })
-        .filter(entry -> entry.containsKey("table"))
         .toList();
   }
 
-  private static Map<String, Object> describe(
-      @Nullable TableMetadata table, NodeMetrics.OfTable sum) {
-    Map<String, Object> entry = new LinkedHashMap<>();
-    if (table != null) {
-      entry.put("keyspace", table.keyspace());
-      entry.put("table", table.name());
-      entry.put("disk_bytes", sum.bytes());
-      entry.put("reads_per_second", sum.reads());
-      entry.put("writes_per_second", sum.writes());
-    }
-    return entry;
-  }
-
-  private List<Object> tasks(ClusterMetadata metadata) {
-    List<Object> tasks = new ArrayList<>();
+  private List<NodeWork> tasks(ClusterMetadata metadata) {
+    List<NodeWork> tasks = new ArrayList<>();
     for (NodeInfo info : members(metadata)) {
-      NodeMetrics figures = figuresOf(info);
-      for (NodeMetrics.Work task :
-          figures == null ? List.<NodeMetrics.Work>of() : figures.tasks()) {
-        Map<String, Object> entry = new LinkedHashMap<>();
-        entry.put("address", info.internode().toString());
-        entry.put("kind", task.kind());
-        entry.put("what", task.what());
-        entry.put("state", task.runs() ? "RUNNING" : "WAITING");
-        entry.put("done_bytes", task.doneBytes());
-        entry.put("total_bytes", task.totalBytes());
-        tasks.add(entry);
+      ReportedMetrics figures = figuresOf(info);
+      if (figures != null) {
+        figures.tasks().forEach(work -> tasks.add(new NodeWork(info.internode(), work)));
       }
     }
     return tasks;
   }
 
   /** Describes the metadata ring, as the node with the latest term sees it. */
-  private Map<String, @Nullable Object> ring(ClusterMetadata metadata) {
+  private RingOverview ring(ClusterMetadata metadata) {
     RaftStatus raft = node.raft().status();
     long term = raft.term();
-    String leader = raft.leader() == null ? "" : raft.leader().toString();
-    for (Heard heard : answers.values()) {
-      NodeMetrics figures = heard.figures();
-      if (figures != null && figures.term() >= term && !figures.leader().isEmpty()) {
+    PeerId leader = raft.leader();
+    for (ReportedMetrics figures : allFigures()) {
+      if (figures.term() >= term && figures.leader() != null) {
         term = figures.term();
         leader = figures.leader();
       }
     }
-    Map<String, @Nullable Object> ring = new LinkedHashMap<>();
-    ring.put("leader", leader.isEmpty() ? null : leader);
-    ring.put("term", term);
-    ring.put("epoch", metadata.epoch());
-    ring.put("applied_index", newestIndex());
-    ring.put("voters", raft.voters().stream().map(Object::toString).sorted().toList());
-    return ring;
+    return new RingOverview(
+        leader, term, metadata.epoch(), newestIndex(), raft.voters().stream().sorted().toList());
   }
 }

@@ -3,16 +3,14 @@ package io.quorate.node.monitor;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Histogram;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.node.api.OverviewAnswers.Latency;
+import io.quorate.node.api.OverviewAnswers.NodeLoad;
 import io.quorate.node.clients.RequestStats;
 import io.quorate.node.config.ReleaseVersion;
-import io.quorate.node.monitor.NodeMetrics.Latency;
-import io.quorate.node.monitor.NodeMetrics.OfTable;
-import io.quorate.node.monitor.NodeMetrics.Work;
+import io.quorate.node.monitor.ReportedMetrics.OfTable;
 import io.quorate.raft.RaftStatus;
-import io.quorate.sstable.table.StorageTask;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +27,7 @@ public final class OwnMetrics {
   private final ProblemWatch problems;
 
   // Owned by the thread.
-  private @Nullable NodeMetrics last;
+  private @Nullable ReportedMetrics last;
   private long lastNanos;
 
   public OwnMetrics(Clock clock, AdministeredNode node, ProblemWatch problems) {
@@ -43,11 +41,11 @@ public final class OwnMetrics {
    *
    * @param done called on the thread
    */
-  void ask(Consumer<NodeMetrics> done) {
+  void ask(Consumer<ReportedMetrics> done) {
     problems
         .thread()
         .execute(() -> {
-          NodeMetrics figures = last;
+          ReportedMetrics figures = last;
           if (figures == null || clock.nanos() - lastNanos >= FRESH_NANOS) {
             figures = collect();
             last = figures;
@@ -57,27 +55,31 @@ public final class OwnMetrics {
         });
   }
 
-  private NodeMetrics collect() {
+  private ReportedMetrics collect() {
     Load load = problems.recentLoad().now();
     List<Load.OfTable> tables = known(load);
     RaftStatus raft = node.raft().status();
     StorageWatch.Space space = node.watch().space();
-    return new NodeMetrics(
+    return new ReportedMetrics(
         node.life().state().name(),
-        ReleaseVersion.OWN,
-        load.perSecond(load.requests()),
-        load.perSecond(load.errors(RequestStats.OF_CLUSTER)),
-        latency(load, load.reads()),
-        latency(load, load.writes()),
-        node.watch().figures().tableBytes(),
-        space.usableBytes(),
-        space.totalBytes(),
+        new NodeLoad(
+            ReleaseVersion.OWN,
+            load.perSecond(load.requests()),
+            load.perSecond(load.errors(RequestStats.OF_CLUSTER)),
+            latency(load, load.reads()),
+            latency(load, load.writes()),
+            node.watch().figures().tableBytes(),
+            space.usableBytes(),
+            space.totalBytes()),
         raft.term(),
         raft.appliedIndex(),
-        raft.leader() == null ? "" : raft.leader().toString(),
+        raft.leader(),
         tables.size(),
         busiest(tables, load),
-        tasks(),
+        node.tasks().all().stream()
+            .filter(task -> !task.isOver())
+            .map(task -> node.describe(task.work()))
+            .toList(),
         problems.all());
   }
 
@@ -101,7 +103,7 @@ public final class OwnMetrics {
                     (Load.OfTable table) -> table.reads() + table.scans() + table.writes())
                 .thenComparingLong(Load.OfTable::diskBytes)
                 .reversed())
-        .limit(NodeMetrics.MAX_TABLES)
+        .limit(ReportedMetrics.MAX_TABLES)
         .map(table ->
             new OfTable(
                 table.id(),
@@ -109,23 +111,5 @@ public final class OwnMetrics {
                 load.perSecond(table.reads() + table.scans()),
                 load.perSecond(table.writes())))
         .toList();
-  }
-
-  private List<Work> tasks() {
-    return node.tasks().all().stream()
-        .filter(task -> !task.isOver())
-        .limit(NodeMetrics.MAX_TASKS)
-        .map(task -> describe(task.work()))
-        .toList();
-  }
-
-  private Work describe(StorageTask work) {
-
-    return new Work(
-        work.kind().name().toLowerCase(Locale.ROOT),
-        node.subjectOf(work),
-        work.state() == StorageTask.State.RUNNING,
-        work.doneBytes(),
-        work.totalBytes());
   }
 }

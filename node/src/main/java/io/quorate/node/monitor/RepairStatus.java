@@ -4,13 +4,13 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RepairRound;
 import io.quorate.metadata.RepairRounds;
+import io.quorate.node.api.ClusterAnswers.AbsentNode;
+import io.quorate.node.api.ClusterAnswers.Repair;
 import io.quorate.node.repair.RepairCounters;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -22,37 +22,32 @@ import org.jspecify.annotations.Nullable;
 public final class RepairStatus {
   private RepairStatus() {}
 
-  public static Map<String, @Nullable Object> of(AdministeredNode node) {
+  public static Repair of(AdministeredNode node) {
     ClusterMetadata metadata = node.metadata();
     RepairRounds rounds = metadata.repairRounds();
     RepairRound newest = rounds.newest();
-    Map<String, @Nullable Object> status = new LinkedHashMap<>();
-    status.put("equal_until_millis", millis(rounds.equalSeconds()));
-    status.put("lag_seconds", node.rounds().lagSeconds());
-    status.put("purged_until_millis", millis(rounds.horizonSeconds()));
-    status.put("round", newest.number());
-    status.put("step", newest.step().name().toLowerCase(Locale.ROOT));
-    status.put("waits_for", hosts(metadata, newest.awaited()));
-    status.put("reason", node.rounds().waitsFor());
-    List<Object> absences = new ArrayList<>();
+    List<AbsentNode> absent = new ArrayList<>();
     rounds
         .absences()
         .forEach((host, absence) -> {
-          if (absence.isBack()) {
-            return; // it has got all writes
+          if (!absence.isBack()) {
+            String address = String.join("", hosts(metadata, List.of(host)));
+            absent.add(new AbsentNode(host, address, millis(absence.horizonSeconds())));
           }
-          Map<String, @Nullable Object> entry = new LinkedHashMap<>();
-          entry.put("host_id", host.toString());
-          entry.put("address", String.join("", hosts(metadata, List.of(host))));
-          entry.put("complete_until_millis", millis(absence.horizonSeconds()));
-          absences.add(entry);
         });
-    status.put("absent", absences);
     RepairCounters counters = node.rounds().counters();
-    status.put("differences", counters.differences());
-    status.put("unexpected_differences", counters.unexpectedDifferences());
-    status.put("compared_bytes", counters.comparedBytes());
-    return status;
+    return new Repair(
+        millis(rounds.equalSeconds()),
+        node.rounds().lagSeconds(),
+        millis(rounds.horizonSeconds()),
+        newest.number(),
+        newest.step().name().toLowerCase(Locale.ROOT),
+        hosts(metadata, newest.awaited()),
+        node.rounds().waitsFor(),
+        absent,
+        counters.differences(),
+        counters.unexpectedDifferences(),
+        counters.comparedBytes());
   }
 
   private static @Nullable Long millis(long seconds) {

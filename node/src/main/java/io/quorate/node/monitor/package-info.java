@@ -11,7 +11,7 @@
  *       finds some of them in the {@code Load} between two {@code LoadTotals}. {@code RecentLoad}
  *       is the load of the last seconds.
  *   <li>{@link io.quorate.node.monitor.Overview}: the metrics of all nodes. {@code ClusterPoll}
- *       asks the nodes. Each answers with its {@code NodeMetrics}, which {@code OwnMetrics}
+ *       asks the nodes. Each answers with its {@code ReportedMetrics}, which {@code OwnMetrics}
  *       collects.
  *   <li>{@code RepairStatus}: the state of the repair rounds.
  *   <li>{@code KeyText}: shows a partition key, whose components {@code CompositeKey} encodes and

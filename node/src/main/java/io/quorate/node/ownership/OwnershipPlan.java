@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -128,57 +129,47 @@ public final class OwnershipPlan {
         now.features());
   }
 
-  /** Rows of one keyspace that are copied from one node to another. */
-  private static final class Move {
-    private final String keyspace;
-    private final String from;
-    private final String to;
-    private final List<List<String>> ranges = new ArrayList<>();
-    private double share;
-    private double bytes;
-
-    Move(String keyspace, String from, String to) {
-      this.keyspace = keyspace;
-      this.from = from;
-      this.to = to;
-    }
-
-    Object describe() {
-      Map<String, Object> entry = new LinkedHashMap<>();
-      entry.put("keyspace", keyspace);
-      entry.put("from", from);
-      entry.put("to", to);
-      entry.put("share", share);
-      entry.put("bytes", Math.round(bytes));
-      entry.put("ranges", ranges);
-      return entry;
-    }
-  }
+  /**
+   * The effects of the change.
+   *
+   * @param waitsFor the change that has to end first; null if there is none
+   * @param seconds duration at the full allowed rate; null if the rate has no limit
+   */
+  public record Preview(
+      @Nullable String waitsFor, List<Move> moves, @Nullable Long seconds, List<Share> nodes) {}
 
   /**
-   * Adds the moved ranges, and each node's ownership before and after the change, to a response.
+   * Rows of one keyspace that are copied from one node to another.
+   *
+   * @param ranges the first and the last token of each range
+   */
+  public record Move(
+      String keyspace,
+      String from,
+      String to,
+      double share,
+      long bytes,
+      List<List<String>> ranges) {}
+
+  /** A node's share of the ring, before and after the change. */
+  public record Share(String address, double owns, double ownsAfter) {}
+
+  /**
+   * Estimates the effects of the change.
    *
    * @param asked the node of {@code engine}
    * @param bytesPerSecond rate limit of each node; 0 for none
-   * @param done called on any thread when the response is complete
+   * @param done called on any thread
    */
-  public void describe(
-      StorageEngine engine,
-      UUID asked,
-      long bytesPerSecond,
-      Map<String, @Nullable Object> answer,
-      Runnable done) {
+  public void preview(
+      StorageEngine engine, UUID asked, long bytesPerSecond, Consumer<Preview> done) {
     Map<String, Double> bytesOfRing = new TreeMap<>();
     AtomicInteger open = new AtomicInteger(1);
     Runnable one =
         () -> {
           if (open.decrementAndGet() == 0) {
             List<Move> moves = moves(bytesOfRing);
-            answer.put("waits_for", waitsFor);
-            answer.put("moves", moves.stream().map(Move::describe).toList());
-            answer.put("seconds", seconds(moves, bytesPerSecond));
-            answer.put("nodes", shares());
-            done.run();
+            done.accept(new Preview(waitsFor, moves, seconds(moves, bytesPerSecond), shares()));
           }
         };
     for (KeyspaceMetadata keyspace : now.keyspaces()) {
@@ -220,29 +211,32 @@ public final class OwnershipPlan {
       return null;
     }
     Map<String, Double> bytes = new TreeMap<>();
-    moves.forEach(move -> bytes.merge(move.to, move.bytes, Double::sum));
+    moves.forEach(move -> bytes.merge(move.to(), (double) move.bytes(), Double::sum));
     double most = bytes.values().stream().mapToDouble(each -> each).max().orElse(0);
     return (long) Math.ceil(most / bytesPerSecond);
   }
 
   private List<Move> moves(Map<String, Double> bytesOfRing) {
-    Map<String, Move> moves = new LinkedHashMap<>();
+    record Route(String keyspace, String from, String to) {}
+    Map<Route, List<Fetch>> routes = new LinkedHashMap<>();
     for (Fetch fetch : begun.fetches(begun.transitions().getLast())) {
-      double share = ((fetch.lastToken() - fetch.firstToken()) >>> 1) / 0x1.0p63;
       for (NodeInfo source : fetch.sources()) {
-        String from = name(source.hostId());
-        String to = name(fetch.receiver());
-        Move move =
-            moves.computeIfAbsent(
-                fetch.keyspace() + " " + from + " " + to,
-                key -> new Move(fetch.keyspace(), from, to));
-        move.share += share;
-        move.bytes += share * bytesOfRing.getOrDefault(fetch.keyspace(), 0.0);
-        move.ranges.add(
-            List.of(Long.toString(fetch.firstToken()), Long.toString(fetch.lastToken())));
+        Route route = new Route(fetch.keyspace(), name(source.hostId()), name(fetch.receiver()));
+        routes.computeIfAbsent(route, _ -> new ArrayList<>()).add(fetch);
       }
     }
-    return List.copyOf(moves.values());
+    List<Move> moves = new ArrayList<>();
+    routes.forEach((route, fetches) -> {
+      double share = 0;
+      List<List<String>> ranges = new ArrayList<>();
+      for (Fetch fetch : fetches) {
+        share += ((fetch.lastToken() - fetch.firstToken()) >>> 1) / 0x1.0p63;
+        ranges.add(List.of(Long.toString(fetch.firstToken()), Long.toString(fetch.lastToken())));
+      }
+      long bytes = Math.round(share * bytesOfRing.getOrDefault(route.keyspace(), 0.0));
+      moves.add(new Move(route.keyspace(), route.from(), route.to(), share, bytes, ranges));
+    });
+    return moves;
   }
 
   private String name(UUID hostId) {
@@ -250,17 +244,12 @@ public final class OwnershipPlan {
     return info == null ? NEW_NODE_NAME : info.internode().toString();
   }
 
-  private List<Object> shares() {
+  private List<Share> shares() {
     Map<UUID, Double> before = now.ring().shares();
     Map<UUID, Double> after = begun.settled().ring().shares();
-    List<Object> nodes = new ArrayList<>();
-    for (NodeInfo info : begun.members()) {
-      Map<String, Object> entry = new LinkedHashMap<>();
-      entry.put("address", name(info.hostId()));
-      entry.put("owns", before.getOrDefault(info.hostId(), 0.0));
-      entry.put("owns_after", after.getOrDefault(info.hostId(), 0.0));
-      nodes.add(entry);
-    }
-    return nodes;
+    return begun.members().stream()
+        .map(NodeInfo::hostId)
+        .map(id -> new Share(name(id), before.getOrDefault(id, 0.0), after.getOrDefault(id, 0.0)))
+        .toList();
   }
 }

@@ -1,8 +1,5 @@
 package io.quorate.node.state;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
-
 /**
  * Something that an operator has to act on. {@link Alert} lists the kinds. A problem of another
  * node may have a kind that this version does not know.
@@ -16,15 +13,5 @@ public record Problem(String name, boolean isCritical, String what, String next)
 
   public static String severity(boolean isCritical) {
     return isCritical ? "critical" : "warning";
-  }
-
-  /** Returns the fields for JSON. */
-  public Map<String, Object> describe() {
-    Map<String, Object> entry = new LinkedHashMap<>();
-    entry.put("problem", name);
-    entry.put("severity", severity(isCritical));
-    entry.put("what", what);
-    entry.put("next", next);
-    return entry;
   }
 }

@@ -1,10 +1,14 @@
 package io.quorate.tools.cluster;
 
 import io.quorate.environment.Endpoint;
+import io.quorate.node.api.ClusterAnswers.NodeStatus;
+import io.quorate.node.api.ClusterAnswers.Status;
+import io.quorate.node.api.NodeAnswers.Info;
+import io.quorate.node.api.OwnershipAnswers.Changes;
 import io.quorate.node.config.NodeConfig;
+import io.quorate.node.ownership.Streaming.Progress;
 import io.quorate.tools.AdminClient;
 import io.quorate.tools.CommandFailed;
-import io.quorate.tools.Json;
 import io.quorate.tools.nodetool.OwnershipReports;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -340,22 +344,23 @@ public final class LocalCluster {
    * Returns the answer of a node; null as JSON if it refuses the login. The start then relies on
    * the health checks alone, because further attempts would slow down the logins of the user.
    */
-  private Json ask(NodeDirectory node, String path) {
+  private <T> @Nullable T ask(NodeDirectory node, String path, Class<T> type) {
     if (!isDenied) {
       AdminClient admin = node.admin();
       AdminClient.Answer answer = admin.ask("GET", path, Map.of());
       if (!answer.isDenied()) {
-        return admin.parsed(admin.ok(answer));
+        return admin.parse(admin.ok(answer), type);
       }
       isDenied = true;
     }
-    return new Json(null);
+    return null;
   }
 
   private String fetching(NodeDirectory node) {
     try {
-      Json fetching = ask(node, "/v1/transition").at("fetching");
-      return fetching.isNull() ? "" : " (" + OwnershipReports.pieces(fetching) + ")";
+      Changes changes = ask(node, "/v1/transition", Changes.class);
+      Progress fetching = changes == null ? null : changes.fetching();
+      return fetching == null ? "" : " (" + OwnershipReports.pieces(fetching) + ")";
     } catch (CommandFailed notYet) {
       return "";
     }
@@ -367,8 +372,8 @@ public final class LocalCluster {
       if (!node.readiness().isOk()) {
         return false;
       }
-      Json info = ask(node, "/v1/info");
-      return info.isNull() || node.isHostId(info.text("host_id"));
+      Info info = ask(node, "/v1/info", Info.class);
+      return info == null || node.isHostId(info.hostId().toString());
     } catch (CommandFailed notYet) {
       return false;
     }
@@ -414,9 +419,8 @@ public final class LocalCluster {
 
   private long upCount(NodeDirectory node) {
     try {
-      return ask(node, "/v1/status").at("nodes").elements().stream()
-          .filter(seen -> seen.text("status").equals("UP"))
-          .count();
+      Status status = ask(node, "/v1/status", Status.class);
+      return status == null ? 0 : status.nodes().stream().filter(NodeStatus::isUp).count();
     } catch (CommandFailed notYet) {
       return 0;
     }

@@ -1,5 +1,6 @@
 package io.quorate.tools.cluster;
 
+import io.quorate.node.api.NodeAnswers.Info;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.tools.AdminClient;
 import io.quorate.tools.CommandFailed;
@@ -69,12 +70,8 @@ final class Ports {
     try {
       String data =
           new AdminClient(host, adminPort, ANSWER_MILLIS)
-              .json("/v1/info")
-              .at("data_directory")
-              .text();
-      if (data.isEmpty()) {
-        return null; // another program
-      }
+              .get("/v1/info", Info.class)
+              .dataDirectory();
       Path node = Path.of(data).getParent();
       return node == null || node.getParent() == null ? Path.of(data) : node.getParent();
     } catch (CommandFailed | IllegalArgumentException e) {

@@ -7,6 +7,10 @@ import io.quorate.client.Row;
 import io.quorate.client.Session;
 import io.quorate.client.SessionBuilder;
 import io.quorate.client.Statement;
+import io.quorate.node.api.ClusterAnswers.NodeStatus;
+import io.quorate.node.api.ClusterAnswers.Status;
+import io.quorate.node.api.NodeAnswers.HintCounts;
+import io.quorate.node.api.NodeAnswers.Info;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorDetails;
@@ -21,6 +25,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The chapters of the demo, for a running cluster of three nodes. Faults happen at node 3. */
@@ -145,7 +150,7 @@ final class Tour implements AutoCloseable {
               load.failures().size()));
     }
     Outcome all = attempt(() -> write(everywhere, ConsistencyLevel.ALL, 1, "to all"));
-    output.print("a write at ALL: " + all.text());
+    output.print("a write at ALL: " + all);
     output.claim(
         all.error() != null
             && all.error().details() instanceof ErrorDetails.Unavailable counts
@@ -159,13 +164,18 @@ final class Tour implements AutoCloseable {
     for (int id = 0; id < MISSED_WRITES; id++) {
       write(everywhere, ConsistencyLevel.QUORUM, 100 + id, "missed " + id);
     }
-    boolean kept = await(() -> hints("pending") >= MISSED_WRITES);
-    output.claim(kept, "hints for node 3, at nodes 1 and 2: " + hints("pending") + " pending");
+    boolean kept = await(() -> hints(HintCounts::pending) >= MISSED_WRITES);
+    output.claim(
+        kept, "hints for node 3, at nodes 1 and 2: " + hints(HintCounts::pending) + " pending");
     cluster.start(List.of(third), START_LIMIT);
-    boolean delivered = await(() -> hints("pending") == 0);
+    boolean delivered = await(() -> hints(HintCounts::pending) == 0);
     output.claim(
         delivered,
-        "node 3 is back: " + hints("delivered") + " delivered, " + hints("pending") + " pending");
+        "node 3 is back: "
+            + hints(HintCounts::delivered)
+            + " delivered, "
+            + hints(HintCounts::pending)
+            + " pending");
     try (Session asked = only(third)) {
       int there = 0;
       for (int id = 0; id < MISSED_WRITES; id++) {
@@ -200,10 +210,10 @@ final class Tour implements AutoCloseable {
     try (Session asked = only(third)) {
       String before = text(asked, ConsistencyLevel.ONE, id);
       output.claim("old".equals(before), "node 3 at ONE reads '" + before + "': it is stale");
-      long repairs = third.admin(START_LIMIT).json("/v1/info").number("read_repairs");
+      long repairs = third.admin(START_LIMIT).get("/v1/info", Info.class).readRepairs();
       String quorum = text(asked, ConsistencyLevel.QUORUM, id);
       output.claim("new".equals(quorum), "node 3 at QUORUM reads '" + quorum + "'");
-      long repaired = third.admin(START_LIMIT).json("/v1/info").number("read_repairs") - repairs;
+      long repaired = third.admin(START_LIMIT).get("/v1/info", Info.class).readRepairs() - repairs;
       String after = text(asked, ConsistencyLevel.ONE, id);
       output.claim(
           "new".equals(after) && repaired > 0,
@@ -237,12 +247,12 @@ final class Tour implements AutoCloseable {
       Outcome change =
           attempt(() -> asked.execute("CREATE TABLE demo.refused (id int PRIMARY KEY)"));
       long millis = (System.nanoTime() - begin) / 1_000_000;
-      output.print("CREATE TABLE: " + change.text());
+      output.print("CREATE TABLE: " + change);
       output.claim(
           change.error() != null && millis < REFUSAL_LIMIT_MILLIS,
           "a change of metadata without a majority is refused, after " + millis + " ms");
       Outcome quorum = attempt(() -> write(asked, ConsistencyLevel.QUORUM, 900, "to two"));
-      output.print("a write at QUORUM: " + quorum.text());
+      output.print("a write at QUORUM: " + quorum);
       output.claim(
           quorum.error() != null
               && quorum.error().details() instanceof ErrorDetails.Unavailable counts
@@ -278,18 +288,17 @@ final class Tour implements AutoCloseable {
     }
   }
 
-  private long hints(String counter) {
+  private long hints(ToLongFunction<HintCounts> counter) {
     long sum = 0;
     for (NodeDirectory node : List.of(first, second)) {
-      sum += node.admin(START_LIMIT).json("/v1/info").at("hints").number(counter);
+      sum += counter.applyAsLong(node.admin(START_LIMIT).get("/v1/info", Info.class).hints());
     }
     return sum;
   }
 
   private static long upCount(NodeDirectory node) {
-    return node.admin(START_LIMIT).json("/v1/status").at("nodes").elements().stream()
-        .map(seen -> seen.text("status"))
-        .filter("UP"::equals)
+    return node.admin(START_LIMIT).get("/v1/status", Status.class).nodes().stream()
+        .filter(NodeStatus::isUp)
         .count();
   }
 

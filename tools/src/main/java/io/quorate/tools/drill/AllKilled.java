@@ -1,7 +1,8 @@
 package io.quorate.tools.drill;
 
+import io.quorate.node.api.ClusterAnswers.Description;
+import io.quorate.node.api.ClusterAnswers.RingToken;
 import io.quorate.tools.AdminClient;
-import io.quorate.tools.Json;
 import io.quorate.tools.cluster.NodeDirectory;
 import io.quorate.tools.drill.EventLog.EventType;
 import java.util.ArrayList;
@@ -68,10 +69,10 @@ final class AllKilled implements Drill {
   private static String metadata(NodeDirectory node) {
     AdminClient admin = Stage.admin(node);
     List<String> ring = new ArrayList<>();
-    for (Json token : admin.json("/v1/ring").elements()) {
-      ring.add(token.text("token") + " " + token.text("host_id"));
+    for (RingToken token : admin.get("/v1/ring", RingToken[].class)) {
+      ring.add(token.token() + " " + token.hostId());
     }
-    Json cluster = admin.json("/v1/describecluster");
-    return cluster.at("keyspaces").write() + cluster.text("schema_version") + ring;
+    Description cluster = admin.get("/v1/describecluster", Description.class);
+    return cluster.keyspaces().toString() + cluster.schemaVersion() + ring;
   }
 }

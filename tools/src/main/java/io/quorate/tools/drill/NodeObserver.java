@@ -1,14 +1,16 @@
 package io.quorate.tools.drill;
 
+import io.quorate.node.api.ClusterAnswers.GossipState;
+import io.quorate.node.api.RingAnswers.RaftState;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.tools.AdminClient;
 import io.quorate.tools.CommandFailed;
-import io.quorate.tools.Json;
 import io.quorate.tools.cluster.NodeDirectory;
 import io.quorate.tools.drill.EventLog.EventType;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -59,28 +61,23 @@ final class NodeObserver implements AutoCloseable {
   }
 
   private void poll() {
-    for (Json peer : admin.json("/v1/gossip").elements()) {
-      String name = names.get(peer.text("address"));
+    for (GossipState peer : admin.get("/v1/gossip", GossipState[].class)) {
+      String name = names.get(peer.address());
       if (name != null && !name.equals(node.name())) {
         EventType type =
-            peer.bool("suspect")
-                ? EventType.SUSPECT
-                : peer.bool("alive") ? EventType.UP : EventType.DOWN;
+            peer.suspect() ? EventType.SUSPECT : peer.alive() ? EventType.UP : EventType.DOWN;
         if (seen.put(name, type) != type) {
           eventLog.add(node.name(), name, type, "");
         }
       }
     }
-    Json raft = admin.json("/v1/raft");
-    String leads = raft.text("leader");
-    String leaderAndTerm = leads + " in term " + raft.number("term");
+    RaftState raft = admin.get("/v1/raft", RaftState.class);
+    String leads = Objects.toString(raft.leader(), "");
+    String leaderAndTerm = leads + " in term " + raft.term();
     if (!leads.isEmpty() && !leaderAndTerm.equals(leader)) {
       leader = leaderAndTerm;
       eventLog.add(
-          node.name(),
-          names.getOrDefault(leads, leads),
-          EventType.LEADS,
-          "term " + raft.number("term"));
+          node.name(), names.getOrDefault(leads, leads), EventType.LEADS, "term " + raft.term());
     }
   }
 

@@ -1,6 +1,14 @@
 package io.quorate.tools.drill;
 
 import io.quorate.client.Session;
+import io.quorate.node.api.ClusterAnswers.NodeStatus;
+import io.quorate.node.api.ClusterAnswers.Status;
+import io.quorate.node.api.Json;
+import io.quorate.node.api.Json.Inline;
+import io.quorate.node.api.NodeAnswers.EncryptionStatus;
+import io.quorate.node.api.SnapshotAnswers.Backups;
+import io.quorate.node.api.SnapshotAnswers.FoundBackup;
+import io.quorate.node.api.SnapshotAnswers.ListedBackup;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.protocol.types.Identifiers;
 import io.quorate.tools.AdminClient;
@@ -9,7 +17,6 @@ import io.quorate.tools.ClientCredentials;
 import io.quorate.tools.CommandFailed;
 import io.quorate.tools.CredentialOptions;
 import io.quorate.tools.HostPort;
-import io.quorate.tools.Json;
 import io.quorate.tools.TextTable;
 import io.quorate.tools.cluster.Contact;
 import io.quorate.tools.cluster.LocalCluster;
@@ -120,7 +127,9 @@ final class RestoreDrillCommand implements Callable<Integer> {
     AdminClient live =
         new AdminClient(contact.host(), contact.adminPort(), ANSWER_MILLIS, credentials);
     Backup backup = choose(live);
-    if (keyFile == null && keyCommand == null && live.json("/v1/encryption").bool("enabled")) {
+    if (keyFile == null
+        && keyCommand == null
+        && live.get("/v1/encryption", EncryptionStatus.class).enabled()) {
       throw new CommandFailed("the backups are encrypted: give --key-file or --key-command");
     }
     PrintWriter progress = spec.commandLine().getErr();
@@ -171,12 +180,12 @@ final class RestoreDrillCommand implements Callable<Integer> {
 
   /** The new node gets all rows, whichever data centres the keyspaces name. */
   private static void createKeyspaces(AdminClient live, Backup backup, NodeConfig node) {
-    Json found = live.json("/v1/backup", Map.of("name", backup.name()));
+    FoundBackup found = live.get("/v1/backup", Map.of("name", backup.name()), FoundBackup.class);
     try (Session session = connect(node)) {
-      for (Json keyspace : found.at("keyspaces").elements()) {
+      for (String keyspace : found.keyspaces()) {
         session.execute(
             "CREATE KEYSPACE "
-                + Identifiers.quoteIfNeeded(keyspace.text())
+                + Identifiers.quoteIfNeeded(keyspace)
                 + " WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}");
       }
     }
@@ -191,23 +200,22 @@ final class RestoreDrillCommand implements Callable<Integer> {
 
   /** Returns a text as a value in YAML, where the strings of JSON are valid. */
   private static String yaml(String text) {
-    return new Json(text).write();
+    return Json.write(text);
   }
 
   private Backup choose(AdminClient live) {
-    Json found = live.json("/v1/backups");
-    Path directory =
-        from == null ? Path.of(found.text("directory")) : from.toAbsolutePath().normalize();
-    Json chosen =
-        found.at("backups").elements().stream()
-            .filter(one -> one.text("state").equals("COMPLETE"))
-            .filter(one -> wanted == null || one.text("backup").equals(wanted))
-            .max(Comparator.comparingLong(one -> one.number("created_millis")))
+    Backups found = live.get("/v1/backups", Backups.class);
+    Path directory = from == null ? Path.of(found.directory()) : from.toAbsolutePath().normalize();
+    ListedBackup chosen =
+        found.backups().stream()
+            .filter(one -> one.state().equals("COMPLETE"))
+            .filter(one -> wanted == null || one.backup().equals(wanted))
+            .max(Comparator.comparingLong(ListedBackup::createdMillis))
             .orElseThrow(() ->
                 new CommandFailed(
                     wanted == null
                         ? "there is no complete backup in "
-                            + found.text("directory")
+                            + found.directory()
                             + ": make one with 'nodetool backup'"
                         : "there is no complete backup "
                             + wanted
@@ -218,20 +226,16 @@ final class RestoreDrillCommand implements Callable<Integer> {
               + directory
               + ": name the place of the backups with --from");
     }
-    return new Backup(
-        chosen.text("backup"),
-        directory,
-        chosen.number("created_millis"),
-        chosen.at("tables").elements().stream().map(Json::text).toList());
+    return new Backup(chosen.backup(), directory, chosen.createdMillis(), chosen.tables());
   }
 
   private Map<String, RowComparison.Counts> compare(
       AdminClient live, NodeConfig restored, Backup backup, PrintWriter progress) {
     String nativeAddress = "";
-    Json status = live.json("/v1/status");
-    for (Json node : status.at("nodes").elements()) {
-      if (node.text("host_id").equals(status.text("host_id"))) {
-        nativeAddress = node.text("native_address");
+    Status status = live.get("/v1/status", Status.class);
+    for (NodeStatus node : status.nodes()) {
+      if (node.hostId().equals(status.hostId())) {
+        nativeAddress = node.nativeAddress().toString();
       }
     }
     long backupMicros = TimeUnit.MILLISECONDS.toMicros(backup.createdMillis()) - CLOCK_MICROS;
@@ -259,29 +263,22 @@ final class RestoreDrillCommand implements Callable<Integer> {
     return counts;
   }
 
+  /** The output as JSON. */
+  private record Result(
+      String backup, String created, double restoreSeconds, List<TableResult> tables, long lost) {}
+
+  private record TableResult(String table, @Inline RowComparison.Counts counts) {}
+
   private int report(Backup backup, double seconds, Map<String, RowComparison.Counts> counts)
       throws IOException {
     long lost = counts.values().stream().mapToLong(RowComparison.Counts::lost).sum();
     long newer = counts.values().stream().mapToLong(RowComparison.Counts::newer).sum();
     PrintWriter out = spec.commandLine().getOut();
     if (output == Output.JSON) {
-      List<Object> tables = new ArrayList<>();
-      counts.forEach((table, one) -> {
-        Map<String, Object> entry = new LinkedHashMap<>();
-        entry.put("table", table);
-        entry.put("equal", one.equal());
-        entry.put("newer", one.newer());
-        entry.put("deleted", one.deleted());
-        entry.put("lost", one.lost());
-        tables.add(entry);
-      });
-      Map<String, @Nullable Object> answer = new LinkedHashMap<>();
-      answer.put("backup", backup.name());
-      answer.put("created", Instant.ofEpochMilli(backup.createdMillis()).toString());
-      answer.put("restore_seconds", seconds);
-      answer.put("tables", tables);
-      answer.put("lost", lost);
-      out.println(new Json(answer).write());
+      List<TableResult> tables = new ArrayList<>();
+      counts.forEach((table, one) -> tables.add(new TableResult(table, one)));
+      String created = Instant.ofEpochMilli(backup.createdMillis()).toString();
+      out.println(Json.write(new Result(backup.name(), created, seconds, tables, lost)));
     } else {
       TextTable table = new TextTable("table", "equal", "newer", "deleted", "lost");
       counts.forEach(

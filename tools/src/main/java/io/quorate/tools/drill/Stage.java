@@ -6,11 +6,12 @@ import io.quorate.client.ResultPage;
 import io.quorate.client.Session;
 import io.quorate.client.SessionBuilder;
 import io.quorate.client.Statement;
+import io.quorate.node.api.NodeAnswers.Info;
+import io.quorate.node.api.RingAnswers.RaftState;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.tools.AdminClient;
 import io.quorate.tools.CommandFailed;
-import io.quorate.tools.Json;
 import io.quorate.tools.cluster.LocalCluster;
 import io.quorate.tools.cluster.NodeDirectory;
 import io.quorate.tools.drill.EventLog.Event;
@@ -172,23 +173,23 @@ final class Stage implements AutoCloseable {
 
   /** Returns the leader of the metadata ring in the newest term that a node knows. */
   NodeDirectory leader() {
-    List<Json> answers = new ArrayList<>(raftStatus(nodes()));
+    List<RaftState> answers = new ArrayList<>(raftStatus(nodes()));
     // The leader may have hung while we waited for its answer, and may not know yet that the others
     // have elected a new one. So they have the last word.
     answers.addAll(raftStatus(others(newestLeader(answers))));
     return newestLeader(answers);
   }
 
-  private static List<Json> raftStatus(List<NodeDirectory> asked) {
-    return asked.stream().map(node -> admin(node).json("/v1/raft")).toList();
+  private static List<RaftState> raftStatus(List<NodeDirectory> asked) {
+    return asked.stream().map(node -> admin(node).get("/v1/raft", RaftState.class)).toList();
   }
 
-  private NodeDirectory newestLeader(List<Json> answers) {
+  private NodeDirectory newestLeader(List<RaftState> answers) {
     String leader =
         answers.stream()
-            .filter(raft -> !raft.text("leader").isEmpty())
-            .max(Comparator.comparingLong(raft -> raft.number("term")))
-            .map(raft -> raft.text("leader"))
+            .filter(raft -> raft.leader() != null)
+            .max(Comparator.comparingLong(RaftState::term))
+            .map(raft -> String.valueOf(raft.leader()))
             .orElse("");
     return nodes().stream()
         .filter(node -> node.config().internode().toString().equals(leader))
@@ -337,7 +338,7 @@ final class Stage implements AutoCloseable {
         "elect",
         sinceNanos,
         last,
-        last.map(event -> event.subject() + " leads in " + event.text()).orElse("nobody leads")
+        last.map(event -> event.subject() + " leads in " + event).orElse("nobody leads")
             + ", known to all other nodes");
     return report.seconds("elect");
   }
@@ -382,7 +383,7 @@ final class Stage implements AutoCloseable {
     long pending = 0;
     for (NodeDirectory node : nodes()) {
       try {
-        pending += node.admin().json("/v1/info").at("hints").number("pending");
+        pending += node.admin().get("/v1/info", Info.class).hints().pending();
       } catch (CommandFailed notYet) {
         return Long.MAX_VALUE;
       }

@@ -1,6 +1,6 @@
 package io.quorate.tools.nodetool;
 
-import io.quorate.tools.Json;
+import io.quorate.node.api.SnapshotAnswers.Backups;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -60,14 +60,15 @@ final class BackupCommand implements Callable<Integer> {
   public Integer call() {
     NodeTool nodetool = Objects.requireNonNull(parent);
     if (onlyList) {
-      return nodetool.show("/v1/backups", Map.of("directory", directory), SnapshotReports::backups);
+      return nodetool.show(
+          "/v1/backups", Map.of("directory", directory), Backups.class, SnapshotReports::backups);
     }
     String wanted =
         name != null
             ? name
             : DateTimeFormatter.ofPattern("uuuuMMdd-HHmmss", Locale.ROOT)
                 .format(LocalDateTime.now(ZoneId.systemDefault()));
-    Json done =
+    ClusterBackup.BackedUp done =
         nodetool
             .backups(onlyThisNode, partial)
             .backUp(wanted, NodeTool.tables(keyspace, table), directory);

@@ -1,8 +1,23 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.environment.Endpoint;
+import io.quorate.node.api.ClusterAnswers.Epochs;
+import io.quorate.node.api.ClusterAnswers.NodeStatus;
+import io.quorate.node.api.ClusterAnswers.Status;
+import io.quorate.node.api.NodeAnswers.Info;
+import io.quorate.node.api.SnapshotAnswers.BackupManifest;
+import io.quorate.node.api.SnapshotAnswers.BackupNode;
+import io.quorate.node.api.SnapshotAnswers.Contents;
+import io.quorate.node.api.SnapshotAnswers.Created;
+import io.quorate.node.api.SnapshotAnswers.Exported;
+import io.quorate.node.api.SnapshotAnswers.FoundBackup;
+import io.quorate.node.api.SnapshotAnswers.ListedSnapshot;
+import io.quorate.node.api.SnapshotAnswers.SchemaProgress;
+import io.quorate.node.api.TaskAnswers.StartedTasks;
+import io.quorate.node.api.TaskAnswers.Task;
+import io.quorate.sstable.maintenance.SnapshotImport.Imported;
 import io.quorate.tools.AdminClient;
 import io.quorate.tools.CommandFailed;
-import io.quorate.tools.Json;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,8 +27,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.UUID;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,10 +66,10 @@ public final class ClusterBackup {
   private final List<Member> members = new ArrayList<>();
 
   /** Descriptions of the nodes that are left out, by host ID. */
-  private final Map<String, String> down = new LinkedHashMap<>();
+  private final Map<UUID, String> down = new LinkedHashMap<>();
 
   /** A node that takes part in the backup. */
-  private record Member(String hostId, String address, AdminClient admin) {}
+  private record Member(UUID hostId, Endpoint address, AdminClient admin) {}
 
   /**
    * Finds the nodes of the cluster, and checks that they answer.
@@ -67,18 +84,18 @@ public final class ClusterBackup {
     this.asked = asked;
     this.partial = partial;
     this.progress = progress;
-    Json status = asked.json("/v1/status");
-    String own = status.text("host_id");
+    Status status = asked.get("/v1/status", Status.class);
+    UUID own = status.hostId();
 
-    for (Json node : status.at("nodes").elements()) {
-      String hostId = node.text("host_id");
-      String address = node.text("address");
+    for (NodeStatus node : status.nodes()) {
+      UUID hostId = node.hostId();
+      Endpoint address = node.address();
       boolean isAsked = hostId.equals(own);
 
-      if (node.text("role").equals("witness") || (onlyAsked && !isAsked)) {
+      if (node.role().equals("witness") || (onlyAsked && !isAsked)) {
         continue;
       }
-      AdminClient admin = isAsked ? asked : asked.at(Reports.host(address), NodeTool.ANSWER_MILLIS);
+      AdminClient admin = isAsked ? asked : asked.at(address.host(), NodeTool.ANSWER_MILLIS);
       String problem = problem(admin, hostId);
       if (problem == null) {
         members.add(new Member(hostId, address, admin));
@@ -95,9 +112,9 @@ public final class ClusterBackup {
     }
   }
 
-  private static @Nullable String problem(AdminClient admin, String hostId) {
+  private static @Nullable String problem(AdminClient admin, UUID hostId) {
     try {
-      return admin.json("/v1/info").text("host_id").equals(hostId)
+      return admin.get("/v1/info", Info.class).hostId().equals(hostId)
           ? null
           : "another node answers at this address";
     } catch (CommandFailed failure) {
@@ -112,49 +129,39 @@ public final class ClusterBackup {
 
   // ---- requests to all nodes ----
 
-  /** The result of a task at one node. */
-  private record Outcome(Member member, @Nullable String failure, Json result) {}
+  /** The results of the nodes at which a task is done, and the failures of the others. */
+  private record Outcome<T>(List<T> results, List<String> failures) {
+    long sum(ToLongFunction<T> amount) {
+      return results.stream().mapToLong(amount).sum();
+    }
+  }
 
   /** Starts a task at all nodes, and waits until all have ended. */
-  private List<Outcome> everywhere(String path, Map<String, String> parameters) {
+  private <T> Outcome<T> everywhere(String path, Map<String, String> parameters, Class<T> type) {
     Map<String, String> asTask = new LinkedHashMap<>(parameters);
     asTask.put("wait", "false");
-    List<Outcome> outcomes = new ArrayList<>();
+    Outcome<T> outcome = new Outcome<>(new ArrayList<>(), new ArrayList<>());
     List<Member> begun = new ArrayList<>();
-    List<Supplier<Json>> tasks = new ArrayList<>();
+    List<Supplier<Task>> tasks = new ArrayList<>();
     for (Member member : members) {
       try {
-        Json answer = member.admin().parsed(member.admin().post(path, asTask));
-        long id = Long.parseLong(answer.at("tasks").elements().getFirst().text());
+        long id = member.admin().post(path, asTask, StartedTasks.class).tasks().getFirst();
         begun.add(member);
         tasks.add(TaskWatch.task(member.admin(), id));
       } catch (CommandFailed refused) {
-        outcomes.add(new Outcome(member, refused.getMessage(), new Json(null)));
+        outcome.failures().add(String.valueOf(refused.getMessage()));
       }
     }
-    List<Json> ended = new TaskWatch(asked, progress).awaitAll(tasks);
+    List<Task> ended = new TaskWatch(asked, progress).awaitAll(tasks);
     for (int i = 0; i < ended.size(); i++) {
-      Json task = ended.get(i);
-      boolean isDone = task.text("state").equals("DONE");
-      Member member = begun.get(i);
-      String failure = isDone ? null : member.address() + ": " + task.text("outcome");
-      outcomes.add(new Outcome(member, failure, task.at("result")));
-    }
-    return outcomes;
-  }
-
-  private static List<String> failures(List<Outcome> outcomes) {
-    List<String> failures = new ArrayList<>();
-    for (Outcome outcome : outcomes) {
-      if (outcome.failure() != null) {
-        failures.add(outcome.failure());
+      Task task = ended.get(i);
+      if (task.isDone()) {
+        outcome.results().add(TaskWatch.result(task, type));
+      } else {
+        outcome.failures().add(begun.get(i).address() + ": " + task.outcome());
       }
     }
-    return failures;
-  }
-
-  private static long sum(List<Outcome> outcomes, String field) {
-    return outcomes.stream().mapToLong(outcome -> outcome.result().number(field)).sum();
+    return outcome;
   }
 
   private String count() {
@@ -163,21 +170,27 @@ public final class ClusterBackup {
 
   // ---- backup ----
 
+  /** The result of a backup, with descriptions of the nodes that were down. */
+  record BackedUp(
+      String backup, String directory, int nodes, long files, long bytes, List<String> down) {}
+
   /**
    * Makes a backup, or resumes an interrupted one.
    *
    * @param tables request parameters with a keyspace and perhaps a table; empty for all
    * @param directory relative to the nodes' backup directories; empty for these
    */
-  Json backUp(String name, Map<String, String> tables, String directory) {
+  BackedUp backUp(String name, Map<String, String> tables, String directory) {
     Map<String, String> place = Map.of("name", name, "directory", directory);
-    List<Json> found =
-        members.stream().map(member -> member.admin().json("/v1/backup", place)).toList();
-    Map<Member, Json> snapshots = snapshots(name);
-    if (found.stream().noneMatch(one -> one.at("manifest").isNull())) {
+    List<FoundBackup> found =
+        members.stream()
+            .map(member -> member.admin().get("/v1/backup", place, FoundBackup.class))
+            .toList();
+    Map<Member, Contents> snapshots = snapshots(name);
+    if (found.stream().noneMatch(one -> one.manifest() == null)) {
       clear(name, snapshots); // left if it was interrupted just before this
       throw new CommandFailed(
-          "backup " + name + " already exists in " + found.getFirst().text("directory"));
+          "backup " + name + " already exists in " + found.getFirst().directory());
     }
     if (isWhole(snapshots)) {
       report("resuming the interrupted backup " + name);
@@ -186,8 +199,8 @@ public final class ClusterBackup {
       takeSnapshots(name, tables);
     }
     report("exporting the snapshots of " + count());
-    List<Outcome> exported = everywhere("/v1/snapshots/export", place);
-    List<String> failures = failures(exported);
+    Outcome<Exported> exported = everywhere("/v1/snapshots/export", place, Exported.class);
+    List<String> failures = exported.failures();
     if (!failures.isEmpty()) {
       throw new CommandFailed(
           "backup "
@@ -197,33 +210,33 @@ public final class ClusterBackup {
               + "; run the command again to resume it");
     }
     Map<String, String> manifest = new LinkedHashMap<>(place);
-    manifest.put("absent", String.join(",", down.keySet()));
+    manifest.put(
+        "absent", down.keySet().stream().map(UUID::toString).collect(Collectors.joining(",")));
     members.forEach(member -> member.admin().post("/v1/backup", manifest));
     clear(name, snapshots(name));
-    Map<String, @Nullable Object> answer = new LinkedHashMap<>();
-    answer.put("backup", name);
-    answer.put("directory", found.getFirst().text("directory"));
-    answer.put("nodes", members.size());
-    answer.put("files", sum(exported, "files"));
-    answer.put("bytes", sum(exported, "bytes"));
-    answer.put("down", List.copyOf(down.values()));
-    return new Json(answer);
+    return new BackedUp(
+        name,
+        found.getFirst().directory(),
+        members.size(),
+        exported.sum(Exported::files),
+        exported.sum(Exported::bytes),
+        List.copyOf(down.values()));
   }
 
   /** Returns the snapshots of an interrupted backup, by node. */
-  private Map<Member, Json> snapshots(String name) {
-    Map<Member, Json> snapshots = new LinkedHashMap<>();
+  private Map<Member, Contents> snapshots(String name) {
+    Map<Member, Contents> snapshots = new LinkedHashMap<>();
     for (Member member : members) {
-      for (Json snapshot : member.admin().json("/v1/snapshots").elements()) {
-        if (snapshot.text("snapshot").equals(name)) {
-          if (!snapshot.text("series").equals(SERIES)) {
+      for (ListedSnapshot snapshot : member.admin().get("/v1/snapshots", ListedSnapshot[].class)) {
+        if (snapshot.snapshot().equals(name)) {
+          if (snapshot.intact() == null || !snapshot.intact().contents().series().equals(SERIES)) {
             throw new CommandFailed(
                 member.address()
                     + " has a snapshot "
                     + name
                     + " that is not of a backup: choose another name");
           }
-          snapshots.put(member, snapshot);
+          snapshots.put(member, snapshot.intact().contents());
         }
       }
     }
@@ -231,12 +244,12 @@ public final class ClusterBackup {
   }
 
   /** Returns whether all nodes have a snapshot, all at the same epoch. */
-  private boolean isWhole(Map<Member, Json> snapshots) {
+  private boolean isWhole(Map<Member, Contents> snapshots) {
     return snapshots.size() == members.size()
-        && snapshots.values().stream().map(one -> one.number("epoch")).distinct().count() == 1;
+        && snapshots.values().stream().map(Contents::epoch).distinct().count() == 1;
   }
 
-  private static void clear(String name, Map<Member, Json> snapshots) {
+  private static void clear(String name, Map<Member, Contents> snapshots) {
     snapshots
         .keySet()
         .forEach(member -> member.admin().post("/v1/snapshots/clear", Map.of("name", name)));
@@ -251,7 +264,7 @@ public final class ClusterBackup {
       long epoch = epoch();
       parameters.put("epoch", Long.toString(epoch));
       report("taking a snapshot of " + count() + " at metadata epoch " + epoch);
-      List<String> failures = failures(everywhere("/v1/snapshot", parameters));
+      List<String> failures = everywhere("/v1/snapshot", parameters, Created.class).failures();
       if (failures.isEmpty()) {
         return;
       }
@@ -268,7 +281,7 @@ public final class ClusterBackup {
 
   /** Returns the latest epoch of the metadata, even if the contacted node has an older one. */
   private long epoch() {
-    return asked.json("/v1/epoch").number("epoch");
+    return asked.get("/v1/epoch", Epochs.class).epoch();
   }
 
   /**
@@ -290,6 +303,17 @@ public final class ClusterBackup {
 
   // ---- restore ----
 
+  /** The result of a restore, with descriptions of the nodes that were down. */
+  public record Restored(
+      String backup,
+      String created,
+      int nodes,
+      List<String> tables,
+      long damagedFiles,
+      long missingFiles,
+      List<String> notes,
+      List<String> down) {}
+
   /**
    * Restores a backup. Each node imports the rows that it owns now, which may be other rows than at
    * the time of the backup.
@@ -298,26 +322,27 @@ public final class ClusterBackup {
    * @param directory relative to the nodes' backup directories; empty for these
    * @param merges true to go on although deleted rows can come back
    */
-  public Json restore(String name, Map<String, String> tables, String directory, boolean merges) {
+  public Restored restore(
+      String name, Map<String, String> tables, String directory, boolean merges) {
     Map<String, String> parameters = new LinkedHashMap<>(tables);
     parameters.put("name", name);
     parameters.put("directory", directory);
     Found backup = find(name, parameters);
-    if (backup.answer().at("keyspaces").elements().isEmpty() && !tables.isEmpty()) {
+    if (backup.answer().keyspaces().isEmpty() && !tables.isEmpty()) {
       throw new CommandFailed(
           "backup " + name + " does not contain " + String.join(".", tables.values()));
     }
-    Json before = asked.json("/v1/epoch");
-    if (before.bool("ownership_is_changing")) {
+    Epochs before = asked.get("/v1/epoch", Epochs.class);
+    if (before.ownershipIsChanging()) {
       throw new CommandFailed(
           "nothing was restored: the owners of rows are changing; wait until 'nodetool cluster"
               + " status' shows no change");
     }
 
     Set<String> notes = new LinkedHashSet<>();
-    boolean hasTables = backup.answer().number("tables") > 0;
+    boolean hasTables = backup.answer().tables() > 0;
     restoreSchema(backup.member(), parameters, false, notes);
-    List<Outcome> imported = List.of();
+    Outcome<Imported> imported = new Outcome<>(List.of(), List.of());
     if (hasTables) {
       parameters.put("epoch", Long.toString(epoch()));
       parameters.put("skip_damaged", Boolean.toString(partial));
@@ -325,22 +350,18 @@ public final class ClusterBackup {
       checkExports(backup.manifest(), parameters);
       verify(parameters);
       restoreSchema(backup.member(), parameters, true, notes);
-      imported = importRows(parameters, before.number("ownership_epoch"));
+      imported = importRows(parameters, before.ownershipEpoch());
     }
-    for (Outcome outcome : imported) {
-      outcome.result().at("omissions").elements().forEach(omission -> notes.add(omission.text()));
-    }
-
-    Map<String, @Nullable Object> answer = new LinkedHashMap<>();
-    answer.put("backup", name);
-    answer.put("created", backup.manifest().text("created"));
-    answer.put("nodes", members.size());
-    answer.put("tables", hasTables ? imported.getFirst().result().at("tables").value() : List.of());
-    answer.put("damaged_files", sum(imported, "damaged_files"));
-    answer.put("missing_files", sum(imported, "missing_files"));
-    answer.put("notes", List.copyOf(notes));
-    answer.put("down", List.copyOf(down.values()));
-    return new Json(answer);
+    imported.results().forEach(result -> notes.addAll(result.omissions()));
+    return new Restored(
+        name,
+        backup.manifest() == null ? "" : backup.manifest().created(),
+        members.size(),
+        hasTables ? imported.results().getFirst().tables() : List.of(),
+        imported.sum(Imported::damagedFiles),
+        imported.sum(Imported::missingFiles),
+        List.copyOf(notes),
+        List.copyOf(down.values()));
   }
 
   /**
@@ -349,27 +370,27 @@ public final class ClusterBackup {
    * @param member a node that finds an export, and so can read the schema
    * @param answer its description of the backup
    */
-  private record Found(Json manifest, Member member, Json answer) {}
+  private record Found(@Nullable BackupManifest manifest, Member member, FoundBackup answer) {}
 
   private Found find(String name, Map<String, String> parameters) {
-    Json manifest = new Json(null);
+    BackupManifest manifest = null;
     Member reader = null;
-    Json description = new Json(null);
+    FoundBackup description = null;
     for (Member member : members) {
-      Json answer = member.admin().json("/v1/backup", parameters);
-      manifest = manifest.isNull() ? answer.at("manifest") : manifest;
-      if (reader == null && !answer.at("exports").elements().isEmpty()) {
+      FoundBackup answer = member.admin().get("/v1/backup", parameters, FoundBackup.class);
+      manifest = manifest == null ? answer.manifest() : manifest;
+      if (reader == null && !answer.exports().isEmpty()) {
         reader = member;
         description = answer;
       }
     }
-    if (reader == null) {
+    if (reader == null || description == null) {
       throw new CommandFailed(
-          manifest.isNull()
+          manifest == null
               ? "there is no backup " + name
               : "nothing was restored: no node finds an export of backup " + name);
     }
-    if (manifest.isNull() && !partial) {
+    if (manifest == null && !partial) {
       throw new CommandFailed(
           "backup " + name + " was not completed: run 'nodetool backup " + name + "' again");
     }
@@ -388,16 +409,16 @@ public final class ClusterBackup {
     parameters.put("alter", Boolean.toString(altersTables));
     long fewest = Long.MAX_VALUE;
     for (int stalls = 0; stalls < ATTEMPTS; ) {
-      Json answer;
+      SchemaProgress answer;
       try {
-        answer = member.admin().parsed(member.admin().post("/v1/backup/schema", parameters));
+        answer = member.admin().post("/v1/backup/schema", parameters, SchemaProgress.class);
       } catch (CommandFailed refused) {
         throw new CommandFailed("no rows were restored: " + refused.getMessage(), refused);
       }
-      answer.at("notes").elements().forEach(note -> notes.add(note.text()));
-      long left = answer.number("left");
+      notes.addAll(answer.notes());
+      long left = answer.left();
       if (left == 0) {
-        answer.at("differences").elements().forEach(note -> notes.add(note.text()));
+        notes.addAll(answer.differences());
         return;
       }
       report("restoring the schema: " + SnapshotReports.count(left, "change") + " left");
@@ -413,30 +434,28 @@ public final class ClusterBackup {
    * Checks that each node can read the exports that it needs. A node that owns no more rows than at
    * the time of the backup needs only its own export. Any other node needs all of them.
    */
-  private void checkExports(Json manifest, Map<String, String> parameters) {
-    Map<Member, Set<String>> exports = new LinkedHashMap<>();
+  private void checkExports(@Nullable BackupManifest manifest, Map<String, String> parameters) {
+    Map<Member, Set<UUID>> exports = new LinkedHashMap<>();
     Set<Member> needingOwnExport = new HashSet<>();
     for (Member member : members) {
-      Json found = member.admin().json("/v1/backup", parameters);
-      Set<String> hosts = new TreeSet<>();
-      found.at("exports").elements().forEach(host -> hosts.add(host.text()));
-      exports.put(member, hosts);
-      if (found.bool("own_export_suffices")) {
+      FoundBackup found = member.admin().get("/v1/backup", parameters, FoundBackup.class);
+      exports.put(member, Set.copyOf(found.exports()));
+      if (found.ownExportSuffices()) {
         needingOwnExport.add(member);
       }
     }
     List<String> lacking = new ArrayList<>();
-    for (Json node : manifest.at("nodes").elements()) {
-      String host = node.text("host_id");
-      if (!node.bool("backed_up")) {
-        report("the backup does not include " + node.text("address"));
+    for (BackupNode node : manifest == null ? List.<BackupNode>of() : manifest.nodes()) {
+      UUID host = node.hostId();
+      if (!node.backedUp()) {
+        report("the backup does not include " + node.address());
         continue;
       }
       boolean isNowhere = exports.values().stream().noneMatch(hosts -> hosts.contains(host));
       for (Member member : members) {
         boolean needsIt = isNowhere || !needingOwnExport.contains(member);
         if (needsIt && !exports.getOrDefault(member, Set.of()).contains(host)) {
-          lacking.add(member.address() + " cannot find the export of " + node.text("address"));
+          lacking.add(member.address() + " cannot find the export of " + node.address());
         }
       }
     }
@@ -453,7 +472,8 @@ public final class ClusterBackup {
     report("verifying the files at " + count());
     Map<String, String> onlyVerify = new LinkedHashMap<>(parameters);
     onlyVerify.put("only_verify", "true");
-    List<String> failures = failures(everywhere("/v1/snapshots/import", onlyVerify));
+    List<String> failures =
+        everywhere("/v1/snapshots/import", onlyVerify, Imported.class).failures();
     if (!failures.isEmpty()) {
       String why = String.join("; ", failures);
       String advice =
@@ -462,12 +482,12 @@ public final class ClusterBackup {
     }
   }
 
-  private List<Outcome> importRows(Map<String, String> parameters, long ownershipEpoch) {
+  private Outcome<Imported> importRows(Map<String, String> parameters, long ownershipEpoch) {
     report("importing the rows at " + count());
-    List<Outcome> imported = everywhere("/v1/snapshots/import", parameters);
-    List<String> failures = failures(imported);
+    Outcome<Imported> imported = everywhere("/v1/snapshots/import", parameters, Imported.class);
+    List<String> failures = imported.failures();
     // A new owner may have fetched its rows from the old ones before these had imported theirs.
-    if (asked.json("/v1/epoch").number("ownership_epoch") != ownershipEpoch) {
+    if (asked.get("/v1/epoch", Epochs.class).ownershipEpoch() != ownershipEpoch) {
       failures.add("the owners of rows have changed meanwhile");
     }
     if (!failures.isEmpty()) {

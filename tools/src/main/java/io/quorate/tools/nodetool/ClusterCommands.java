@@ -1,5 +1,6 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.node.api.OwnershipAnswers.Plan;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +33,7 @@ final class ClusterCommands extends CommandGroup {
         .act(
             "/v1/transition/cancel",
             change == null ? Map.of() : Map.of("change", change),
-            answer -> "cancelled; 'nodetool cleanup' removes the fetched rows\n");
+            "cancelled; 'nodetool cleanup' removes the fetched rows");
   }
 
   @Command(description = "Stops waiting for a dead node that will not come back.")
@@ -48,8 +49,7 @@ final class ClusterCommands extends CommandGroup {
     if (change != null) {
       parameters.put("change", change);
     }
-    return nodetool()
-        .act("/v1/transition/skip", parameters, answer -> "not waiting for " + dead + "\n");
+    return nodetool().act("/v1/transition/skip", parameters, "not waiting for " + dead);
   }
 
   @Command(
@@ -80,7 +80,7 @@ final class ClusterCommands extends CommandGroup {
       parameters.put("node", String.join(",", nodes));
     }
     place.addTo(parameters);
-    return nodetool().show("/v1/transition/plan", parameters, OwnershipReports::plan);
+    return nodetool().show("/v1/transition/plan", parameters, Plan.class, OwnershipReports::plan);
   }
 
   @Command(

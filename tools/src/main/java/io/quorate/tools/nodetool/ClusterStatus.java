@@ -1,12 +1,16 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.node.api.ClusterAnswers.NodeStatus;
+import io.quorate.node.api.ClusterAnswers.Repair;
+import io.quorate.node.api.ClusterAnswers.Status;
+import io.quorate.node.api.Json.Inline;
 import io.quorate.tools.AdminClient;
 import io.quorate.tools.CommandFailed;
-import io.quorate.tools.Json;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -15,57 +19,81 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks all nodes of the cluster for the state of the others. Each is asked at its own address and
- * the admin port of the contacted node.
+ * The state of the cluster as all nodes see it. Each node is asked at its own address and the admin
+ * port of the contacted node.
+ *
+ * @param status the answer of the contacted node. If that node was drained, it no longer follows
+ *     the state of the others, so another node describes them
  */
-final class ClusterStatus {
+record ClusterStatus(@Inline Status status, List<View> answers) {
   /** Time limit for the answer of the contacted node. */
   static final int ANSWER_MILLIS = 5_000;
 
   /** Time limit for the answers of all other nodes together. */
   private static final int OTHERS_MILLIS = 2_000;
 
-  private ClusterStatus() {}
+  /**
+   * The answer of a node, or the failure to get one.
+   *
+   * @param address empty if the contacted node is not a member of the cluster
+   * @param sees the status of each node by host ID
+   */
+  record View(
+      UUID hostId,
+      String address,
+      @Nullable String failure,
+      @Nullable String nodeState,
+      @Nullable List<String> problems,
+      @Nullable Repair repair,
+      Map<UUID, String> sees) {}
 
-  /** The answer of a node, or the reason why there is none. */
-  private record Answer(String hostId, String address, Json status, @Nullable String failure) {
-    boolean isNormal() {
-      return status.text("node_state").equals("NORMAL");
+  private record Answer(
+      UUID hostId, String address, @Nullable Status status, @Nullable String failure) {
+    View view() {
+      Map<UUID, String> sees = new LinkedHashMap<>();
+      if (status == null) {
+        return new View(hostId, address, failure, null, null, null, sees);
+      }
+      status.nodes().forEach(node -> sees.put(node.hostId(), node.status()));
+      return new View(
+          hostId, address, null, status.nodeState(), status.problems(), status.repair(), sees);
     }
   }
 
-  /**
-   * Returns the status that the contacted node gives, with the answers of all nodes in the field
-   * {@code answers}. If the contacted node was drained, it no longer follows the state of the
-   * others, so another node describes them.
-   */
-  static Json ask(AdminClient contacted) {
-    Json own = contacted.json("/v1/status");
-    String self = own.text("host_id");
+  static ClusterStatus ask(AdminClient contacted) {
+    Status own = contacted.get("/v1/status", Status.class);
     List<Answer> answers = new ArrayList<>();
     String address = "";
-    List<Json> others = new ArrayList<>();
-    for (Json node : own.at("nodes").elements()) {
-      if (node.text("host_id").equals(self)) {
-        address = node.text("address");
+    List<NodeStatus> others = new ArrayList<>();
+    for (NodeStatus node : own.nodes()) {
+      if (node.hostId().equals(own.hostId())) {
+        address = node.address().toString();
       } else {
         others.add(node);
       }
     }
-    answers.add(new Answer(self, address, own, null));
+    answers.add(new Answer(own.hostId(), address, own, null));
     answers.addAll(askAll(others, contacted));
-    Json seen =
-        answers.stream().filter(Answer::isNormal).map(Answer::status).findFirst().orElse(own);
-    Map<String, @Nullable Object> whole = new LinkedHashMap<>();
-    seen.fields().forEach((name, field) -> whole.put(name, field.value()));
-    for (String field : List.of("host_id", "node_state", "problems")) {
-      whole.put(field, own.at(field).value());
-    }
-    whole.put("answers", answers.stream().map(ClusterStatus::describe).toList());
-    return new Json(whole);
+    Status seen =
+        answers.stream()
+            .map(Answer::status)
+            .filter(status -> status != null && status.nodeState().equals("NORMAL"))
+            .findFirst()
+            .orElse(own);
+    return new ClusterStatus(
+        new Status(
+            seen.cluster(),
+            own.hostId(),
+            own.nodeState(),
+            seen.epoch(),
+            seen.metadataLeader(),
+            seen.nodes(),
+            seen.repair(),
+            own.problems()),
+        answers.stream().map(Answer::view).toList());
   }
 
-  private static List<Answer> askAll(List<Json> nodes, AdminClient contacted) {
+  private static List<Answer> askAll(List<NodeStatus> nodes, AdminClient contacted) {
     List<Callable<Answer>> questions = new ArrayList<>();
     nodes.forEach(node -> questions.add(() -> ask(node, contacted)));
     List<Answer> answers = new ArrayList<>();
@@ -88,35 +116,19 @@ final class ClusterStatus {
     return answers;
   }
 
-  private static Answer ask(Json node, AdminClient contacted) {
-    String address = node.text("address");
+  private static Answer ask(NodeStatus node, AdminClient contacted) {
     try {
-      Json status = contacted.at(Reports.host(address), OTHERS_MILLIS).json("/v1/status");
-      return status.text("host_id").equals(node.text("host_id"))
-          ? new Answer(node.text("host_id"), address, status, null)
+      Status status =
+          contacted.at(node.address().host(), OTHERS_MILLIS).get("/v1/status", Status.class);
+      return status.hostId().equals(node.hostId())
+          ? new Answer(node.hostId(), node.address().toString(), status, null)
           : none(node, "another node answers at this address");
     } catch (CommandFailed failure) {
       return none(node, String.valueOf(failure.getMessage()));
     }
   }
 
-  private static Answer none(Json node, String why) {
-    return new Answer(node.text("host_id"), node.text("address"), new Json(null), why);
-  }
-
-  private static Map<String, @Nullable Object> describe(Answer answer) {
-    Map<String, @Nullable Object> entry = new LinkedHashMap<>();
-    entry.put("host_id", answer.hostId());
-    entry.put("address", answer.address());
-    entry.put("failure", answer.failure());
-    entry.put("node_state", answer.status().at("node_state").value());
-    entry.put("problems", answer.status().at("problems").value());
-    entry.put("repair", answer.status().at("repair").value());
-    Map<String, String> sees = new LinkedHashMap<>();
-    for (Json node : answer.status().at("nodes").elements()) {
-      sees.put(node.text("host_id"), node.text("status"));
-    }
-    entry.put("sees", sees);
-    return entry;
+  private static Answer none(NodeStatus node, String why) {
+    return new Answer(node.hostId(), node.address().toString(), null, why);
   }
 }

@@ -1,8 +1,11 @@
 package io.quorate.tools.nodetool;
 
-import io.quorate.tools.Json;
+import io.quorate.node.api.TableAnswers.Distribution;
+import io.quorate.node.api.TableAnswers.RequestDistributions;
+import io.quorate.node.api.TableAnswers.TableDistributions;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Formats histograms exactly like Cassandra's nodetool, because scripts read this output. All cells
@@ -14,63 +17,68 @@ final class HistogramReports {
   private HistogramReports() {}
 
   /**
-   * A column.
-   *
-   * @param field name of the histogram in the answer of the node; empty if Quorate has no such
-   *     requests
-   * @param decimals number of decimals
+   * @param values null if Quorate has no such requests
    */
-  private record Column(String title, String unit, String field, int decimals) {
-    String cell(Json histograms, String row) {
-      String key = row.endsWith("%") ? "p" + row.substring(0, 2) : row.toLowerCase(Locale.ROOT);
-      double value = field.isEmpty() ? 0 : histograms.at(field).real(key);
-      return String.format(Locale.ROOT, "%." + decimals + "f", value);
+  private record Column(String title, String unit, @Nullable Distribution values, int decimals) {
+    String cell(int row) {
+      double[] cells =
+          values == null
+              ? new double[ROWS.size()]
+              : new double[] {
+                values.p50(),
+                values.p75(),
+                values.p95(),
+                values.p98(),
+                values.p99(),
+                (double) values.min(),
+                (double) values.max()
+              };
+      return String.format(Locale.ROOT, "%." + decimals + "f", cells[row]);
     }
   }
 
-  private static Column micros(String title, String field) {
-    return new Column(title, "(micros)", field, 2);
+  private static Column micros(String title, @Nullable Distribution values) {
+    return new Column(title, "(micros)", values, 2);
   }
 
-  private static final List<Column> OF_REQUESTS =
-      List.of(
-          micros("Read Latency", "read_micros"),
-          micros("Write Latency", "write_micros"),
-          micros("Range Latency", "range_micros"),
-          micros("CAS Read Latency", "cas_read_micros"),
-          micros("CAS Write Latency", "cas_write_micros"),
-          micros("View Write Latency", ""));
-
-  private static final List<Column> OF_TABLE =
-      List.of(
-          micros("Read Latency", "read_micros"),
-          micros("Write Latency", "write_micros"),
-          new Column("SSTables", "", "sstables_per_read", 2),
-          new Column("Partition Size", "(bytes)", "partition_bytes", 0),
-          new Column("Cell Count", "", "partition_cells", 0));
-
-  static String requests(Json histograms) {
-    return "proxy histograms\n" + table(histograms, OF_REQUESTS, 19);
+  static String requests(RequestDistributions requests) {
+    List<Column> columns =
+        List.of(
+            micros("Read Latency", requests.readMicros()),
+            micros("Write Latency", requests.writeMicros()),
+            micros("Range Latency", requests.rangeMicros()),
+            micros("CAS Read Latency", requests.casReadMicros()),
+            micros("CAS Write Latency", requests.casWriteMicros()),
+            micros("View Write Latency", null));
+    return "proxy histograms\n" + table(columns, 19);
   }
 
-  static String tables(Json tables) {
+  static String tables(TableDistributions[] tables) {
     StringBuilder out = new StringBuilder();
-    for (Json table : tables.elements()) {
-      if (table.at("partition_bytes").number("count") == 0) {
+    for (TableDistributions table : tables) {
+      if (table.partitionBytes().count() == 0) {
         out.append("No SSTables exist, so the partition sizes and cell counts are unknown\n");
       }
-      out.append(table.text("keyspace") + "/" + table.text("table") + " histograms\n");
-      out.append(table(table, OF_TABLE, 18));
+      out.append(table.keyspace() + "/" + table.table() + " histograms\n");
+      List<Column> columns =
+          List.of(
+              micros("Read Latency", table.readMicros()),
+              micros("Write Latency", table.writeMicros()),
+              new Column("SSTables", "", table.sstablesPerRead(), 2),
+              new Column("Partition Size", "(bytes)", table.partitionBytes(), 0),
+              new Column("Cell Count", "", table.partitionCells(), 0));
+      out.append(table(columns, 18));
     }
     return out.toString();
   }
 
-  private static String table(Json histograms, List<Column> columns, int width) {
+  private static String table(List<Column> columns, int width) {
     StringBuilder out = new StringBuilder();
     line(out, "Percentile", columns.stream().map(Column::title).toList(), width);
     line(out, "", columns.stream().map(Column::unit).toList(), width);
     for (String row : ROWS) {
-      line(out, row, columns.stream().map(column -> column.cell(histograms, row)).toList(), width);
+      line(
+          out, row, columns.stream().map(column -> column.cell(ROWS.indexOf(row))).toList(), width);
     }
     return out.append('\n').toString();
   }

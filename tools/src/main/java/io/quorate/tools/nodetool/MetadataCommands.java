@@ -1,7 +1,8 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.node.api.RingAnswers.Recovered;
+import io.quorate.node.api.RingAnswers.Survey;
 import io.quorate.tools.CommandFailed;
-import io.quorate.tools.Json;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -15,7 +16,7 @@ import picocli.CommandLine.Option;
 final class MetadataCommands extends CommandGroup {
   @Command(description = "Shows the ring as each node sees it, and whether its majority is lost.")
   int status() {
-    return nodetool().show("/v1/metadata", Map.of(), MetadataReports::status);
+    return nodetool().show("/v1/metadata", Survey.class, MetadataReports::status);
   }
 
   @Command(
@@ -28,11 +29,12 @@ final class MetadataCommands extends CommandGroup {
       @Option(names = "--yes", description = "do it; the lost voters can never rejoin")
           boolean isCertain) {
     if (isCertain) {
-      return nodetool().act("/v1/metadata/recover", Map.of(), MetadataReports::recovered);
+      return nodetool()
+          .act("/v1/metadata/recover", Map.of(), Recovered.class, MetadataReports::recovered);
     }
-    Json status = nodetool().node().json("/v1/metadata");
-    if (!status.bool("majority_lost")) {
-      throw new CommandFailed("there is nothing to recover: " + status.text("because"));
+    Survey status = nodetool().node().get("/v1/metadata", Survey.class);
+    if (!status.majorityLost()) {
+      throw new CommandFailed("there is nothing to recover: " + status.because());
     }
     return nodetool().print(status, MetadataReports::wouldRecover);
   }

@@ -1,136 +1,140 @@
 package io.quorate.tools.nodetool;
 
-import io.quorate.tools.Json;
+import io.quorate.node.api.RingAnswers.MemberState;
+import io.quorate.node.api.RingAnswers.RaftMember;
+import io.quorate.node.api.RingAnswers.RaftState;
+import io.quorate.node.api.RingAnswers.Recovered;
+import io.quorate.node.api.RingAnswers.Survey;
+import io.quorate.raft.PeerId;
 import io.quorate.tools.TextTable;
 import io.quorate.tools.nodetool.Reports.Lines;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.stream.Collectors;
 
 /** Formats the state of the metadata ring. */
 final class MetadataReports {
   private MetadataReports() {}
 
-  static String raft(Json raft) {
+  static String raft(RaftState raft) {
     Lines lines = new Lines();
-    String leader = raft.text("leader");
-    lines.add("This node", raft.text("self") + ", " + raft.text("role"));
-    lines.add("Leader", leader.isEmpty() ? "none" : leader);
-    if (!raft.text("ring").isEmpty() && !raft.text("ring").equals("ring 0")) {
-      lines.add("Ring", raft.text("ring").replace("ring ", "") + ", started by 'metadata recover'");
+    PeerId leader = raft.leader();
+    lines.add("This node", raft.self() + ", " + raft.role());
+    lines.add("Leader", leader == null ? "none" : leader);
+    if (!raft.ring().equals("ring 0")) {
+      lines.add("Ring", raft.ring().replace("ring ", "") + ", started by 'metadata recover'");
     }
-    lines.add("Term", raft.text("term") + ", " + raft.text("leader_changes") + " leader changes");
+    lines.add("Term", raft.term() + ", " + raft.leaderChanges() + " leader changes");
     lines.add(
         "Log",
         String.format(
             Locale.ROOT,
             "last %d, committed %d, applied %d, snapshot %d",
-            raft.number("last_index"),
-            raft.number("commit_index"),
-            raft.number("applied_index"),
-            raft.number("snapshot_index")));
-    lines.add("Voters", peers(raft.at("voters")));
-    if (!raft.at("outgoing_voters").elements().isEmpty()) {
-      lines.add("Outgoing voters", peers(raft.at("outgoing_voters")));
+            raft.lastIndex(),
+            raft.commitIndex(),
+            raft.appliedIndex(),
+            raft.snapshotIndex()));
+    lines.add("Voters", peers(raft.voters()));
+    if (!raft.outgoingVoters().isEmpty()) {
+      lines.add("Outgoing voters", peers(raft.outgoingVoters()));
     }
-    raft.at("warnings").elements().forEach(warning -> lines.add("Warning", warning.text()));
-    if (!raft.at("failure").isNull()) {
-      lines.add("Failure", raft.text("failure"));
+    raft.warnings().forEach(warning -> lines.add("Warning", warning));
+    if (raft.failure() != null) {
+      lines.add("Failure", raft.failure());
     }
-    boolean leads = raft.text("self").equals(leader);
+    boolean leads = raft.self().equals(leader);
     TextTable members =
         leads
             ? new TextTable("Member", "Kind", "Datacenter", "Rack", "Status", "Match", "Lag")
             : new TextTable("Member", "Kind", "Datacenter", "Rack", "Status");
-    for (Json member : raft.at("members").elements()) {
-      String kind = member.text("kind") + (member.bool("witness") ? " (witness)" : "");
+    for (RaftMember member : raft.members()) {
+      String kind = member.kind() + (member.witness() ? " (witness)" : "");
       if (leads) {
-        boolean follows = !member.at("match_index").isNull();
+
         members.row(
-            member.text("peer"),
+            member.peer(),
             kind,
-            member.text("datacenter"),
-            member.text("rack"),
-            member.text("status"),
-            follows ? member.text("match_index") : "-",
-            follows ? member.text("lag") : "-");
+            Objects.toString(member.datacenter(), ""),
+            Objects.toString(member.rack(), ""),
+            member.status(),
+            Objects.toString(member.matchIndex(), "-"),
+            Objects.toString(member.lag(), "-"));
       } else {
         members.row(
-            member.text("peer"),
+            member.peer(),
             kind,
-            member.text("datacenter"),
-            member.text("rack"),
-            member.text("status"));
+            Objects.toString(member.datacenter(), ""),
+            Objects.toString(member.rack(), ""),
+            member.status());
       }
     }
     String hint =
-        leads || leader.isEmpty()
+        leads || leader == null
             ? ""
             : "ask the leader, " + leader + ", for the lag of each member\n";
     return lines + (members.isEmpty() ? "" : "\n" + members) + hint;
   }
 
   /** Formats the state of all nodes that answered, and whether the majority is lost. */
-  static String status(Json status) {
+  static String status(Survey status) {
     TextTable members =
         new TextTable("Member", "Ring", "Term", "Leader", "Committed", "Last", "Leaderless");
-    for (Json member : status.at("members").elements()) {
-      String leader = member.text("leader");
+    for (MemberState member : status.members()) {
+      PeerId leader = member.leader();
       members.row(
-          member.text("peer"),
-          member.text("ring").replace("ring ", ""),
-          member.number("term"),
-          leader.isEmpty() ? "none" : leader,
-          member.number("commit_index"),
-          member.number("last_index"),
-          leader.isEmpty() ? member.number("leaderless_ms") / 1_000 + " s" : "");
+          member.peer(),
+          member.ring().replace("ring ", ""),
+          member.term(),
+          leader == null ? "none" : leader,
+          member.commitIndex(),
+          member.lastIndex(),
+          leader == null ? member.leaderlessMs() / 1_000 + " s" : "");
     }
     Lines lines = new Lines();
-    lines.add("Ring", status.text("ring").replace("ring ", ""));
-    if (!status.at("silent").elements().isEmpty()) {
-      lines.add("No answer from", peers(status.at("silent")));
+    lines.add("Ring", status.ring().replace("ring ", ""));
+    if (!status.silent().isEmpty()) {
+      lines.add("No answer from", peers(status.silent()));
     }
-    status.at("members").elements().stream()
-        .filter(member -> !member.at("failure").isNull())
-        .forEach(member ->
-            lines.add("Out of the ring", member.text("peer") + ": " + member.text("failure")));
-    status.at("members").elements().stream()
-        .filter(member -> member.bool("withholds_vote"))
-        .forEach(member -> lines.add("Without a vote", member.text("peer")));
+    status.members().stream()
+        .filter(member -> member.failure() != null)
+        .forEach(member -> lines.add("Out of the ring", member.peer() + ": " + member.failure()));
+    status.members().stream()
+        .filter(member -> member.withholdsVote())
+        .forEach(member -> lines.add("Without a vote", member.peer()));
     lines.add(
         "Majority",
-        status.bool("majority_lost")
+        status.majorityLost()
             ? "LOST; see 'nodetool metadata recover'"
-            : "not lost: " + status.text("because"));
+            : "not lost: " + status.because());
     return lines + "\n" + members;
   }
 
   /** Formats the consequences of a recovery. */
-  static String wouldRecover(Json status) {
+  static String wouldRecover(Survey status) {
     StringBuilder out = new StringBuilder(status(status));
     out.append("\nThe majority of the voters does not answer: ")
-        .append(peers(status.at("lost_voters")))
+        .append(peers(status.lostVoters()))
         .append(
             ".\n"
                 + "If they can come back, wait for them: nothing is lost. If not, a recovery has"
                 + " these effects:\n");
     out.append("- the new ring starts at ")
-        .append(status.text("founder"))
+        .append(status.founder())
         .append(", with all entries known to be committed (up to ")
-        .append(status.text("certain_index"))
+        .append(status.certainIndex())
         .append(");\n");
-    long uncertain = status.number("uncertain_entries");
+    long uncertain = status.uncertainEntries();
     if (uncertain > 0) {
       out.append("- ")
           .append(uncertain)
           .append(" later changes, which may not have been committed, are kept;\n");
     }
     status
-        .at("dropped_entries")
-        .fields()
+        .droppedEntries()
         .forEach((peer, entries) ->
             out.append("- ")
-                .append(entries.text())
+                .append(entries)
                 .append(" that only ")
                 .append(peer)
                 .append(" has are lost;\n"));
@@ -141,17 +145,17 @@ final class MetadataReports {
         .toString();
   }
 
-  static String recovered(Json answer) {
-    List<Json> followers = answer.at("followers").elements();
+  static String recovered(Recovered answer) {
+    List<PeerId> followers = answer.followers();
     return "the new ring has started at "
-        + answer.text("founder")
-        + (followers.isEmpty() ? "" : ", followed by " + peers(answer.at("followers")))
+        + answer.survey().founder()
+        + (followers.isEmpty() ? "" : ", followed by " + peers(answer.followers()))
         + "\nremove or replace the lost nodes: "
-        + peers(answer.at("lost_voters"))
+        + peers(answer.survey().lostVoters())
         + "\n";
   }
 
-  private static String peers(Json peers) {
-    return peers.elements().stream().map(Json::text).collect(Collectors.joining(" "));
+  private static String peers(List<PeerId> peers) {
+    return peers.stream().map(PeerId::name).collect(Collectors.joining(" "));
   }
 }

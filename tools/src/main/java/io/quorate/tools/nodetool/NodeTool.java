@@ -1,17 +1,46 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.node.api.ClusterAnswers.Description;
+import io.quorate.node.api.ClusterAnswers.GossipState;
+import io.quorate.node.api.ClusterAnswers.RingToken;
+import io.quorate.node.api.Json;
+import io.quorate.node.api.NodeAnswers.ClientList;
+import io.quorate.node.api.NodeAnswers.DeletedHints;
+import io.quorate.node.api.NodeAnswers.Info;
+import io.quorate.node.api.NodeAnswers.Threads;
+import io.quorate.node.api.NodeAnswers.TraceProbability;
+import io.quorate.node.api.NodeAnswers.Versions;
+import io.quorate.node.api.OwnershipAnswers.Begun;
+import io.quorate.node.api.OwnershipAnswers.Changes;
+import io.quorate.node.api.RingAnswers.RaftState;
+import io.quorate.node.api.RingAnswers.Transfer;
+import io.quorate.node.api.SnapshotAnswers.Cleared;
+import io.quorate.node.api.SnapshotAnswers.Created;
+import io.quorate.node.api.SnapshotAnswers.Exported;
+import io.quorate.node.api.SnapshotAnswers.ListedSnapshot;
+import io.quorate.node.api.SnapshotAnswers.Verified;
+import io.quorate.node.api.TableAnswers.Endpoints;
+import io.quorate.node.api.TableAnswers.Flushed;
+import io.quorate.node.api.TableAnswers.RequestDistributions;
+import io.quorate.node.api.TableAnswers.TableDistributions;
+import io.quorate.node.api.TableAnswers.TableInfo;
+import io.quorate.node.api.TableAnswers.TopPartitions;
+import io.quorate.node.api.TaskAnswers.Compactions;
+import io.quorate.node.api.TaskAnswers.EndedCompaction;
+import io.quorate.node.api.TaskAnswers.RateLimit;
+import io.quorate.node.api.TaskAnswers.StartedTasks;
+import io.quorate.node.api.TaskAnswers.Task;
+import io.quorate.sstable.maintenance.SnapshotImport.Imported;
 import io.quorate.tools.AdminClient;
 import io.quorate.tools.ClientCredentials;
 import io.quorate.tools.CommandFailed;
 import io.quorate.tools.CredentialOptions;
-import io.quorate.tools.Json;
 import io.quorate.tools.cluster.Contact;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -127,21 +156,43 @@ public final class NodeTool implements Callable<Integer> {
     return output == Output.JSON;
   }
 
-  int show(String path, Map<String, String> parameters, Function<Json, String> report) {
-    AdminClient node = node();
-    return print(node, node.get(path, parameters), report);
+  /** Sends {@code GET path}, and prints the answer as JSON or as a report. */
+  <T> int show(String path, Class<T> type, Function<? super T, String> report) {
+    return show(path, Map.of(), type, report);
   }
 
-  int act(String path, Map<String, String> parameters, Function<Json, String> report) {
-    AdminClient node = node();
-    return print(node, node.post(path, parameters), report);
+  <T> int show(
+      String path,
+      Map<String, String> parameters,
+      Class<T> type,
+      Function<? super T, String> report) {
+    String body = node().get(path, parameters);
+    return print(printsJson() ? body : report.apply(node().parse(body, type)));
   }
 
-  private int print(AdminClient node, String body, Function<Json, String> report) {
+  /** Sends {@code POST path}, and prints the answer as JSON or as a report. */
+  <T> int act(
+      String path,
+      Map<String, String> parameters,
+      Class<T> type,
+      Function<? super T, String> report) {
+    String body = node().post(path, parameters);
+    return print(printsJson() ? body : report.apply(node().parse(body, type)));
+  }
+
+  int act(String path, Map<String, String> parameters, String done) {
+    return act(path, parameters, Object.class, answer -> done + "\n");
+  }
+
+  <T> int print(T answer, Function<T, String> report) {
+    return print(printsJson() ? Json.write(answer) + "\n" : report.apply(answer));
+  }
+
+  private int print(String text) {
     PrintWriter out = spec.commandLine().getOut();
-    out.print(output == Output.JSON ? body : report.apply(node.parsed(body)));
+    out.print(text);
     out.flush();
-    return 0;
+    return CommandLine.ExitCode.OK;
   }
 
   /** Starts tasks on tables and waits until they are over. Fails if one of them failed. */
@@ -150,39 +201,41 @@ public final class NodeTool implements Callable<Integer> {
   }
 
   int work(String path, String done, Map<String, String> parameters) {
-    AdminClient node = node();
     parameters.put("wait", "false");
-    Json begun = node.parsed(node.post(path, parameters));
-    List<Long> ids =
-        begun.at("tasks").elements().stream().map(id -> Long.parseLong(id.text())).toList();
-    List<Json> tasks = new TaskWatch(node, spec.commandLine().getErr()).awaitEnd(ids);
-    PrintWriter out = spec.commandLine().getOut();
-    if (output == Output.JSON) {
+    StartedTasks begun = node().post(path, parameters, StartedTasks.class);
+    List<Task> tasks = awaitEnd(begun.tasks());
+    if (printsJson()) {
       return showTasks(tasks);
     }
     tasks.stream()
-        .filter(task -> !task.at("outcome").isNull())
-        .forEach(task -> out.println(task.text("what") + ": " + task.text("outcome")));
-    long failed = tasks.stream().filter(task -> !task.text("state").equals("DONE")).count();
+        .filter(task -> task.outcome() != null)
+        .forEach(task -> print(task.work().what() + ": " + task.outcome() + "\n"));
+    long failed = tasks.stream().filter(task -> !task.isDone()).count();
     if (failed > 0) {
-      out.flush();
       throw new CommandFailed(failed + " of " + tasks.size() + " tasks did not succeed");
     }
-    out.print(tableCount(done, begun));
-    out.flush();
-    return 0;
+    return print(tableCount(done, Objects.requireNonNullElse(begun.tables(), tasks.size())));
+  }
+
+  List<Task> awaitEnd(List<Long> ids) {
+    return new TaskWatch(node(), spec.commandLine().getErr()).awaitEnd(ids);
+  }
+
+  /** Starts one task and waits until it is over. Fails if the task failed. */
+  Task awaitSuccess(String path, Map<String, String> parameters) {
+    Task task = awaitEnd(node().post(path, parameters, StartedTasks.class).tasks()).getFirst();
+    if (!task.isDone()) {
+      throw new CommandFailed(Objects.toString(task.outcome(), task.work().state()));
+    }
+    return task;
   }
 
   /** Prints tasks. Returns an error code if one of them failed. */
-  int showTasks(List<Json> tasks) {
-    List<@Nullable Object> values = new ArrayList<>();
-    tasks.forEach(task -> values.add(task.value()));
-    Json all = new Json(values);
-    PrintWriter out = spec.commandLine().getOut();
-    out.print(output == Output.JSON ? all.write() + "\n" : Reports.tasks(all));
-    out.flush();
-    boolean done = tasks.stream().allMatch(task -> task.text("state").equals("DONE"));
-    return done ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
+  int showTasks(List<Task> tasks) {
+    print(tasks, Reports::tasks);
+    return tasks.stream().allMatch(Task::isDone)
+        ? CommandLine.ExitCode.OK
+        : CommandLine.ExitCode.SOFTWARE;
   }
 
   /**
@@ -226,65 +279,61 @@ public final class NodeTool implements Callable<Integer> {
   }
 
   /** Shows the state of the cluster, as all nodes see it. */
-  int showCluster(Function<Json, String> report) {
+  int showCluster(Function<ClusterStatus, String> report) {
     AdminClient node = node(ClusterStatus.ANSWER_MILLIS);
     return print(ClusterStatus.ask(node), report);
   }
 
   @Command(description = "Shows the token ring; with a keyspace, the replicas of each range.")
   int ring(@Parameters(arity = "0..1", paramLabel = "KEYSPACE") @Nullable String keyspace) {
-    return show("/v1/ring", tables(keyspace, null), Reports::ring);
+    return show("/v1/ring", tables(keyspace, null), RingToken[].class, Reports::ring);
   }
 
   @Command(description = "Shows a node: version, memory, hints, repairs.")
   int info() {
-    return show("/v1/info", Map.of(), Reports::info);
+    return show("/v1/info", Info.class, Reports::info);
   }
 
   @Command(description = "Shows the version of a node.")
   int version() {
     return show(
         "/v1/version",
-        Map.of(),
+        Versions.class,
         answer ->
-            "ReleaseVersion: "
-                + answer.text("release_version")
-                + "\nQuorate: "
-                + answer.text("version")
-                + "\n");
+            "ReleaseVersion: " + answer.releaseVersion() + "\nQuorate: " + answer.version() + "\n");
   }
 
   @Command(description = "Shows the connections of clients: driver, requests.")
   int clientstats() {
-    return show("/v1/clients", Map.of(), ServiceReports::clients);
+    return show("/v1/clients", ClientList.class, ServiceReports::clients);
   }
 
   @Command(description = "Shows shards, background threads, and the work that waits for them.")
   int tpstats() {
-    return show("/v1/threads", Map.of(), ServiceReports::threads);
+    return show("/v1/threads", Threads.class, ServiceReports::threads);
   }
 
   @Command(description = "Closes the port for clients, until 'enablebinary' or a restart.")
   int disablebinary() {
-    return act("/v1/clients/refuse", Map.of(), answer -> "the port for clients is closed\n");
+    return act("/v1/clients/refuse", Map.of(), "the port for clients is closed");
   }
 
   @Command(description = "Opens the port for clients again.")
   int enablebinary() {
-    return act("/v1/clients/accept", Map.of(), answer -> "the port for clients is open\n");
+    return act("/v1/clients/accept", Map.of(), "the port for clients is open");
   }
 
   @Command(description = "Shows whether the port for clients is open.")
   int statusbinary() {
     return show(
         "/v1/clients",
-        Map.of(),
-        answer -> answer.bool("accepts_clients") ? "running\n" : "not running\n");
+        ClientList.class,
+        answer -> answer.acceptsClients() ? "running\n" : "not running\n");
   }
 
   @Command(description = "Shows the loggers that have a level of their own.")
   int getlogginglevels() {
-    return show("/v1/loglevels", Map.of(), ServiceReports::loggingLevels);
+    return show("/v1/loglevels", Map.class, ServiceReports::loggingLevels);
   }
 
   @Command(
@@ -312,12 +361,12 @@ public final class NodeTool implements Callable<Integer> {
     if (level != null) {
       parameters.put("level", level);
     }
-    return act("/v1/loglevels", parameters, ServiceReports::loggingLevels);
+    return act("/v1/loglevels", parameters, Map.class, ServiceReports::loggingLevels);
   }
 
   @Command(description = "Shows the share of requests that a node traces unasked.")
   int gettraceprobability() {
-    return show("/v1/traceprobability", Map.of(), ServiceReports::traceProbability);
+    return show("/v1/traceprobability", TraceProbability.class, ServiceReports::traceProbability);
   }
 
   @Command(
@@ -329,7 +378,10 @@ public final class NodeTool implements Callable<Integer> {
       @Parameters(paramLabel = "PROBABILITY", description = "from 0 to 1, such as 0.001")
           String probability) {
     return act(
-        "/v1/traceprobability", Map.of("value", probability), ServiceReports::traceProbability);
+        "/v1/traceprobability",
+        Map.of("value", probability),
+        TraceProbability.class,
+        ServiceReports::traceProbability);
   }
 
   @Command(
@@ -342,24 +394,29 @@ public final class NodeTool implements Callable<Integer> {
     return act(
         "/v1/hints/truncate",
         target == null ? Map.of() : Map.of("node", target),
-        answer -> "deleted " + SnapshotReports.count(answer.number("deleted"), "hint") + "\n");
+        DeletedHints.class,
+        answer -> "deleted " + SnapshotReports.count(answer.deleted(), "hint") + "\n");
   }
 
   @Command(description = "Shows the cluster: name, schema versions, keyspaces.")
   int describecluster() {
-    return show("/v1/describecluster", Map.of(), Reports::describeCluster);
+    return show("/v1/describecluster", Description.class, Reports::describeCluster);
   }
 
   @Command(description = "Shows the gossip state of all nodes, as one node knows it.")
   int gossipinfo() {
-    return show("/v1/gossip", Map.of(), Reports::gossip);
+    return show("/v1/gossip", GossipState[].class, Reports::gossip);
   }
 
   @Command(description = "Writes memtables to disk: of all tables, a keyspace or a table.")
   int flush(
       @Parameters(arity = "0..1", index = "0", paramLabel = TABLES) @Nullable String keyspace,
       @Parameters(arity = "0..1", index = "1", paramLabel = "TABLE") @Nullable String table) {
-    return act("/v1/flush", tables(keyspace, table), answer -> tableCount("flushed", answer));
+    return act(
+        "/v1/flush",
+        tables(keyspace, table),
+        Flushed.class,
+        answer -> tableCount("flushed", answer.tables()));
   }
 
   @Command(description = "Compacts all tables, a keyspace or a table.")
@@ -399,12 +456,12 @@ public final class NodeTool implements Callable<Integer> {
 
   @Command(description = "Shows running and pending compactions, and totals.")
   int compactionstats() {
-    return show("/v1/compactionstats", Map.of(), Reports::compactionStats);
+    return show("/v1/compactionstats", Compactions.class, Reports::compactionStats);
   }
 
   @Command(description = "Shows the last compactions since the start of the node.")
   int compactionhistory() {
-    return show("/v1/compactionhistory", Map.of(), ServiceReports::compactions);
+    return show("/v1/compactionhistory", EndedCompaction[].class, ServiceReports::compactions);
   }
 
   @Command(description = "Limits the read rate of compaction, until the node restarts.")
@@ -413,11 +470,11 @@ public final class NodeTool implements Callable<Integer> {
     return act(
         "/v1/compactionthroughput",
         Map.of("mib", Long.toString(mib)),
+        RateLimit.class,
         answer -> "compaction throughput: " + Reports.throughput(answer) + "\n");
   }
 
-  private static String tableCount(String done, Json answer) {
-    long tables = answer.number("tables");
+  private static String tableCount(String done, int tables) {
     return done + " " + tables + (tables == 1 ? " table\n" : " tables\n");
   }
 
@@ -425,7 +482,7 @@ public final class NodeTool implements Callable<Integer> {
   int tablestats(
       @Parameters(arity = "0..1", index = "0", paramLabel = TABLES) @Nullable String keyspace,
       @Parameters(arity = "0..1", index = "1", paramLabel = "TABLE") @Nullable String table) {
-    return show("/v1/tables", tables(keyspace, table), Reports::tableStats);
+    return show("/v1/tables", tables(keyspace, table), TableInfo[].class, Reports::tableStats);
   }
 
   @Command(description = "Shows the partitions that get most of the requests to a node.")
@@ -439,7 +496,7 @@ public final class NodeTool implements Callable<Integer> {
       @Parameters(arity = "0..1", index = "1", paramLabel = "TABLE") @Nullable String table) {
     Map<String, String> parameters = tables(keyspace, table);
     parameters.put("count", Integer.toString(count));
-    return show("/v1/toppartitions", parameters, TopReport::partitions);
+    return show("/v1/toppartitions", parameters, TopPartitions.class, TopReport::partitions);
   }
 
   @Command(
@@ -450,7 +507,11 @@ public final class NodeTool implements Callable<Integer> {
   int tablehistograms(
       @Parameters(arity = "0..1", index = "0", paramLabel = TABLES) @Nullable String keyspace,
       @Parameters(arity = "0..1", index = "1", paramLabel = "TABLE") @Nullable String table) {
-    return show("/v1/tablehistograms", tables(keyspace, table), HistogramReports::tables);
+    return show(
+        "/v1/tablehistograms",
+        tables(keyspace, table),
+        TableDistributions[].class,
+        HistogramReports::tables);
   }
 
   @Command(
@@ -459,7 +520,7 @@ public final class NodeTool implements Callable<Integer> {
         "The latencies are those since the start of the node."
       })
   int proxyhistograms() {
-    return show("/v1/proxyhistograms", Map.of(), HistogramReports::requests);
+    return show("/v1/proxyhistograms", RequestDistributions.class, HistogramReports::requests);
   }
 
   @Command(
@@ -477,18 +538,18 @@ public final class NodeTool implements Callable<Integer> {
     }
     Map<String, String> parameters = tables(keyspace, isDotted ? null : table);
     parameters.put("key", wanted);
-    return show("/v1/endpoints", parameters, Reports::endpoints);
+    return show("/v1/endpoints", parameters, Endpoints.class, Reports::endpoints);
   }
 
   @Command(description = "Stops accepting requests, completes the running ones, and flushes.")
   int drain() {
-    return act("/v1/drain", Map.of(), answer -> "drained\n");
+    return act("/v1/drain", Map.of(), "drained");
   }
 
   @Command(
       description = "Shows the state of a node in the cluster, and the data that it is streaming.")
   int netstats() {
-    return show("/v1/transition", Map.of(), OwnershipReports::netStats);
+    return show("/v1/transition", Changes.class, OwnershipReports::netStats);
   }
 
   @Command(
@@ -498,10 +559,11 @@ public final class NodeTool implements Callable<Integer> {
       @Option(names = "--force", description = "even if too few nodes remain for all replicas")
           boolean force,
       @Option(names = "--no-wait", description = "do not wait until it is done") boolean noWait) {
-    AdminClient node = node();
-    Json begun =
-        node.parsed(node.post("/v1/decommission", Map.of("force", Boolean.toString(force))));
-    return begun(begun, noWait, "decommissioned: it can be stopped");
+    return begin(
+        "/v1/decommission",
+        Map.of("force", Boolean.toString(force)),
+        noWait,
+        "decommissioned: it can be stopped");
   }
 
   @Command(
@@ -512,15 +574,11 @@ public final class NodeTool implements Callable<Integer> {
   int rebuild(
       @Parameters(index = "0", paramLabel = "SOURCE_DC") String source,
       @Parameters(arity = "0..1", index = "1", paramLabel = "KEYSPACE") @Nullable String keyspace) {
-    AdminClient node = node();
     Map<String, String> parameters = new LinkedHashMap<>(Map.of("source", source));
     if (keyspace != null) {
       parameters.put("keyspace", keyspace);
     }
-    Json begun = node.parsed(node.post("/v1/rebuild", parameters));
-    List<Long> ids =
-        begun.at("tasks").elements().stream().map(id -> Long.parseLong(id.text())).toList();
-    return showTasks(new TaskWatch(node, spec.commandLine().getErr()).awaitEnd(ids));
+    return showTasks(awaitEnd(node().post("/v1/rebuild", parameters, StartedTasks.class).tasks()));
   }
 
   @Command(
@@ -548,20 +606,10 @@ public final class NodeTool implements Callable<Integer> {
 
   /** Starts a change of ownership. */
   int begin(String path, Map<String, String> parameters, boolean noWait, String done) {
-    AdminClient node = node();
-    return begun(node.parsed(node.post(path, parameters)), noWait, done);
-  }
-
-  private int begun(Json begun, boolean noWait, String done) {
-    PrintWriter out = spec.commandLine().getOut();
-    TransitionWatch watch = watch();
-    Json last = noWait ? begun : watch.awaitEnd(begun);
-    out.print(
-        output == Output.JSON
-            ? last.write() + "\n"
-            : (noWait ? "started: 'nodetool cluster status' shows the progress" : done) + "\n");
-    out.flush();
-    return CommandLine.ExitCode.OK;
+    Begun begun = node().post(path, parameters, Begun.class);
+    return noWait
+        ? print(begun, _ -> "started: 'nodetool cluster status' shows the progress\n")
+        : print(watch().awaitEnd(begun), _ -> done + "\n");
   }
 
   /** Returns the backup client for all nodes of the cluster, or for the contacted node only. */
@@ -571,13 +619,6 @@ public final class NodeTool implements Callable<Integer> {
 
   TransitionWatch watch() {
     return new TransitionWatch(node(), spec.commandLine().getErr());
-  }
-
-  int print(Json answer, Function<Json, String> report) {
-    PrintWriter out = spec.commandLine().getOut();
-    out.print(output == Output.JSON ? answer.write() + "\n" : report.apply(answer));
-    out.flush();
-    return CommandLine.ExitCode.OK;
   }
 
   @Command(
@@ -612,12 +653,12 @@ public final class NodeTool implements Callable<Integer> {
     }
     parameters.put("keep", Integer.toString(keep));
     parameters.put("ttl_seconds", Long.toString(ttl));
-    return act("/v1/snapshot", parameters, SnapshotReports::made);
+    return act("/v1/snapshot", parameters, Created.class, SnapshotReports::made);
   }
 
   @Command(description = "Shows the snapshots of a node.")
   int listsnapshots() {
-    return show("/v1/snapshots", Map.of(), SnapshotReports::list);
+    return show("/v1/snapshots", ListedSnapshot[].class, SnapshotReports::list);
   }
 
   @Command(description = "Removes a snapshot.")
@@ -625,37 +666,27 @@ public final class NodeTool implements Callable<Integer> {
     return act(
         "/v1/snapshots/clear",
         Map.of("name", name),
-        answer -> "cleared snapshot " + answer.text("snapshot") + "\n");
+        Cleared.class,
+        answer -> "cleared snapshot " + answer.snapshot() + "\n");
   }
 
   @Command(description = "Checks each file of a snapshot against its checksum.")
   int verifysnapshot(@Parameters(paramLabel = "NAME") String name) {
-    Json verified =
+    Verified verified =
         snapshotWork(
             "/v1/snapshots/verify",
             new LinkedHashMap<>(Map.of("name", name)),
+            Verified.class,
             SnapshotReports::verified);
-    return verified.at("problems").elements().isEmpty()
-        ? CommandLine.ExitCode.OK
-        : CommandLine.ExitCode.SOFTWARE;
+    return verified.problems().isEmpty() ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
   }
 
   /** Starts a task on a snapshot, waits until it is over, and prints its result. */
-  private Json snapshotWork(
-      String path, Map<String, String> parameters, Function<Json, String> report) {
-    AdminClient node = node();
+  private <T> T snapshotWork(
+      String path, Map<String, String> parameters, Class<T> type, Function<T, String> report) {
     parameters.put("wait", "false");
-    Json begun = node.parsed(node.post(path, parameters));
-    List<Long> ids =
-        begun.at("tasks").elements().stream().map(id -> Long.parseLong(id.text())).toList();
-    Json task = new TaskWatch(node, spec.commandLine().getErr()).awaitEnd(ids).getFirst();
-    if (!task.text("state").equals("DONE")) {
-      throw new CommandFailed(task.text("outcome"));
-    }
-    Json result = task.at("result");
-    PrintWriter out = spec.commandLine().getOut();
-    out.print(output == Output.JSON ? result.write() + "\n" : report.apply(result));
-    out.flush();
+    T result = TaskWatch.result(awaitSuccess(path, parameters), type);
+    print(result, report);
     return result;
   }
 
@@ -678,7 +709,7 @@ public final class NodeTool implements Callable<Integer> {
     if (since != null) {
       parameters.put("since", since);
     }
-    snapshotWork("/v1/snapshots/export", parameters, SnapshotReports::exported);
+    snapshotWork("/v1/snapshots/export", parameters, Exported.class, SnapshotReports::exported);
     return CommandLine.ExitCode.OK;
   }
 
@@ -698,7 +729,7 @@ public final class NodeTool implements Callable<Integer> {
     parameters.put("name", name);
     parameters.put("directory", directory);
     parameters.put("merge", Boolean.toString(merges));
-    snapshotWork("/v1/snapshots/import", parameters, SnapshotReports::imported);
+    snapshotWork("/v1/snapshots/import", parameters, Imported.class, SnapshotReports::imported);
     return CommandLine.ExitCode.OK;
   }
 
@@ -720,7 +751,7 @@ public final class NodeTool implements Callable<Integer> {
 
     @Command(description = "Shows leader, term, log, and the members with their progress.")
     int status() {
-      return nodetool().show("/v1/raft", Map.of(), MetadataReports::raft);
+      return nodetool().show("/v1/raft", RaftState.class, MetadataReports::raft);
     }
 
     @Command(description = "Transfers leadership to a voter. Must be sent to the leader.")
@@ -729,7 +760,8 @@ public final class NodeTool implements Callable<Integer> {
           .act(
               "/v1/raft/transfer",
               Map.of("to", to),
-              answer -> "transferring leadership to " + answer.text("transferring_to") + "\n");
+              Transfer.class,
+              answer -> "transferring leadership to " + answer.transferringTo() + "\n");
     }
   }
 }

@@ -1,88 +1,88 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.node.api.OwnershipAnswers.Change;
+import io.quorate.node.api.OwnershipAnswers.Changes;
+import io.quorate.node.api.OwnershipAnswers.Participant;
+import io.quorate.node.api.OwnershipAnswers.Plan;
+import io.quorate.node.ownership.OwnershipPlan;
+import io.quorate.node.ownership.Streaming.Progress;
 import io.quorate.tools.Amounts;
-import io.quorate.tools.Json;
 import io.quorate.tools.TextTable;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Formats changes of ownership. */
 public final class OwnershipReports {
   private OwnershipReports() {}
 
-  static String status(Json answer) {
-    List<Json> transitions = answer.at("transitions").elements();
+  static String status(Changes answer) {
+    List<Change> transitions = answer.transitions();
     if (transitions.isEmpty()) {
-      return "no change of ownership is in progress (metadata epoch "
-          + answer.text("epoch")
-          + ")\n";
+      return "no change of ownership is in progress (metadata epoch " + answer.epoch() + ")\n";
     }
     return String.join("\n", transitions.stream().map(OwnershipReports::change).toList());
   }
 
-  private static String change(Json transition) {
+  private static String change(Change transition) {
     Reports.Lines lines = new Reports.Lines();
-    Json node = transition.at("node");
-    lines.add(
-        "Change " + transition.text("number"),
-        transition.text("kind") + " of " + subjects(transition));
-    if (!node.isNull()) {
-      lines.add("Host ID", node.text("host_id"));
+    Participant node = transition.node();
+    lines.add("Change " + transition.number(), transition.kind() + " of " + subjects(transition));
+    if (node != null) {
+      lines.add("Host ID", node.hostId());
     }
-    if (!transition.at("replaced").isNull()) {
-      lines.add("Replaces", transition.at("replaced").text("address"));
+    if (transition.replaced() != null) {
+      lines.add("Replaces", transition.replaced().address());
     }
-    lines.add("Step", transition.text("step") + ": " + meaning(transition));
-    List<Json> awaited = transition.at("awaited").elements();
+    lines.add("Step", transition.step() + ": " + meaning(transition));
+    List<Participant> awaited = transition.awaited();
     lines.add("Awaited", awaited.isEmpty() ? "nobody" : addresses(awaited));
     TextTable table = new TextTable("Receiver", "Status", "Pieces", "Of", "Bytes", "Trouble");
-    for (Json receiver : transition.at("receivers").elements()) {
-      Json fetching = receiver.at("fetching");
-      boolean known = !fetching.isNull();
+    for (Participant receiver : transition.receivers()) {
+      Progress fetching = receiver.fetching();
+
       table.row(
-          receiver.text("address"),
-          receiver.text("status"),
-          known ? fetching.text("done_pieces") : "?",
-          known ? fetching.text("pieces") : "?",
-          known ? Amounts.bytes(fetching.number("bytes")) : "?",
-          fetching.text("trouble"));
+          receiver.address(),
+          receiver.status(),
+          fetching != null ? fetching.donePieces() : "?",
+          fetching != null ? fetching.pieces() : "?",
+          fetching != null ? Amounts.bytes(fetching.bytes()) : "?",
+          fetching == null ? "" : Objects.toString(fetching.trouble(), ""));
     }
     return lines + (table.isEmpty() ? "" : "\n" + table) + advice(transition);
   }
 
-  private static String subjects(Json transition) {
-    if (transition.at("node").isNull()) {
-      return "keyspace " + transition.text("keyspace");
+  private static String subjects(Change transition) {
+    if (transition.node() == null) {
+      return "keyspace " + transition.keyspace();
     }
-    List<String> texts = new ArrayList<>();
-    texts.add(transition.at("node").text("address"));
-    transition.at("others").elements().forEach(other -> texts.add(other.text("address")));
-    return String.join(", ", texts);
+    return Stream.concat(Stream.of(transition.node()), transition.others().stream())
+        .map(node -> node.address().toString())
+        .collect(Collectors.joining(", "));
   }
 
-  private static String meaning(Json transition) {
-    return switch (transition.text("step")) {
+  private static String meaning(Change transition) {
+    return switch (transition.step()) {
       case "WRITE_BOTH" -> "writes go to all owners; the new ones fetch rows";
       default -> "reads go to the new owners; it can no longer be cancelled";
     };
   }
 
-  private static String addresses(List<Json> nodes) {
-    List<String> texts = new ArrayList<>();
-    for (Json node : nodes) {
-      texts.add(node.text("address") + (node.text("status").equals("UP") ? "" : " (DOWN)"));
-    }
-    return String.join(", ", texts);
+  private static String addresses(List<Participant> nodes) {
+    return nodes.stream()
+        .map(node -> node.address() + (node.isDown() ? " (DOWN)" : ""))
+        .collect(Collectors.joining(", "));
   }
 
-  private static String advice(Json transition) {
+  private static String advice(Change transition) {
     boolean waits =
-        transition.at("awaited").elements().stream().anyMatch(OwnershipReports::isDown)
-            || transition.at("receivers").elements().stream().anyMatch(OwnershipReports::isDown);
-    String number = transition.text("number");
+        transition.awaited().stream().anyMatch(Participant::isDown)
+            || transition.receivers().stream().anyMatch(Participant::isDown);
+    long number = transition.number();
     String otherwise =
-        transition.text("step").equals("WRITE_BOTH")
+        transition.step().equals("WRITE_BOTH")
             ? "cancel " + number + "', then 'nodetool removenode' with all dead nodes"
             : "skip ADDRESS --change " + number + "'";
     return waits
@@ -92,35 +92,30 @@ public final class OwnershipReports {
         : "";
   }
 
-  private static boolean isDown(Json node) {
-    return !node.text("status").equals("UP");
-  }
-
-  static String netStats(Json answer) {
+  static String netStats(Changes answer) {
     Reports.Lines lines = new Reports.Lines();
-    Json fetching = answer.at("fetching");
-    lines.add("Mode", answer.text("state"));
-    lines.add("Fetching", fetching.isNull() ? "nothing" : pieces(fetching));
+    Progress fetching = answer.fetching();
+    lines.add("Mode", answer.state());
+    lines.add("Fetching", fetching == null ? "nothing" : pieces(fetching));
     return lines.toString();
   }
 
   /** Formats the progress of a change in one line. */
-  static String line(Json transition) {
-    String what =
-        transition.text("kind") + " of " + subjects(transition) + ", " + transition.text("step");
-    List<Json> awaited = transition.at("awaited").elements();
+  static String line(Change transition) {
+    String what = transition.kind() + " of " + subjects(transition) + ", " + transition.step();
+    List<Participant> awaited = transition.awaited();
     if (!awaited.isEmpty()) {
       return what + ": waiting for " + addresses(awaited);
     }
-    List<Json> receivers = transition.at("receivers").elements();
+    List<Participant> receivers = transition.receivers();
     return switch (receivers.size()) {
       case 0 -> what;
       case 1 ->
           what
               + ": "
-              + Reports.host(receivers.getFirst().text("address"))
+              + receivers.getFirst().address().host()
               + " "
-              + pieces(receivers.getFirst().at("fetching"));
+              + pieces(receivers.getFirst().fetching());
       default -> what + ": " + piecesOfAll(receivers);
     };
   }
@@ -128,8 +123,9 @@ public final class OwnershipReports {
   /**
    * {@code 3 nodes, 24 of 96 pieces, 6.40 MiB}. The status command shows each node on its own line.
    */
-  private static String piecesOfAll(List<Json> receivers) {
-    List<Json> known = receivers.stream().filter(node -> !node.at("fetching").isNull()).toList();
+  private static String piecesOfAll(List<Participant> receivers) {
+    List<Progress> known =
+        receivers.stream().map(Participant::fetching).filter(Objects::nonNull).toList();
     if (known.isEmpty()) {
       return receivers.size() + " nodes fetch";
     }
@@ -137,68 +133,59 @@ public final class OwnershipReports {
         (known.size() < receivers.size() ? known.size() + " of " : "")
             + receivers.size()
             + " nodes, ";
-    String troubles =
-        known.stream()
-            .filter(node -> !node.at("fetching").at("trouble").isNull())
-            .map(node ->
-                "; "
-                    + Reports.host(node.text("address"))
-                    + ": "
-                    + node.at("fetching").text("trouble"))
-            .collect(Collectors.joining());
-    return who
-        + pieces(sum(known, "done_pieces"), sum(known, "pieces"), sum(known, "bytes"))
-        + troubles;
-  }
-
-  private static long sum(List<Json> receivers, String what) {
-    return receivers.stream().mapToLong(node -> node.at("fetching").number(what)).sum();
+    Progress sum = known.stream().reduce(Progress::and).orElseThrow();
+    StringBuilder out =
+        new StringBuilder(who + pieces(sum.donePieces(), sum.pieces(), sum.bytes()));
+    for (Participant node : receivers) {
+      if (node.fetching() != null && node.fetching().trouble() != null) {
+        out.append("; " + node.address().host() + ": " + node.fetching().trouble());
+      }
+    }
+    return out.toString();
   }
 
   /** {@code 12 of 48 pieces, 3.20 MiB}. */
-  public static String pieces(Json fetching) {
-    return fetching.isNull()
+  public static String pieces(@Nullable Progress fetching) {
+    return fetching == null
         ? "fetches"
-        : pieces(
-                fetching.number("done_pieces"), fetching.number("pieces"), fetching.number("bytes"))
-            + (fetching.at("trouble").isNull() ? "" : ", " + fetching.text("trouble"));
+        : pieces(fetching.donePieces(), fetching.pieces(), fetching.bytes())
+            + (fetching.trouble() == null ? "" : ", " + fetching.trouble());
   }
 
   private static String pieces(long done, long all, long bytes) {
     return done + " of " + all + " pieces, " + Amounts.bytes(bytes);
   }
 
-  static String plan(Json plan) {
+  static String plan(Plan answer) {
+    OwnershipPlan.Preview plan = answer.preview();
     TextTable moves = new TextTable("Keyspace", "From", "To", "Ranges", "Of the ring", "Bytes");
-    for (Json move : plan.at("moves").elements()) {
+    for (OwnershipPlan.Move move : plan.moves()) {
       moves.row(
-          move.text("keyspace"),
-          Reports.host(move.text("from")),
-          Reports.host(move.text("to")),
-          move.at("ranges").elements().size(),
-          Amounts.percent(move.real("share")),
-          "~" + Amounts.bytes(move.number("bytes")));
+          move.keyspace(),
+          Reports.host(move.from()),
+          Reports.host(move.to()),
+          move.ranges().size(),
+          Amounts.percent(move.share()),
+          "~" + Amounts.bytes(move.bytes()));
     }
     TextTable nodes = new TextTable("Node", "Owns", "After");
-    for (Json node : plan.at("nodes").elements()) {
+    for (OwnershipPlan.Share node : plan.nodes()) {
       nodes.row(
-          Reports.host(node.text("address")),
-          Amounts.percent(node.real("owns")),
-          Amounts.percent(node.real("owns_after")));
+          Reports.host(node.address()),
+          Amounts.percent(node.owns()),
+          Amounts.percent(node.ownsAfter()));
     }
     String time =
-        moves.isEmpty() || plan.at("seconds").isNull()
+        moves.isEmpty() || plan.seconds() == null
             ? ""
             : "at stream_throughput it takes about "
-                + Amounts.duration(Math.max(1, plan.number("seconds")))
+                + Amounts.duration(Math.max(1, plan.seconds()))
                 + "\n";
-    String waits =
-        plan.at("waits_for").isNull() ? "" : "it waits for " + plan.text("waits_for") + "\n";
-    StringBuilder alive = new StringBuilder();
-    plan.at("alive")
-        .elements()
-        .forEach(
-            node -> alive.append(Reports.host(node.text())).append(" is alive: stop it first\n"));
+    String waits = plan.waitsFor() == null ? "" : "it waits for " + plan.waitsFor() + "\n";
+    String alive =
+        answer.alive().stream()
+            .map(node -> node.host() + " is alive: stop it first\n")
+            .collect(Collectors.joining());
     return alive + waits + (moves.isEmpty() ? "no rows move\n" : moves + time) + "\n" + nodes;
   }
 }

@@ -1,62 +1,66 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.node.api.ClusterAnswers.AbsentNode;
+import io.quorate.node.api.ClusterAnswers.Repair;
+import io.quorate.node.api.ClusterAnswers.Status;
 import io.quorate.tools.Amounts;
-import io.quorate.tools.Json;
+import io.quorate.tools.nodetool.ClusterStatus.View;
 import java.util.List;
 
 /**
  * Formats the state of the repair rounds: which writes all replicas have, which nodes may lack
- * some, and which nodes the present round waits for. The state of the cluster is as {@link
- * ClusterStatus} returns it.
+ * some, and which nodes the present round waits for.
  */
 final class RepairReport {
   private RepairReport() {}
 
   /** Returns a sentence for {@code nodetool status}; empty if there are no tables. */
-  static String summary(Json status) {
-    Json repair = status.at("repair");
-    if (repair.at("equal_until_millis").isNull()) {
-      return repair.number("lag_seconds") == 0 ? "" : "the replicas have not been compared yet\n";
+  static String summary(Status status) {
+    Repair repair = status.repair();
+    if (repair.equalUntilMillis() == null) {
+      return repair.lagSeconds() == 0 ? "" : "the replicas have not been compared yet\n";
     }
-    List<String> absent =
-        repair.at("absent").elements().stream().map(each -> each.text("address")).toList();
+    List<String> absent = repair.absent().stream().map(AbsentNode::address).toList();
     return "all replicas have all writes older than "
-        + Amounts.duration(repair.number("lag_seconds"))
+        + Amounts.duration(repair.lagSeconds())
         + (absent.isEmpty() ? "\n" : ", except " + String.join(", ", absent) + "\n");
   }
 
-  static String of(Json status) {
-    Json repair = status.at("repair");
+  static String of(ClusterStatus status) {
+    Repair repair = status.status().repair();
     Reports.Lines lines = new Reports.Lines();
-    boolean isKnown = !repair.at("equal_until_millis").isNull();
+
     lines.add(
         "Replicas",
-        isKnown
+        repair.equalUntilMillis() != null
             ? "have all writes up to "
-                + SnapshotReports.time(repair.number("equal_until_millis"))
+                + SnapshotReports.time(repair.equalUntilMillis())
                 + " ("
-                + Amounts.duration(repair.number("lag_seconds"))
+                + Amounts.duration(repair.lagSeconds())
                 + " ago)"
             : "not compared yet");
-    for (Json absent : repair.at("absent").elements()) {
-      lines.add("  except", absent.text("address") + ", " + absence(absent));
+    for (AbsentNode absent : repair.absent()) {
+      lines.add("  except", absent.address() + ", " + absence(absent));
     }
     lines.add(
         "Tombstones",
-        repair.at("purged_until_millis").isNull()
+        repair.purgedUntilMillis() == null
             ? "all are kept"
-            : "purged up to " + SnapshotReports.time(repair.number("purged_until_millis")));
+            : "purged up to " + SnapshotReports.time(repair.purgedUntilMillis()));
     lines.add("Repair round", round(repair));
-    for (Json host : repair.at("waits_for").elements()) {
-      lines.add("  waits for", host.text() + reason(host.text(), status));
+    for (String host : repair.waitsFor()) {
+      lines.add("  waits for", host + reason(host, status));
     }
     long differences = 0;
     long unexpected = 0;
     long bytes = 0;
-    for (Json answer : status.at("answers").elements()) {
-      differences += answer.at("repair").number("differences");
-      unexpected += answer.at("repair").number("unexpected_differences");
-      bytes += answer.at("repair").number("compared_bytes");
+    for (View answer : status.answers()) {
+      Repair counted = answer.repair();
+      if (counted != null) {
+        differences += counted.differences();
+        unexpected += counted.unexpectedDifferences();
+        bytes += counted.comparedBytes();
+      }
     }
     lines.add(
         "Since the start",
@@ -68,16 +72,16 @@ final class RepairReport {
     return lines.toString();
   }
 
-  private static String absence(Json absent) {
-    return absent.at("complete_until_millis").isNull()
+  private static String absence(AbsentNode absent) {
+    return absent.completeUntilMillis() == null
         ? "which may lack writes. All tombstones are kept for it"
         : "which may lack writes since "
-            + SnapshotReports.time(absent.number("complete_until_millis"))
+            + SnapshotReports.time(absent.completeUntilMillis())
             + ". Tombstones since then are kept for it";
   }
 
-  private static String round(Json repair) {
-    return switch (repair.text("step")) {
+  private static String round(Repair repair) {
+    return switch (repair.step()) {
       case "closing" -> "the nodes complete earlier writes";
       case "comparing" -> "the nodes compare their rows";
       default -> "none in progress";
@@ -85,11 +89,11 @@ final class RepairReport {
   }
 
   /** Returns the reason why the others wait for a node, as this node reports it. */
-  private static String reason(String host, Json status) {
-    for (Json answer : status.at("answers").elements()) {
-      if (Reports.host(answer.text("address")).equals(host)) {
-        String reason = answer.at("repair").text("reason");
-        return reason.isEmpty() ? "" : ", which waits for " + reason;
+  private static String reason(String host, ClusterStatus status) {
+    for (View answer : status.answers()) {
+      if (Reports.host(answer.address()).equals(host)) {
+        String reason = answer.repair() == null ? null : answer.repair().reason();
+        return reason == null ? "" : ", which waits for " + reason;
       }
     }
     return "";

@@ -1,13 +1,29 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.environment.Endpoint;
+import io.quorate.node.api.ClusterAnswers.Description;
+import io.quorate.node.api.ClusterAnswers.GossipState;
+import io.quorate.node.api.ClusterAnswers.RingToken;
+import io.quorate.node.api.NodeAnswers.HintCounts;
+import io.quorate.node.api.NodeAnswers.Info;
+import io.quorate.node.api.TableAnswers.Endpoints;
+import io.quorate.node.api.TableAnswers.TableInfo;
+import io.quorate.node.api.TableAnswers.TableSize;
+import io.quorate.node.api.TaskAnswers.Compactions;
+import io.quorate.node.api.TaskAnswers.RateLimit;
+import io.quorate.node.api.TaskAnswers.Task;
+import io.quorate.node.keys.TlsStatus;
+import io.quorate.sstable.maintenance.CompactionStats;
 import io.quorate.tools.Amounts;
-import io.quorate.tools.Json;
 import io.quorate.tools.TextTable;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Formats the answers of a node's admin interface. */
 final class Reports {
@@ -30,37 +46,39 @@ final class Reports {
     return (colon < 0 ? endpoint : endpoint.substring(0, colon)).replaceAll("[\\[\\]]", "");
   }
 
-  static String ring(Json ring) {
-    boolean hasReplicas = ring.elements().stream().anyMatch(t -> !t.at("replicas").isNull());
+  static List<String> hosts(List<Endpoint> nodes) {
+    return nodes.stream().map(Endpoint::host).toList();
+  }
+
+  static String ring(RingToken[] ring) {
+    boolean hasReplicas = Arrays.stream(ring).anyMatch(t -> t.replicas() != null);
     TextTable table =
         hasReplicas
             ? new TextTable("Token", "Address", "Status", "State", "Replicas")
             : new TextTable("Token", "Address", "Status", "State", "Datacenter", "Rack");
-    for (Json token : ring.elements()) {
-      if (hasReplicas) {
-        List<String> replicas = new ArrayList<>();
-        token.at("replicas").elements().forEach(replica -> replicas.add(host(replica.text())));
+    for (RingToken token : ring) {
+      if (token.replicas() != null) {
         table.row(
-            token.text("token"),
-            host(token.text("address")),
-            token.text("status"),
+            token.token(),
+            token.address().host(),
+            token.status(),
             ringState(token),
-            String.join(" ", replicas));
+            String.join(" ", hosts(token.replicas())));
       } else {
         table.row(
-            token.text("token"),
-            host(token.text("address")),
-            token.text("status"),
+            token.token(),
+            token.address().host(),
+            token.status(),
             ringState(token),
-            token.text("datacenter"),
-            token.text("rack"));
+            token.datacenter(),
+            token.rack());
       }
     }
     return table.toString();
   }
 
-  private static String ringState(Json token) {
-    return switch (token.text("state")) {
+  private static String ringState(RingToken token) {
+    return switch (token.state()) {
       case "JOINING" -> "Joining";
       case "LEAVING" -> "Leaving";
       case "MOVING" -> "Moving";
@@ -78,114 +96,99 @@ final class Reports {
             offsetSeconds > 0 ? "ahead of" : "behind");
   }
 
-  static String info(Json info) {
+  static String info(Info info) {
     Lines lines = new Lines();
-    lines.add("Host ID", info.text("host_id"));
-    lines.add("State", info.text("state"));
+    lines.add("Host ID", info.hostId());
+    lines.add("State", info.state());
+    lines.add("Version", "Quorate " + info.version() + ", as Cassandra " + info.releaseVersion());
+    lines.add("Data centre", info.datacenter() + ", rack " + info.rack());
+    lines.add("Uptime", Amounts.duration(info.uptimeSeconds()));
+    lines.add("Generation", info.generation());
     lines.add(
-        "Version",
-        "Quorate " + info.text("version") + ", as Cassandra " + info.text("release_version"));
-    lines.add("Data centre", info.text("datacenter") + ", rack " + info.text("rack"));
-    lines.add("Uptime", Amounts.duration(info.number("uptime_seconds")));
-    lines.add("Generation", info.text("generation"));
-    lines.add(
-        "Heap",
-        Amounts.bytes(info.number("heap_used_bytes"))
-            + " of "
-            + Amounts.bytes(info.number("heap_max_bytes")));
-    lines.add("Block cache", Amounts.bytes(info.number("block_cache_bytes")));
-    lines.add("Index and filter", Amounts.bytes(info.number("index_bytes")));
-    lines.add("Shards", info.text("shards"));
-    lines.add("Clients", info.text("connections"));
-    addTls(lines, info.at("tls"));
-    lines.add("Metadata epoch", info.text("epoch"));
-    lines.add("Clock", clock(info.real("clock_offset_seconds")));
-    lines.add("Replayed mutations", Amounts.count(info.number("replayed_mutations")));
-    lines.add("Digest mismatches", Amounts.count(info.number("digest_mismatches")));
-    lines.add("Read repairs", Amounts.count(info.number("read_repairs")));
-    Json hints = info.at("hints");
+        "Heap", Amounts.bytes(info.heapUsedBytes()) + " of " + Amounts.bytes(info.heapMaxBytes()));
+    lines.add("Block cache", Amounts.bytes(info.blockCacheBytes()));
+    lines.add("Index and filter", Amounts.bytes(info.indexBytes()));
+    lines.add("Shards", info.shards());
+    lines.add("Clients", info.connections());
+    addTls(lines, info.tls());
+    lines.add("Metadata epoch", info.epoch());
+    lines.add("Clock", clock(info.clockOffsetSeconds()));
+    lines.add("Replayed mutations", Amounts.count(info.replayedMutations()));
+    lines.add("Digest mismatches", Amounts.count(info.digestMismatches()));
+    lines.add("Read repairs", Amounts.count(info.readRepairs()));
+    HintCounts hints = info.hints();
     lines.add(
         "Hints",
         String.format(
             Locale.ROOT,
             "%d pending, %d stored, %d delivered, %d refused, %d expired",
-            hints.number("pending"),
-            hints.number("stored"),
-            hints.number("delivered"),
-            hints.number("refused"),
-            hints.number("expired")));
+            hints.pending(),
+            hints.stored(),
+            hints.delivered(),
+            hints.refused(),
+            hints.expired()));
     lines.add(
         "Data disk",
-        Amounts.bytes(info.number("disk_usable_bytes"))
-            + " free of "
-            + Amounts.bytes(info.number("disk_total_bytes")));
-    List<Json> problems = info.at("problems").elements();
+        Amounts.bytes(info.diskUsableBytes()) + " free of " + Amounts.bytes(info.diskTotalBytes()));
+    List<String> problems = info.problems();
     lines.add("Health", problems.isEmpty() ? "no problems" : "problems:");
-    return lines + problems(problems);
+    return lines + lines("  ", problems);
   }
 
   /** Adds nothing for a node without TLS. */
-  private static void addTls(Lines lines, Json tls) {
-    if (tls.isNull()) {
-      return;
+  private static void addTls(Lines lines, TlsStatus tls) {
+    if (tls.expiresSeconds() > 0) {
+      lines.add("TLS for clients", tls.clients() + "; admin port: " + tls.admin());
+      lines.add("Certificate", "valid until " + Instant.ofEpochSecond(tls.expiresSeconds()));
     }
-    if (tls.number("expires_seconds") > 0) {
-      lines.add("TLS for clients", tls.text("clients") + "; admin port: " + tls.text("admin"));
-      lines.add(
-          "Certificate", "valid until " + Instant.ofEpochSecond(tls.number("expires_seconds")));
-    }
-    long plaintext = tls.number("plaintext_node_connections");
-    if (!tls.text("internode").equals("off")) {
+    long plaintext = tls.plaintextNodeConnections();
+    if (!tls.internode().equals("off")) {
       lines.add(
           "TLS between nodes",
-          tls.text("internode")
+          tls.internode()
               + (plaintext == 0
                   ? "; all connections use it"
                   : "; connections without it: " + plaintext));
     }
   }
 
-  static String problems(List<Json> problems) {
-    StringBuilder out = new StringBuilder();
-    problems.forEach(problem -> out.append("  ").append(problem.text()).append('\n'));
-    return out.toString();
+  /** Returns one line for each value, each with a prefix. */
+  static String lines(String prefix, List<?> values) {
+    return values.stream().map(value -> prefix + value + "\n").collect(Collectors.joining());
   }
 
-  static String describeCluster(Json cluster) {
+  /** Returns a text whose end is replaced by an ellipsis if it is too long for a table. */
+  static String cut(String text, int width) {
+    return text.length() <= width ? text : text.substring(0, width - 1) + "…";
+  }
+
+  static String describeCluster(Description cluster) {
     Lines lines = new Lines();
-    lines.add("Name", cluster.text("name"));
-    lines.add("Partitioner", cluster.text("partitioner"));
-    lines.add("Metadata epoch", cluster.text("epoch"));
-    cluster.at("transitions").elements().forEach(each -> lines.add("Ownership", each.text()));
-    List<String> features = cluster.at("features").elements().stream().map(Json::text).toList();
+    lines.add("Name", cluster.name());
+    lines.add("Partitioner", cluster.partitioner());
+    lines.add("Metadata epoch", cluster.epoch());
+    cluster.transitions().forEach(each -> lines.add("Ownership", each));
+    List<String> features = cluster.features();
     lines.add("Features", features.isEmpty() ? "none" : String.join(", ", features));
     cluster
-        .at("features_to_come")
-        .fields()
+        .featuresToCome()
         .forEach((feature, lacking) ->
-            lines.add(
-                "Not yet",
-                feature
-                    + ": unknown to "
-                    + String.join(
-                        ", ", lacking.elements().stream().map(n -> host(n.text())).toList())));
+            lines.add("Not yet", feature + ": unknown to " + String.join(", ", hosts(lacking))));
     StringBuilder out = new StringBuilder(lines.toString());
     out.append("Schema versions\n");
     cluster
-        .at("schema_versions")
-        .fields()
+        .schemaVersions()
         .forEach((version, nodes) -> {
-          List<String> hosts = nodes.elements().stream().map(n -> host(n.text())).sorted().toList();
+          List<String> hosts = nodes.stream().map(Endpoint::host).sorted().toList();
           out.append("  ").append(version).append(": ");
           out.append(wrapped(4 + version.length(), String.join(", ", hosts))).append('\n');
         });
     out.append("Keyspaces\n");
     cluster
-        .at("keyspaces")
-        .fields()
+        .keyspaces()
         .forEach((name, replication) -> {
           List<String> options = new ArrayList<>();
-          replication.fields().forEach((key, value) -> options.add(key + " " + value.text()));
+          replication.forEach((key, value) -> options.add(key + " " + value));
           out.append("  ")
               .append(name)
               .append(": ")
@@ -195,72 +198,68 @@ final class Reports {
     return out.toString();
   }
 
-  static String gossip(Json members) {
+  static String gossip(GossipState[] members) {
     StringBuilder out = new StringBuilder();
-    for (Json member : members.elements()) {
-      out.append(member.text("address").isEmpty() ? "(unknown address)" : member.text("address"));
-      out.append(member.bool("alive") ? "  UP\n" : "  DOWN\n");
+    for (GossipState member : members) {
+      out.append(member.address().isEmpty() ? "(unknown address)" : member.address());
+      out.append(member.alive() ? "  UP\n" : "  DOWN\n");
       Lines lines = new Lines();
-      lines.add("  host_id", member.text("host_id"));
-      lines.add("  generation", member.text("generation"));
-      lines.add("  heartbeat", member.text("heartbeat"));
-      lines.add("  phi", String.format(Locale.ROOT, "%.2f", member.real("phi")));
-      out.append(lines);
-      member
-          .at("attributes")
-          .elements()
-          .forEach(a -> out.append("  ").append(a.text()).append('\n'));
+      lines.add("  host_id", member.hostId());
+      lines.add("  generation", member.generation());
+      lines.add("  heartbeat", member.heartbeat());
+      lines.add("  phi", String.format(Locale.ROOT, "%.2f", member.phi()));
+      out.append(lines).append(lines("  ", member.attributes()));
     }
     return out.toString();
   }
 
-  static String tableStats(Json tables) {
-    if (tables.elements().isEmpty()) {
+  static String tableStats(TableInfo[] tables) {
+    if (tables.length == 0) {
       return "there are no tables\n";
     }
     TextTable text =
         new TextTable(
             "Table", "Memtable", "SSTables", "Disk", "Partitions", "Tombstones", "Compactions");
     List<String> quarantined = new ArrayList<>();
-    for (Json table : tables.elements()) {
-      String name = table.text("keyspace") + "." + table.text("table");
+    for (TableInfo table : tables) {
+      String name = table.keyspace() + "." + table.table();
+      TableSize size =
+          Objects.requireNonNullElse(table.size(), new TableSize(0, 0, 0, 0, 0, 0, 0, 0));
       text.row(
           name,
-          Amounts.bytes(table.number("memtable_bytes")),
-          table.number("sstables"),
-          Amounts.bytes(table.number("disk_bytes")),
-          "~" + table.number("estimated_partitions"),
-          table.number("tombstones"),
-          table.number("pending_compactions"));
-      if (table.number("quarantined") > 0) {
-        quarantined.add(
-            name + ": " + table.number("quarantined") + " damaged files in quarantine\n");
+          Amounts.bytes(size.memtableBytes()),
+          size.sstables(),
+          Amounts.bytes(size.diskBytes()),
+          "~" + size.estimatedPartitions(),
+          size.tombstones(),
+          size.pendingCompactions());
+      if (size.quarantined() > 0) {
+        quarantined.add(name + ": " + size.quarantined() + " damaged files in quarantine\n");
       }
     }
     return text + String.join("", quarantined);
   }
 
-  static String tasks(Json tasks) {
-    if (tasks.elements().isEmpty()) {
+  static String tasks(List<Task> tasks) {
+    if (tasks.isEmpty()) {
       return "there are no tasks\n";
     }
     TextTable text = new TextTable("ID", "Kind", "Table", "State", "Done", "Size");
     List<String> outcomes = new ArrayList<>();
-    for (Json task : tasks.elements()) {
+    for (Task task : tasks) {
       // The size of data from other nodes is not known before all of it has arrived.
-      long done = task.number("done_bytes");
-      boolean isSizeKnown =
-          task.number("total_bytes") > 0 || done == 0 || task.text("state").equals("DONE");
-      long total = Math.max(task.number("total_bytes"), done);
+      long done = task.work().doneBytes();
+      boolean isSizeKnown = task.work().totalBytes() > 0 || done == 0 || task.isDone();
+      long total = Math.max(task.work().totalBytes(), done);
       text.row(
-          task.number("id"),
-          task.text("kind"),
-          task.text("what"),
-          task.text("state"),
+          task.id(),
+          task.work().kind(),
+          task.work().what(),
+          task.work().state(),
           isSizeKnown ? progress(task, total) : Amounts.bytes(done),
           isSizeKnown ? Amounts.bytes(total) : "");
-      if (!task.at("outcome").isNull()) {
-        outcomes.add(task.text("id") + ": " + task.text("outcome") + "\n");
+      if (task.outcome() != null) {
+        outcomes.add(task.id() + ": " + task.outcome() + "\n");
       }
     }
     return text + String.join("", outcomes);
@@ -270,35 +269,34 @@ final class Reports {
    * Returns the progress in percent. The total is the size on disk, which may be more than is read,
    * so a task that is done counts as 100 %.
    */
-  private static String progress(Json task, long total) {
-    if (task.text("state").equals("DONE")) {
+  private static String progress(Task task, long total) {
+    if (task.isDone()) {
       return Amounts.percent(1);
     }
-    return total == 0 ? "" : Amounts.percent((double) task.number("done_bytes") / total);
+    return total == 0 ? "" : Amounts.percent((double) task.work().doneBytes() / total);
   }
 
-  static String compactionStats(Json stats) {
+  static String compactionStats(Compactions answer) {
+    CompactionStats stats = answer.stats();
     Lines lines = new Lines();
-    lines.add("Pending", stats.text("pending"));
-    lines.add("Running", stats.text("running"));
-    lines.add("Completed", Amounts.count(stats.number("completed")));
-    lines.add("Failed", Amounts.count(stats.number("failed")));
-    lines.add("Read", Amounts.bytes(stats.number("read_bytes")));
-    lines.add("Written", Amounts.bytes(stats.number("written_bytes")));
-    lines.add("Throughput", throughput(stats));
-    Json tasks = stats.at("tasks");
-    return lines + (tasks.elements().isEmpty() ? "" : "\n" + tasks(tasks));
+    lines.add("Pending", stats.pending());
+    lines.add("Running", stats.running());
+    lines.add("Completed", Amounts.count(stats.completed()));
+    lines.add("Failed", Amounts.count(stats.failed()));
+    lines.add("Read", Amounts.bytes(stats.readBytes()));
+    lines.add("Written", Amounts.bytes(stats.writtenBytes()));
+    lines.add("Throughput", throughput(answer.limit()));
+    List<Task> tasks = answer.tasks();
+    return lines + (tasks.isEmpty() ? "" : "\n" + tasks(tasks));
   }
 
-  static String throughput(Json answer) {
-    long bytes = answer.number("throughput_bytes_per_second");
+  static String throughput(RateLimit answer) {
+    long bytes = answer.throughputBytesPerSecond();
     return bytes == 0 ? "no limit" : Amounts.bytes(bytes) + "/s";
   }
 
-  static String endpoints(Json answer) {
-    StringBuilder out = new StringBuilder();
-    answer.at("replicas").elements().forEach(r -> out.append(host(r.text())).append('\n'));
-    return out.toString();
+  static String endpoints(Endpoints answer) {
+    return lines("", hosts(answer.replicas()));
   }
 
   /** Breaks a text at spaces, so that it fills the columns from {@code indent} to 80. */
@@ -325,9 +323,9 @@ final class Reports {
 
     private final StringBuilder text = new StringBuilder();
 
-    void add(String name, String value) {
+    void add(String name, Object value) {
       String padding = " ".repeat(Math.max(1, NAME_WIDTH - name.length()));
-      text.append(name).append(padding).append(wrapped(NAME_WIDTH, value)).append('\n');
+      text.append(name).append(padding).append(wrapped(NAME_WIDTH, value.toString())).append('\n');
     }
 
     @Override

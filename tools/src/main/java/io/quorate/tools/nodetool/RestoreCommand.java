@@ -1,6 +1,5 @@
 package io.quorate.tools.nodetool;
 
-import io.quorate.tools.Json;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +52,7 @@ final class RestoreCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     NodeTool nodetool = Objects.requireNonNull(parent);
-    Json done =
+    ClusterBackup.Restored done =
         nodetool
             .backups(onlyThisNode, partial)
             .restore(name, NodeTool.tables(keyspace, table), directory, merges);

@@ -1,7 +1,16 @@
 package io.quorate.tools.nodetool;
 
+import static io.quorate.tools.nodetool.Reports.cut;
+
+import io.quorate.environment.Background;
+import io.quorate.node.api.NodeAnswers.ClientList;
+import io.quorate.node.api.NodeAnswers.ShardLoad;
+import io.quorate.node.api.NodeAnswers.ShardRequests;
+import io.quorate.node.api.NodeAnswers.Threads;
+import io.quorate.node.api.NodeAnswers.TraceProbability;
+import io.quorate.node.api.TaskAnswers.EndedCompaction;
+import io.quorate.node.clients.ConnectedClient;
 import io.quorate.tools.Amounts;
-import io.quorate.tools.Json;
 import io.quorate.tools.TextTable;
 import java.util.Comparator;
 import java.util.List;
@@ -25,20 +34,20 @@ final class ServiceReports {
             .thenComparing(Client::driver)
             .thenComparingLong(Client::protocol);
 
-    static Client of(Json connection) {
-      String version = cut(connection.text("driver_version"), VERSION_WIDTH);
-      String name = cut(connection.text("driver_name"), DRIVER_WIDTH - 1 - version.length());
+    static Client of(ConnectedClient connection) {
+      String version = cut(connection.driverVersion(), VERSION_WIDTH);
+      String name = cut(connection.driverName(), DRIVER_WIDTH - 1 - version.length());
       String driver = name + " " + version;
       return new Client(
-          Reports.host(connection.text("address")),
+          connection.address().host(),
           driver.isBlank() ? "unknown" : driver.strip(),
-          connection.number("protocol_version"));
+          connection.protocolVersion());
     }
   }
 
-  static String clients(Json answer) {
-    List<Json> connections = answer.at("connections").elements();
-    Map<Client, List<Json>> clients =
+  static String clients(ClientList answer) {
+    List<ConnectedClient> connections = answer.connections();
+    Map<Client, List<ConnectedClient>> clients =
         connections.stream()
             .collect(
                 Collectors.groupingBy(
@@ -48,74 +57,62 @@ final class ServiceReports {
         table.row(
             client.host(),
             own.size(),
-            Amounts.count(sum(own, "requests")),
+            Amounts.count(own.stream().mapToLong(ConnectedClient::requests).sum()),
             client.protocol() == 0 ? "" : "v" + client.protocol(),
             client.driver()));
     String total = SnapshotReports.count(connections.size(), "open connection") + "\n";
     return table.isEmpty() ? total : table + "\n" + total;
   }
 
-  private static long sum(List<Json> entries, String field) {
-    return entries.stream().mapToLong(entry -> entry.number(field)).sum();
+  static String traceProbability(TraceProbability answer) {
+    return "Current trace probability: " + answer.traceProbability() + "\n";
   }
 
-  /** Returns a text whose end is replaced by an ellipsis if it is too long for a table. */
-  private static String cut(String text, int width) {
-    return text.length() <= width ? text : text.substring(0, width - 1) + "…";
-  }
-
-  static String traceProbability(Json answer) {
-    return "Current trace probability: " + answer.real("trace_probability") + "\n";
-  }
-
-  static String threads(Json answer) {
+  static String threads(Threads answer) {
     TextTable shards = new TextTable("Shard", "Connections", "Running", "Waiting", "Delay");
-    for (Json shard : answer.at("shards").elements()) {
+    for (ShardLoad shard : answer.shards()) {
+      ShardRequests requests = shard.requests();
       shards.row(
-          shard.text("shard"),
-          shard.text("connections"),
-          shard.text("running_requests"),
-          shard.text("waiting_requests"),
-          shard.at("delay_micros").isNull()
+          shard.shard(),
+          requests == null ? "" : requests.connections(),
+          requests == null ? "" : requests.runningRequests(),
+          requests == null ? "" : requests.waitingRequests(),
+          shard.delayMicros() == null
               ? "over 1 s"
-              : String.format(Locale.ROOT, "%.1f ms", shard.number("delay_micros") / 1_000.0));
+              : String.format(Locale.ROOT, "%.1f ms", shard.delayMicros() / 1_000.0));
     }
     TextTable threads = new TextTable("Background", "Threads", "Running", "Waiting");
-    for (Json work : answer.at("threads").elements()) {
-      threads.row(
-          work.text("name"),
-          work.number("threads"),
-          work.number("running"),
-          work.number("waiting"));
+    for (Background.Load work : answer.threads()) {
+      threads.row(work.name(), work.threads(), work.running(), work.waiting());
     }
     return shards
         + "\n"
         + threads
         + "\nmessages to other nodes that were dropped: "
-        + Amounts.count(answer.number("dropped_messages"))
+        + Amounts.count(answer.droppedMessages())
         + "\n";
   }
 
-  static String compactions(Json answer) {
-    if (answer.elements().isEmpty()) {
+  static String compactions(EndedCompaction[] answer) {
+    if (answer.length == 0) {
       return "no compaction has ended since the node started\n";
     }
     TextTable table = new TextTable("Ended", "Table", "Files", "Read", "Written", "Took");
-    for (Json compaction : answer.elements()) {
+    for (EndedCompaction compaction : answer) {
       table.row(
-          SnapshotReports.time(compaction.number("ended_millis")),
-          cut(compaction.text("table"), TABLE_WIDTH),
-          compaction.number("input_sstables"),
-          Amounts.bytes(compaction.number("input_bytes")),
-          Amounts.bytes(compaction.number("written_bytes")),
-          String.format(Locale.ROOT, "%.1fs", compaction.number("took_millis") / 1_000.0));
+          SnapshotReports.time(compaction.endedMillis()),
+          cut(compaction.table(), TABLE_WIDTH),
+          compaction.inputSstables(),
+          Amounts.bytes(compaction.inputBytes()),
+          Amounts.bytes(compaction.writtenBytes()),
+          String.format(Locale.ROOT, "%.1fs", compaction.tookMillis() / 1_000.0));
     }
     return table.toString();
   }
 
-  static String loggingLevels(Json levels) {
+  static String loggingLevels(Map<?, ?> levels) {
     TextTable table = new TextTable("Logger", "Level");
-    levels.fields().forEach((logger, level) -> table.row(logger, level.text()));
+    levels.forEach(table::row);
     return table.toString();
   }
 }

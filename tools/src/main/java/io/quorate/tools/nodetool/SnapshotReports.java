@@ -1,7 +1,15 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.node.api.SnapshotAnswers.Backups;
+import io.quorate.node.api.SnapshotAnswers.Contents;
+import io.quorate.node.api.SnapshotAnswers.Created;
+import io.quorate.node.api.SnapshotAnswers.Exported;
+import io.quorate.node.api.SnapshotAnswers.Intact;
+import io.quorate.node.api.SnapshotAnswers.ListedBackup;
+import io.quorate.node.api.SnapshotAnswers.ListedSnapshot;
+import io.quorate.node.api.SnapshotAnswers.Verified;
+import io.quorate.sstable.maintenance.SnapshotImport.Imported;
 import io.quorate.tools.Amounts;
-import io.quorate.tools.Json;
 import io.quorate.tools.TextTable;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -9,161 +17,161 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.UUID;
 
 /** Formats the answers of a node about snapshots. */
 final class SnapshotReports {
   private SnapshotReports() {}
 
-  static String made(Json snapshot) {
+  static String made(Created snapshot) {
     return "snapshot "
-        + snapshot.text("snapshot")
+        + snapshot.snapshot()
         + ": "
-        + count(snapshot.at("tables").elements().size(), "table")
+        + count(snapshot.contents().tables().size(), "table")
         + ", "
-        + count(snapshot.number("files"), "file")
+        + count(snapshot.contents().files(), "file")
         + ", "
-        + Amounts.bytes(snapshot.number("bytes"))
+        + Amounts.bytes(snapshot.contents().bytes())
         + "\n";
   }
 
-  static String list(Json snapshots) {
-    List<Json> all = snapshots.elements();
-    if (all.isEmpty()) {
+  static String list(ListedSnapshot[] all) {
+    if (all.length == 0) {
       return "no snapshots\n";
     }
     TextTable table =
         new TextTable("Name", "Created", "Tables", "Size", "New", "Own", "Expires", "State");
-    for (Json one : all) {
+    for (ListedSnapshot one : all) {
+      String state = one.state().toLowerCase(Locale.ROOT);
+      Intact intact = one.intact();
+      if (intact == null) {
+        table.row(
+            one.snapshot(),
+            "",
+            0,
+            Amounts.bytes(0),
+            Amounts.bytes(0),
+            Amounts.bytes(0),
+            "never",
+            state);
+        continue;
+      }
+      Contents contents = intact.contents();
       table.row(
-          one.text("snapshot"),
-          time(one.number("created_millis")),
-          one.at("tables").elements().size(),
-          Amounts.bytes(one.number("bytes")),
-          Amounts.bytes(one.number("new_bytes")),
-          Amounts.bytes(one.number("own_bytes")),
-          one.number("expires_millis") == 0 ? "never" : time(one.number("expires_millis")),
-          one.text("state").toLowerCase(Locale.ROOT));
+          one.snapshot(),
+          time(contents.createdMillis()),
+          contents.tables().size(),
+          Amounts.bytes(contents.bytes()),
+          Amounts.bytes(intact.newBytes()),
+          Amounts.bytes(intact.ownBytes()),
+          contents.expiresMillis() == 0 ? "never" : time(contents.expiresMillis()),
+          state);
     }
     return table
         + "\n"
         + "New: not in the previous snapshot. Own: no longer used by a table, freed by clearing.\n";
   }
 
-  static String verified(Json answer) {
-    List<Json> problems = answer.at("problems").elements();
-    if (problems.isEmpty()) {
-      return "snapshot " + answer.text("snapshot") + " is intact\n";
-    }
-    StringBuilder out = new StringBuilder();
-    problems.forEach(problem -> out.append(problem.text()).append('\n'));
-    return out.append("snapshot ")
-        .append(answer.text("snapshot"))
-        .append(" is damaged: ")
-        .append(count(problems.size(), "file"))
-        .append('\n')
-        .toString();
+  static String verified(Verified answer) {
+    List<String> problems = answer.problems();
+    String verdict = problems.isEmpty() ? "intact" : "damaged: " + count(problems.size(), "file");
+    return Reports.lines("", problems) + "snapshot " + answer.snapshot() + " is " + verdict + "\n";
   }
 
-  static String exported(Json answer) {
+  static String exported(Exported answer) {
     return "exported "
-        + answer.text("snapshot")
+        + answer.snapshot()
         + ": "
-        + count(answer.number("files"), "file")
+        + count(answer.files(), "file")
         + ", "
-        + Amounts.bytes(answer.number("bytes"))
+        + Amounts.bytes(answer.bytes())
         + "; copied "
-        + answer.number("copied_files")
+        + answer.copiedFiles()
         + ", "
-        + Amounts.bytes(answer.number("copied_bytes"))
+        + Amounts.bytes(answer.copiedBytes())
         + "\n";
   }
 
-  static String imported(Json answer) {
+  static String imported(Imported answer) {
     StringBuilder out = new StringBuilder("imported ");
-    out.append(count(answer.at("tables").elements().size(), "table"))
+    out.append(count(answer.tables().size(), "table"))
         .append(" from ")
-        .append(count(answer.at("hosts").elements().size(), "node"))
+        .append(count(answer.hosts().size(), "node"))
         .append(": ")
-        .append(count(answer.number("copied_files"), "file"))
+        .append(count(answer.copiedFiles(), "file"))
         .append(" copied, ")
-        .append(answer.number("rewritten_files"))
+        .append(answer.rewrittenFiles())
         .append(" rewritten, ")
-        .append(Amounts.bytes(answer.number("bytes")))
+        .append(Amounts.bytes(answer.bytes()))
         .append('\n');
-    List<Json> absent = answer.at("absent_hosts").elements();
+    List<UUID> absent = answer.absentHosts();
     if (!absent.isEmpty()) {
       out.append("without the exports of ").append(count(absent.size(), "node")).append(":\n");
-      absent.forEach(host -> out.append("  ").append(host.text()).append('\n'));
+      out.append(Reports.lines("  ", absent));
     }
-    long missing = answer.number("missing_files");
+    long missing = answer.missingFiles();
     if (missing > 0) {
       out.append(count(missing, "file")).append(" had been damaged before the snapshot\n");
     }
-    return out + lines(answer.at("omissions"), "");
+    return out + Reports.lines("", answer.omissions());
   }
 
-  static String backedUp(Json backup) {
+  static String backedUp(ClusterBackup.BackedUp backup) {
     return "backup "
-        + backup.text("backup")
+        + backup.backup()
         + " is complete: "
-        + count(backup.number("nodes"), "node")
+        + count(backup.nodes(), "node")
         + ", "
-        + count(backup.number("files"), "file")
+        + count(backup.files(), "file")
         + ", "
-        + Amounts.bytes(backup.number("bytes"))
+        + Amounts.bytes(backup.bytes())
         + ", in "
-        + backup.text("directory")
+        + backup.directory()
         + "\n"
-        + lines(backup.at("down"), "not in the backup: ");
+        + Reports.lines("not in the backup: ", backup.down());
   }
 
-  static String backups(Json answer) {
-    List<Json> backups = answer.at("backups").elements();
+  static String backups(Backups answer) {
+    List<ListedBackup> backups = answer.backups();
     if (backups.isEmpty()) {
-      return "no backups in " + answer.text("directory") + "\n";
+      return "no backups in " + answer.directory() + "\n";
     }
     TextTable table = new TextTable("Name", "Created", "Nodes", "Tables", "Size", "State");
     List<String> incomplete = new ArrayList<>();
-    for (Json one : backups) {
-      String name = one.text("backup");
+    for (ListedBackup one : backups) {
+      String name = one.backup();
       table.row(
           name,
-          time(one.number("created_millis")),
-          one.number("nodes") + " of " + one.number("cluster_nodes"),
-          one.at("tables").elements().size(),
-          Amounts.bytes(one.number("bytes")),
-          one.text("state").toLowerCase(Locale.ROOT));
-      if (one.text("state").equals("INCOMPLETE")) {
+          time(one.createdMillis()),
+          one.nodes() + " of " + one.clusterNodes(),
+          one.tables().size(),
+          Amounts.bytes(one.bytes()),
+          one.state().toLowerCase(Locale.ROOT));
+      if (one.state().equals("INCOMPLETE")) {
         incomplete.add("to complete " + name + ": nodetool backup " + name + "\n");
       }
     }
     return table + String.join("", incomplete);
   }
 
-  static String restored(Json restore) {
+  static String restored(ClusterBackup.Restored restore) {
     StringBuilder out = new StringBuilder("restored ");
-    out.append(restore.text("backup"))
+    out.append(restore.backup())
         .append(" at ")
-        .append(count(restore.number("nodes"), "node"))
+        .append(count(restore.nodes(), "node"))
         .append(": ")
-        .append(count(restore.at("tables").elements().size(), "table"))
+        .append(count(restore.tables().size(), "table"))
         .append('\n');
-    long damaged = restore.number("damaged_files");
+    long damaged = restore.damagedFiles();
     if (damaged > 0) {
       out.append("skipped: ").append(count(damaged, "damaged file")).append('\n');
     }
-    if (restore.number("missing_files") > 0) {
+    if (restore.missingFiles() > 0) {
       out.append("some files were damaged before the backup: only other replicas had their rows\n");
     }
     return out
-        + lines(restore.at("notes"), "")
-        + lines(restore.at("down"), "down; repeat the restore when it is up: ");
-  }
-
-  private static String lines(Json texts, String prefix) {
-    StringBuilder out = new StringBuilder();
-    texts.elements().forEach(text -> out.append(prefix).append(text.text()).append('\n'));
-    return out.toString();
+        + Reports.lines("", restore.notes())
+        + Reports.lines("down; repeat the restore when it is up: ", restore.down());
   }
 
   static String count(long count, String what) {

@@ -1,27 +1,32 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.node.api.ClusterAnswers.NodeStatus;
+import io.quorate.node.api.ClusterAnswers.Status;
+import io.quorate.raft.PeerId;
 import io.quorate.tools.Amounts;
-import io.quorate.tools.Json;
 import io.quorate.tools.TextTable;
+import io.quorate.tools.nodetool.ClusterStatus.View;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 
-/** Formats the state of the cluster, as {@link ClusterStatus} returns it. */
+/** Formats the state of the cluster. */
 final class StatusReport {
   private static final int MAX_NAMES = 5;
 
   private StatusReport() {}
 
-  static String of(Json status) {
-    List<Json> nodes = status.at("nodes").elements();
-    Set<String> silent = new HashSet<>();
-    status.at("answers").elements().stream()
-        .filter(answer -> !answer.at("failure").isNull())
-        .forEach(answer -> silent.add(answer.text("host_id")));
+  static String of(ClusterStatus cluster) {
+    Status status = cluster.status();
+    List<NodeStatus> nodes = status.nodes();
+    Set<UUID> silent = new HashSet<>();
+    cluster.answers().stream()
+        .filter(answer -> answer.failure() != null)
+        .forEach(answer -> silent.add(answer.hostId()));
     StringBuilder out = new StringBuilder();
     datacenters(nodes, silent)
         .forEach((name, table) -> {
@@ -30,40 +35,40 @@ final class StatusReport {
           out.append("Status=Up/Down |/ State=Normal/Leaving/Joining/Moving\n");
           out.append(table).append('\n');
         });
-    long up = nodes.stream().filter(node -> node.text("status").equals("UP")).count();
-    String leader = status.text("metadata_leader");
+    long up = nodes.stream().filter(NodeStatus::isUp).count();
+    PeerId leader = status.metadataLeader();
     out.append(up + " of " + nodes.size() + " nodes up · metadata epoch ")
-        .append(status.text("epoch"))
-        .append(leader.isEmpty() ? ", no leader\n" : ", leader " + leader + "\n")
+        .append(status.epoch())
+        .append(leader == null ? ", no leader\n" : ", leader " + leader + "\n")
         .append(RepairReport.summary(status))
         .append(silent.isEmpty() ? "" : "* does not answer at its admin port\n");
-    nodes.forEach(node -> out.append(disagreement(node, status.at("answers").elements())));
-    status.at("answers").elements().forEach(answer -> out.append(condition(answer)));
+    nodes.forEach(node -> out.append(disagreement(node, cluster.answers())));
+    cluster.answers().forEach(answer -> out.append(condition(answer)));
     return out.toString();
   }
 
-  private static Map<String, TextTable> datacenters(List<Json> nodes, Set<String> silent) {
+  private static Map<String, TextTable> datacenters(List<NodeStatus> nodes, Set<UUID> silent) {
     Map<String, TextTable> datacenters = new TreeMap<>();
-    for (Json node : byAddress(nodes)) {
+    for (NodeStatus node : byAddress(nodes)) {
       datacenters
           .computeIfAbsent(
-              node.text("datacenter"),
+              node.datacenter(),
               d -> new TextTable("--", "Address", "Load", "Owns", "Host ID", "Rack"))
           .row(
-              letters(node) + (silent.contains(node.text("host_id")) ? "*" : ""),
-              Reports.host(node.text("native_address")),
-              Amounts.bytes(node.number("load_bytes")),
-              node.text("role").equals("witness") ? "witness" : Amounts.percent(node.real("owns")),
-              node.text("host_id"),
-              node.text("rack"));
+              letters(node) + (silent.contains(node.hostId()) ? "*" : ""),
+              node.nativeAddress().host(),
+              Amounts.bytes(node.loadBytes()),
+              node.role().equals("witness") ? "witness" : Amounts.percent(node.owns()),
+              node.hostId(),
+              node.rack());
     }
     return datacenters;
   }
 
   /** {@code UN}: up and normal. */
-  private static String letters(Json node) {
+  private static String letters(NodeStatus node) {
     String state =
-        switch (node.text("state")) {
+        switch (node.state()) {
           // Draining and stopped nodes are still members of the cluster.
           case "RUNNING", "DRAINING", "SHUTDOWN" -> "N";
           case "JOINING" -> "J";
@@ -71,23 +76,23 @@ final class StatusReport {
           case "MOVING" -> "M";
           default -> "?";
         };
-    return (node.text("status").equals("UP") ? "U" : "D") + state;
+    return (node.isUp() ? "U" : "D") + state;
   }
 
-  private static List<Json> byAddress(List<Json> nodes) {
+  private static List<NodeStatus> byAddress(List<NodeStatus> nodes) {
     return nodes.stream()
-        .sorted(Comparator.comparing(node -> Reports.padded(node.text("native_address"))))
+        .sorted(Comparator.comparing(node -> Reports.padded(node.nativeAddress().toString())))
         .toList();
   }
 
   /** Names the nodes that see a node as up, and those that see it as down; empty if all agree. */
-  private static String disagreement(Json node, List<Json> answers) {
+  private static String disagreement(NodeStatus node, List<View> answers) {
     List<String> up = whoSee(node, "UP", answers);
     List<String> down = whoSee(node, "DOWN", answers);
     return up.isEmpty() || down.isEmpty()
         ? ""
         : "the nodes disagree about "
-            + Reports.host(node.text("address"))
+            + node.address().host()
             + ":\n  up for    "
             + names(up)
             + "\n  down for  "
@@ -96,11 +101,11 @@ final class StatusReport {
   }
 
   /** A node that joins or was drained does not follow the state of the others. */
-  private static List<String> whoSee(Json node, String status, List<Json> answers) {
+  private static List<String> whoSee(NodeStatus node, String status, List<View> answers) {
     return answers.stream()
-        .filter(answer -> answer.text("node_state").equals("NORMAL"))
-        .filter(answer -> answer.at("sees").text(node.text("host_id")).equals(status))
-        .map(answer -> Reports.host(answer.text("address")))
+        .filter(answer -> "NORMAL".equals(answer.nodeState()))
+        .filter(answer -> status.equals(answer.sees().get(node.hostId())))
+        .map(answer -> Reports.host(answer.address()))
         .toList();
   }
 
@@ -111,14 +116,14 @@ final class StatusReport {
   }
 
   /** Formats the state of a node that does not serve requests, and its problems. */
-  private static String condition(Json answer) {
-    String address = answer.text("address");
+  private static String condition(View answer) {
+    String address = answer.address();
     String name = address.isEmpty() ? "the contacted node" : Reports.host(address);
-    String state = answer.text("node_state");
-    List<Json> problems = answer.at("problems").elements();
-    return (state.isEmpty() || state.equals("NORMAL")
+    String state = answer.nodeState();
+    List<String> problems = answer.problems();
+    return (state == null || state.equals("NORMAL") ? "" : "state of " + name + ": " + state + "\n")
+        + (problems == null || problems.isEmpty()
             ? ""
-            : "state of " + name + ": " + state + "\n")
-        + (problems.isEmpty() ? "" : "problems of " + name + ":\n" + Reports.problems(problems));
+            : "problems of " + name + ":\n" + Reports.lines("  ", problems));
   }
 }

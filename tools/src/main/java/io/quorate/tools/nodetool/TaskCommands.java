@@ -1,7 +1,8 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.node.api.TaskAnswers.Task;
 import io.quorate.tools.AdminClient;
-import io.quorate.tools.Json;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +14,7 @@ import picocli.CommandLine.Parameters;
 final class TaskCommands extends CommandGroup {
   @Command(description = "Shows running tasks, and the last that have ended.")
   int list() {
-    return nodetool().show("/v1/tasks", Map.of(), Reports::tasks);
+    return nodetool().show("/v1/tasks", Task[].class, tasks -> Reports.tasks(List.of(tasks)));
   }
 
   @Command(description = "Waits until a task is over, or all tasks that are running now.")
@@ -22,25 +23,29 @@ final class TaskCommands extends CommandGroup {
     List<Long> ids =
         id != null
             ? List.of(id)
-            : node.json("/v1/tasks").elements().stream()
-                .filter(task -> !TaskWatch.isOver(task))
-                .map(task -> task.number("id"))
+            : Arrays.stream(node.get("/v1/tasks", Task[].class))
+                .filter(task -> !task.isOver())
+                .map(Task::id)
                 .toList();
-    return nodetool().showTasks(new TaskWatch(node, commandLine().getErr()).awaitEnd(ids));
+    return nodetool().showTasks(nodetool().awaitEnd(ids));
   }
 
   @Command(description = "Cancels a task. Changes that it has not completed have no effect.")
   int cancel(@Parameters(paramLabel = "ID") long id) {
     return nodetool()
-        .act("/v1/tasks/cancel", Map.of("id", Long.toString(id)), TaskCommands::cancelled);
+        .act(
+            "/v1/tasks/cancel",
+            Map.of("id", Long.toString(id)),
+            Task.class,
+            TaskCommands::cancelled);
   }
 
   /** Formats the answer to a cancellation. The task may still complete or fail. */
-  static String cancelled(Json task) {
-    return switch (task.text("state")) {
-      case "DONE", "FAILED" -> "task " + task.text("id") + " is over: " + task.text("state") + "\n";
-      case "CANCELLED" -> "task " + task.text("id") + " is cancelled\n";
-      default -> "cancelling task " + task.text("id") + "\n";
+  static String cancelled(Task task) {
+    return switch (task.work().state()) {
+      case "DONE", "FAILED" -> "task " + task.id() + " is over: " + task.work().state() + "\n";
+      case "CANCELLED" -> "task " + task.id() + " is cancelled\n";
+      default -> "cancelling task " + task.id() + "\n";
     };
   }
 }

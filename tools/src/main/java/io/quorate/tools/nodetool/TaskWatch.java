@@ -1,14 +1,15 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.node.api.Json;
+import io.quorate.node.api.TaskAnswers.Task;
 import io.quorate.tools.AdminClient;
 import io.quorate.tools.Amounts;
 import io.quorate.tools.CommandFailed;
-import io.quorate.tools.Json;
 import java.io.Console;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Supplier;
 
 /** Waits for tasks of nodes to end. Shows their progress on a terminal. Used by one thread. */
@@ -30,21 +31,21 @@ final class TaskWatch {
   }
 
   /** Waits until all tasks with the given IDs are over, and returns them. */
-  List<Json> awaitEnd(List<Long> ids) {
+  List<Task> awaitEnd(List<Long> ids) {
     return awaitAll(ids.stream().map(id -> task(node, id)).toList());
   }
 
   /** Returns a supplier that requests the current state of a task. */
-  static Supplier<Json> task(AdminClient node, long id) {
-    return () -> node.json("/v1/tasks/" + id, Map.of());
+  static Supplier<Task> task(AdminClient node, long id) {
+    return () -> node.get("/v1/tasks/" + id, Task.class);
   }
 
   /** Waits until all tasks are over, and returns them. */
-  List<Json> awaitAll(List<Supplier<Json>> requests) {
+  List<Task> awaitAll(List<Supplier<Task>> requests) {
     long pauseMillis = FIRST_PAUSE_MILLIS;
-    List<Json> tasks = new ArrayList<>(requests.stream().map(Supplier::get).toList());
+    List<Task> tasks = new ArrayList<>(requests.stream().map(Supplier::get).toList());
     while (true) {
-      boolean over = tasks.stream().allMatch(TaskWatch::isOver);
+      boolean over = tasks.stream().allMatch(Task::isOver);
       if (isTerminal) {
         progress.print("\r" + line(tasks) + (over ? "\n" : ""));
         progress.flush();
@@ -55,24 +56,27 @@ final class TaskWatch {
       pause(pauseMillis);
       pauseMillis = Math.min(2 * pauseMillis, MAX_PAUSE_MILLIS);
       for (int i = 0; i < tasks.size(); i++) {
-        if (!isOver(tasks.get(i))) { // a node forgets ended tasks after a while
+        if (!tasks.get(i).isOver()) { // a node forgets ended tasks after a while
           tasks.set(i, requests.get(i).get());
         }
       }
     }
   }
 
-  static boolean isOver(Json task) {
-    return switch (task.text("state")) {
-      case "WAITING", "RUNNING" -> false;
-      default -> true;
-    };
+  /** Returns the result of a task that is done. */
+  static <T> T result(Task task, Class<T> type) {
+    try {
+      return Json.convert(task.result(), type);
+    } catch (IOException e) {
+      throw new CommandFailed(
+          "cannot read the result of task " + task.id() + ": " + e.getMessage(), e);
+    }
   }
 
-  private static String line(List<Json> tasks) {
-    long done = tasks.stream().mapToLong(task -> task.number("done_bytes")).sum();
-    long total = tasks.stream().mapToLong(task -> task.number("total_bytes")).sum();
-    long over = tasks.stream().filter(TaskWatch::isOver).count();
+  private static String line(List<Task> tasks) {
+    long done = tasks.stream().mapToLong(task -> task.work().doneBytes()).sum();
+    long total = tasks.stream().mapToLong(task -> task.work().totalBytes()).sum();
+    long over = tasks.stream().filter(Task::isOver).count();
     return String.format(
         "%-70s",
         Amounts.bytes(done)

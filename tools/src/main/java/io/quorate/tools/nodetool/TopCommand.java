@@ -1,11 +1,11 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.node.api.OverviewAnswers.ClusterOverview;
 import io.quorate.tools.AdminClient;
 import io.quorate.tools.CommandFailed;
 import java.io.Console;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -42,10 +42,13 @@ final class TopCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     NodeTool nodetool = Objects.requireNonNull(parent);
     if (once || nodetool.printsJson() || !isTerminal()) {
-      return nodetool.show("/v1/overview", Map.of(), TopReport::of);
+      return nodetool.show("/v1/overview", ClusterOverview.class, TopReport::of);
     }
     AdminClient node = nodetool.node(ANSWER_MILLIS);
-    TopReport.of(node.json("/v1/overview")); // an error is printed before the screen is cleared
+    TopReport.of(
+        node.get(
+            "/v1/overview",
+            ClusterOverview.class)); // an error is printed before the screen is cleared
     try (Terminal terminal = TerminalBuilder.builder().system(true).build()) {
       watch(node, terminal);
     }
@@ -76,7 +79,7 @@ final class TopCommand implements Callable<Integer> {
 
   private static String frame(AdminClient node) {
     try {
-      return TopReport.of(node.json("/v1/overview"));
+      return TopReport.of(node.get("/v1/overview", ClusterOverview.class));
     } catch (CommandFailed failure) {
       return String.valueOf(failure.getMessage()) + "\n"; // the node may come back
     }

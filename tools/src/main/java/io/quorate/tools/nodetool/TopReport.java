@@ -1,11 +1,25 @@
 package io.quorate.tools.nodetool;
 
+import static io.quorate.tools.nodetool.Reports.cut;
+
+import io.quorate.node.api.OverviewAnswers.ClusterOverview;
+import io.quorate.node.api.OverviewAnswers.Latency;
+import io.quorate.node.api.OverviewAnswers.NodeLoad;
+import io.quorate.node.api.OverviewAnswers.NodeOverview;
+import io.quorate.node.api.OverviewAnswers.NodeWork;
+import io.quorate.node.api.OverviewAnswers.Reported;
+import io.quorate.node.api.OverviewAnswers.RingOverview;
+import io.quorate.node.api.OverviewAnswers.SeenProblem;
+import io.quorate.node.api.OverviewAnswers.TableLoad;
+import io.quorate.node.api.TableAnswers.TopPartition;
+import io.quorate.node.api.TableAnswers.TopPartitions;
 import io.quorate.tools.Amounts;
-import io.quorate.tools.Json;
 import io.quorate.tools.TextTable;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.function.ToDoubleFunction;
 
 /** Formats the figures of all nodes, and the partitions that get most requests. */
 final class TopReport {
@@ -16,34 +30,32 @@ final class TopReport {
 
   private TopReport() {}
 
-  static String of(Json overview) {
-    List<Json> nodes = overview.at("nodes").elements();
-    long up = nodes.stream().filter(node -> node.text("state").equals("UP")).count();
+  static String of(ClusterOverview overview) {
+    List<NodeOverview> nodes = overview.nodes();
+    long up = nodes.stream().filter(node -> node.state().equals("UP")).count();
     StringBuilder out = new StringBuilder();
-    out.append(overview.text("cluster"))
+    out.append(overview.cluster())
         .append(": ")
         .append(up + " of " + nodes.size() + " nodes up · ")
-        .append(rate(sum(nodes, "requests_per_second")) + " requests/s · ")
-        .append(rate(sum(nodes, "errors_per_second")) + " errors/s · ");
-    List<Json> problems = overview.at("problems").elements();
+        .append(rate(sum(nodes, NodeLoad::requestsPerSecond)) + " requests/s · ")
+        .append(rate(sum(nodes, NodeLoad::errorsPerSecond)) + " errors/s · ");
+    List<SeenProblem> problems = overview.problems();
     out.append(
             problems.isEmpty() ? "no problems" : SnapshotReports.count(problems.size(), "problem"))
         .append('\n');
     problems.forEach(problem -> out.append('\n').append(problem(problem)));
     out.append('\n').append(nodes(nodes));
-    if (!overview.at("tables").elements().isEmpty()) {
+    if (!overview.tables().isEmpty()) {
       out.append('\n').append(tables(overview));
     }
-    if (!overview.at("tasks").elements().isEmpty()) {
-      out.append('\n').append(tasks(overview.at("tasks").elements()));
+    if (!overview.tasks().isEmpty()) {
+      out.append('\n').append(tasks(overview.tasks()));
     }
-    Json ring = overview.at("metadata");
+    RingOverview ring = overview.metadata();
     out.append("\nmetadata ring: ")
         .append(
-            ring.at("leader").isNull()
-                ? "no leader"
-                : "leader " + Reports.host(ring.text("leader")))
-        .append(", term " + ring.text("term") + ", epoch " + ring.text("epoch") + "\n");
+            ring.leader() == null ? "no leader" : "leader " + Reports.host(ring.leader().name()))
+        .append(", term " + ring.term() + ", epoch " + ring.epoch() + "\n");
     return printable(out.toString());
   }
 
@@ -52,8 +64,13 @@ final class TopReport {
     return text.replaceAll("[\\p{Cc}&&[^\n]]", "?");
   }
 
-  private static double sum(List<Json> entries, String field) {
-    return entries.stream().mapToDouble(entry -> entry.real(field)).sum();
+  private static double sum(List<NodeOverview> nodes, ToDoubleFunction<NodeLoad> rate) {
+    return nodes.stream()
+        .map(NodeOverview::reported)
+        .filter(Objects::nonNull)
+        .map(Reported::load)
+        .mapToDouble(rate)
+        .sum();
   }
 
   private static String rate(double perSecond) {
@@ -62,104 +79,105 @@ final class TopReport {
         : Amounts.count(Math.round(perSecond));
   }
 
-  private static String problem(Json problem) {
-    List<String> seenBy = problem.at("seen_by").elements().stream().map(Json::text).toList();
+  private static String problem(SeenProblem problem) {
+    List<String> seenBy = Objects.requireNonNullElse(problem.seenBy(), List.of());
     return "! "
-        + Reports.wrapped(2, problem.text("what"))
+        + Reports.wrapped(2, problem.what())
         + "\n  "
-        + Reports.wrapped(2, problem.text("next"))
+        + Reports.wrapped(2, problem.next())
         + "\n  "
         + Reports.wrapped(2, "seen by " + String.join(", ", seenBy))
         + "\n";
   }
 
-  private static TextTable nodes(List<Json> nodes) {
+  private static TextTable nodes(List<NodeOverview> nodes) {
     TextTable table =
         new TextTable("Node", "State", "Req/s", "Err/s", "Read p99", "Write p99", "Data", "Disk");
     nodes.stream()
-        .sorted(Comparator.comparing(node -> Reports.padded(node.text("address"))))
+        .sorted(Comparator.comparing(node -> Reports.padded(node.address().toString())))
         .forEach(node -> {
-          boolean isKnown = !node.at("reads").isNull();
+          String host = cut(node.address().host(), ADDRESS_WIDTH);
+          String state = cut(node.state().toLowerCase(Locale.ROOT), STATE_WIDTH);
+          if (node.reported() == null) {
+            table.row(host, state, "", "", "", "", "", "");
+            return;
+          }
+          NodeLoad load = node.reported().load();
           table.row(
-              cut(Reports.host(node.text("address")), ADDRESS_WIDTH),
-              cut(node.text("state").toLowerCase(Locale.ROOT), STATE_WIDTH),
-              isKnown ? rate(node.real("requests_per_second")) : "",
-              isKnown ? rate(node.real("errors_per_second")) : "",
-              latency(node.at("reads")),
-              latency(node.at("writes")),
-              isKnown ? Amounts.bytes(node.number("load_bytes")) : "",
-              usedShare(node));
+              host,
+              state,
+              rate(load.requestsPerSecond()),
+              rate(load.errorsPerSecond()),
+              latency(load.reads()),
+              latency(load.writes()),
+              Amounts.bytes(load.loadBytes()),
+              usedShare(load));
         });
     return table;
   }
 
   /** Returns milliseconds also for long times, so that a column has one unit. */
-  private static String latency(Json requests) {
-    long micros = requests.number("p99_micros");
+  private static String latency(Latency requests) {
+    long micros = requests.p99Micros();
     return micros == 0 ? "" : rate(micros / 1_000.0) + " ms";
   }
 
-  private static String usedShare(Json node) {
-    double total = node.number("disk_total_bytes");
+  private static String usedShare(NodeLoad node) {
+    double total = (double) node.diskTotalBytes();
     return total == 0
         ? ""
-        : String.format(
-            Locale.ROOT, "%.0f%%", 100 * (1 - node.number("disk_usable_bytes") / total));
+        : String.format(Locale.ROOT, "%.0f%%", 100 * (1 - node.diskUsableBytes() / total));
   }
 
-  private static String tables(Json overview) {
-    List<Json> tables = overview.at("tables").elements();
+  private static String tables(ClusterOverview overview) {
+    List<TableLoad> tables = overview.tables();
     TextTable text = new TextTable("Table", "Reads/s", "Writes/s", "Size");
-    for (Json table : tables.subList(0, Math.min(tables.size(), MAX_TABLES))) {
-      String atLeast = table.bool("incomplete") ? "≥ " : "";
+    for (TableLoad table : tables.subList(0, Math.min(tables.size(), MAX_TABLES))) {
+      String atLeast = Boolean.TRUE.equals(table.incomplete()) ? "≥ " : "";
       text.row(
-          cut(table.text("keyspace") + "." + table.text("table"), NAME_WIDTH),
-          atLeast + rate(table.real("reads_per_second")),
-          atLeast + rate(table.real("writes_per_second")),
-          atLeast + Amounts.bytes(table.number("disk_bytes")));
+          cut(table.keyspace() + "." + table.table(), NAME_WIDTH),
+          atLeast + rate(table.readsPerSecond()),
+          atLeast + rate(table.writesPerSecond()),
+          atLeast + Amounts.bytes(table.diskBytes()));
     }
-    long more = tables.size() - MAX_TABLES + overview.number("more_tables");
+    int more = tables.size() - MAX_TABLES + overview.moreTables();
     return text + (more > 0 ? "and " + more + " more\n" : "");
   }
 
-  private static TextTable tasks(List<Json> tasks) {
+  private static TextTable tasks(List<NodeWork> tasks) {
     TextTable text = new TextTable("Task", "Node", "Done");
-    for (Json task : tasks) {
-      long total = task.number("total_bytes");
+    for (NodeWork task : tasks) {
+      long total = task.work().totalBytes();
       text.row(
-          cut(task.text("kind").replace('_', ' ') + " of " + task.text("what"), NAME_WIDTH),
-          cut(Reports.host(task.text("address")), ADDRESS_WIDTH),
-          task.text("state").equals("WAITING")
+          cut(task.work().kind().replace('_', ' ') + " of " + task.work().what(), NAME_WIDTH),
+          cut(task.address().host(), ADDRESS_WIDTH),
+          task.work().state().equals("WAITING")
               ? "waiting"
               : total == 0
-                  ? Amounts.bytes(task.number("done_bytes"))
-                  : Amounts.percent(Math.min(1, (double) task.number("done_bytes") / total)));
+                  ? Amounts.bytes(task.work().doneBytes())
+                  : Amounts.percent(Math.min(1, (double) task.work().doneBytes() / total)));
     }
     return text;
   }
 
-  private static String cut(String text, int width) {
-    return text.length() <= width ? text : text.substring(0, width - 1) + "…";
-  }
-
   /** Formats the partitions that get most of the requests to one node. */
-  static String partitions(Json answer) {
-    List<Json> partitions = answer.at("partitions").elements();
+  static String partitions(TopPartitions answer) {
+    List<TopPartition> partitions = answer.partitions();
     if (partitions.isEmpty()) {
       return "no partition has got many requests in the last seconds\n";
     }
     TextTable table = new TextTable("Table", "Partition", "Reads", "Writes");
-    for (Json partition : partitions) {
+    for (TopPartition partition : partitions) {
       table.row(
-          cut(partition.text("keyspace") + "." + partition.text("table"), 30),
-          cut(partition.text("key"), 30),
-          Amounts.percent(partition.real("share_of_reads")),
-          Amounts.percent(partition.real("share_of_writes")));
+          cut(partition.keyspace() + "." + partition.table(), 30),
+          cut(partition.key(), 30),
+          Amounts.percent(partition.shareOfReads()),
+          Amounts.percent(partition.shareOfWrites()));
     }
     return printable(
         table
             + "\nshares of this node's requests in the last seconds, from a sample of "
-            + Amounts.count(answer.number("sampled_reads") + answer.number("sampled_writes"))
+            + Amounts.count(answer.sampledReads() + answer.sampledWrites())
             + "\n");
   }
 }

@@ -1,13 +1,17 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.node.api.ClusterAnswers.Status;
+import io.quorate.node.api.OwnershipAnswers.Begun;
+import io.quorate.node.api.OwnershipAnswers.Change;
+import io.quorate.node.api.OwnershipAnswers.Changes;
+import io.quorate.node.api.OwnershipAnswers.Participant;
+import io.quorate.node.ownership.Streaming.Progress;
 import io.quorate.tools.AdminClient;
 import io.quorate.tools.CommandFailed;
-import io.quorate.tools.Json;
 import java.io.PrintWriter;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,46 +31,54 @@ final class TransitionWatch {
   }
 
   /** Returns the changes that are in progress, with the progress of each new owner. */
-  Json current() {
-    Map<String, @Nullable Object> answer = fields(node.json("/v1/transition"));
-    List<Object> transitions = new ArrayList<>();
-    for (Json transition : new Json(answer.get("transitions")).elements()) {
-      List<Object> receivers = new ArrayList<>();
-      for (Json receiver : transition.at("receivers").elements()) {
-        Map<String, @Nullable Object> entry = fields(receiver);
-        entry.put(
-            "fetching",
-            fetching(Reports.host(receiver.text("address")), transition.number("number")));
-        receivers.add(entry);
-      }
-      Map<String, @Nullable Object> whole = fields(transition);
-      whole.put("receivers", receivers);
-      transitions.add(whole);
-    }
-    answer.put("transitions", transitions);
-    return new Json(answer);
+  Changes current() {
+    Changes now = node.get("/v1/transition", Changes.class);
+    return new Changes(
+        now.epoch(),
+        now.state(),
+        now.transitions().stream().map(this::withProgress).toList(),
+        now.fetching());
   }
 
-  private static Map<String, @Nullable Object> fields(Json object) {
-    Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-    object.fields().forEach((name, field) -> fields.put(name, field.value()));
-    return fields;
+  private Change withProgress(Change change) {
+    List<Participant> receivers =
+        change.receivers().stream()
+            .map(it ->
+                new Participant(
+                    it.hostId(),
+                    it.address(),
+                    it.status(),
+                    it.rack(),
+                    it.tokens(),
+                    fetching(it.address().host(), change.number())))
+            .toList();
+    return new Change(
+        change.number(),
+        change.kind(),
+        change.step(),
+        change.node(),
+        change.keyspace(),
+        change.replaced(),
+        change.others(),
+        change.awaited(),
+        receivers,
+        change.fetching());
   }
 
   /** Returns the progress of a new owner; null when it does not answer. */
-  private @Nullable Object fetching(String host, long number) {
+  private @Nullable Progress fetching(String host, long number) {
     try {
-      Json theirs = of(node.at(host, ANSWER_MILLIS).json("/v1/transition"), number);
-      return theirs == null ? null : theirs.at("fetching").value();
+      Change theirs = of(node.at(host, ANSWER_MILLIS).get("/v1/transition", Changes.class), number);
+      return theirs == null ? null : theirs.fetching();
     } catch (CommandFailed unknown) {
       return null;
     }
   }
 
   /** Returns a change by its number; null when it is over. */
-  static @Nullable Json of(Json answer, long number) {
-    for (Json transition : answer.at("transitions").elements()) {
-      if (transition.number("number") == number) {
+  static @Nullable Change of(Changes answer, long number) {
+    for (Change transition : answer.transitions()) {
+      if (transition.number() == number) {
         return transition;
       }
     }
@@ -79,23 +91,23 @@ final class TransitionWatch {
    * @param begun the response to the request that started the change
    * @throws CommandFailed when the change was cancelled
    */
-  Json awaitEnd(Json begun) {
-    Json transition = begun.at("begun");
-    if (transition.isNull()) {
+  Changes awaitEnd(Begun begun) {
+    Change transition = begun.begun();
+    if (transition == null) {
       return current(); // the change was complete at once
     }
-    long number = transition.number("number");
-    String hostId = transition.at("node").text("host_id");
+    long number = transition.number();
+    Participant subject = Objects.requireNonNull(transition.node());
     String lastLine = "";
     while (true) {
-      Json now = current();
-      Json current = of(now, number);
-      String state = now.text("state");
+      Changes now = current();
+      Change current = of(now, number);
+      String state = now.state();
       if (current == null) {
         boolean isDone =
-            transition.text("kind").equals("MOVE")
-                ? hasMoved(node.json("/v1/status"), transition.at("node"))
-                : !isMember(hostId);
+            transition.kind().equals("MOVE")
+                ? hasMoved(node.get("/v1/status", Status.class), subject)
+                : !isMember(subject.hostId());
         if (state.equals("NORMAL") && !isDone) {
           throw new CommandFailed("the change was cancelled; ownership is as before");
         }
@@ -116,17 +128,17 @@ final class TransitionWatch {
   }
 
   /** Returns whether a move is complete: the node has the new rack and weight. */
-  static boolean hasMoved(Json status, Json moved) {
-    return status.at("nodes").elements().stream()
+  static boolean hasMoved(Status status, Participant moved) {
+    return status.nodes().stream()
         .anyMatch(member ->
-            member.text("host_id").equals(moved.text("host_id"))
-                && member.text("rack").equals(moved.text("rack"))
-                && member.number("tokens") == moved.number("tokens"));
+            member.hostId().equals(moved.hostId())
+                && member.rack().equals(moved.rack())
+                && member.tokens() == moved.tokens());
   }
 
-  private boolean isMember(String hostId) {
-    return node.json("/v1/status").at("nodes").elements().stream()
-        .anyMatch(member -> member.text("host_id").equals(hostId));
+  private boolean isMember(UUID hostId) {
+    return node.get("/v1/status", Status.class).nodes().stream()
+        .anyMatch(member -> member.hostId().equals(hostId));
   }
 
   private static void pause() {

@@ -3,6 +3,7 @@ package io.quorate.tools.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.Session;
+import io.quorate.node.api.NodeAnswers.Info;
 import io.quorate.tools.AdminClient;
 import io.quorate.tools.ClientCredentials;
 import io.quorate.tools.LocalLogin;
@@ -143,7 +144,7 @@ class SecureClusterTest {
     ClientCredentials byToken =
         new ClientCredentials(
             null, "", token, new LocalLogin(null, Path.of(ca)).credentials().tls());
-    assertThat(new AdminClient(FIRST, 7080, 30_000, byToken).json("/v1/info").text("state"))
+    assertThat(new AdminClient(FIRST, 7080, 30_000, byToken).get("/v1/info", Info.class).state())
         .isEqualTo("NORMAL");
 
     Path certificates = directory.resolve("certificates");

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.quorate.client.Statement;
 import io.quorate.protocol.ConsistencyLevel;
-import io.quorate.tools.Json;
+import io.quorate.tools.JsonValue;
 import io.quorate.tools.Quorate;
 import io.quorate.tools.cluster.LocalCluster;
 import io.quorate.tools.cluster.NodeDirectory;
@@ -46,7 +46,7 @@ class DrillTest {
    * Runs a drill, and returns its report. Its guarantees must hold, except for those about time:
    * the machine may be busy.
    */
-  private Json drill(String name, String address) throws Exception {
+  private JsonValue drill(String name, String address) throws Exception {
     StringWriter out = new StringWriter();
     CommandLine line = Quorate.commandLine();
     line.setOut(new PrintWriter(out));
@@ -54,7 +54,7 @@ class DrillTest {
     line.execute(
         "drill", name, "--duration", "1", "--rate", "100", "-o", "json", "--address", address);
     assertThat(out.toString()).as(err.toString()).isNotEmpty();
-    Json drill = Json.parse(out.toString()).elements().getFirst();
+    JsonValue drill = JsonValue.parse(out.toString()).elements().getFirst();
     assertThat(drill.at("promises").elements())
         .as("%s%s", out, err)
         .isNotEmpty()
@@ -63,8 +63,8 @@ class DrillTest {
   }
 
   /** Returns the time of a step in the timeline. */
-  private static double seconds(Json drill, String step) {
-    for (Json one : drill.at("timeline").elements()) {
+  private static double seconds(JsonValue drill, String step) {
+    for (JsonValue one : drill.at("timeline").elements()) {
       if (one.text("step").equals(step)) {
         assertThat(one.at("seconds").isNull()).as("%s was not seen in %s", step, drill).isFalse();
         return one.real("seconds");
@@ -75,7 +75,7 @@ class DrillTest {
 
   @Test
   void noRequestFailsWhenTheLeaderIsKilled() throws Exception {
-    Json drill = drill("leader-killed", "127.0.82.1");
+    JsonValue drill = drill("leader-killed", "127.0.82.1");
     assertThat(seconds(drill, "elect")).isPositive();
     // Two nodes must report the failure, so that a single partitioned node has no effect.
     assertThat(seconds(drill, "validate")).isGreaterThanOrEqualTo(seconds(drill, "detect"));
@@ -84,7 +84,7 @@ class DrillTest {
 
   @Test
   void noRequestFailsInARollingRestart() throws Exception {
-    Json drill = drill("rolling-restart", "127.0.82.4");
+    JsonValue drill = drill("rolling-restart", "127.0.82.4");
     assertThat(seconds(drill, "caught up")).isPositive();
   }
 
@@ -144,7 +144,7 @@ class DrillTest {
   @Test
   void aPartitionAffectsOnlyTheMinority() throws Exception {
     assumeThat(NodeNetwork.unsupported()).as("needs root and network namespaces").isNull();
-    Json drill = drill("cut", "127.0.82.7");
+    JsonValue drill = drill("cut", "127.0.82.7");
     assertThat(seconds(drill, "elect")).isPositive();
   }
 }

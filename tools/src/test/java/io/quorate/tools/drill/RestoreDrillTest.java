@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.Session;
 import io.quorate.tools.AdminClient;
-import io.quorate.tools.Json;
+import io.quorate.tools.JsonValue;
 import io.quorate.tools.Quorate;
 import io.quorate.tools.TestServer;
 import java.io.PrintWriter;
@@ -131,10 +131,10 @@ class RestoreDrillTest {
           INSERT INTO app.v (k, v) VALUES (1, {a: [1]})
           """);
       assertThat(drill()).as("%s", err).isZero();
-      Json statics = Json.parse(out.toString()).at("tables").elements().get(1);
+      JsonValue statics = JsonValue.parse(out.toString()).at("tables").elements().get(1);
       assertThat(statics.number("newer")).isEqualTo(4);
       assertThat(statics.number("deleted")).isEqualTo(1);
-      Json table = Json.parse(out.toString()).at("tables").elements().getFirst();
+      JsonValue table = JsonValue.parse(out.toString()).at("tables").elements().getFirst();
       assertThat(table.text("table")).isEqualTo("app.t");
       assertThat(table.number("equal")).isEqualTo(46);
       assertThat(table.number("newer")).isEqualTo(4);

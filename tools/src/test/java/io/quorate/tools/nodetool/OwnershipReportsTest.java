@@ -2,7 +2,11 @@ package io.quorate.tools.nodetool;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.tools.Json;
+import io.quorate.node.api.ClusterAnswers.Status;
+import io.quorate.node.api.OwnershipAnswers.Change;
+import io.quorate.node.api.OwnershipAnswers.Changes;
+import io.quorate.node.api.OwnershipAnswers.Participant;
+import io.quorate.node.api.OwnershipAnswers.Plan;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
@@ -20,24 +24,26 @@ class OwnershipReportsTest {
   @Test
   void nodesThatBlockAChangeAreNamed() throws IOException {
     String down = "{\"address\": \"127.0.0.2:7000\", \"status\": \"DOWN\"}";
-    String text = OwnershipReports.status(Json.parse(JOIN.formatted(down)));
+    String text = OwnershipReports.status(PartialAnswer.of(Changes.class, JOIN.formatted(down)));
     assertThat(text)
         .contains("Change 7            JOIN of 127.0.0.4:7000\n")
         .contains("Awaited             127.0.0.2:7000 (DOWN)\n")
         .contains("nodetool cluster cancel 7'");
     assertThat(
             OwnershipReports.line(
-                Json.parse(JOIN.formatted(down)).at("transitions").elements().getFirst()))
+                PartialAnswer.of(Changes.class, JOIN.formatted(down)).transitions().getFirst()))
         .isEqualTo("JOIN of 127.0.0.4:7000, WRITE_BOTH: waiting for 127.0.0.2:7000 (DOWN)");
   }
 
   @Test
   void theProgressIsShown() throws IOException {
-    Json answer = Json.parse(JOIN.formatted(""));
+    Changes answer = PartialAnswer.of(Changes.class, JOIN.formatted(""));
     assertThat(OwnershipReports.status(answer)).contains("12  48  2.00 MiB").doesNotContain("DOWN");
-    assertThat(OwnershipReports.line(answer.at("transitions").elements().getFirst()))
+    assertThat(OwnershipReports.line(answer.transitions().getFirst()))
         .isEqualTo("JOIN of 127.0.0.4:7000, WRITE_BOTH: 127.0.0.4 12 of 48 pieces, 2.00 MiB");
-    assertThat(OwnershipReports.status(Json.parse("{\"epoch\": 9, \"transitions\": []}")))
+    assertThat(
+            OwnershipReports.status(
+                PartialAnswer.of(Changes.class, "{\"epoch\": 9, \"transitions\": []}")))
         .isEqualTo("no change of ownership is in progress (metadata epoch 9)\n");
   }
 
@@ -50,8 +56,9 @@ class OwnershipReportsTest {
          {"done_pieces": 12, "pieces": 48, "bytes": 2097152, "trouble": %s}}
         """;
     String idle = "{\"address\": \"127.0.0.4:7000\", \"status\": \"UP\", \"fetching\": null}";
-    Json transition =
-        Json.parse(
+    Change transition =
+        PartialAnswer.of(
+            Change.class,
             """
             {"kind": "LEAVE", "step": "WRITE_BOTH", "awaited": [], "receivers": [%s, %s, %s],
              "node": {"address": "127.0.0.1:7000"}}
@@ -71,10 +78,11 @@ class OwnershipReportsTest {
     String change =
         """
         {"number": %d, "kind": "LEAVE", "step": "%s", "awaited": [], "receivers": [],
-         "node": {"host_id": "1f746063", "address": "127.0.0.%d:7000"}}
+         "node": {"host_id": "0-0-0-0-1", "address": "127.0.0.%d:7000"}}
         """;
-    Json both =
-        Json.parse(
+    Changes both =
+        PartialAnswer.of(
+            Changes.class,
             "{\"epoch\": 9, \"transitions\": [%s, %s]}"
                 .formatted(
                     change.formatted(7, "WRITE_BOTH", 1), change.formatted(8, "READ_NEW", 4)));
@@ -89,20 +97,32 @@ class OwnershipReportsTest {
   void aCompletedMoveIsReported() throws IOException {
     String status =
         """
-        {"nodes": [{"host_id": "a", "rack": "r1", "tokens": 16},
-                   {"host_id": "b", "rack": "%s", "tokens": %d}]}
+        {"nodes": [{"host_id": "0-0-0-0-a", "rack": "r1", "tokens": 16},
+                   {"host_id": "0-0-0-0-b", "rack": "%s", "tokens": %d}]}
         """;
-    Json moved = Json.parse("{\"host_id\": \"b\", \"rack\": \"r2\", \"tokens\": 32}");
-    assertThat(TransitionWatch.hasMoved(Json.parse(status.formatted("r2", 32)), moved)).isTrue();
-    assertThat(TransitionWatch.hasMoved(Json.parse(status.formatted("r1", 32)), moved)).isFalse();
-    assertThat(TransitionWatch.hasMoved(Json.parse(status.formatted("r2", 16)), moved)).isFalse();
+    Participant moved =
+        PartialAnswer.of(
+            Participant.class, "{\"host_id\": \"0-0-0-0-b\", \"rack\": \"r2\", \"tokens\": 32}");
+    assertThat(
+            TransitionWatch.hasMoved(
+                PartialAnswer.of(Status.class, status.formatted("r2", 32)), moved))
+        .isTrue();
+    assertThat(
+            TransitionWatch.hasMoved(
+                PartialAnswer.of(Status.class, status.formatted("r1", 32)), moved))
+        .isFalse();
+    assertThat(
+            TransitionWatch.hasMoved(
+                PartialAnswer.of(Status.class, status.formatted("r2", 16)), moved))
+        .isFalse();
   }
 
   @Test
   void aPlanShowsTheMovedDataAndTheNewOwnership() throws IOException {
     String plan =
         OwnershipReports.plan(
-            Json.parse(
+            PartialAnswer.of(
+                Plan.class,
                 """
                 {"kind": "join", "waits_for": "change 7 (LEAVE of node a): they share 9.0 % …",
                  "moves": [{"keyspace": "shop", "from": "127.0.0.1:7000", "to": "new node",
@@ -123,8 +143,9 @@ class OwnershipReportsTest {
 
   @Test
   void anAlteredReplicationNamesItsKeyspace() throws IOException {
-    Json answer =
-        Json.parse(
+    Changes answer =
+        PartialAnswer.of(
+            Changes.class,
             """
             {"epoch": 9, "transitions": [{"number": 7, "kind": "REPLICATION", "step": "WRITE_BOTH",
               "node": null, "keyspace": "shop", "replaced": null, "others": [], "awaited": [],

@@ -2,8 +2,17 @@ package io.quorate.tools.nodetool;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.tools.Json;
+import io.quorate.node.api.ClusterAnswers.Description;
+import io.quorate.node.api.ClusterAnswers.Status;
+import io.quorate.node.api.NodeAnswers.Info;
+import io.quorate.node.api.OverviewAnswers.ClusterOverview;
+import io.quorate.node.api.RingAnswers.RaftState;
+import io.quorate.node.api.RingAnswers.Recovered;
+import io.quorate.node.api.RingAnswers.Survey;
+import io.quorate.node.api.TaskAnswers.Compactions;
+import io.quorate.node.api.TaskAnswers.Task;
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, administrators get a wrong picture of their cluster. */
@@ -12,7 +21,8 @@ class ReportsTest {
   void statusShowsDataCentresAndDownNodes() throws IOException {
     String status =
         StatusReport.of(
-            Json.parse(
+            PartialAnswer.of(
+                ClusterStatus.class,
                 """
                 {"epoch": 7, "metadata_leader": "127.0.0.1:7000", "nodes": [
                  {"host_id": "32228262-31ca-4840-bf94-3df533e965ef", "native_address": "127.0.0.10:9042",
@@ -41,8 +51,9 @@ class ReportsTest {
 
   @Test
   void repairStatusShowsTheWritesThatAllReplicasHave() throws IOException {
-    Json status =
-        Json.parse(
+    ClusterStatus status =
+        PartialAnswer.of(
+            ClusterStatus.class,
             """
             {"repair": {"equal_until_millis": 1000000000000, "lag_seconds": 3000, "round": 7,
               "purged_until_millis": 999999000000, "step": "closing",
@@ -54,7 +65,7 @@ class ReportsTest {
               {"address": "10.0.0.2:7000", "repair": {"differences": 1, "compared_bytes": 1024,
                 "reason": "the delivery of hints"}}]}
             """);
-    assertThat(RepairReport.summary(status))
+    assertThat(RepairReport.summary(status.status()))
         .isEqualTo("all replicas have all writes older than 50m 00s, except 10.0.0.3\n");
     assertThat(RepairReport.of(status).replaceAll("\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d", "<time>"))
         .isEqualTo(
@@ -67,7 +78,7 @@ class ReportsTest {
               waits for         10.0.0.2, which waits for the delivery of hints
             Since the start     5.00 KiB compared, 4 differences, 1 of them unexpected
             """);
-    assertThat(RepairReport.summary(Json.parse("{}"))).isEmpty();
+    assertThat(RepairReport.summary(PartialAnswer.of(Status.class, "{}"))).isEmpty();
   }
 
   /** If this breaks, a network that is cut in two looks like some nodes that are down. */
@@ -75,15 +86,16 @@ class ReportsTest {
   void disagreementsOfNodesAreShown() throws IOException {
     String status =
         StatusReport.of(
-            Json.parse(
+            PartialAnswer.of(
+                ClusterStatus.class,
                 """
-                {"epoch": 7, "nodes": [{"host_id": "c", "address": "127.0.0.3:7000"},
-                  {"host_id": "a", "address": "127.0.0.1:7000"}],
+                {"epoch": 7, "nodes": [{"host_id": "0-0-0-0-c", "address": "127.0.0.3:7000"},
+                  {"host_id": "0-0-0-0-a", "address": "127.0.0.1:7000"}],
                  "answers": [
-                  {"address": "127.0.0.1:7000", "node_state": "NORMAL", "sees": {"c": "DOWN"}},
-                  {"address": "127.0.0.2:7000", "node_state": "NORMAL", "sees": {"c": "DOWN"}},
-                  {"address": "127.0.0.3:7000", "node_state": "NORMAL", "sees": {"c": "UP"}},
-                  {"address": "127.0.0.4:7000", "node_state": "DRAINED", "sees": {"c": "UP"},
+                  {"address": "127.0.0.1:7000", "node_state": "NORMAL", "sees": {"0-0-0-0-c": "DOWN"}},
+                  {"address": "127.0.0.2:7000", "node_state": "NORMAL", "sees": {"0-0-0-0-c": "DOWN"}},
+                  {"address": "127.0.0.3:7000", "node_state": "NORMAL", "sees": {"0-0-0-0-c": "UP"}},
+                  {"address": "127.0.0.4:7000", "node_state": "DRAINED", "sees": {"0-0-0-0-c": "UP"},
                    "problems": ["this node was drained"]}]}
                 """));
     assertThat(status)
@@ -102,15 +114,19 @@ class ReportsTest {
   void theScreenOfTopFitsInto80ColumnsAndShowsNamesAsText() throws IOException {
     String frame =
         TopReport.of(
-            Json.parse(
+            PartialAnswer.of(
+                ClusterOverview.class,
                 """
                 {"cluster": "shop", "problems": [{"what": "10.0.0.3 is down, or cannot be reached",
                   "next": "Run 'nodetool status' to see which, and start them within three hours: after that time the others keep no more writes for them.",
                   "seen_by": ["10.0.0.1"]}],
                  "nodes": [{"address": "10.0.0.3:7000", "state": "DOWN"},
                   {"address": "10.0.0.1:7000", "state": "UP", "requests_per_second": 123456.7,
-                   "errors_per_second": 0.25, "reads": {"p99_micros": 1250000},
-                   "writes": {"p99_micros": 3000}, "load_bytes": 22020096,
+                   "version": "", "problems": 0, "tasks": 0, "metadata_lag": 0,
+                   "errors_per_second": 0.25,
+                   "reads": {"per_second": 1, "p50_micros": 1, "p99_micros": 1250000},
+                   "writes": {"per_second": 1, "p50_micros": 1, "p99_micros": 3000},
+                   "load_bytes": 22020096,
                    "disk_usable_bytes": 66, "disk_total_bytes": 100}],
                  "tables": [{"keyspace": "app", "table": "a\\u001b[2Jb", "disk_bytes": 1024,
                   "reads_per_second": 12, "writes_per_second": 3.25, "incomplete": true}],
@@ -147,7 +163,8 @@ class ReportsTest {
   void schemaVersionsOfManyNodesFitInto80Columns() throws IOException {
     String cluster =
         Reports.describeCluster(
-            Json.parse(
+            PartialAnswer.of(
+                Description.class,
                 """
                 {"name": "shop", "epoch": 7, "features": [], "schema_versions": {
                  "c992c65a-c5d2-318c-a090-da83a4741504": ["10.0.0.1:7000", "10.0.0.2:7000",
@@ -166,7 +183,8 @@ class ReportsTest {
 
   @Test
   void memoryOfANodeIsShown() throws IOException {
-    Json info = Json.parse("{\"block_cache_bytes\": 1048576, \"index_bytes\": 2048}");
+    Info info =
+        PartialAnswer.of(Info.class, "{\"block_cache_bytes\": 1048576, \"index_bytes\": 2048}");
     assertThat(Reports.info(info))
         .contains("Block cache         1.00 MiB\n")
         .contains("Index and filter    2.00 KiB\n");
@@ -174,19 +192,18 @@ class ReportsTest {
 
   @Test
   void problemsOfANodeAreShown() throws IOException {
-    Json sick =
-        Json.parse(
-            """
-            {"epoch": 7, "nodes": [], "problems": ["writes are refused: the disk is full"],
-             "disk_usable_bytes": 1024, "disk_total_bytes": 1048576,
-             "answers": [{"problems": ["writes are refused: the disk is full"]}]}
-            """);
-    assertThat(Reports.info(sick))
+    String sick =
+        """
+        {"epoch": 7, "nodes": [], "problems": ["writes are refused: the disk is full"],
+         "disk_usable_bytes": 1024, "disk_total_bytes": 1048576,
+         "answers": [{"problems": ["writes are refused: the disk is full"]}]}
+        """;
+    assertThat(Reports.info(PartialAnswer.of(Info.class, sick)))
         .contains("Data disk           1.00 KiB free of 1.00 MiB\n")
         .endsWith("Health              problems:\n  writes are refused: the disk is full\n");
-    assertThat(StatusReport.of(sick))
+    assertThat(StatusReport.of(PartialAnswer.of(ClusterStatus.class, sick)))
         .endsWith("problems of the contacted node:\n  writes are refused: the disk is full\n");
-    assertThat(Reports.info(Json.parse("{}"))).endsWith("no problems\n");
+    assertThat(Reports.info(PartialAnswer.of(Info.class, "{}"))).endsWith("no problems\n");
   }
 
   @Test
@@ -202,13 +219,13 @@ class ReportsTest {
           {"peer": "b:1", "kind": "incoming voter", "witness": true, "datacenter": "dc1",
            "rack": "r2", "status": "DOWN", "match_index": null, "lag": null}]}
         """;
-    assertThat(MetadataReports.raft(Json.parse(answer.formatted("null"))))
+    assertThat(MetadataReports.raft(PartialAnswer.of(RaftState.class, answer.formatted("null"))))
         .contains("Leader              none\n")
         .contains("Outgoing voters     c:1\n")
         .contains("Warning             an even number\n")
         .contains("disk full")
         .endsWith("b:1     incoming voter (witness)  dc1         r2    DOWN\n");
-    assertThat(MetadataReports.raft(Json.parse(answer.formatted("\"a:1\""))))
+    assertThat(MetadataReports.raft(PartialAnswer.of(RaftState.class, answer.formatted("\"a:1\""))))
         .contains("a:1     voter                     dc1         r1    UP      9      0\n")
         .endsWith("b:1     incoming voter (witness)  dc1         r2    DOWN    -      -\n");
   }
@@ -223,15 +240,17 @@ class ReportsTest {
          "members": [{"peer": "c:1", "ring": "ring 0", "term": 3, "leader": null,
            "leaderless_ms": 31000, "commit_index": 40, "last_index": 42, "failure": null}]}
         """;
-    assertThat(MetadataReports.wouldRecover(Json.parse(answer.formatted("true"))))
+    assertThat(
+            MetadataReports.wouldRecover(PartialAnswer.of(Survey.class, answer.formatted("true"))))
         .contains("c:1        0     3  none           40    42  31 s\n")
         .contains("No answer from      a:1 b:1\n")
         .contains("- 2 later changes")
         .contains("- 1 that only d:1 has are lost")
         .endsWith("To do it: nodetool metadata recover --yes\n");
-    assertThat(MetadataReports.status(Json.parse(answer.formatted("false"))))
+    assertThat(MetadataReports.status(PartialAnswer.of(Survey.class, answer.formatted("false"))))
         .contains("Majority            not lost: a majority answers\n");
-    assertThat(MetadataReports.recovered(Json.parse(answer.formatted("true"))))
+    assertThat(
+            MetadataReports.recovered(PartialAnswer.of(Recovered.class, answer.formatted("true"))))
         .isEqualTo(
             """
             the new ring has started at c:1, followed by d:1
@@ -242,8 +261,9 @@ class ReportsTest {
   @Test
   void tasksShowTheirOutcomeWithin80Columns() throws IOException {
     String tasks =
-        Reports.tasks(
-            Json.parse(
+        tasks(
+            PartialAnswer.of(
+                Task[].class,
                 """
                 [{"id": 7, "kind": "major_compaction", "what": "shop.orders", "state": "RUNNING",
                   "done_bytes": 512, "total_bytes": 2048, "outcome": null},
@@ -259,8 +279,9 @@ class ReportsTest {
             8: block at 0 is wrong
             """);
     String streams =
-        Reports.tasks(
-            Json.parse(
+        tasks(
+            PartialAnswer.of(
+                Task[].class,
                 """
                 [{"id": 1, "kind": "stream", "what": "rebuild from dc1", "state": "DONE",
                   "done_bytes": 88756, "total_bytes": 0, "outcome": null},
@@ -277,14 +298,18 @@ class ReportsTest {
              2  stream  rebuild from dc1  RUNNING    1.00 KiB
              3  stream  rebuild from dc1  CANCELLED  2.00 KiB
             """);
-    assertThat(Reports.tasks(Json.parse("[]"))).isEqualTo("there are no tasks\n");
+    assertThat(tasks(PartialAnswer.of(Task[].class, "[]"))).isEqualTo("there are no tasks\n");
   }
 
   @Test
   void aCompletedTaskIsNotShownAsCancelled() throws IOException {
-    assertThat(TaskCommands.cancelled(Json.parse("{\"id\": 1, \"state\": \"RUNNING\"}")))
+    assertThat(
+            TaskCommands.cancelled(
+                PartialAnswer.of(Task.class, "{\"id\": 1, \"state\": \"RUNNING\"}")))
         .isEqualTo("cancelling task 1\n");
-    assertThat(TaskCommands.cancelled(Json.parse("{\"id\": 1, \"state\": \"DONE\"}")))
+    assertThat(
+            TaskCommands.cancelled(
+                PartialAnswer.of(Task.class, "{\"id\": 1, \"state\": \"DONE\"}")))
         .isEqualTo("task 1 is over: DONE\n");
   }
 
@@ -292,7 +317,8 @@ class ReportsTest {
   void compactionStatsShowTheThroughputLimit() throws IOException {
     String stats =
         Reports.compactionStats(
-            Json.parse(
+            PartialAnswer.of(
+                Compactions.class,
                 """
                 {"pending": 3, "running": 1, "completed": 1200, "failed": 0, "read_bytes": 1048576,
                  "written_bytes": 524288, "throughput_bytes_per_second": 0, "tasks": []}
@@ -301,5 +327,9 @@ class ReportsTest {
         .contains("Pending             3\n")
         .contains("Completed           1,200\n")
         .contains("Throughput          no limit\n");
+  }
+
+  private static String tasks(Task[] tasks) {
+    return Reports.tasks(List.of(tasks));
   }
 }

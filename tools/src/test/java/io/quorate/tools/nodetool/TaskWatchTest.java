@@ -3,8 +3,10 @@ package io.quorate.tools.nodetool;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.quorate.node.api.Json;
+import io.quorate.node.api.TaskAnswers.Task;
+import io.quorate.node.api.TaskAnswers.Work;
 import io.quorate.tools.AdminClient;
-import io.quorate.tools.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -27,7 +29,9 @@ class TaskWatchTest {
         "/v1/tasks/7",
         exchange -> {
           String state = ++looks[0] < 3 ? "RUNNING" : "DONE";
-          byte[] body = ("{\"state\": \"" + state + "\"}").getBytes(StandardCharsets.UTF_8);
+          byte[] body =
+              Json.write(new Task(7, new Work("compaction", "k.t", state, 0, 0), 0, null, null))
+                  .getBytes(StandardCharsets.UTF_8);
           exchange.sendResponseHeaders(200, body.length);
           exchange.getResponseBody().write(body);
           exchange.close();
@@ -36,8 +40,8 @@ class TaskWatchTest {
     try {
       StringWriter progress = new StringWriter();
       AdminClient node = new AdminClient("127.0.0.1", server.getAddress().getPort(), 10_000);
-      List<Json> over = new TaskWatch(node, new PrintWriter(progress)).awaitEnd(List.of(7L));
-      assertThat(over).singleElement().extracting(task -> task.text("state")).isEqualTo("DONE");
+      List<Task> over = new TaskWatch(node, new PrintWriter(progress)).awaitEnd(List.of(7L));
+      assertThat(over).singleElement().extracting(task -> task.work().state()).isEqualTo("DONE");
       assertThat(looks[0]).isEqualTo(3);
       assertThat(progress.toString()).isEmpty();
     } finally {

@@ -1,0 +1,103 @@
+package io.quorate.node.api;
+
+import io.quorate.environment.Endpoint;
+import io.quorate.raft.PeerId;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** The answers about the cluster, as one node sees it. A status is UP or DOWN. */
+public interface ClusterAnswers {
+
+  /** {@code /v1/status}. The host ID, the state and the problems are of the answering node. */
+  record Status(
+      String cluster,
+      UUID hostId,
+      String nodeState,
+      long epoch,
+      @Nullable PeerId metadataLeader,
+      List<NodeStatus> nodes,
+      Repair repair,
+      List<String> problems) {}
+
+  record NodeStatus(
+      UUID hostId,
+      Endpoint address,
+      Endpoint nativeAddress,
+      String datacenter,
+      String rack,
+      String status,
+      String state,
+      String role,
+      long loadBytes,
+      long metadataEpoch,
+      int tokens,
+      double owns,
+      String releaseVersion) {
+    public boolean isUp() {
+      return status.equals("UP");
+    }
+  }
+
+  /**
+   * The state of the repair rounds.
+   *
+   * @param equalUntilMillis all replicas have the writes up to this time; null before the first
+   *     round
+   * @param waitsFor hosts that the round waits for
+   * @param reason the event that the answering node waits for
+   */
+  record Repair(
+      @Nullable Long equalUntilMillis,
+      long lagSeconds,
+      @Nullable Long purgedUntilMillis,
+      long round,
+      String step,
+      List<String> waitsFor,
+      @Nullable String reason,
+      List<AbsentNode> absent,
+      long differences,
+      long unexpectedDifferences,
+      long comparedBytes) {}
+
+  /** A node that was left out of the rounds, and may lack writes. */
+  record AbsentNode(UUID hostId, String address, @Nullable Long completeUntilMillis) {}
+
+  /** An element of {@code /v1/ring}. It has replicas if the request names a keyspace. */
+  record RingToken(
+      String token,
+      UUID hostId,
+      Endpoint address,
+      String datacenter,
+      String rack,
+      String status,
+      String state,
+      @Nullable List<Endpoint> replicas) {}
+
+  /** {@code /v1/describecluster}. Each feature to come has the nodes that lack it. */
+  record Description(
+      String name,
+      String partitioner,
+      long epoch,
+      List<String> transitions,
+      UUID schemaVersion,
+      Map<String, List<Endpoint>> schemaVersions,
+      List<String> features,
+      Map<String, List<Endpoint>> featuresToCome,
+      Map<String, Map<String, String>> keyspaces) {}
+
+  /** An element of {@code /v1/gossip}. The address is empty while it is unknown. */
+  record GossipState(
+      UUID hostId,
+      String address,
+      boolean alive,
+      boolean suspect,
+      double phi,
+      long generation,
+      long heartbeat,
+      List<String> attributes) {}
+
+  /** {@code /v1/epoch}. */
+  record Epochs(long epoch, long ownershipEpoch, boolean ownershipIsChanging) {}
+}

@@ -1,0 +1,213 @@
+package io.quorate.node.api;
+
+import com.fasterxml.jackson.jr.ob.JSON;
+import io.quorate.environment.Endpoint;
+import io.quorate.raft.PeerId;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import java.lang.reflect.AccessibleObject;
+import java.lang.reflect.Array;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts records to JSON and back. Jackson parses and prints the text. Its own mapping of records
+ * is not used, because it reads a missing number as 0.
+ *
+ * <p>The component {@code loadBytes} has the name {@code load_bytes}. Null is not written. A name
+ * that the record does not have is ignored. A missing name is an error, unless its component is
+ * {@link Nullable}. So a component that is added after a release must be nullable, and versions
+ * work together.
+ */
+public final class Json {
+  private static final Pattern CAPITAL = Pattern.compile("(?=[A-Z])");
+
+  private Json() {}
+
+  /**
+   * The fields of this component, a record, are part of the enclosing object. The component is null
+   * if its first field is missing.
+   */
+  @Retention(RetentionPolicy.RUNTIME)
+  @Target(ElementType.RECORD_COMPONENT)
+  public @interface Inline {}
+
+  /** Returns records, collections, maps and simple values as one line of JSON. */
+  public static String write(Object value) {
+    return write(value, JSON.std);
+  }
+
+  /** Like {@link #write(Object)}, with one field on each line. */
+  public static String writeIndented(Object value) {
+    return write(value, JSON.std.with(JSON.Feature.PRETTY_PRINT_OUTPUT));
+  }
+
+  private static String write(Object value, JSON printer) {
+    try {
+      return printer.asString(tree(value));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static @Nullable Object tree(@Nullable Object value) {
+    return switch (value) {
+      case null -> null;
+      case UUID _, Endpoint _, PeerId _ -> value.toString();
+      case Collection<?> elements -> elements.stream().map(Json::tree).toList();
+      case Map<?, ?> map -> {
+        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+        map.forEach((key, field) -> fields.put(key.toString(), tree(field)));
+        yield fields;
+      }
+      case Record record -> addFields(record, new LinkedHashMap<>());
+      default -> value;
+    };
+  }
+
+  private static Object addFields(Object record, Map<String, @Nullable Object> fields) {
+    for (RecordComponent component : record.getClass().getRecordComponents()) {
+      Object value;
+      try {
+        value = accessible(component.getAccessor()).invoke(record);
+      } catch (ReflectiveOperationException e) {
+        throw new IllegalStateException(e);
+      }
+      if (value != null && component.isAnnotationPresent(Inline.class)) {
+        addFields(value, fields);
+      } else if (value != null) {
+        fields.put(name(component), tree(value));
+      }
+    }
+    return fields;
+  }
+
+  private static <T extends AccessibleObject> T accessible(T member) {
+    member.setAccessible(true);
+    return member;
+  }
+
+  private static String name(RecordComponent component) {
+    return String.join("_", CAPITAL.split(component.getName())).toLowerCase(Locale.ROOT);
+  }
+
+  /**
+   * Parses JSON.
+   *
+   * @param type a record, or an array of records
+   * @throws IOException if the text is not JSON or does not fit the type. Names the field
+   */
+  public static <T> T read(String text, Class<T> type) throws IOException {
+    return convert(JSON.std.anyFrom(text), type);
+  }
+
+  /** Like {@link #read}, for the parsed value of a component whose type is {@code Object}. */
+  public static <T> T convert(@Nullable Object parsed, Class<T> type) throws IOException {
+    return type.cast(convert(parsed, type, ""));
+  }
+
+  /**
+   * @param path the place of the value, such as {@code .nodes[2].address}
+   */
+  private static Object convert(@Nullable Object parsed, Type type, String path)
+      throws IOException {
+    Class<?> raw =
+        (Class<?>) (type instanceof ParameterizedType generic ? generic.getRawType() : type);
+    try {
+      return switch (parsed) {
+        case null -> throw invalid(path, "is missing");
+        case Object _ when type == Object.class -> parsed;
+        case Map<?, ?> _ when type == Map.class -> parsed;
+        case Boolean _ when raw == boolean.class || raw == Boolean.class -> parsed;
+        case Integer _ when raw == int.class || raw == Integer.class -> parsed;
+        case Integer _, Long _ when raw == long.class || raw == Long.class ->
+            ((Number) parsed).longValue();
+        case Number number when raw == double.class -> number.doubleValue();
+        case String _ when raw == String.class -> parsed;
+        case String text when raw == UUID.class -> UUID.fromString(text);
+        case String text when raw == Endpoint.class -> Endpoint.parse(text, 0);
+        case String text when raw == PeerId.class -> new PeerId(text);
+        case List<?> list when raw == List.class -> elements(list, argument(type, 0), path);
+        case List<?> list when raw.isArray() ->
+            elements(list, raw.componentType(), path)
+                .toArray(length -> (Object[]) Array.newInstance(raw.componentType(), length));
+        case Map<?, ?> map when raw == Map.class -> {
+          Map<Object, Object> entries = new LinkedHashMap<>();
+          for (Map.Entry<?, ?> entry : map.entrySet()) {
+            String place = path + "." + entry.getKey();
+            entries.put(
+                convert(entry.getKey(), argument(type, 0), place),
+                convert(entry.getValue(), argument(type, 1), place));
+          }
+          yield entries;
+        }
+        case Map<?, ?> map when raw.isRecord() -> record(map, raw, path);
+        default -> throw invalid(path, "is not of type " + raw.getSimpleName());
+      };
+    } catch (IllegalArgumentException e) {
+      throw invalid(path, "is invalid: " + e.getMessage());
+    }
+  }
+
+  private static Type argument(Type type, int index) {
+    return ((ParameterizedType) type).getActualTypeArguments()[index];
+  }
+
+  private static List<Object> elements(List<?> parsed, Type type, String path) throws IOException {
+    List<Object> elements = new ArrayList<>();
+    for (Object element : parsed) {
+      elements.add(convert(element, type, path + "[" + elements.size() + "]"));
+    }
+    return elements;
+  }
+
+  private static Object record(Map<?, ?> fields, Class<?> type, String path) throws IOException {
+    RecordComponent[] components = type.getRecordComponents();
+    Class<?>[] types = new Class<?>[components.length];
+    @Nullable Object[] values = new Object[components.length];
+    for (int i = 0; i < components.length; i++) {
+      RecordComponent component = components[i];
+      types[i] = component.getType();
+      boolean isMissing = fields.get(firstName(component)) == null;
+      if (!isMissing || !component.getAnnotatedType().isAnnotationPresent(Nullable.class)) {
+        String name = name(component);
+        values[i] =
+            component.isAnnotationPresent(Inline.class)
+                ? record(fields, types[i], path)
+                : convert(fields.get(name), component.getGenericType(), path + "." + name);
+      }
+    }
+    try {
+      return accessible(type.getDeclaredConstructor(types)).newInstance(values);
+    } catch (InvocationTargetException e) {
+      throw invalid(path, "is invalid: " + e.getTargetException().getMessage());
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  private static String firstName(RecordComponent component) {
+    return component.isAnnotationPresent(Inline.class)
+        ? firstName(component.getType().getRecordComponents()[0])
+        : name(component);
+  }
+
+  private static IOException invalid(String path, String why) {
+    return new IOException((path.isEmpty() ? "the value" : "'" + path + "'") + " " + why);
+  }
+}

@@ -1,0 +1,74 @@
+package io.quorate.node.api;
+
+import io.quorate.environment.Background;
+import io.quorate.node.api.Json.Inline;
+import io.quorate.node.clients.ConnectedClient;
+import io.quorate.node.keys.Encryption;
+import io.quorate.node.keys.TlsStatus;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** The answers about one node. */
+public interface NodeAnswers {
+
+  /** {@code /v1/info}. */
+  record Info(
+      UUID hostId,
+      String state,
+      String version,
+      String releaseVersion,
+      String datacenter,
+      String rack,
+      String dataDirectory,
+      long generation,
+      long uptimeSeconds,
+      long heapUsedBytes,
+      long heapMaxBytes,
+      int shards,
+      int connections,
+      long epoch,
+      long blockCacheBytes,
+      long indexBytes,
+      long replayedMutations,
+      long digestMismatches,
+      long readRepairs,
+      double clockOffsetSeconds,
+      TlsStatus tls,
+      HintCounts hints,
+      long diskUsableBytes,
+      long diskTotalBytes,
+      List<String> problems) {}
+
+  record HintCounts(long stored, long delivered, long refused, long expired, long pending) {}
+
+  /** {@code /v1/version}: the version of Cassandra that drivers see, and Quorate's own. */
+  record Versions(String releaseVersion, String version) {}
+
+  /** {@code /v1/hints/truncate}. */
+  record DeletedHints(long deleted) {}
+
+  /** {@code /v1/clients}. */
+  record ClientList(boolean acceptsClients, List<ConnectedClient> connections) {}
+
+  /** {@code /v1/threads}. */
+  record Threads(List<ShardLoad> shards, List<Background.Load> threads, long droppedMessages) {}
+
+  /** The values are null if the shards have not answered within a second. */
+  record ShardLoad(
+      int shard, @Nullable Long delayMicros, @Inline @Nullable ShardRequests requests) {}
+
+  record ShardRequests(int connections, int runningRequests, int waitingRequests) {}
+
+  /** {@code /v1/traceprobability}. */
+  record TraceProbability(double traceProbability) {}
+
+  /** {@code /v1/encryption}. */
+  record EncryptionStatus(boolean enabled, @Inline @Nullable KeyUse use) {}
+
+  record KeyUse(List<KeyState> keys, Map<String, Encryption.Amount> unencrypted) {}
+
+  /** A key is {@code current}, {@code needed}, {@code unused} or {@code missing}. */
+  record KeyState(String id, String state, Map<String, Encryption.Amount> areas) {}
+}

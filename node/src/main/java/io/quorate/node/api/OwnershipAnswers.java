@@ -1,0 +1,48 @@
+package io.quorate.node.api;
+
+import io.quorate.environment.Endpoint;
+import io.quorate.node.api.Json.Inline;
+import io.quorate.node.ownership.OwnershipPlan;
+import io.quorate.node.ownership.Streaming.Progress;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** The answers about changes of ownership. */
+public interface OwnershipAnswers {
+
+  /** {@code /v1/transition}. The progress is of all rows that the answering node fetches. */
+  record Changes(long epoch, String state, List<Change> transitions, @Nullable Progress fetching) {}
+
+  /** The answer to a request that starts a change. The change is null if it is complete. */
+  record Begun(@Inline Changes changes, @Nullable Change begun) {}
+
+  /** The change of a node, or of the replication of a keyspace. */
+  record Change(
+      long number,
+      String kind,
+      String step,
+      @Nullable Participant node,
+      @Nullable String keyspace,
+      @Nullable Participant replaced,
+      List<Participant> others,
+      List<Participant> awaited,
+      List<Participant> receivers,
+      @Nullable Progress fetching) {}
+
+  /** Only a node itself knows its progress. {@code nodetool} asks each receiver, and adds it. */
+  record Participant(
+      UUID hostId,
+      Endpoint address,
+      String status,
+      String rack,
+      int tokens,
+      @Nullable Progress fetching) {
+    public boolean isDown() {
+      return !status.equals("UP");
+    }
+  }
+
+  /** {@code /v1/transition/plan}. The live nodes must be stopped before the change. */
+  record Plan(String kind, List<Endpoint> alive, @Inline OwnershipPlan.Preview preview) {}
+}

@@ -1,0 +1,70 @@
+package io.quorate.node.api;
+
+import io.quorate.environment.Endpoint;
+import io.quorate.environment.Histogram;
+import io.quorate.node.api.Json.Inline;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** The answers about tables and their requests. */
+public interface TableAnswers {
+
+  /** An element of {@code /v1/tables}. The size is null while the table is being created. */
+  record TableInfo(String keyspace, String table, UUID id, @Inline @Nullable TableSize size) {}
+
+  record TableSize(
+      long memtableBytes,
+      int sstables,
+      int quarantined,
+      long diskBytes,
+      long filterFalsePositives,
+      int pendingCompactions,
+      long estimatedPartitions,
+      long tombstones) {}
+
+  /** {@code /v1/endpoints}. The key is in hexadecimal. */
+  record Endpoints(String token, String key, List<Endpoint> replicas) {}
+
+  /** {@code /v1/flush}. */
+  record Flushed(int tables) {}
+
+  /** {@code /v1/toppartitions}. */
+  record TopPartitions(long sampledReads, long sampledWrites, List<TopPartition> partitions) {}
+
+  record TopPartition(
+      String keyspace, String table, String key, double shareOfReads, double shareOfWrites) {}
+
+  /** {@code /v1/proxyhistograms}. */
+  record RequestDistributions(
+      Distribution readMicros,
+      Distribution writeMicros,
+      Distribution rangeMicros,
+      Distribution casReadMicros,
+      Distribution casWriteMicros) {}
+
+  /** An element of {@code /v1/tablehistograms}. */
+  record TableDistributions(
+      String keyspace,
+      String table,
+      Distribution readMicros,
+      Distribution writeMicros,
+      Distribution sstablesPerRead,
+      Distribution partitionBytes,
+      Distribution partitionCells) {}
+
+  record Distribution(
+      long count, double p50, double p75, double p95, double p98, double p99, long min, long max) {
+    public static Distribution of(Histogram values) {
+      return new Distribution(
+          values.count(),
+          values.percentile(0.5),
+          values.percentile(0.75),
+          values.percentile(0.95),
+          values.percentile(0.98),
+          values.percentile(0.99),
+          values.least(),
+          values.greatest());
+    }
+  }
+}

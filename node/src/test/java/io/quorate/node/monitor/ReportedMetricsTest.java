@@ -1,0 +1,93 @@
+package io.quorate.node.monitor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.quorate.node.api.OverviewAnswers.Latency;
+import io.quorate.node.api.OverviewAnswers.NodeLoad;
+import io.quorate.node.api.TaskAnswers.Work;
+import io.quorate.node.state.Alert;
+import io.quorate.raft.PeerId;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Random;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** If this breaks, a wrong message of one node hides the figures of the whole cluster. */
+class ReportedMetricsTest {
+  private static final ReportedMetrics FIGURES =
+      new ReportedMetrics(
+          "NORMAL",
+          new NodeLoad(
+              "0.1.0",
+              12.5,
+              0.5,
+              new Latency(10, 300, 4_000),
+              new Latency(0, 0, 0),
+              1 << 20,
+              5L << 30,
+              9L << 30),
+          3,
+          41,
+          new PeerId("10.0.0.1:7000"),
+          250,
+          List.of(new ReportedMetrics.OfTable(new UUID(1, 2), 1 << 20, 10, 0.25)),
+          List.of(new Work("compaction", "shop.orders", "RUNNING", 5, 10)),
+          List.of(Alert.NODE_DOWN.because("10.0.0.3 is down, or cannot be reached")));
+
+  private static byte[] encoded() {
+    ByteBuf out = Unpooled.buffer();
+    FIGURES.write(out);
+    return ByteBufUtil.getBytes(out);
+  }
+
+  @Test
+  void figuresArriveUnchangedAlsoWithTheFieldsOfALaterVersion() {
+    assertThat(ReportedMetrics.read(Unpooled.wrappedBuffer(encoded()))).isEqualTo(FIGURES);
+    ByteBuf later = changed("\"term\"", "\"later\":[1],\"term\"");
+    assertThat(ReportedMetrics.read(later)).isEqualTo(FIGURES);
+  }
+
+  @Test
+  void truncatedAndChangedMessagesAreRefusedOrRead() {
+    byte[] bytes = encoded();
+    for (int length = 0; length < bytes.length; length++) {
+      ByteBuf part = Unpooled.wrappedBuffer(bytes, 0, length);
+      assertThatThrownBy(() -> ReportedMetrics.read(part))
+          .isInstanceOfAny(IndexOutOfBoundsException.class, IllegalArgumentException.class);
+    }
+    Random random = new Random(7);
+    for (int i = 0; i < 20_000; i++) {
+      byte[] changed = bytes.clone();
+      changed[random.nextInt(changed.length)] = (byte) random.nextInt();
+      try {
+        assertThat(ReportedMetrics.read(Unpooled.wrappedBuffer(changed)).load().requestsPerSecond())
+            .isNotNegative();
+      } catch (IndexOutOfBoundsException | IllegalArgumentException refused) {
+        assertThat(refused.getMessage()).isNotBlank().doesNotEndWith("null");
+      }
+    }
+  }
+
+  @Test
+  void aProblemWithoutTextIsRefused() {
+    ByteBuf message = changed("10.0.0.3 is down, or cannot be reached", "");
+    assertThatThrownBy(() -> ReportedMetrics.read(message))
+        .hasMessageEndingWith("a problem has no text");
+  }
+
+  @Test
+  void negativeMetricsAreRefused() {
+    assertThatThrownBy(() -> ReportedMetrics.read(changed("12.5", "-12.5")))
+        .hasMessageEndingWith("a metric is -12.5");
+  }
+
+  private static ByteBuf changed(String from, String to) {
+    return Unpooled.copiedBuffer(
+        new String(encoded(), StandardCharsets.UTF_8).replace(from, to), StandardCharsets.UTF_8);
+  }
+}
