@@ -21,9 +21,9 @@ final class RepairReport {
       return repair.lagSeconds() == 0 ? "" : "the replicas have not been compared yet\n";
     }
     List<String> absent = repair.absent().stream().map(AbsentNode::address).toList();
-    return "all replicas have all writes older than "
-        + Amounts.duration(repair.lagSeconds())
-        + (absent.isEmpty() ? "\n" : ", except " + String.join(", ", absent) + "\n");
+    String except = absent.isEmpty() ? "" : ", except " + String.join(", ", absent);
+    String age = Amounts.duration(repair.lagSeconds());
+    return Reports.wrapped(0, "all replicas have all writes older than " + age + except) + "\n";
   }
 
   static String of(ClusterStatus status) {
