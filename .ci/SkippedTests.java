@@ -24,7 +24,7 @@ void main(String[] arguments) throws Exception {
   }
   List<String> parts = new ArrayList<>();
   if (!isCi) {
-    parts.add("tests tagged \"slow\", most seeds and most planted mistakes (.ci/run runs them)");
+    parts.add("tests tagged \"slow\", most seeds and the planted mistakes (.ci/run runs them)");
   }
   parts.add("tests tagged \"docker\" (docker/test.sh)");
   parts.add("tests tagged \"manual\", such as cqlsh (CONTRIBUTING.md)");

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.function.LongFunction;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -78,7 +77,10 @@ class RepairMistakesTest {
         59,
         new Edit("node.ownership.StreamingFactory", "!piece.ofRegisters() && !isOwner", "false"));
 
-    /** The search begins here. The seed showed the mistake when this number was last updated. */
+    /**
+     * The search begins here. The seed showed the mistake when this number was last updated. Most
+     * changes of the server change the runs, so update it when the search becomes long.
+     */
     private final long firstSeed;
 
     private final List<Edit> edits;
@@ -105,21 +107,13 @@ class RepairMistakesTest {
     }
   }
 
-  @Test
-  void aPurgeOfFutureTimestampsIsDetected() throws Exception {
-    detect(Mistake.PURGES_TIMESTAMPS_OF_THE_FUTURE);
-  }
-
   @ParameterizedTest
   @EnumSource
   @EnabledIfSystemProperty(named = "quorate.simulation.mistakes", matches = "true")
   @Tag("slow")
   @Execution(ExecutionMode.CONCURRENT)
   void eachMistakeIsDetected(Mistake mistake) throws Exception {
-    detect(mistake);
-  }
 
-  private void detect(Mistake mistake) throws Exception {
     try (Mutant mutant = new Mutant(directory, mistake.edits)) {
       LongFunction<?> mutated = (LongFunction<?>) mutant.create(Run.class);
       for (long seed = mistake.firstSeed; seed < mistake.firstSeed + SEEDS; seed++) {
