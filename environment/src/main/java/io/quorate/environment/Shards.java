@@ -1,6 +1,7 @@
 package io.quorate.environment;
 
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * The shards of a node. The 64-bit token range is divided into {@code count()} equal slices. Shard
@@ -50,5 +51,27 @@ public final class Shards {
       }
     }
     return shards.getFirst();
+  }
+
+  /** Runs an action on each shard, one after the other, and then a task on the last shard. */
+  public void onEach(Consumer<Shard> action, Runnable then) {
+    onEachFrom(0, action, then);
+  }
+
+  /** Runs a task on the last shard, after all tasks that any shard is running or has queued now. */
+  public void afterAll(Runnable then) {
+    onEach(shard -> {}, then);
+  }
+
+  private void onEachFrom(int index, Consumer<Shard> action, Runnable then) {
+    Shard shard = shards.get(index);
+    shard.execute(() -> {
+      action.accept(shard);
+      if (index + 1 < shards.size()) {
+        onEachFrom(index + 1, action, then);
+      } else {
+        then.run();
+      }
+    });
   }
 }

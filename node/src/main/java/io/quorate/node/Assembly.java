@@ -216,7 +216,7 @@ final class Assembly {
             environment.clock(), shard, internode, ring, self.hostId(), membership::isAlive);
     HintedHandoff hints = hints(local);
     PurgeHorizon purgeHorizon =
-        new PurgeHorizon(self.hostId(), environment.shards(), engine::isRestored);
+        new PurgeHorizon(self.hostId(), environment.shards(), engine.repairState()::isRestored);
     ring.onMetadata(purgeHorizon::metadataChanged);
     engine.purgeBy(purgeHorizon);
     BatchLog batchLog = batchLog(local);
@@ -441,7 +441,7 @@ final class Assembly {
       RingCoordinator coordinator, Traces traces, Passwords passwords) {
     return new QueryProcessor(
         coordinator,
-        new SystemTables(coordinator, traces, config.clusterName(), engine::estimateSize),
+        new SystemTables(coordinator, traces, config.clusterName(), engine.status()::estimateSize),
         environment.shards(),
         environment.background().serial("large-requests"),
         passwords,

@@ -327,7 +327,7 @@ public final class DeletesSimulation {
         && now.absences().isEmpty()
         && now.compareSince().isEmpty()
         && cluster.hosts().stream()
-            .allMatch(host -> cluster.node(host).engine().damagedTokens().isEmpty());
+            .allMatch(host -> cluster.node(host).engine().repairState().damagedTokens().isEmpty());
   }
 
   /** Compares checksums of all bytes of the rows whose first replica is a node. */
@@ -498,7 +498,8 @@ public final class DeletesSimulation {
     boolean areOthersWhole =
         cluster.hosts().stream()
             .allMatch(host ->
-                cluster.serves(host) && cluster.node(host).engine().damagedTokens().isEmpty());
+                cluster.serves(host)
+                    && cluster.node(host).engine().repairState().damagedTokens().isEmpty());
     List<Path> files =
         victim.disk().files().stream()
             .filter(file -> file.toString().contains("/tables/" + table))

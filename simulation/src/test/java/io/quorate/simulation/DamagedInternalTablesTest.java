@@ -73,12 +73,15 @@ class DamagedInternalTablesTest {
     engines.forEach(engine -> engine.maintenance().verify(table, Answer.ended(() -> {})));
     assertThat(
             world.runUntil(
-                () -> engines.stream().allMatch(each -> each.damagedTokens().containsKey(table)),
+                () ->
+                    engines.stream()
+                        .allMatch(each -> each.repairState().damagedTokens().containsKey(table)),
                 TimeUnit.SECONDS.toNanos(5)))
         .as("the damage is found")
         .isTrue();
     world.runFor(TimeUnit.SECONDS.toNanos(55));
-    assertThat(engines).allSatisfy(engine -> assertThat(engine.damagedTokens()).isEmpty());
+    assertThat(engines)
+        .allSatisfy(engine -> assertThat(engine.repairState().damagedTokens()).isEmpty());
   }
 
   private Map<RegisterRows.Key, PaxosRegister> stored(int register) {

@@ -3,6 +3,7 @@ package io.quorate.sstable;
 import io.quorate.environment.FileSystem;
 import io.quorate.sstable.commitlog.CommitLogOptions;
 import io.quorate.sstable.commitlog.SyncMode;
+import io.quorate.sstable.table.TableFiles;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -112,5 +113,9 @@ public record EngineOptions(
   CommitLogOptions commitLog() {
     return new CommitLogOptions(
         syncPeriodMillis, segmentBytes, memtableMaxAgeMillis, commitLogBytes, reservedDiskBytes);
+  }
+
+  TableFiles.Limits tableLimits() {
+    return new TableFiles.Limits(blockCacheBytes, memtableBytes, reservedDiskBytes);
   }
 }

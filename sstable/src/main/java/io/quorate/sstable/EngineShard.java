@@ -23,6 +23,7 @@ import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.table.ReadFailure;
 import io.quorate.sstable.table.RequestSamples;
 import io.quorate.sstable.table.Table;
+import io.quorate.sstable.table.TableFiles;
 import io.quorate.sstable.table.TableSettings;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -42,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * The part of the engine that one shard owns: the memtables of its tokens and its part of the
  * commit log. All methods must be called on the shard unless they say otherwise.
  */
-public final class EngineShard {
+final class EngineShard {
   private static final long RETRY_NANOS = 500_000_000L;
 
   /** The longest delay of an answer to a write, when the memory for memtables is nearly full. */
@@ -68,7 +69,8 @@ public final class EngineShard {
       new ReadFailure(ReadFailure.Reason.OVERLOADED, "too many reads wait for the disk");
 
   private final Shard shard;
-  private final StorageEngine engine;
+  private final TableFiles files;
+  private final MemtableFlush flush;
   private final Executor pool;
   private final LogAppender log;
   private final Runnable releaseSegments;
@@ -96,10 +98,16 @@ public final class EngineShard {
   private final AtomicLong waitingReadBytes = new AtomicLong();
 
   EngineShard(
-      Environment environment, Shard shard, StorageEngine engine, CommitLog log, EngineOptions o) {
+      Environment environment,
+      Shard shard,
+      TableFiles files,
+      MemtableFlush flush,
+      CommitLog log,
+      EngineOptions o) {
     int shards = environment.shards().count();
     this.shard = shard;
-    this.engine = engine;
+    this.files = files;
+    this.flush = flush;
     this.pool = environment.background().pool();
     this.log = log.appender(shard.index());
     this.releaseSegments = log::release;
@@ -137,7 +145,7 @@ public final class EngineShard {
         read.run();
       } finally {
         waitingReadBytes.addAndGet(-bytes);
-        engine.release(tables);
+        files.release(tables);
       }
     });
   }
@@ -172,7 +180,7 @@ public final class EngineShard {
   }
 
   void addTable(Table table) {
-    TableShard added = new TableShard(table, engine.truncatedAt(table.id()));
+    TableShard added = new TableShard(table, files.truncations().epochOf(table.id()));
     TableShard before = tables.putIfAbsent(table.id(), added);
     if (before == null) {
       activeBytes += added.active.memoryBytes();
@@ -264,7 +272,7 @@ public final class EngineShard {
       if (frozenBytes == 0) {
         flushLargest();
       }
-      String failure = engine.flushFailure();
+      String failure = flush.failure();
       ApplyCallback.call(
           waiting,
           callback,
@@ -421,7 +429,7 @@ public final class EngineShard {
   }
 
   private void flush(TableShard table, Memtable frozen, int generation) {
-    engine.flush(
+    flush.begin(
         table.table,
         this,
         frozen,
@@ -481,7 +489,7 @@ public final class EngineShard {
    * The least timestamp of a table's writes that are in memtables, or that a replay would bring
    * back.
    */
-  public long minTimestampMicros(UUID tableId) {
+  long minTimestampMicros(UUID tableId) {
     TableShard table = tables.get(tableId);
     return table == null ? Long.MAX_VALUE : table.minTimestampMicros(log.oldestSegmentId());
   }
@@ -596,7 +604,7 @@ public final class EngineShard {
   /** Answers a read that failed with a disk error, and quarantines a damaged SSTable. */
   void readFailed(Table table, IOException failure, Answer<?, ReadFailure> answer) {
     if (failure instanceof CorruptFileException corrupt) {
-      engine.quarantine(table, corrupt);
+      files.quarantine(table, corrupt);
       answer.failed(
           new ReadFailure(ReadFailure.Reason.DAMAGED, String.valueOf(failure.getMessage())));
     } else {

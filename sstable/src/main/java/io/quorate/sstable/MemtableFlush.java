@@ -5,16 +5,24 @@ import io.quorate.environment.Clock;
 import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.sstable.file.SSTable;
+import io.quorate.sstable.maintenance.Compaction;
 import io.quorate.sstable.memtable.Memtable;
-import io.quorate.sstable.table.SSTableSeries;
 import io.quorate.sstable.table.StorageEvents;
 import io.quorate.sstable.table.Table;
+import io.quorate.sstable.table.TableFiles;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +43,9 @@ final class MemtableFlush {
   /** A step ends after it has written this much. */
   private static final int STEP_BYTES = 1 << 20;
 
-  private final StorageEngine engine;
+  private final TableFiles files;
+  private final EngineShards shards;
+  private final Compaction compaction;
   private final StorageEvents events;
   private final Clock clock;
   private final Executor thread;
@@ -102,9 +112,16 @@ final class MemtableFlush {
    * @param memtableBytes memory for memtables; small ones are flushed in small steps
    */
   MemtableFlush(
-      Environment environment, StorageEngine engine, StorageEvents events, long memtableBytes) {
+      Environment environment,
+      TableFiles files,
+      EngineShards shards,
+      Compaction compaction,
+      StorageEvents events,
+      long memtableBytes) {
     this.stepRows = Math.clamp(memtableBytes >> 16, 16, MOST_STEP_ROWS);
-    this.engine = engine;
+    this.files = files;
+    this.shards = shards;
+    this.compaction = compaction;
     this.events = events;
     this.clock = environment.clock();
     this.thread = environment.background().essential("flush");
@@ -115,6 +132,55 @@ final class MemtableFlush {
     return failure;
   }
 
+  /** Flushes the memtables of a table. */
+  void flushTable(UUID tableId, Answer<Done, IOException> answer) {
+    flushChosen(shard -> Stream.ofNullable(shard.table(tableId)).toList(), answer);
+  }
+
+  /**
+   * Flushes the memtables of some tables. Fails if any of their rows are not on the disk then, also
+   * those of a memtable whose flush has failed before and will be repeated.
+   */
+  void flushWhere(Predicate<UUID> wanted, Answer<Done, IOException> answer) {
+    flushChosen(
+        shard -> shard.tables().stream().filter(table -> wanted.test(table.table.id())).toList(),
+        answer);
+  }
+
+  private void flushChosen(
+      Function<EngineShard, List<TableShard>> chosen, Answer<Done, IOException> answer) {
+    Set<Memtable> frozen = ConcurrentHashMap.newKeySet();
+    AtomicBoolean isIncomplete = new AtomicBoolean();
+    shards.onEach(
+        shard -> {
+          for (TableShard table : chosen.apply(shard)) {
+            shard.freeze(table);
+            frozen.addAll(table.frozen);
+          }
+        },
+        // After the flushes that have just begun, and after the shards have heard of their end.
+        () ->
+            runAfterFlushes(() ->
+                shards.onEach(
+                    shard -> {
+                      for (TableShard table : chosen.apply(shard)) {
+                        if (table.frozen.stream().anyMatch(frozen::contains)) {
+                          isIncomplete.set(true);
+                        }
+                      }
+                    },
+                    () -> runAfterFlushes(() -> flushed(isIncomplete.get(), answer)))));
+  }
+
+  private void flushed(boolean isIncomplete, Answer<Done, IOException> answer) {
+    if (isIncomplete) {
+      String last = failure;
+      answer.failed(new IOException(last == null ? "a flush has failed and is repeated" : last));
+    } else {
+      answer.succeeded(Done.DONE);
+    }
+  }
+
   /** Flushes a memtable of a shard, and answers on the flush thread. */
   void begin(
       Table table,
@@ -122,7 +188,7 @@ final class MemtableFlush {
       Memtable frozen,
       int generation,
       Answer<Done, IOException> answer) {
-    engine.arrivals().expect(table.id(), frozen.minTimestampMicros());
+    files.arrivals().expect(table.id(), frozen.minTimestampMicros());
     Work work = work(new Flush(table, shard, frozen, generation, answer));
     thread.execute(() -> run(work));
   }
@@ -157,12 +223,12 @@ final class MemtableFlush {
       succeeded(flush); // the table was truncated
     } else {
       try {
-        engine.arrivals().add(flush.table.id(), flush.memtable.minTimestampMicros());
+        files.arrivals().add(flush.table.id(), flush.memtable.minTimestampMicros());
       } catch (IOException e) {
         failed(flush, e);
         return;
       }
-      MemtableCopy copy = new MemtableCopy(flush.memtable, newTables(flush.table));
+      MemtableCopy copy = new MemtableCopy(flush.memtable, files.newTables(flush.table));
       current = copy;
       step(flush, copy);
     }
@@ -177,7 +243,7 @@ final class MemtableFlush {
       }
       List<SSTable> flushed = copy.finish();
       if (!flush.table.replace(flush.generation, List.of(), flushed)) {
-        engine.discard(flushed);
+        files.discard(flushed);
       }
       current = null;
       succeeded(flush);
@@ -196,26 +262,26 @@ final class MemtableFlush {
   private void succeeded(Flush flush) {
     failure = null;
     flush.answer.succeeded(Done.DONE);
-    engine.consider(flush.table);
+    compaction.consider(flush.table);
   }
 
   /** Pauses a flush, unless other work or a shard with full memory waits for its end. */
   private void pause(Flush flush, MemtableCopy copy, long tookNanos) {
-    List<EngineShard> shards = new ArrayList<>(List.of(flush.shard));
+    List<EngineShard> flushing = new ArrayList<>(List.of(flush.shard));
     for (Work work : waiting) {
       EngineShard shard = work.shard();
       if (shard == null) {
         flush.isUrgent = true;
-      } else if (!shards.contains(shard)) {
-        shards.add(shard);
+      } else if (!flushing.contains(shard)) {
+        flushing.add(shard);
       }
     }
     if (flush.isUrgent) {
       thread.execute(() -> proceed(flush, copy));
       return;
     }
-    shards
-        .get(Math.floorMod(asked++, shards.size()))
+    flushing
+        .get(Math.floorMod(asked++, flushing.size()))
         .pauseFlush(
             tookNanos,
             isUrgent ->
@@ -232,15 +298,6 @@ final class MemtableFlush {
     }
   }
 
-  private SSTableSeries newTables(Table table) {
-    return engine.newTables(table, 0, List.of(), Long.MAX_VALUE);
-  }
-
-  /** Writes a memtable to new SSTables. The caller adds them to the table. */
-  List<SSTable> write(Table table, Memtable frozen) throws IOException {
-    return MemtableCopy.copyAll(frozen, newTables(table));
-  }
-
   /**
    * Removes the SSTables of a truncated table and stores the epoch. Called when all shards have
    * dropped their memtables.
@@ -248,8 +305,8 @@ final class MemtableFlush {
   void endTruncation(Table table, long epoch, Answer<Done, IOException> answer) {
     runAfterFlushes(() -> {
       try {
-        engine.retire(table.truncate());
-        engine.noteTruncation(table, epoch);
+        files.retire(table.truncate());
+        files.truncations().note(table.id(), epoch);
         answer.succeeded(Done.DONE);
       } catch (IOException e) {
         answer.failed(e);

@@ -10,10 +10,12 @@ import io.quorate.sstable.commitlog.CommitLogReplay;
 import io.quorate.sstable.commitlog.EarlierSegments;
 import io.quorate.sstable.commitlog.Timelines;
 import io.quorate.sstable.file.SSTable;
+import io.quorate.sstable.memtable.Memtable;
 import io.quorate.sstable.table.Quarantine;
 import io.quorate.sstable.table.StorageEvents;
 import io.quorate.sstable.table.Table;
 import io.quorate.sstable.table.TableDirectory;
+import io.quorate.sstable.table.TableFiles;
 import io.quorate.sstable.table.TableManifest;
 import io.quorate.sstable.table.Version;
 import java.io.IOException;
@@ -21,10 +23,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -44,8 +44,7 @@ final class Recovery {
   private final Path logDirectory;
   private final EngineOptions options;
   private final StorageEvents events;
-  private final StorageEngine engine;
-  private final Map<UUID, Table> tables = new TreeMap<>();
+  private final TableFiles tables;
 
   /**
    * The numbers that are reported after a replay.
@@ -54,9 +53,7 @@ final class Recovery {
    * @param skipped number of mutations whose tables had been dropped or truncated
    * @param setAside number of damaged parts and unreadable records in the quarantine
    */
-  record Replayed(long records, long skipped, long setAside) {
-    static final Replayed NOTHING = new Replayed(0, 0, 0);
-  }
+  record Replayed(long records, long skipped, long setAside) {}
 
   /**
    * The result of the start.
@@ -71,14 +68,14 @@ final class Recovery {
       Path directory,
       EngineOptions options,
       StorageEvents events,
-      StorageEngine engine) {
+      TableFiles tables) {
     this.environment = environment;
     this.files = environment.files();
     this.tablesDirectory = tablesIn(directory);
     this.logDirectory = directory.resolve("commitlog");
     this.options = options;
     this.events = events;
-    this.engine = engine;
+    this.tables = tables;
   }
 
   static Path tablesIn(Path directory) {
@@ -87,16 +84,15 @@ final class Recovery {
 
   // ---- tables ----
 
-  Map<UUID, Table> openTables() throws IOException {
-    Quarantine quarantine = engine.quarantined();
+  void openTables() throws IOException {
+    Quarantine quarantine = tables.quarantined();
     files.createDirectories(tablesDirectory);
     files.createDirectories(quarantine.directory());
     files.createDirectories(logDirectory);
-    engine.numbers().excludeAllIn(files, quarantine.directory());
+    tables.numbers().excludeAllIn(files, quarantine.directory());
     for (String name : files.list(tablesDirectory)) {
       openTable(tablesDirectory.resolve(name));
     }
-    return tables;
   }
 
   private void openTable(Path path) throws IOException {
@@ -114,7 +110,7 @@ final class Recovery {
     Set<String> known = new HashSet<>();
     known.add(TableManifest.FILE_NAME);
     for (TableManifest.Listed listed : manifest.files()) {
-      engine.numbers().exclude(listed.number());
+      tables.numbers().exclude(listed.number());
       Path file = path.resolve(listed.number() + ".sst");
       known.add(String.valueOf(file.getFileName()));
       if (listed.quarantined()) {
@@ -127,16 +123,16 @@ final class Recovery {
         continue;
       }
       try {
-        open.add(engine.openListed(file, listed));
+        open.add(tables.openListed(file, listed));
       } catch (CorruptFileException e) {
         aside.add(listed.asQuarantined());
-        engine.quarantined().link(file);
+        tables.quarantined().link(file);
         events.tableQuarantined(file, String.valueOf(e.getMessage()));
       }
     }
     removeOrphans(path, known);
     Table table = new Table(files, path, manifest, new Version(open, aside));
-    tables.put(manifest.tableId(), table);
+    tables.add(table);
   }
 
   /** Removes files that no manifest lists. An interrupted flush or compaction has left them. */
@@ -209,12 +205,12 @@ final class Recovery {
     timelines.store(files, archive.directory());
     newest.delete(archive);
     List<UUID> withNewerRows = new ArrayList<>();
-    for (Table table : tables.values()) {
+    for (Table table : tables.tables().values()) {
       List<SSTable> sstables = table.version().tables();
       if (sstables.stream().anyMatch(one -> one.statistics().maxTimestampMicros() > toMicros)) {
         withNewerRows.add(table.id());
       }
-      engine.release(sstables);
+      tables.release(sstables);
     }
     return new Restore(
         writes.appliedRecords(),
@@ -231,7 +227,7 @@ final class Recovery {
   }
 
   private CommitLogReplay replayOf(Path segments) throws IOException {
-    return new CommitLogReplay(environment, segments, engine.quarantined().directory(), events);
+    return new CommitLogReplay(environment, segments, tables.quarantined().directory(), events);
   }
 
   private ReplayedWrites replayedWrites(ReplayedWrites.Choice choice) {
@@ -240,9 +236,16 @@ final class Recovery {
         environment.shards().count(),
         options.memtableBytes(),
         () -> files.usableBytes(tablesDirectory),
-        tables,
+        tables.tables(),
         choice,
-        engine::flushReplayed,
-        engine.arrivals());
+        this::flush,
+        tables.arrivals());
+  }
+
+  /** Flushes a memtable that the replay has filled. Blocks until the SSTables are durable. */
+  private void flush(Table table, Memtable memtable) throws IOException {
+    tables.arrivals().add(table.id(), memtable.minTimestampMicros());
+    table.replace(
+        table.generation(), List.of(), MemtableCopy.copyAll(memtable, tables.newTables(table)));
   }
 }

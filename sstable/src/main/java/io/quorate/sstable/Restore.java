@@ -4,6 +4,8 @@ import io.quorate.environment.Environment;
 import io.quorate.sstable.commitlog.Timelines;
 import io.quorate.sstable.row.Partitioner;
 import io.quorate.sstable.table.StorageEvents;
+import io.quorate.sstable.table.TableFiles;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -43,6 +45,7 @@ public record Restore(
    * @param toMicros microseconds since the epoch; writes with this timestamp are included
    * @throws IOException when the directory is in use or a disk fails; the restore can be repeated
    */
+  @SuppressWarnings("try") // the lock is only held
   public static Restore to(
       Environment environment,
       Path directory,
@@ -55,12 +58,12 @@ public record Restore(
     if (!environment.files().exists(archive)) {
       throw new IOException("there is no archive " + archive);
     }
-    return StorageEngine.restore(
-        environment,
-        directory,
-        partitioner,
-        options.withArchiveDirectory(archive),
-        toMicros,
-        events);
+    EngineOptions archived = options.withArchiveDirectory(archive);
+    try (Closeable lock = environment.files().lock(directory.resolve("lock"))) {
+      TableFiles tables =
+          new TableFiles(environment, directory, partitioner, options.tableLimits(), events);
+      environment.files().replace(directory.resolve(RepairState.RESTORED), new byte[0]);
+      return new Recovery(environment, directory, archived, events, tables).restore(toMicros);
+    }
   }
 }

@@ -4,7 +4,9 @@
  * <p>This package holds the engine itself. Each of the other packages may use only those below it:
  *
  * <pre>
- * sstable              the engine: tables, reads, flushes, recovery, snapshots
+ * sstable              the engine: writes, reads, flushes, recovery
+ * sstable.maintenance  compaction, verification, snapshots
+ * sstable.table        the SSTables and settings of each table
  * sstable.compaction   the decisions which SSTables are merged
  * sstable.commitlog    durability of writes, replay
  * sstable.file         SSTables
@@ -13,36 +15,26 @@
  * sstable.row          the encoding of rows, and merging
  * </pre>
  *
- * <p>Requests:
+ * <p>Writes and reads:
  *
  * <ul>
- *   <li>{@link io.quorate.sstable.StorageEngine}: the entry point. Each shard owns an {@code
- *       EngineShard}, which holds the memtables of its tokens, a {@code TableShard} for each table.
+ *   <li>{@link io.quorate.sstable.StorageEngine}: the entry point. Each shard owns one of the
+ *       {@code EngineShards}, which holds the memtables of its tokens, a {@code TableShard} for
+ *       each table.
  *   <li>{@code PartitionReader}, {@code RangeReader}: a read of one partition, and of a range of
  *       tokens. {@code PartitionSources} leaves out the SSTables that cannot change the answer.
  *       {@link io.quorate.sstable.ReadObserver} receives the work of a read that is traced.
  *   <li>{@code IndexReader}: a search in a secondary index.
- *   <li>{@code Table}: the settings and SSTables of a table. A {@code Version} is an immutable list
- *       of the SSTables; the {@code TableManifest} stores it on disk. Each shard counts the
- *       requests for a table in its {@code TableCounters}, measures some of them in {@code
- *       RequestSamples}, and finds the most used partitions with a {@code PartitionSampler}.
+ *   <li>{@code MemtableFlush}: writes frozen memtables to SSTables, with {@code MemtableCopy}.
  * </ul>
  *
- * <p>Background work:
+ * <p>State for others:
  *
  * <ul>
- *   <li>{@code MemtableFlush}: writes frozen memtables to SSTables.
- *   <li>{@code Compaction}: carries out what is due, and the requests of administrators, which come
- *       through {@link io.quorate.sstable.maintenance.Maintenance}. A {@code CompactionJob} works
- *       in short steps: {@code RewriteJob}, {@code VerifyJob} or {@code ScrubJob}. {@link
- *       io.quorate.sstable.maintenance.CompactionHistory} lists the last jobs.
- *   <li>{@code PartitionCopy}: merges memtables or SSTables into new SSTables. {@link
- *       io.quorate.sstable.table.PurgeRule} and {@code PurgeLimit} decide which tombstones it may
- *       leave out.
- *   <li>{@link io.quorate.sstable.maintenance.Snapshots}: keeps, exports and imports the SSTables
- *       of tables.
- *   <li>{@code Arrivals}: the least timestamp of recent data, so that repairs can skip older data.
- *   <li>{@code Quarantine}: keeps damaged files.
+ *   <li>{@link io.quorate.sstable.EngineStatus}: counters, sizes and failures. A {@code
+ *       PartitionSampler} finds the most used partitions of each shard.
+ *   <li>{@link io.quorate.sstable.RepairState}: damaged tokens and recent data, for anti-entropy
+ *       repair.
  * </ul>
  *
  * <p>Start: {@code Recovery} opens the tables, and {@code ReplayedWrites} brings the writes of the
@@ -54,8 +46,6 @@
  * <ul>
  *   <li>A segment of the commit log is deleted after the manifests that list the SSTables with its
  *       writes are durable.
- *   <li>A manifest lists only files that are synced. A file is deleted only when no manifest lists
- *       it. Files that no manifest lists are removed at start.
  *   <li>Data with a wrong checksum is never returned. A damaged SSTable is taken out of service;
  *       reads of its tokens are refused until they are rebuilt from replicas.
  * </ul>

@@ -77,13 +77,16 @@ class BackPressureTest {
     long until = fixture.world.nowNanos() + forNanos;
     while (fixture.world.nowNanos() < until) {
       fixture.world.runFor(20_000_000);
-      fixture.engine.tableStats(
-          TABLE,
-          stats -> {
-            if (stats != null) {
-              mostBytes = Math.max(mostBytes, stats.memtableBytes());
-            }
-          });
+      fixture
+          .engine
+          .status()
+          .tableStats(
+              TABLE,
+              stats -> {
+                if (stats != null) {
+                  mostBytes = Math.max(mostBytes, stats.memtableBytes());
+                }
+              });
     }
   }
 

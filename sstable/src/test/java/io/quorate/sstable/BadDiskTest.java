@@ -313,7 +313,7 @@ class BadDiskTest {
     fixture.reopen();
     if (expected == Outcome.REPORTS_LOSS) {
       assertThat(fixture.events.damaged).singleElement().asString().contains(file.toString());
-      assertThat(fixture.engine.setAsideRecords()).isPositive();
+      assertThat(fixture.engine.status().setAsideRecords()).isPositive();
       rows(TABLE).forEach((key, possible) -> possible.add(acknowledgedFirst(key)));
     }
     assertThat(refusedReads(TABLE) > 0).isEqualTo(expected == Outcome.REFUSES_READS);
@@ -482,13 +482,15 @@ class BadDiskTest {
     assertThat(fixture.put(TABLE, "key1", "y".repeat(1_000)))
         .isInstanceOf(ApplyOutcome.Unavailable.class);
     possible(TABLE, "key1").add("y".repeat(1_000));
-    assertThat(fixture.engine.writeRefusal()).contains("the disk is full");
-    assertThat(fixture.engine.flushFailure()).contains("No space left");
+    assertThat(fixture.engine.status().writeRefusal()).contains("the disk is full");
+    assertThat(fixture.engine.status().flushFailure()).contains("No space left");
     assertThat(fixture.events.refused).as("it is not said again and again").hasSize(1);
     disk.capacity(Long.MAX_VALUE);
     fixture.world.runFor(10 * SECOND);
-    assertThat(fixture.engine.writeRefusal()).as("nobody had to write to find out").isNull();
-    assertThat(fixture.engine.flushFailure()).isNull();
+    assertThat(fixture.engine.status().writeRefusal())
+        .as("nobody had to write to find out")
+        .isNull();
+    assertThat(fixture.engine.status().flushFailure()).isNull();
     assertThat(fixture.events.accepted).isEqualTo(1);
     allIsWell(false);
   }
@@ -577,7 +579,7 @@ class BadDiskTest {
     putAcknowledged(TABLE, "key1");
     fixture.host.crash();
     fixture.reopen();
-    assertThat(fixture.engine.setAsideRecords()).isZero();
+    assertThat(fixture.engine.status().setAsideRecords()).isZero();
     assertThat(refusedReads(TABLE) + refusedReads(OTHER)).isZero();
     for (int i = 0; i < rows; i++) {
       assertThat(fixture.value("many" + i)).isNotNull();
@@ -594,7 +596,7 @@ class BadDiskTest {
     disk.readOnly(true);
     doEverything();
     assertThat(refusedReads(TABLE)).as("only the write that the log has refused").isEqualTo(1);
-    assertThat(fixture.engine.writeRefusal()).contains("Read-only file system");
+    assertThat(fixture.engine.status().writeRefusal()).contains("Read-only file system");
     fixture.host.kill();
     assertThatThrownBy(fixture::reopen).hasMessageContaining("/data/lock: Read-only file system");
     fixture.host.kill();

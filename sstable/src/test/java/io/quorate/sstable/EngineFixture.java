@@ -208,7 +208,7 @@ public final class EngineFixture {
 
   public TableStats stats(UUID table) {
     AtomicReference<@Nullable TableStats> answer = new AtomicReference<>();
-    engine.tableStats(table, answer::set);
+    engine.status().tableStats(table, answer::set);
     world.runUntil(() -> answer.get() != null, PATIENCE_NANOS);
     TableStats stats = answer.get();
     if (stats == null) {
@@ -218,7 +218,7 @@ public final class EngineFixture {
   }
 
   public StorageFigures figures() {
-    return this.<StorageFigures>run(done -> engine.figures(done::succeeded)).value();
+    return this.<StorageFigures>run(done -> engine.status().figures(done::succeeded)).value();
   }
 
   /** The timestamp of the last write. */

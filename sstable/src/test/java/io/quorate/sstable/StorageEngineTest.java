@@ -55,7 +55,10 @@ class StorageEngineTest {
     assertThat(fixture.stats(TABLE).quarantinedCount()).isEqualTo(1);
 
     fixture.succeed(done ->
-        fixture.engine.forgetQuarantined(TABLE, fixture.engine.quarantinedFiles(TABLE), done));
+        fixture
+            .engine
+            .repairState()
+            .forgetQuarantined(TABLE, fixture.engine.repairState().quarantinedFiles(TABLE), done));
     fixture.put("key", "brought back from a replica");
     assertThat(fixture.value("key")).isEqualTo("brought back from a replica");
   }
@@ -165,7 +168,7 @@ class StorageEngineTest {
     assertThat(fixture.files("/tables/" + TABLE)).isEmpty();
     fixture.host.crash();
     fixture.reopen();
-    assertThat(fixture.engine.skippedRecords()).isEqualTo(2);
+    assertThat(fixture.engine.status().skippedRecords()).isEqualTo(2);
     fixture.createTable(TABLE, TableSettings.DEFAULT);
     assertThat(fixture.value("key")).isNull();
   }

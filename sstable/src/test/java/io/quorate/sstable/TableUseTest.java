@@ -67,8 +67,8 @@ class TableUseTest {
   }
 
   private TableUse use() {
-    assertThat(fixture.engine.tableUse()).hasSize(1);
-    return fixture.engine.tableUse().getFirst();
+    assertThat(fixture.engine.status().tableUse()).hasSize(1);
+    return fixture.engine.status().tableUse().getFirst();
   }
 
   @Test
@@ -100,7 +100,7 @@ class TableUseTest {
   void aDroppedTableIsForgotten() {
     UUID other = new UUID(5, 5);
     fixture.createTable(other, TableSettings.DEFAULT);
-    assertThat(fixture.engine.tableUse()).hasSize(2);
+    assertThat(fixture.engine.status().tableUse()).hasSize(2);
     fixture.succeed(done -> fixture.engine.dropTable(other, done));
     assertThat(use().tableId()).isEqualTo(TABLE);
   }

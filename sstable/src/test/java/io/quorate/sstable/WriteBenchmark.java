@@ -280,7 +280,7 @@ public class WriteBenchmark {
   @Benchmark
   @OperationsPerInvocation(LOGGED_ROWS * ROW_BYTES)
   public long replay(Crashed crashed) throws IOException {
-    return crashed.start().replayedRecords();
+    return crashed.start().status().replayedRecords();
   }
 
   /** Opens the directory, until all writes of the log are in SSTables. */
@@ -289,6 +289,6 @@ public class WriteBenchmark {
   public long replayAndFlush(Crashed crashed) throws Exception {
     StorageEngine engine = crashed.start();
     Crashed.await(done -> engine.flushAll(Answer.ended(done)));
-    return engine.replayedRecords();
+    return engine.status().replayedRecords();
   }
 }

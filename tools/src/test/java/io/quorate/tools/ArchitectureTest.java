@@ -104,18 +104,6 @@ class ArchitectureTest {
           "io.quorate.coordinator.repair",
           "io.quorate.coordinator");
 
-  /** Classes that still use a higher package. */
-  private static final Set<String> POINT_UPWARDS =
-      Set.of(
-          // sstable
-          "ScrubJob",
-          "Snapshots",
-          "Table",
-          "RewriteJob",
-          "Compaction",
-          "Maintenance",
-          "SnapshotImport");
-
   /** The packages of the language, in the same order. */
   private static final List<String> CQL_PACKAGES =
       List.of(
@@ -148,12 +136,29 @@ class ArchitectureTest {
           "io.quorate.node.admin",
           "io.quorate.node");
 
-  /** Settings that other modules pass to the storage engine. */
-  private static final Set<String> STORAGE_SETTINGS =
+  /** The classes in lower packages of the storage engine that other modules may use. */
+  private static final Set<String> STORAGE_API =
       Set.of(
           "io.quorate.sstable.commitlog.SyncMode",
           "io.quorate.sstable.commitlog.SyncStart",
-          "io.quorate.sstable.compaction.CompactionSettings");
+          "io.quorate.sstable.compaction.CompactionSettings",
+          "io.quorate.sstable.table.CompressionSettings",
+          "io.quorate.sstable.table.PurgeRule",
+          "io.quorate.sstable.table.ReadFailure",
+          "io.quorate.sstable.table.StorageEvents",
+          "io.quorate.sstable.table.StorageTask",
+          "io.quorate.sstable.table.TableHistograms",
+          "io.quorate.sstable.table.TableSettings",
+          "io.quorate.sstable.table.TableStats",
+          "io.quorate.sstable.table.TableUse",
+          "io.quorate.sstable.maintenance.CompactionHistory",
+          "io.quorate.sstable.maintenance.CompactionOptions",
+          "io.quorate.sstable.maintenance.CompactionStats",
+          "io.quorate.sstable.maintenance.Maintenance",
+          "io.quorate.sstable.maintenance.SnapshotExport",
+          "io.quorate.sstable.maintenance.SnapshotImport",
+          "io.quorate.sstable.maintenance.SnapshotManifest",
+          "io.quorate.sstable.maintenance.Snapshots");
 
   /** Classes and methods that access clocks, threads, sockets, files or randomness. */
   private static final Set<String> WORLD =
@@ -255,7 +260,7 @@ class ArchitectureTest {
         .containsExactlyInAnyOrderElementsOf(
             found.stream().filter(name -> (name + ".").startsWith(top + ".")).toList());
     for (int i = 0; i < packages.size() - 1; i++) {
-      doesNotUse(packages.get(i), packages.subList(i + 1, packages.size())).check(ordered());
+      doesNotUse(packages.get(i), packages.subList(i + 1, packages.size())).check(classes);
     }
   }
 
@@ -294,9 +299,7 @@ class ArchitectureTest {
     return name.startsWith("io.quorate.sstable.")
         && !name.equals("io.quorate.sstable.row")
         && !name.equals("io.quorate.sstable.index")
-        && !name.equals("io.quorate.sstable.table")
-        && !name.equals("io.quorate.sstable.maintenance")
-        && !STORAGE_SETTINGS.contains(c.getFullName());
+        && !STORAGE_API.contains(c.getFullName().replaceFirst("\\$.*", ""));
   }
 
   @Test
@@ -311,7 +314,7 @@ class ArchitectureTest {
 
   @Test
   void packagesOfTheServerHaveNoCircles() {
-    HAS_NO_CIRCLES.check(ordered().that(resideOutsideOfPackage(TOOLS)));
+    HAS_NO_CIRCLES.check(classes.that(resideOutsideOfPackage(TOOLS)));
   }
 
   /**
@@ -323,13 +326,6 @@ class ArchitectureTest {
     assertThatThrownBy(() -> HAS_NO_CIRCLES.check(classes.that(resideInAPackage(TOOLS))))
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("Cycle detected");
-  }
-
-  private static JavaClasses ordered() {
-    return classes.that(
-        DescribedPredicate.describe(
-            "are in order",
-            c -> !POINT_UPWARDS.contains(c.getName().replaceAll(".*\\.|\\$.*", ""))));
   }
 
   private static String pack(String module) {

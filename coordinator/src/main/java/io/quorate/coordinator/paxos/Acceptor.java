@@ -113,7 +113,7 @@ public final class Acceptor {
   }
 
   private boolean isDamaged(long token) {
-    return engine.isDamaged(InternalTable.REGISTERS.id(), token);
+    return engine.repairState().isDamaged(InternalTable.REGISTERS.id(), token);
   }
 
   /**

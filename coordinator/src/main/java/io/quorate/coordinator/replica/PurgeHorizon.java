@@ -135,7 +135,7 @@ public final class PurgeHorizon implements PurgeRule {
       ClusterMetadata metadata,
       TableMetadata table,
       SnapshotManifest.Origin origin,
-      SnapshotManifest.TableFiles files,
+      SnapshotManifest.SavedTable files,
       boolean isEmpty,
       long nowSeconds) {
     boolean isSameTable = files.id().equals(table.id());

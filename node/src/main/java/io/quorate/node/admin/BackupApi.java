@@ -170,7 +170,7 @@ final class BackupApi {
               first.createdMillis(),
               exports.size(),
               first.origin().hosts().size(),
-              first.tables().stream().map(SnapshotManifest.TableFiles::name).toList(),
+              first.tables().stream().map(SnapshotManifest.SavedTable::name).toList(),
               exports.stream().mapToInt(SnapshotManifest::fileCount).sum(),
               exports.stream().mapToLong(SnapshotManifest::bytes).sum()));
     });
@@ -275,7 +275,7 @@ final class BackupApi {
             own.origin().cluster(),
             Instant.ofEpochMilli(own.createdMillis()).toString(),
             own.origin().epoch(),
-            own.tables().stream().map(SnapshotManifest.TableFiles::name).toList(),
+            own.tables().stream().map(SnapshotManifest.SavedTable::name).toList(),
             nodes);
     byte[] bytes = Json.writeIndented(manifest).getBytes(StandardCharsets.UTF_8);
     environment.files().replace(manifest(directory, name), bytes);
@@ -297,7 +297,7 @@ final class BackupApi {
         new ArrayList<>(
             new SchemaRestore(keyspaces, ClusterMetadata.EMPTY, environment.random()::nextUuid)
                 .conflicts());
-    for (SnapshotManifest.TableFiles table : export.tables()) {
+    for (SnapshotManifest.SavedTable table : export.tables()) {
       if (schema.table(table.name()) == null) {
         problems.add("it lacks the schema of " + table.name());
       }

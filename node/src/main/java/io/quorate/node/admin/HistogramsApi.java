@@ -51,7 +51,7 @@ final class HistogramsApi {
   private List<TableDistributions> tables(Request request) {
     List<TableDistributions> answer = new ArrayList<>();
     for (TableMetadata table : TablesApi.wanted(node.metadata(), request)) {
-      TableHistograms found = node.engine().tableHistograms(table.id());
+      TableHistograms found = node.engine().status().tableHistograms(table.id());
       if (found != null) { // otherwise it is about to be created
         answer.add(
             new TableDistributions(

@@ -50,6 +50,7 @@ final class PartitionsApi {
             .collect(Collectors.toSet());
     int count = count(request.parameter("count"));
     node.engine()
+        .status()
         .usedPartitions(used -> {
           List<TopPartition> top =
               used.partitions().stream()

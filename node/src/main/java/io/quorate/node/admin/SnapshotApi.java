@@ -24,7 +24,7 @@ import io.quorate.sstable.maintenance.SnapshotExport;
 import io.quorate.sstable.maintenance.SnapshotImport;
 import io.quorate.sstable.maintenance.SnapshotManifest;
 import io.quorate.sstable.maintenance.SnapshotManifest.Origin;
-import io.quorate.sstable.maintenance.SnapshotManifest.TableFiles;
+import io.quorate.sstable.maintenance.SnapshotManifest.SavedTable;
 import io.quorate.sstable.maintenance.Snapshots;
 import io.quorate.sstable.maintenance.Snapshots.Named;
 import io.quorate.sstable.row.TokenRange;
@@ -255,7 +255,7 @@ final class SnapshotApi {
         manifest.createdMillis(),
         manifest.expiresMillis(),
         manifest.origin().epoch(),
-        manifest.tables().stream().map(TableFiles::name).toList(),
+        manifest.tables().stream().map(SavedTable::name).toList(),
         manifest.fileCount(),
         manifest.bytes());
   }

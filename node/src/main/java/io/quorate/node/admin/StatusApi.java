@@ -105,7 +105,7 @@ final class StatusApi {
     if (!node.isServing()) {
       return Reply.text(503, "not ready: the port for clients is closed\n");
     }
-    String refusal = node.engine().writeRefusal();
+    String refusal = node.engine().status().writeRefusal();
     return refusal == null
         ? Reply.text(200, "ready\n")
         : Reply.text(503, "not ready: writes are refused: " + refusal + "\n");
@@ -212,9 +212,9 @@ final class StatusApi {
         environment.shards().count(),
         node.clients().connectionCount(),
         node.metadata().epoch(),
-        node.engine().cachedBytes(),
+        node.engine().status().cachedBytes(),
         node.watch().figures().indexBytes(),
-        node.engine().replayedRecords(),
+        node.engine().status().replayedRecords(),
         node.coordinator().digestMismatches(),
         node.coordinator().readRepairs(),
         node.clock().offsetSeconds(),

@@ -59,6 +59,7 @@ final class TablesApi {
       int index = i;
       TableMetadata table = wanted.get(i);
       node.engine()
+          .status()
           .tableStats(
               table.id(),
               stats -> {

@@ -46,7 +46,7 @@ record LoadTotals(
     Arrays.setAll(errors, group -> all.stream().mapToLong(stats -> stats.errors(group)).sum());
     StorageEngine engine = node.engine();
     Map<UUID, TableUse> tables = new TreeMap<>();
-    engine.tableUse().forEach(use -> tables.put(use.tableId(), use));
+    engine.status().tableUse().forEach(use -> tables.put(use.tableId(), use));
     return new LoadTotals(
         nowNanos,
         clients.requestMicros((kind, _) -> kind == RequestKind.READ),
@@ -54,7 +54,7 @@ record LoadTotals(
         all.stream().mapToLong(stats -> stats.micros().count()).sum(),
         errors,
         tables,
-        engine.commitLogSyncs(),
-        engine.commitLogSyncNanos());
+        engine.status().commitLogSyncs(),
+        engine.status().commitLogSyncNanos());
   }
 }

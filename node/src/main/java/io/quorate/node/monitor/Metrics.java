@@ -13,7 +13,7 @@ import io.quorate.hintedhandoff.HintStats.Target;
 import io.quorate.node.canary.CanaryReport;
 import io.quorate.node.metadata.RaftMetadataRing;
 import io.quorate.raft.RaftStatus;
-import io.quorate.sstable.StorageEngine;
+import io.quorate.sstable.EngineStatus;
 import io.quorate.sstable.StorageFigures;
 import io.quorate.sstable.maintenance.CompactionStats;
 import java.util.Locale;
@@ -142,7 +142,7 @@ public final class Metrics {
     gauge(
         "quorate.commitlog.set.aside",
         "Damaged parts of the commit log moved to the quarantine since the start",
-        n -> n.engine().setAsideRecords());
+        n -> n.engine().status().setAsideRecords());
     for (CanaryReport.Result result : CanaryReport.Result.values()) {
       FunctionCounter.builder("quorate.canaries", node, n -> n.canaries().count(result))
           .tag("result", result.name().toLowerCase(Locale.ROOT))
@@ -209,7 +209,7 @@ public final class Metrics {
     gauge(
         "quorate.writes.refused",
         "1 if the storage refuses writes, otherwise 0",
-        n -> n.engine().writeRefusal() == null ? 0 : 1);
+        n -> n.engine().status().writeRefusal() == null ? 0 : 1);
     counter(
         "quorate.writes.refusals",
         "Times at which the storage began to refuse writes",
@@ -220,9 +220,9 @@ public final class Metrics {
         n -> n.watch().reports().isPoisoned() ? 1 : 0);
     FunctionTimer.builder(
             "quorate.commitlog.sync",
-            node.engine(),
-            StorageEngine::commitLogSyncs,
-            StorageEngine::commitLogSyncNanos,
+            node.engine().status(),
+            EngineStatus::commitLogSyncs,
+            EngineStatus::commitLogSyncNanos,
             TimeUnit.NANOSECONDS)
         .description("Syncs of the commit log, on which writes wait")
         .register(registry);
@@ -349,7 +349,7 @@ public final class Metrics {
   }
 
   private static long engineCache(AdministeredNode node) {
-    return node.engine().cachedBytes();
+    return node.engine().status().cachedBytes();
   }
 
   private static long usedHeap() {

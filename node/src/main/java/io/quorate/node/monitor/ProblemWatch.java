@@ -82,7 +82,7 @@ public final class ProblemWatch {
 
   /** Looks for problems since the last call. Called every ten seconds. */
   public void look() {
-    node.engine().usedPartitions(used -> thread.execute(() -> look(used)));
+    node.engine().status().usedPartitions(used -> thread.execute(() -> look(used)));
   }
 
   private void look(UsedPartitions used) {

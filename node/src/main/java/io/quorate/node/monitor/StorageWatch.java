@@ -72,16 +72,18 @@ public final class StorageWatch {
    * @param then called on a background thread
    */
   public void updateFigures(StorageEngine engine, Runnable then) {
-    engine.figures(found -> {
-      figures = found;
-      try {
-        space = new Space(files.usableBytes(directory), files.totalBytes(directory));
-        residentBytes = ResidentMemory.bytes(files);
-      } catch (IOException e) {
-        log.warn("cannot read the free space and memory: {}", FileFailure.describe(e));
-      }
-      then.run();
-    });
+    engine
+        .status()
+        .figures(found -> {
+          figures = found;
+          try {
+            space = new Space(files.usableBytes(directory), files.totalBytes(directory));
+            residentBytes = ResidentMemory.bytes(files);
+          } catch (IOException e) {
+            log.warn("cannot read the free space and memory: {}", FileFailure.describe(e));
+          }
+          then.run();
+        });
   }
 
   private final class NewestSnapshot implements Answer<List<Snapshots.Listed>, IOException> {
@@ -136,7 +138,7 @@ public final class StorageWatch {
    */
   public List<Problem> problems(StorageEngine engine, RaftStatus raft) {
     List<Problem> problems = new ArrayList<>();
-    String writeRefusal = engine.writeRefusal();
+    String writeRefusal = engine.status().writeRefusal();
     if (writeRefusal != null) {
       problems.add(
           reports.isPoisoned()
@@ -144,9 +146,10 @@ public final class StorageWatch {
                   "writes are refused until a restart: " + writeRefusal)
               : Alert.WRITES_REFUSED.because("writes are refused: " + writeRefusal));
     }
-    if (engine.flushFailure() != null) {
+    if (engine.status().flushFailure() != null) {
       problems.add(
-          Alert.WRITES_REFUSED.because("memtables cannot be flushed: " + engine.flushFailure()));
+          Alert.WRITES_REFUSED.because(
+              "memtables cannot be flushed: " + engine.status().flushFailure()));
     }
     if (raft.failure() != null) {
       problems.add(

@@ -66,7 +66,7 @@ final class TableMetrics implements MultiCollector {
   private List<Named> largest() {
     ClusterMetadata metadata = node.metadata();
     List<Named> named = new ArrayList<>();
-    for (TableUse use : node.engine().tableUse()) {
+    for (TableUse use : node.engine().status().tableUse()) {
       TableMetadata table = metadata.table(use.tableId());
       if (table != null) {
         named.add(new Named(Labels.of("keyspace", table.keyspace(), "table", table.name()), use));

@@ -176,17 +176,19 @@ public final class OwnershipPlan {
       double held = heldBy(asked, keyspace.name());
       for (TableMetadata table : held > 0 ? keyspace.tables().values() : List.<TableMetadata>of()) {
         open.incrementAndGet();
-        engine.tableStats(
-            table.id(),
-            stats -> {
-              if (stats != null) {
-                double whole = (stats.memtableBytes() + stats.diskBytes()) / held;
-                synchronized (bytesOfRing) {
-                  bytesOfRing.merge(keyspace.name(), whole, Double::sum);
-                }
-              }
-              one.run();
-            });
+        engine
+            .status()
+            .tableStats(
+                table.id(),
+                stats -> {
+                  if (stats != null) {
+                    double whole = (stats.memtableBytes() + stats.diskBytes()) / held;
+                    synchronized (bytesOfRing) {
+                      bytesOfRing.merge(keyspace.name(), whole, Double::sum);
+                    }
+                  }
+                  one.run();
+                });
       }
     }
     one.run();

@@ -81,7 +81,10 @@ public final class DamagedRegisters implements NodeService {
   }
 
   private List<TokenRange> damagedTokens() {
-    return node.engine().damagedTokens().getOrDefault(InternalTable.REGISTERS.id(), List.of());
+    return node.engine()
+        .repairState()
+        .damagedTokens()
+        .getOrDefault(InternalTable.REGISTERS.id(), List.of());
   }
 
   private void after(long nanos, Runnable task) {
@@ -127,7 +130,8 @@ public final class DamagedRegisters implements NodeService {
 
   /** The restoration of the registers that are damaged at its start. */
   private final class Refill {
-    private final Set<Long> files = node.engine().quarantinedFiles(InternalTable.REGISTERS.id());
+    private final Set<Long> files =
+        node.engine().repairState().quarantinedFiles(InternalTable.REGISTERS.id());
     private final List<TokenRange> damaged = damagedTokens();
     private final ArrayDeque<Part> parts = new ArrayDeque<>();
 
@@ -264,7 +268,9 @@ public final class DamagedRegisters implements NodeService {
     }
 
     private void answerRequests() {
-      node.engine().forgetQuarantined(InternalTable.REGISTERS.id(), files, then(this::end));
+      node.engine()
+          .repairState()
+          .forgetQuarantined(InternalTable.REGISTERS.id(), files, then(this::end));
     }
 
     private void end() {

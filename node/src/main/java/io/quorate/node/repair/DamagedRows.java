@@ -119,7 +119,7 @@ public final class DamagedRows implements NodeService {
     }
     Runnable again = () -> shard.schedule(LOOK_EVERY_NANOS, this::look);
     ClusterMetadata metadata = ring.metadata();
-    for (UUID id : engine.damagedTokens().keySet()) {
+    for (UUID id : engine.repairState().damagedTokens().keySet()) {
       Pause pause = pauses.get(id);
       boolean isDue = pause == null || environment.clock().nanos() - pause.untilNanos >= 0;
       TableMetadata table = metadata.table(id);
@@ -162,16 +162,18 @@ public final class DamagedRows implements NodeService {
         .salvage(
             table,
             Answer.ended(() ->
-                engine.forgetQuarantined(
-                    table,
-                    engine.quarantinedFiles(table),
-                    Answer.ended(() -> shard.execute(ended)))));
+                engine
+                    .repairState()
+                    .forgetQuarantined(
+                        table,
+                        engine.repairState().quarantinedFiles(table),
+                        Answer.ended(() -> shard.execute(ended)))));
   }
 
   private void pause(UUID table) {
     Pause last = pauses.get(table);
     long longest =
-        canFetchSome(ring.metadata(), hostId, engine.damagedTokens())
+        canFetchSome(ring.metadata(), hostId, engine.repairState().damagedTokens())
             ? MAX_PAUSE_NANOS
             : MAX_PAUSE_WITHOUT_SOURCE_NANOS;
     long length = last == null ? LOOK_EVERY_NANOS : Math.min(longest, 2 * last.lengthNanos);
@@ -280,11 +282,11 @@ public final class DamagedRows implements NodeService {
           ring.metadata(),
           hostId,
           table,
-          engine.damagedTokens().getOrDefault(table.id(), List.of()));
+          engine.repairState().damagedTokens().getOrDefault(table.id(), List.of()));
     }
 
     private void plan() {
-      files = engine.quarantinedFiles(table.id());
+      files = engine.repairState().quarantinedFiles(table.id());
       pieces = damagedPieces();
       for (Piece piece : pieces) {
         if (piece.sources.isEmpty()) {
@@ -414,7 +416,7 @@ public final class DamagedRows implements NodeService {
       if (table.isCounter()) {
         countersRestored.run();
       }
-      engine.forgetQuarantined(table.id(), files, then(this::end));
+      engine.repairState().forgetQuarantined(table.id(), files, then(this::end));
     }
 
     private void end() {

@@ -137,6 +137,7 @@ final class RoundClosing {
             Answer.of(
                 done ->
                     node.engine()
+                        .repairState()
                         .reportArrivals(
                             Answer.of(
                                 arrivals -> node.shard().execute(() -> close(arrivals)),

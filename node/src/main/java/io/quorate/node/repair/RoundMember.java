@@ -167,7 +167,7 @@ public final class RoundMember implements NodeService {
     long closed = metadata.repairRounds().closedRound(node.hostId());
     NodeInfo self = metadata.node(node.hostId());
     boolean hasClosed = self != null && !self.isWitness() && closed > metadata.ownershipEpoch();
-    return !hasClosed || last.number() >= closed || node.engine().isRestored()
+    return !hasClosed || last.number() >= closed || node.engine().repairState().isRestored()
         ? null
         : "the data directory is an old copy: this node has closed repair round "
             + closed
@@ -188,7 +188,7 @@ public final class RoundMember implements NodeService {
       }
     }
     last = last.clean(false);
-    if (node.engine().isRestored()) {
+    if (node.engine().repairState().isRestored()) {
       reset();
     }
     node.ring().onMetadata(newer -> node.shard().execute(this::follow));
@@ -205,7 +205,8 @@ public final class RoundMember implements NodeService {
                 // Compactions use the new metadata when all shards have been passed.
                 done ->
                     node.passShards(() ->
-                        node.passShards(() -> node.engine().forgetRestore(Answer.ended(() -> {})))),
+                        node.passShards(() ->
+                            node.engine().repairState().forgetRestore(Answer.ended(() -> {})))),
                 failure ->
                     node.shard()
                         .execute(() -> node.shard().schedule(LOOK_EVERY_NANOS, this::reset))));
@@ -316,6 +317,7 @@ public final class RoundMember implements NodeService {
     if (isTaken) {
       node.lacking().reported(roundBefore);
       node.engine()
+          .repairState()
           .acknowledgeArrivals(
               Answer.of(
                   done -> {},

@@ -49,7 +49,7 @@ public record RoundServices(
 
   /** Returns whether this node has damaged rows that it can fetch from other replicas. */
   boolean hasDamage() {
-    return DamagedRows.canFetchSome(ring.metadata(), hostId, engine.damagedTokens());
+    return DamagedRows.canFetchSome(ring.metadata(), hostId, engine.repairState().damagedTokens());
   }
 
   /**

@@ -5,7 +5,6 @@ import io.quorate.environment.Clock;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
-import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.compaction.CompactionCandidate;
 import io.quorate.sstable.compaction.CompactionPlan;
 import io.quorate.sstable.compaction.CompactionSettings;
@@ -14,9 +13,12 @@ import io.quorate.sstable.compaction.TombstoneRule;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.row.MalformedException;
 import io.quorate.sstable.row.Purge;
+import io.quorate.sstable.table.PurgeLimit;
+import io.quorate.sstable.table.PurgeRule;
 import io.quorate.sstable.table.StorageEvents;
 import io.quorate.sstable.table.StorageTask;
 import io.quorate.sstable.table.Table;
+import io.quorate.sstable.table.TableFiles;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -24,11 +26,13 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
+import java.util.WeakHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,12 +53,19 @@ public final class Compaction {
 
   private final Environment environment;
   private final Clock clock;
-  private final StorageEngine engine;
+  private final TableFiles files;
+  private final Memtables memtables;
+  private final Maintenance maintenance;
   private final StorageEvents events;
   private final Executor thread;
   private final Throughput throughput = new Throughput(CompactionOptions.DEFAULT.bytesPerSecond());
   private volatile CompactionOptions options = CompactionOptions.DEFAULT;
+  private volatile PurgeRule purgeRule = PurgeRule.AFTER_GRACE;
+  private volatile PurgeLimit purgeLimit = PurgeLimit.EVERYTHING;
   private boolean stopped;
+
+  /** The queue of a dropped table stays, closed, as long as a timer may ask for it. */
+  private final Map<Table, CompactionQueue> queues = new WeakHashMap<>();
 
   /** Idle worker threads. {@link #threads} is the number of all. */
   private final ArrayDeque<Executor> idle = new ArrayDeque<>();
@@ -94,22 +105,83 @@ public final class Compaction {
   /** Waits until no job runs on a table, or on any table when it is null. */
   private record Stop(@Nullable Table table, Runnable then) {}
 
-  public Compaction(Environment environment, StorageEngine engine, StorageEvents events) {
+  /** The memtables of the shards, whose data a purged tombstone may cover. */
+  public interface Memtables {
+    /** Returns the least timestamp in the memtables of a table. Called on the shard. */
+    long minTimestampMicros(int shardIndex, UUID tableId);
+  }
+
+  public Compaction(
+      Environment environment, TableFiles files, Memtables memtables, StorageEvents events) {
     this.environment = environment;
     this.clock = environment.clock();
-    this.engine = engine;
+    this.files = files;
     this.events = events;
     this.thread = environment.background().serial("compaction");
+    this.memtables = memtables;
+    this.maintenance = new Maintenance(files, this, events);
+  }
+
+  /** May be called on any thread. */
+  public Maintenance maintenance() {
+    return maintenance;
+  }
+
+  /** Replaces the rule that decides which tombstones can be purged. May be called on any thread. */
+  public void purgeBy(PurgeRule rule) {
+    purgeRule = rule;
+  }
+
+  /** Replaces the check for older data outside a compaction. May be called on any thread. */
+  public void limitPurges(PurgeLimit limit) {
+    purgeLimit = limit;
+  }
+
+  /**
+   * Counts the compactions that are due for some SSTables of a table. May be called on any thread.
+   */
+  public static int countDue(Table table, List<SSTable> sstables) {
+    return table
+        .settings()
+        .compaction()
+        .strategy()
+        .due(new CompactionQueue().candidates(sstables))
+        .size();
+  }
+
+  // ---- for jobs, on any thread ----
+
+  TableFiles files() {
+    return files;
+  }
+
+  PurgeLimit purgeLimit() {
+    return purgeLimit;
+  }
+
+  long nowSeconds() {
+    return clock.wallSeconds();
+  }
+
+  /** Returns the tombstones of a table that can be purged now. */
+  PurgeRule.Horizon horizon(Table table) {
+    return purgeRule.horizon(table.id(), table.settings(), clock.wallSeconds());
+  }
+
+  // ---- decisions ----
+
+  CompactionQueue queue(Table table) {
+    return queues.computeIfAbsent(table, unknown -> new CompactionQueue());
   }
 
   /** Schedules the next check for expired data, which can make a compaction due without a flush. */
   private void planCheck(Table table) {
     long nanos = TimeUnit.SECONDS.toNanos(table.settings().compaction().expiredCheckSeconds());
-    int number = table.compactions.planCheck(nanos);
+    int number = queue(table).planCheck(nanos);
     if (number > 0) {
       Runnable look =
           () -> {
-            if (table.compactions.beginCheck(number)) {
+            if (queue(table).beginCheck(number)) {
               considerNow(table);
             }
           };
@@ -152,7 +224,7 @@ public final class Compaction {
   }
 
   private void considerNow(Table table) {
-    if (!stopped && !table.compactions.isClosed()) {
+    if (!stopped && !queue(table).isClosed()) {
       planCheck(table);
       planIndexBuild(table);
       considered.add(table);
@@ -163,7 +235,7 @@ public final class Compaction {
 
   /** Requests that SSTables without a secondary index are rewritten, unless that is under way. */
   private void planIndexBuild(Table table) {
-    CompactionQueue queue = table.compactions;
+    CompactionQueue queue = queue(table);
     if (queue.buildsIndexes || table.version().tables().stream().noneMatch(table::lacksIndex)) {
       return;
     }
@@ -173,22 +245,20 @@ public final class Compaction {
           queue.buildsIndexes = false;
           considerNow(table);
         };
-    engine
-        .maintenance()
-        .buildIndexes(
-            table.id(),
-            Answer.of(
-                built -> thread.execute(again),
-                failure -> {
-                  if (engine.tableIds().contains(table.id())) {
-                    events.backgroundWorkFailed("indexing " + table.directory(), failure);
-                    later(SPACE_RETRY_NANOS, again);
-                  }
-                }));
+    maintenance.buildIndexes(
+        table.id(),
+        Answer.of(
+            built -> thread.execute(again),
+            failure -> {
+              if (files.tables().containsKey(table.id())) {
+                events.backgroundWorkFailed("indexing " + table.directory(), failure);
+                later(SPACE_RETRY_NANOS, again);
+              }
+            }));
   }
 
   private void planCount(Table table) {
-    long nanos = stopped ? -1 : table.compactions.planCount();
+    long nanos = stopped ? -1 : queue(table).planCount();
     if (nanos >= 0) {
       later(nanos, () -> countWaiting(table));
     }
@@ -196,7 +266,7 @@ public final class Compaction {
 
   /** Counts the due compactions of a table that wait, and adapts the throughput. */
   private void countWaiting(Table table) {
-    CompactionQueue queue = table.compactions;
+    CompactionQueue queue = queue(table);
     long beginNanos = clock.nanos();
     List<CompactionPlan> waiting = waiting(table);
     queue.counted(clock.nanos() - beginNanos);
@@ -215,19 +285,19 @@ public final class Compaction {
    * the leveled strategy finds nothing due while it merges flushed SSTables, however many further
    * ones wait.
    */
-  private static List<CompactionPlan> waiting(Table table) {
+  private List<CompactionPlan> waiting(Table table) {
     CompactionSettings settings = table.settings().compaction();
-    if (!settings.enabled() || table.compactions.isClosed()) {
+    if (!settings.enabled() || queue(table).isClosed()) {
       return List.of();
     }
-    List<CompactionCandidate> candidates = table.compactions.candidates(table.version().tables());
+    List<CompactionCandidate> candidates = queue(table).candidates(table.version().tables());
     return settings.strategy().due(candidates.stream().filter(c -> !c.busy()).toList());
   }
 
   /** Accepts a request. May be called on any thread. */
   void request(MaintenanceRequest request) {
     thread.execute(() -> {
-      request.table.compactions.waiting.add(request);
+      queue(request.table).waiting.add(request);
       beginWaiting(request.table);
       schedule();
     });
@@ -244,7 +314,7 @@ public final class Compaction {
       if (table == null) {
         stopped = true;
       } else {
-        table.compactions.close();
+        queue(table).close();
         countWaiting(table);
         beginWaiting(table);
       }
@@ -272,7 +342,7 @@ public final class Compaction {
    * dropped.
    */
   private void beginWaiting(Table table) {
-    CompactionQueue queue = table.compactions;
+    CompactionQueue queue = queue(table);
     while (queue.isClosed() && !queue.waiting.isEmpty()) {
       queue.waiting.remove().refuse();
     }
@@ -320,10 +390,7 @@ public final class Compaction {
         considered.add(table);
         StorageTask task = new StorageTask(StorageTask.Kind.COMPACTION, table.id());
         CompactionJob job =
-            engine
-                .maintenance()
-                .merges(table, table.version().tables(), List.of(due.plan), task)
-                .getFirst();
+            maintenance.merges(table, table.version().tables(), List.of(due.plan), task).getFirst();
         task.begin(due.plan.inputBytes());
         events.taskBegan(task);
         return new Running(job, task, due.why, clock.nanos(), null);
@@ -339,15 +406,15 @@ public final class Compaction {
     CompactionSettings settings = table.settings().compaction();
     CompactionPlan postponed = null;
     boolean moved = true;
-    while (moved && settings.enabled() && table.compactions.isOpen()) {
+    while (moved && settings.enabled() && queue(table).isOpen()) {
       moved = false;
       List<SSTable> tables = table.version().tables();
-      List<SSTable> expired = table.compactions.expired(tables, received(table));
+      List<SSTable> expired = queue(table).expired(tables, received(table));
       if (!expired.isEmpty()) {
         return new Due("everything has expired", rewriting(table, expired));
       }
       String why = "due";
-      List<CompactionPlan> plans = settings.strategy().due(table.compactions.candidates(tables));
+      List<CompactionPlan> plans = settings.strategy().due(queue(table).candidates(tables));
       if (plans.isEmpty()) {
         why = "tombstones";
         plans = alone(table, tables, settings.tombstones());
@@ -373,9 +440,9 @@ public final class Compaction {
   }
 
   /** A plan that merges SSTables into one on the same level. */
-  private static CompactionPlan rewriting(Table table, List<SSTable> sstables) {
+  private CompactionPlan rewriting(Table table, List<SSTable> sstables) {
     return new CompactionPlan(
-        table.compactions.candidates(sstables),
+        queue(table).candidates(sstables),
         sstables.getFirst().level(),
         List.of(),
         Long.MAX_VALUE,
@@ -383,8 +450,7 @@ public final class Compaction {
   }
 
   private List<CompactionPlan> alone(Table table, List<SSTable> tables, TombstoneRule rule) {
-    return table
-        .compactions
+    return queue(table)
         .worthAlone(tables, rule, received(table).beforeSeconds(), clock.wallSeconds())
         .stream()
         .map(sstable -> rewriting(table, List.of(sstable)))
@@ -393,10 +459,7 @@ public final class Compaction {
 
   /** Returns the tombstones of a table that can be purged in all partitions. */
   private Purge received(Table table) {
-    return engine
-        .purgeRule()
-        .horizon(table.id(), table.settings(), clock.wallSeconds())
-        .everywhere();
+    return horizon(table).everywhere();
   }
 
   private void move(Table table, List<SSTable> tables, CompactionPlan plan) {
@@ -409,7 +472,7 @@ public final class Compaction {
       }
     } catch (IOException e) {
       events.backgroundWorkFailed("moving a table of " + table.directory(), e);
-      pause(table, table.compactions.failedNanos());
+      pause(table, queue(table).failedNanos());
     }
   }
 
@@ -434,7 +497,7 @@ public final class Compaction {
   /** Disk space that a further job may use. */
   private long usableBytes(Table table) {
     try {
-      long free = engine.usableBytes(table.directory());
+      long free = files.usableBytes(table.directory());
       long taken = 0;
       for (Running each : running) {
         taken += each.job.spaceBytes();
@@ -447,12 +510,12 @@ public final class Compaction {
   }
 
   private void pause(Table table, long nanos) {
-    table.compactions.pause();
+    queue(table).pause();
     planCount(table);
     later(
         nanos,
         () -> {
-          table.compactions.resume();
+          queue(table).resume();
           considerNow(table);
         });
   }
@@ -460,7 +523,7 @@ public final class Compaction {
   private void begin(Running work, Executor worker) {
     CompactionJob job = work.job;
     long usable = work.request == null ? Long.MAX_VALUE : usableBytes(job.table);
-    job.table.compactions.began(job.inputs);
+    queue(job.table).began(job.inputs);
     running.add(work);
     runningCount = running.size();
     if (job.spaceBytes() > usable) {
@@ -475,35 +538,24 @@ public final class Compaction {
     }
     job.prepare();
     // The memtables first: data that is flushed in between is then seen twice, and never missed.
-    askShard(
-        job.table,
-        0,
-        Long.MAX_VALUE,
-        leastTimestampMicros ->
-            worker.execute(() -> {
-              List<SSTable> retained = job.table.retainAll();
-              if (new HashSet<>(retained).containsAll(job.inputs)) {
-                job.begin(leastTimestampMicros, retained);
-                step(work, worker, retained);
-              } else {
-                // An input was truncated, dropped or quarantined in the meantime.
-                end(work, worker, retained);
-              }
-            }));
-  }
-
-  private void askShard(Table table, int index, long leastSoFar, LongConsumer done) {
-    if (index == environment.shards().count()) {
-      done.accept(leastSoFar);
-      return;
-    }
+    AtomicLong leastMicros = new AtomicLong(Long.MAX_VALUE);
     environment
         .shards()
-        .get(index)
-        .execute(() -> {
-          long least = engine.shard(index).minTimestampMicros(table.id());
-          askShard(table, index + 1, Math.min(leastSoFar, least), done);
-        });
+        .onEach(
+            shard ->
+                leastMicros.accumulateAndGet(
+                    memtables.minTimestampMicros(shard.index(), job.table.id()), Math::min),
+            () ->
+                worker.execute(() -> {
+                  List<SSTable> retained = job.table.retainAll();
+                  if (new HashSet<>(retained).containsAll(job.inputs)) {
+                    job.begin(leastMicros.get(), retained);
+                    step(work, worker, retained);
+                  } else {
+                    // An input was truncated, dropped or quarantined in the meantime.
+                    end(work, worker, retained);
+                  }
+                }));
   }
 
   /** Runs one step of a job, on the job's thread. */
@@ -563,16 +615,16 @@ public final class Compaction {
     } catch (IOException e) {
       events.backgroundWorkFailed("removing what a compaction left behind", e);
     }
-    engine.release(retained);
+    files.release(retained);
     if (job.failure() instanceof CorruptFileException corrupt) {
-      engine.quarantine(job.table, corrupt);
+      files.quarantine(job.table, corrupt);
     }
     thread.execute(() -> ended(work, worker, cancelled));
   }
 
   private void ended(Running work, Executor worker, boolean cancelled) {
     Table table = work.job.table;
-    CompactionQueue queue = table.compactions;
+    CompactionQueue queue = queue(table);
     running.remove(work);
     runningCount = running.size();
     idle.add(worker);
@@ -626,13 +678,13 @@ public final class Compaction {
       if (!(failure instanceof CorruptFileException)) {
         events.backgroundWorkFailed("compacting " + table.directory(), failure);
       }
-      pause(table, table.compactions.failedNanos());
+      pause(table, queue(table).failedNanos());
     } else if (cancelled) {
       work.task.end(StorageTask.State.CANCELLED, null);
       pause(table, SPACE_RETRY_NANOS);
     } else {
       work.task.end(StorageTask.State.DONE, null);
-      table.compactions.succeeded();
+      queue(table).succeeded();
     }
   }
 }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * The running and waiting compactions of one table. Either several due compactions run, or one
  * request of an administrator. Owned by the compaction thread.
  */
-public final class CompactionQueue {
+final class CompactionQueue {
   private static final long FIRST_RETRY_NANOS = 1_000_000_000L;
   private static final int MOST_DOUBLINGS = 9;
 
@@ -196,7 +196,7 @@ public final class CompactionQueue {
   }
 
   /** Describes SSTables for the strategies. */
-  public List<CompactionCandidate> candidates(List<SSTable> tables) {
+  List<CompactionCandidate> candidates(List<SSTable> tables) {
     List<CompactionCandidate> candidates = new ArrayList<>(tables.size());
     for (SSTable table : tables) {
       SSTableStatistics statistics = table.statistics();

@@ -2,7 +2,6 @@ package io.quorate.sstable.maintenance;
 
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
-import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.compaction.CompactionPlan;
 import io.quorate.sstable.compaction.CompactionStrategy;
 import io.quorate.sstable.file.SSTable;
@@ -13,6 +12,7 @@ import io.quorate.sstable.table.Quarantine;
 import io.quorate.sstable.table.StorageEvents;
 import io.quorate.sstable.table.StorageTask;
 import io.quorate.sstable.table.Table;
+import io.quorate.sstable.table.TableFiles;
 import io.quorate.sstable.table.TableManifest;
 import io.quorate.sstable.table.Version;
 import java.io.IOException;
@@ -32,13 +32,13 @@ import java.util.UUID;
  * background thread. Safe for concurrent use.
  */
 public final class Maintenance {
-  private final StorageEngine engine;
+  private final TableFiles files;
   private final Compaction compaction;
   private final StorageEvents events;
   private volatile CompactionOptions options = CompactionOptions.DEFAULT;
 
-  public Maintenance(StorageEngine engine, Compaction compaction, StorageEvents events) {
-    this.engine = engine;
+  Maintenance(TableFiles files, Compaction compaction, StorageEvents events) {
+    this.files = files;
     this.events = events;
     this.compaction = compaction;
   }
@@ -70,7 +70,8 @@ public final class Maintenance {
         (table, task) -> {
           List<SSTable> tables = table.version().tables();
           CompactionStrategy strategy = table.settings().compaction().strategy();
-          return merges(table, tables, strategy.all(table.compactions.candidates(tables)), task);
+          return merges(
+              table, tables, strategy.all(compaction.queue(table).candidates(tables)), task);
         });
   }
 
@@ -86,7 +87,7 @@ public final class Maintenance {
               .map(input -> byNumber.get(input.number()))
               .filter(Objects::nonNull) // it may have been quarantined since the plan was made
               .toList();
-      jobs.add(RewriteJob.merging(engine, table, inputs, plan, task));
+      jobs.add(RewriteJob.merging(compaction, table, inputs, plan, task));
     }
     return jobs;
   }
@@ -152,11 +153,11 @@ public final class Maintenance {
    */
   public void removeOld(
       UUID tableId, List<TokenRange> tokens, long beforeMicros, Answer<Done, IOException> answer) {
-    Set<Long> quarantined = engine.quarantinedFiles(tableId);
+    Set<Long> quarantined = files.version(tableId).quarantinedNumbers();
     Answer<Done, IOException> removed =
         Answer.of(
             done -> {
-              if (quarantined.containsAll(engine.quarantinedFiles(tableId))) {
+              if (quarantined.containsAll(files.version(tableId).quarantinedNumbers())) {
                 answer.succeeded(done);
               } else {
                 answer.failed(new IOException("another SSTable is damaged"));
@@ -173,7 +174,8 @@ public final class Maintenance {
 
   private void rewriteWithoutOld(
       UUID tableId, List<TokenRange> tokens, long beforeMicros, Answer<Done, IOException> answer) {
-    if (!engine.hasOld(tableId, tokens, beforeMicros)) {
+    if (files.version(tableId).tables().stream()
+        .noneMatch(sstable -> hasOld(sstable, tokens, beforeMicros))) {
       answer.succeeded(Done.DONE);
       return;
     }
@@ -184,7 +186,7 @@ public final class Maintenance {
         answer,
         (table, task) ->
             RewriteJob.ofEach(
-                engine,
+                compaction,
                 table,
                 table.version().tables().stream()
                     .filter(sstable -> hasOld(sstable, tokens, beforeMicros))
@@ -194,7 +196,7 @@ public final class Maintenance {
                 task));
   }
 
-  public static boolean hasOld(SSTable sstable, List<TokenRange> tokens, long beforeMicros) {
+  private static boolean hasOld(SSTable sstable, List<TokenRange> tokens, long beforeMicros) {
     SSTableStatistics statistics = sstable.statistics();
     return statistics.minTimestampMicros() < beforeMicros
         && TokenRange.anyMeets(tokens, statistics.minToken(), statistics.maxToken());
@@ -216,7 +218,7 @@ public final class Maintenance {
         answer,
         (table, task) ->
             RewriteJob.ofEach(
-                engine,
+                compaction,
                 table,
                 table.version().tables().stream()
                     .filter(sstable -> choice.isDue(table, sstable))
@@ -252,7 +254,7 @@ public final class Maintenance {
           Version version = table.version();
           List<CompactionJob> jobs = new ArrayList<>();
           for (SSTable sstable : version.tables()) {
-            jobs.add(ScrubJob.of(engine, table, sstable, task));
+            jobs.add(ScrubJob.of(files, table, sstable, task));
           }
           jobs.addAll(salvage(table, task));
           return jobs;
@@ -274,10 +276,10 @@ public final class Maintenance {
     List<CompactionJob> jobs = new ArrayList<>();
     quarantined.forEach((number, tokens) -> {
       Path file = table.pathOf(number);
-      Quarantine quarantine = engine.quarantined();
+      Quarantine quarantine = files.quarantined();
       if (quarantine.has(file)) {
         Path aside = quarantine.pathOf(file);
-        jobs.add(ScrubJob.ofQuarantined(engine, table, number, aside, tokens, task));
+        jobs.add(ScrubJob.ofQuarantined(files, table, number, aside, tokens, task));
       }
     });
     return jobs;
@@ -291,7 +293,7 @@ public final class Maintenance {
       StorageTask.Kind kind, UUID tableId, Answer<Done, IOException> answer, Jobs jobs) {
     StorageTask task = new StorageTask(kind, tableId);
     events.taskBegan(task);
-    engine.withTable(
+    files.withTable(
         tableId,
         Answer.of(
             answer::succeeded,

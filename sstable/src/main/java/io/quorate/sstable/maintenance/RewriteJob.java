@@ -1,6 +1,5 @@
 package io.quorate.sstable.maintenance;
 
-import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.compaction.CompactionPlan;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.row.EntryCursor;
@@ -12,6 +11,7 @@ import io.quorate.sstable.table.PurgeRule;
 import io.quorate.sstable.table.SSTableSeries;
 import io.quorate.sstable.table.StorageTask;
 import io.quorate.sstable.table.Table;
+import io.quorate.sstable.table.TableFiles;
 import io.quorate.sstable.table.Version;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -34,7 +34,8 @@ final class RewriteJob extends CompactionJob {
   /** Beside so much data, the cost of a new manifest does not matter. */
   private static final long SMALL_BYTES = 64 << 20;
 
-  private final StorageEngine engine;
+  private final Compaction compaction;
+  private final TableFiles files;
   private final int generation;
 
   /** The parts that have not been written completely. */
@@ -59,15 +60,15 @@ final class RewriteJob extends CompactionJob {
 
   /** Merges SSTables, and purges tombstones. The candidates of the plan stand for the inputs. */
   static RewriteJob merging(
-      StorageEngine engine,
+      Compaction compaction,
       Table table,
       List<SSTable> inputs,
       CompactionPlan plan,
       StorageTask task) {
     SSTableSeries out =
-        engine.newTables(table, plan.level(), plan.boundaries(), plan.outputBytes());
+        compaction.files().newTables(table, plan.level(), plan.boundaries(), plan.outputBytes());
     return new RewriteJob(
-        engine, table, List.of(new Part(inputs, out)), true, token -> true, null, task);
+        compaction, table, List.of(new Part(inputs, out)), true, token -> true, null, task);
   }
 
   /**
@@ -78,7 +79,7 @@ final class RewriteJob extends CompactionJob {
    * @param leftOut selects data that is left out, by the token of its partition; null for none
    */
   static List<CompactionJob> ofEach(
-      StorageEngine engine,
+      Compaction compaction,
       Table table,
       List<SSTable> inputs,
       LongPredicate keeps,
@@ -92,12 +93,13 @@ final class RewriteJob extends CompactionJob {
       do {
         SSTable input = inputs.get(next++);
         bytes += input.fileBytes();
-        SSTableSeries out = engine.newTables(table, input.level(), List.of(), Long.MAX_VALUE);
+        SSTableSeries out =
+            compaction.files().newTables(table, input.level(), List.of(), Long.MAX_VALUE);
         parts.add(new Part(List.of(input), out));
       } while (next < inputs.size()
           && parts.size() < mostParts
           && bytes + inputs.get(next).fileBytes() <= SMALL_BYTES);
-      jobs.add(new RewriteJob(engine, table, parts, false, keeps, leftOut, task));
+      jobs.add(new RewriteJob(compaction, table, parts, false, keeps, leftOut, task));
     }
     return jobs;
   }
@@ -106,7 +108,7 @@ final class RewriteJob extends CompactionJob {
    * @param purging whether expired values become tombstones and tombstones are purged
    */
   private RewriteJob(
-      StorageEngine engine,
+      Compaction compaction,
       Table table,
       List<Part> parts,
       boolean purging,
@@ -114,7 +116,8 @@ final class RewriteJob extends CompactionJob {
       @Nullable LongFunction<Purge> leftOut,
       StorageTask task) {
     super(table, parts.stream().flatMap(part -> part.inputs.stream()).toList(), task);
-    this.engine = engine;
+    this.compaction = compaction;
+    this.files = compaction.files();
     this.generation = table.generation();
     this.parts = new ArrayDeque<>(parts);
     this.purging = purging;
@@ -125,7 +128,7 @@ final class RewriteJob extends CompactionJob {
   @Override
   void prepare() {
     if (purging) {
-      received = engine.purgeRule().horizon(table.id(), table.settings(), engine.nowSeconds());
+      received = compaction.horizon(table);
     }
   }
 
@@ -139,7 +142,7 @@ final class RewriteJob extends CompactionJob {
       List<SSTable> others = new ArrayList<>(current);
       others.removeAll(new HashSet<>(inputs));
       Version version = table.version();
-      PurgeLimit purgeLimit = engine.purgeLimit();
+      PurgeLimit purgeLimit = compaction.purgeLimit();
       long oldestSeconds =
           inputs.stream()
               .mapToLong(input -> input.statistics().minLocalSeconds())
@@ -172,7 +175,7 @@ final class RewriteJob extends CompactionJob {
           new PartitionCopy(
               sources,
               part.out,
-              purging ? engine.nowSeconds() : RowMerger.NEVER_SECONDS,
+              purging ? compaction.nowSeconds() : RowMerger.NEVER_SECONDS,
               leftOut == null ? purge : leftOut,
               keeps,
               leftOut != null);
@@ -192,16 +195,16 @@ final class RewriteJob extends CompactionJob {
     written.clear();
     if (table.replace(generation, inputs, added)) {
       writtenBytes = added.stream().mapToLong(SSTable::fileBytes).sum();
-      engine.retire(inputs);
+      files.retire(inputs);
     } else {
       // An input was truncated, dropped or quarantined in the meantime.
-      engine.discard(added);
+      files.discard(added);
     }
   }
 
   @Override
   void abandon() throws IOException {
-    engine.discard(written);
+    files.discard(written);
     written.clear();
     if (!parts.isEmpty()) {
       parts.element().out.abandon();

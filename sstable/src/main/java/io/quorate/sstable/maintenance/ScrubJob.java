@@ -1,7 +1,6 @@
 package io.quorate.sstable.maintenance;
 
 import io.quorate.environment.CorruptFileException;
-import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.file.LostTokens;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableStatistics;
@@ -14,6 +13,7 @@ import io.quorate.sstable.table.PartitionCopy;
 import io.quorate.sstable.table.SSTableSeries;
 import io.quorate.sstable.table.StorageTask;
 import io.quorate.sstable.table.Table;
+import io.quorate.sstable.table.TableFiles;
 import io.quorate.sstable.table.TableManifest;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * deletion of their partition.
  */
 final class ScrubJob extends CompactionJob {
-  private final StorageEngine engine;
+  private final TableFiles files;
   private final int generation;
   private final long number;
   private final Path path;
@@ -47,7 +47,7 @@ final class ScrubJob extends CompactionJob {
   private long writtenBytes;
 
   private ScrubJob(
-      StorageEngine engine,
+      TableFiles files,
       Table table,
       List<SSTable> inputs,
       long number,
@@ -56,18 +56,18 @@ final class ScrubJob extends CompactionJob {
       int level,
       StorageTask task) {
     super(table, inputs, task);
-    this.engine = engine;
+    this.files = files;
     this.generation = table.generation();
     this.number = number;
     this.path = path;
     this.tokens = tokens;
     this.quarantined = inputs.isEmpty();
-    this.out = engine.newTables(table, level, List.of(), Long.MAX_VALUE);
+    this.out = files.newTables(table, level, List.of(), Long.MAX_VALUE);
   }
 
-  static ScrubJob of(StorageEngine engine, Table table, SSTable sstable, StorageTask task) {
+  static ScrubJob of(TableFiles files, Table table, SSTable sstable, StorageTask task) {
     return new ScrubJob(
-        engine,
+        files,
         table,
         List.of(sstable),
         sstable.number(),
@@ -82,13 +82,13 @@ final class ScrubJob extends CompactionJob {
    *     were recovered before, and may have been deleted since
    */
   static ScrubJob ofQuarantined(
-      StorageEngine engine,
+      TableFiles files,
       Table table,
       long number,
       Path aside,
       List<TokenRange> tokens,
       StorageTask task) {
-    return new ScrubJob(engine, table, List.of(), number, aside, tokens, 0, task);
+    return new ScrubJob(files, table, List.of(), number, aside, tokens, 0, task);
   }
 
   @Override
@@ -121,9 +121,9 @@ final class ScrubJob extends CompactionJob {
       return;
     }
     try {
-      opened = quarantined ? engine.quarantined().open(path, number) : inputs.getFirst();
+      opened = quarantined ? files.quarantined().open(path, number) : inputs.getFirst();
     } catch (CorruptFileException e) {
-      salvaged = engine.quarantined().openDamaged(path, span(), this::read);
+      salvaged = files.quarantined().openDamaged(path, span(), this::read);
     }
   }
 
@@ -160,7 +160,7 @@ final class ScrubJob extends CompactionJob {
       aside.add(new TableManifest.Listed(number, range.first(), range.last(), 0, true));
     }
     if (!quarantined) {
-      engine.quarantined().link(path);
+      files.quarantined().link(path);
     }
     if (table.salvage(generation, quarantined ? null : opened, number, added, aside)) {
       writtenBytes = added.stream().mapToLong(SSTable::fileBytes).sum();
@@ -172,11 +172,11 @@ final class ScrubJob extends CompactionJob {
                   : (lost.blocks() == 1 ? "1 block is" : lost.blocks() + " blocks are")
                       + " lost, with tokens in "
                       + lost.ranges());
-      engine.retire(inputs);
-      engine.quarantined().markScrubbed(engine.quarantined().pathOf(table.pathOf(number)));
+      files.retire(inputs);
+      files.quarantined().markScrubbed(files.quarantined().pathOf(table.pathOf(number)));
     } else {
       added.forEach(SSTable::obsolete);
-      engine.release(added);
+      files.release(added);
     }
   }
 

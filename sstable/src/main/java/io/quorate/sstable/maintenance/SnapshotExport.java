@@ -2,7 +2,7 @@ package io.quorate.sstable.maintenance;
 
 import io.quorate.environment.FileSystem;
 import io.quorate.sstable.maintenance.SnapshotManifest.DataFile;
-import io.quorate.sstable.maintenance.SnapshotManifest.TableFiles;
+import io.quorate.sstable.maintenance.SnapshotManifest.SavedTable;
 import io.quorate.sstable.table.StorageTask;
 import io.quorate.sstable.table.TableManifest;
 import java.io.IOException;
@@ -41,7 +41,7 @@ public final class SnapshotExport {
   }
 
   /** The path of a file in the directory of exports. */
-  static Path file(Path host, TableFiles table, DataFile file) {
+  static Path file(Path host, SavedTable table, DataFile file) {
     return host.resolve("files").resolve(table.id().toString()).resolve(file.exportedName());
   }
 
@@ -61,7 +61,7 @@ public final class SnapshotExport {
     CheckedCopy copy = new CheckedCopy(files, task);
     int copiedFiles = 0;
     long copiedBytes = 0;
-    for (TableFiles table : manifest.tables()) {
+    for (SavedTable table : manifest.tables()) {
       files.createDirectories(target.resolve("files").resolve(table.id().toString()));
       for (DataFile file : table.files()) {
         if (!file.missing() && !isThere(table, file, known, copy)) {
@@ -95,7 +95,7 @@ public final class SnapshotExport {
     return SnapshotManifest.load(files, exported);
   }
 
-  private boolean isThere(TableFiles table, DataFile file, Set<DataFile> known, CheckedCopy copy)
+  private boolean isThere(SavedTable table, DataFile file, Set<DataFile> known, CheckedCopy copy)
       throws IOException {
     Path there = file(target, table, file);
     if (!files.exists(there) || files.lacksEncryption(there)) {
@@ -108,7 +108,7 @@ public final class SnapshotExport {
     return copy.problem(there, file) == null;
   }
 
-  private void copy(TableFiles table, DataFile file, CheckedCopy copy) throws IOException {
+  private void copy(SavedTable table, DataFile file, CheckedCopy copy) throws IOException {
     Path from = source.resolve(table.id().toString()).resolve(file.fileName());
     Path to = file(target, table, file);
     long free = files.usableBytes(target);

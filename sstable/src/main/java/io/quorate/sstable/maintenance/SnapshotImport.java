@@ -3,10 +3,9 @@ package io.quorate.sstable.maintenance;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.MissingKeyException;
-import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.maintenance.SnapshotManifest.DataFile;
-import io.quorate.sstable.maintenance.SnapshotManifest.TableFiles;
+import io.quorate.sstable.maintenance.SnapshotManifest.SavedTable;
 import io.quorate.sstable.row.ColumnMapping;
 import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.RowMerger;
@@ -16,6 +15,7 @@ import io.quorate.sstable.table.SSTableSeries;
 import io.quorate.sstable.table.StorageEvents;
 import io.quorate.sstable.table.StorageTask;
 import io.quorate.sstable.table.Table;
+import io.quorate.sstable.table.TableFiles;
 import io.quorate.sstable.table.Version;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -48,7 +48,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SnapshotImport {
   private final FileSystem files;
-  private final StorageEngine engine;
+  private final TableFiles tableFiles;
+  private final Compaction compaction;
   private final Map<UUID, Table> tables;
   private final Request request;
   private final Map<UUID, Staged> staged = new TreeMap<>();
@@ -124,7 +125,7 @@ public final class SnapshotImport {
      *
      * @param isEmpty whether the table had no SSTables when the import began
      */
-    long belowMicros(SnapshotManifest.Origin origin, TableFiles table, boolean isEmpty);
+    long belowMicros(SnapshotManifest.Origin origin, SavedTable table, boolean isEmpty);
   }
 
   /**
@@ -169,9 +170,15 @@ public final class SnapshotImport {
     }
   }
 
-  SnapshotImport(FileSystem files, StorageEngine engine, Map<UUID, Table> tables, Request request) {
+  SnapshotImport(
+      FileSystem files,
+      TableFiles tableFiles,
+      Compaction compaction,
+      Map<UUID, Table> tables,
+      Request request) {
     this.files = files;
-    this.engine = engine;
+    this.tableFiles = tableFiles;
+    this.compaction = compaction;
     this.tables = tables;
     this.request = request;
   }
@@ -186,7 +193,7 @@ public final class SnapshotImport {
     List<Piece> pieces = new ArrayList<>();
     Map<UUID, List<TokenRange>> unowned = unownedTokens(sources);
     for (var source : sources.entrySet()) {
-      for (TableFiles table : source.getValue().tables()) {
+      for (SavedTable table : source.getValue().tables()) {
         if (request.wanted().test(table.name())) {
           names.add(table.name());
           List<TokenRange> current = new ArrayList<>(table.owned());
@@ -214,7 +221,7 @@ public final class SnapshotImport {
       refuseDeletedRows(pieces); // more tombstones may have been purged meanwhile
 
     } catch (IOException e) {
-      staged.values().forEach(one -> engine.discard(one.sstables()));
+      staged.values().forEach(one -> tableFiles.discard(one.sstables()));
       throw e;
     }
     publish();
@@ -265,7 +272,7 @@ public final class SnapshotImport {
   }
 
   private long oldestMicros(Piece piece) throws IOException {
-    SSTable source = engine.openElsewhere(piece.path(), piece.file().number());
+    SSTable source = tableFiles.openElsewhere(piece.path(), piece.file().number());
     try {
       return source.statistics().minTimestampMicros();
     } finally {
@@ -323,7 +330,7 @@ public final class SnapshotImport {
     Map<UUID, List<TokenRange>> tokens = new TreeMap<>();
     if (absent(sources).isEmpty()) {
       for (SnapshotManifest manifest : sources.values()) {
-        for (TableFiles table : manifest.tables()) {
+        for (SavedTable table : manifest.tables()) {
           tokens.computeIfAbsent(table.id(), id -> new ArrayList<>()).addAll(table.owned());
         }
       }
@@ -335,7 +342,7 @@ public final class SnapshotImport {
   private void addPieces(
       Path host,
       SnapshotManifest.Origin origin,
-      TableFiles table,
+      SavedTable table,
       List<TokenRange> current,
       List<Piece> pieces)
       throws IOException {
@@ -372,7 +379,7 @@ public final class SnapshotImport {
 
   private void stage(Piece piece, CheckedCopy copy, StorageTask task) throws IOException {
     Table table = piece.table();
-    long free = engine.usableBytes(table.directory());
+    long free = tableFiles.usableBytes(table.directory());
     if (free < piece.file().bytes()) {
       throw new IOException(
           table.directory()
@@ -384,7 +391,7 @@ public final class SnapshotImport {
     }
     List<SSTable> made = Objects.requireNonNull(staged.get(table.id())).sstables();
     if (piece.isWhole()) {
-      made.add(engine.adopt(table, path -> copy.copy(piece.path(), path, piece.file())));
+      made.add(tableFiles.adopt(table, path -> copy.copy(piece.path(), path, piece.file())));
       copiedFiles++;
       return;
     }
@@ -395,8 +402,8 @@ public final class SnapshotImport {
   }
 
   private List<SSTable> rewrite(Piece piece, StorageTask task) throws IOException {
-    SSTable source = engine.openElsewhere(piece.path(), piece.file().number());
-    SSTableSeries out = engine.newTables(piece.table(), 0, List.of(), Long.MAX_VALUE);
+    SSTable source = tableFiles.openElsewhere(piece.path(), piece.file().number());
+    SSTableSeries out = tableFiles.newTables(piece.table());
     out.convertRows(piece.columns());
     try {
       PartitionCopy copy =
@@ -419,7 +426,7 @@ public final class SnapshotImport {
   private void publish() throws IOException {
     for (Staged one : staged.values()) {
       for (SSTable sstable : one.sstables()) {
-        engine.arrivals().expect(one.table().id(), sstable.statistics().minTimestampMicros());
+        tableFiles.arrivals().expect(one.table().id(), sstable.statistics().minTimestampMicros());
       }
     }
     List<Staged> waiting = new ArrayList<>(staged.values());
@@ -427,19 +434,19 @@ public final class SnapshotImport {
       while (!waiting.isEmpty()) {
         Staged next = waiting.getFirst();
         for (SSTable sstable : next.sstables()) {
-          engine.arrivals().add(next.table().id(), sstable.statistics().minTimestampMicros());
+          tableFiles.arrivals().add(next.table().id(), sstable.statistics().minTimestampMicros());
         }
         waiting.removeFirst();
         if (!next.table().replace(next.generation(), List.of(), next.sstables())) {
-          engine.discard(next.sstables());
+          tableFiles.discard(next.sstables());
           throw new IOException(
               next.table().directory() + " was truncated or dropped while it was imported to");
         }
-        engine.consider(next.table());
+        compaction.consider(next.table());
       }
     } finally {
       // A table whose manifest could not be stored owns its new SSTables. The others are deleted.
-      waiting.forEach(one -> engine.discard(one.sstables()));
+      waiting.forEach(one -> tableFiles.discard(one.sstables()));
     }
   }
 }

@@ -45,7 +45,7 @@ public record SnapshotManifest(
     long createdMillis,
     long expiresMillis,
     Origin origin,
-    List<TableFiles> tables) {
+    List<SavedTable> tables) {
   static final String FILE_NAME = "MANIFEST";
   private static final CheckedFile FORMAT =
       new CheckedFile("the manifest of a snapshot", 0x5153_4E50, 3);
@@ -99,8 +99,8 @@ public record SnapshotManifest(
    * @param owned the tokens that the node owned. The files may also have outdated rows of other
    *     tokens, which an import leaves out
    */
-  public record TableFiles(UUID id, String name, List<DataFile> files, List<TokenRange> owned) {
-    public TableFiles {
+  public record SavedTable(UUID id, String name, List<DataFile> files, List<TokenRange> owned) {
+    public SavedTable {
       owned = List.copyOf(owned);
       files = List.copyOf(files);
     }
@@ -168,7 +168,7 @@ public record SnapshotManifest(
     out.putLengthPrefixed(origin.schema().data(), 0, origin.schema().data().length);
     putText(out, origin.schema().script());
     out.putInt(tables.size());
-    for (TableFiles table : tables) {
+    for (SavedTable table : tables) {
       putUuid(out, table.id());
       putText(out, table.name());
 
@@ -217,9 +217,9 @@ public record SnapshotManifest(
     }
     Schema schema = new Schema(in.readBytes(in.readLength()), readText(in));
     Origin origin = new Origin(hostId, cluster, epoch, tokens, hosts, schema);
-    List<TableFiles> tables = new ArrayList<>();
+    List<SavedTable> tables = new ArrayList<>();
     for (int i = in.readInt(); i > 0; i--) {
-      tables.add(new TableFiles(readUuid(in), readText(in), readFiles(in), readRanges(in)));
+      tables.add(new SavedTable(readUuid(in), readText(in), readFiles(in), readRanges(in)));
     }
     return new SnapshotManifest(name, series, createdMillis, expiresMillis, origin, tables);
   }

@@ -3,21 +3,22 @@ package io.quorate.sstable.maintenance;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
 import io.quorate.environment.CorruptFileException;
+import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.Timer;
-import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableStatistics;
 import io.quorate.sstable.maintenance.SnapshotManifest.DataFile;
 import io.quorate.sstable.maintenance.SnapshotManifest.Origin;
-import io.quorate.sstable.maintenance.SnapshotManifest.TableFiles;
+import io.quorate.sstable.maintenance.SnapshotManifest.SavedTable;
 import io.quorate.sstable.row.EntryCursor;
 import io.quorate.sstable.row.RowKeys;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.table.StorageEvents;
 import io.quorate.sstable.table.StorageTask;
 import io.quorate.sstable.table.Table;
+import io.quorate.sstable.table.TableFiles;
 import io.quorate.sstable.table.TableManifest;
 import io.quorate.sstable.table.Version;
 import java.io.IOException;
@@ -34,6 +35,7 @@ import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,7 +62,9 @@ public final class Snapshots {
   private final FileSystem files;
   private final Clock clock;
   private final Environment environment;
-  private final StorageEngine engine;
+  private final TableFiles tableFiles;
+  private final Compaction compaction;
+  private final Flusher flusher;
   private final StorageEvents events;
   private final Path directory;
   private final Executor thread;
@@ -111,7 +115,7 @@ public final class Snapshots {
     }
   }
 
-  /** The name and the owned tokens of a table; see {@link TableFiles}. */
+  /** The name and the owned tokens of a table; see {@link SavedTable}. */
   public record Named(String name, List<TokenRange> owned) {}
 
   /**
@@ -124,12 +128,24 @@ public final class Snapshots {
   public record Listed(
       String name, @Nullable SnapshotManifest manifest, long ownBytes, long newBytes) {}
 
+  /** Flushes the memtables of the chosen tables. */
+  public interface Flusher {
+    void flush(Predicate<UUID> tables, Answer<Done, IOException> answer);
+  }
+
   public Snapshots(
-      Environment environment, StorageEngine engine, Path directory, StorageEvents events) {
+      Environment environment,
+      TableFiles tableFiles,
+      Compaction compaction,
+      Flusher flusher,
+      Path directory,
+      StorageEvents events) {
     this.environment = environment;
     this.files = environment.files();
     this.clock = environment.clock();
-    this.engine = engine;
+    this.tableFiles = tableFiles;
+    this.compaction = compaction;
+    this.flusher = flusher;
     this.events = events;
     this.directory = directory;
     this.thread = environment.background().serial("snapshots");
@@ -215,10 +231,10 @@ public final class Snapshots {
   /** Flushes the tables and makes a snapshot of them. */
   public StorageTask create(Request request, Answer<SnapshotManifest, IOException> answer) {
     StorageTask task = began(StorageTask.Kind.SNAPSHOT, request.name());
-    engine.flushWhere(
+    flusher.flush(
         request.tables().keySet()::contains,
         Answer.of(
-            flushed -> engine.onTables(tables -> create(request, tables, task, answer)),
+            flushed -> tableFiles.execute(() -> create(request, tableFiles.tables(), task, answer)),
             failure -> {
               task.fail(failure);
               answer.failed(failure);
@@ -267,7 +283,7 @@ public final class Snapshots {
       clearExpired();
       return manifest;
     } finally {
-      kept.forEach(one -> engine.release(one.sstables()));
+      kept.forEach(one -> tableFiles.release(one.sstables()));
     }
   }
 
@@ -285,7 +301,7 @@ public final class Snapshots {
               .flatMap(one -> one.sstables().stream())
               .mapToLong(SSTable::fileBytes)
               .sum());
-      List<TableFiles> tables = new ArrayList<>();
+      List<SavedTable> tables = new ArrayList<>();
       for (Kept one : kept) {
         tables.add(describe(one, task));
       }
@@ -327,7 +343,7 @@ public final class Snapshots {
         .toList();
   }
 
-  private TableFiles describe(Kept kept, StorageTask task) throws IOException {
+  private SavedTable describe(Kept kept, StorageTask task) throws IOException {
     List<DataFile> described = new ArrayList<>();
     CheckedCopy reader = new CheckedCopy(files, task);
     for (SSTable sstable : kept.sstables()) {
@@ -346,7 +362,7 @@ public final class Snapshots {
       described.add(new DataFile(aside.number(), 0, 0, aside.minToken(), aside.maxToken(), true));
     }
     Named named = kept.named();
-    return new TableFiles(kept.table().id(), named.name(), described, named.owned());
+    return new SavedTable(kept.table().id(), named.name(), described, named.owned());
   }
 
   /** Verifies every block of an SSTable. */
@@ -359,7 +375,7 @@ public final class Snapshots {
         more = entries.next();
       }
     } catch (CorruptFileException e) {
-      engine.quarantine(table, e);
+      tableFiles.quarantine(table, e);
       throw e;
     }
   }
@@ -372,14 +388,16 @@ public final class Snapshots {
 
   /** Lists all snapshots, oldest first and damaged ones last. */
   public void list(Answer<List<Listed>, IOException> answer) {
-    engine.onTables(tables -> {
+    tableFiles.execute(() -> {
       Set<String> live = new TreeSet<>();
-      tables.forEach((id, table) ->
-          table
-              .version()
-              .tables()
-              .forEach(
-                  sstable -> live.add(id + " " + sstable.number() + " " + sstable.fileBytes())));
+      tableFiles
+          .tables()
+          .forEach((id, table) ->
+              table
+                  .version()
+                  .tables()
+                  .forEach(sstable ->
+                      live.add(id + " " + sstable.number() + " " + sstable.fileBytes())));
       answer(answer, () -> listed(live));
     });
   }
@@ -389,7 +407,7 @@ public final class Snapshots {
     SnapshotManifest before = null;
     for (SnapshotManifest manifest : manifests()) {
       long own = 0;
-      for (TableFiles table : manifest.tables()) {
+      for (SavedTable table : manifest.tables()) {
         for (DataFile file : table.files()) {
           boolean isLive = live.contains(table.id() + " " + file.number() + " " + file.bytes());
           own += isLive ? 0 : file.bytes();
@@ -444,7 +462,7 @@ public final class Snapshots {
     task.begin(manifest.bytes());
     CheckedCopy reader = new CheckedCopy(files, task);
     List<String> problems = new ArrayList<>();
-    for (TableFiles table : manifest.tables()) {
+    for (SavedTable table : manifest.tables()) {
       Path path = directory.resolve(name).resolve(table.id().toString());
       for (DataFile file : table.files()) {
         String problem =
@@ -598,9 +616,12 @@ public final class Snapshots {
   public StorageTask importFrom(
       SnapshotImport.Request request, Answer<SnapshotImport.Imported, IOException> answer) {
     StorageTask task = began(StorageTask.Kind.IMPORT, request.name());
-    engine.onTables(tables -> {
-      Map<UUID, Table> known = new TreeMap<>(tables);
-      answer(task, answer, () -> new SnapshotImport(files, engine, known, request).run(task));
+    tableFiles.execute(() -> {
+      Map<UUID, Table> known = new TreeMap<>(tableFiles.tables());
+      answer(
+          task,
+          answer,
+          () -> new SnapshotImport(files, tableFiles, compaction, known, request).run(task));
     });
     return task;
   }

@@ -1,4 +1,32 @@
-/** Background work on SSTables. */
+/**
+ * Background work on the SSTables of tables: compaction, the requests of administrators, and
+ * snapshots.
+ *
+ * <ul>
+ *   <li>{@code Compaction}: runs the compactions that are due, within its {@code Throughput}. Each
+ *       table has a {@code CompactionQueue}. {@link
+ *       io.quorate.sstable.maintenance.CompactionHistory} lists the last jobs.
+ *   <li>{@link io.quorate.sstable.maintenance.Maintenance}: turns the request of an administrator
+ *       into a {@code MaintenanceRequest} with jobs.
+ *   <li>{@code CompactionJob}: works in short steps. A {@code RewriteJob} merges or rewrites
+ *       SSTables, a {@code VerifyJob} checks one, and a {@code ScrubJob} recovers the rows of a
+ *       damaged one.
+ *   <li>{@link io.quorate.sstable.maintenance.Snapshots}: keeps links to the SSTables of tables,
+ *       which a {@link io.quorate.sstable.maintenance.SnapshotManifest} lists. {@code
+ *       SnapshotExport} and {@code SnapshotImport} copy them out and in, with {@code CheckedCopy}.
+ * </ul>
+ *
+ * <p>Invariants:
+ *
+ * <ul>
+ *   <li>A job that fails or is cancelled changes nothing.
+ *   <li>A tombstone is purged only if no memtable and no other SSTable may have data that it
+ *       covers.
+ * </ul>
+ *
+ * <p>Threads: one thread decides on compactions, and worker threads run the jobs. Snapshots have a
+ * thread of their own.
+ */
 @NullMarked
 package io.quorate.sstable.maintenance;
 

@@ -5,7 +5,6 @@ import io.quorate.environment.Histogram;
 import io.quorate.sstable.file.PartitionSizes;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.index.SecondaryIndex;
-import io.quorate.sstable.maintenance.CompactionQueue;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -49,9 +48,6 @@ public final class Table {
 
   /** The counters of each shard. */
   private final List<TableCounters> counters = new CopyOnWriteArrayList<>();
-
-  /** Running and waiting compactions. Used by the compaction thread only. */
-  public final CompactionQueue compactions = new CompactionQueue();
 
   public Table(FileSystem files, Path directory, TableManifest manifest, Version version) {
     this.files = files;

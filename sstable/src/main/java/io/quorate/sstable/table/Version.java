@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,6 +76,12 @@ public record Version(List<SSTable> tables, List<TableManifest.Listed> quarantin
       }
     }
     return ranges;
+  }
+
+  public Set<Long> quarantinedNumbers() {
+    Set<Long> numbers = new TreeSet<>();
+    quarantined.forEach(aside -> numbers.add(aside.number()));
+    return numbers;
   }
 
   public boolean isDamagedAt(long token) {

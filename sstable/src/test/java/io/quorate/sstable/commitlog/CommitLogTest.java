@@ -57,7 +57,7 @@ class CommitLogTest {
             EngineFixture.PARTITIONER,
             SMALL,
             fixture.events);
-    assertThat(single.replayedRecords()).isEqualTo(50);
+    assertThat(single.status().replayedRecords()).isEqualTo(50);
     fixture.host.disk().losePower();
     fixture.reopen();
     for (int i = 0; i < 50; i++) {
@@ -270,7 +270,7 @@ class CommitLogTest {
       fixture.put("kept", "round " + round);
       fixture.host.crash();
       fixture.reopen();
-      assertThat(fixture.engine.skippedRecords()).isGreaterThanOrEqualTo(10);
+      assertThat(fixture.engine.status().skippedRecords()).isGreaterThanOrEqualTo(10);
       for (int i = 0; i < 10; i++) {
         assertThat(fixture.value("key" + i)).isNull();
       }
@@ -401,7 +401,7 @@ class CommitLogTest {
     assertThat(fixture.events.missing).hasSize(1);
     assertThat(fixture.events.missing.getFirst()).startsWith(segments.get(1).toString());
     assertThat(fixture.events.damaged).isEmpty();
-    assertThat(fixture.engine.setAsideRecords()).isEqualTo(1);
+    assertThat(fixture.engine.status().setAsideRecords()).isEqualTo(1);
     assertThat(fixture.value("key0")).isNotNull();
     assertThat(fixture.value("key39")).isNotNull();
   }
@@ -423,7 +423,7 @@ class CommitLogTest {
     fixture.host.disk().flipBit(first, 8L * last - 80);
     fixture.reopen();
     assertThat(fixture.events.damaged).hasSize(1);
-    assertThat(fixture.engine.replayedRecords()).isEqualTo(19);
+    assertThat(fixture.engine.status().replayedRecords()).isEqualTo(19);
   }
 
   @Test
@@ -441,7 +441,7 @@ class CommitLogTest {
     fixture.put("key0", "the last");
     fixture.host.crash();
     fixture.reopen();
-    assertThat(fixture.engine.replayedRecords()).isLessThan(60);
+    assertThat(fixture.engine.status().replayedRecords()).isLessThan(60);
     assertThat(fixture.events.damaged).isEmpty();
     assertThat(fixture.value("key0")).isEqualTo("the last");
     assertThat(fixture.value("key59")).endsWith("4");
@@ -465,8 +465,8 @@ class CommitLogTest {
     assertThat(fixture.events.unreadable).hasSize(2);
     assertThat(fixture.events.damaged).isEmpty();
     assertThat(fixture.files("/quarantine/")).hasSize(2);
-    assertThat(fixture.engine.setAsideRecords()).isEqualTo(2);
-    assertThat(fixture.engine.replayedRecords()).isEqualTo(3);
+    assertThat(fixture.engine.status().setAsideRecords()).isEqualTo(2);
+    assertThat(fixture.engine.status().replayedRecords()).isEqualTo(3);
     assertThat(fixture.events.replayed).isNotEmpty();
     for (int i = 0; i < 5; i++) {
       assertThat(fixture.value("key" + i)).isEqualTo(i == 2 || i == 4 ? null : "value" + i);
@@ -526,7 +526,7 @@ class CommitLogTest {
     assertThat(fixture.files("commitlog-").size()).isLessThan(10);
     fixture.host.crash();
     fixture.reopen();
-    assertThat(fixture.engine.replayedRecords()).isLessThan(1_500);
+    assertThat(fixture.engine.status().replayedRecords()).isLessThan(1_500);
     for (int i = 1_900; i < 2_000; i++) {
       assertThat(fixture.value("key" + i % 100)).isEqualTo("value of some length " + i);
     }

@@ -72,14 +72,14 @@ class KeptLogTest {
       crash();
       fixture.world.runFor(10_000_000_000L);
       assertThat(fixture.files(".sst")).isEmpty();
-      assertThat(fixture.engine.replayedRecords()).isEqualTo(40 + start);
+      assertThat(fixture.engine.status().replayedRecords()).isEqualTo(40 + start);
       fixture.put("start " + start, "one more");
       seeKeys(40);
     }
     fixture.succeed(done -> fixture.engine.flush(TABLE, done));
     fixture.world.runFor(10_000_000_000L);
     crash();
-    assertThat(fixture.engine.replayedRecords()).isZero();
+    assertThat(fixture.engine.status().replayedRecords()).isZero();
     assertThat(fixture.files(".log")).isEmpty();
     seeKeys(40);
     assertThat(fixture.events.damaged).isEmpty();
@@ -98,7 +98,7 @@ class KeptLogTest {
     fixture.world.runFor(10_000_000_000L);
     assertThat(fixture.files(".log").size()).isLessThan(segments);
     crash();
-    assertThat(fixture.engine.replayedRecords()).isBetween(1L, 20L);
+    assertThat(fixture.engine.status().replayedRecords()).isBetween(1L, 20L);
     seeKeys(50);
   }
 
@@ -123,10 +123,10 @@ class KeptLogTest {
     assertThat(fixture.files(".sst")).isEmpty();
     fixture.world.runFor(60_000_000_000L);
     assertThat(fixture.files(".sst")).isNotEmpty();
-    assertThat(fixture.engine.replayedRecords()).isEqualTo(4);
+    assertThat(fixture.engine.status().replayedRecords()).isEqualTo(4);
     seeKeys(4);
     crash();
-    assertThat(fixture.engine.replayedRecords()).isZero();
+    assertThat(fixture.engine.status().replayedRecords()).isZero();
     seeKeys(4);
   }
 
@@ -399,7 +399,7 @@ class KeptLogTest {
     assertThat(fixture.files("/commitlog/")).isEmpty();
     crash();
     assertThat(fixture.events.damaged).hasSize(1);
-    assertThat(fixture.engine.replayedRecords()).isZero();
+    assertThat(fixture.engine.status().replayedRecords()).isZero();
     assertThat(fixture.value("key19")).isNotNull();
   }
 
@@ -440,7 +440,7 @@ class KeptLogTest {
     full.host.crash();
     full.host.disk().heal();
     full.reopen();
-    assertThat(full.engine.replayedRecords()).isEqualTo(40);
+    assertThat(full.engine.status().replayedRecords()).isEqualTo(40);
     assertThat(full.value("key0")).isNull();
     assertThat(full.value("key1")).isNotNull();
   }

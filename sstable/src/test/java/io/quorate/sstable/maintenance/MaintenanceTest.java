@@ -394,7 +394,10 @@ class MaintenanceTest {
     damage(fixture);
     fixture.succeed(done -> fixture.engine.maintenance().scrub(TABLE, done));
     fixture.succeed(done ->
-        fixture.engine.forgetQuarantined(TABLE, fixture.engine.quarantinedFiles(TABLE), done));
+        fixture
+            .engine
+            .repairState()
+            .forgetQuarantined(TABLE, fixture.engine.repairState().quarantinedFiles(TABLE), done));
     assertThat(fixture.value("key0-7")).as("it was truncated").isNull();
     long brought =
         IntStream.range(0, 300).filter(row -> fixture.value("new" + row) != null).count();

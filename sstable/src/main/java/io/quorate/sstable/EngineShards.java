@@ -1,0 +1,75 @@
+package io.quorate.sstable;
+
+import io.quorate.environment.Shards;
+import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * The {@link EngineShard}s of a node, and the tokens that each of them owns. Safe for concurrent
+ * use after the start, which adds them.
+ */
+final class EngineShards {
+  private final Shards threads;
+  private final List<EngineShard> shards = new ArrayList<>();
+
+  EngineShards(Shards threads) {
+    this.threads = threads;
+  }
+
+  void add(EngineShard shard) {
+    shards.add(shard);
+  }
+
+  EngineShard get(int index) {
+    return shards.get(index);
+  }
+
+  /** Returns the shard of the calling thread, or the first one. */
+  EngineShard current() {
+    return shards.get(threads.currentOrFirst().index());
+  }
+
+  EngineShard owner(long token) {
+    return shards.get(Shards.ownerIndex(token, shards.size()));
+  }
+
+  /** The greatest token that a shard owns. */
+  long lastToken(int shardIndex) {
+    int count = shards.size();
+    if (shardIndex == count - 1) {
+      return Long.MAX_VALUE;
+    }
+    // ceil((index + 1) * 2^64 / count) is the next shard's first token.
+    BigInteger whole = BigInteger.ONE.shiftLeft(64);
+    BigInteger[] next =
+        whole
+            .multiply(BigInteger.valueOf(shardIndex + 1L))
+            .divideAndRemainder(BigInteger.valueOf(count));
+    long first = next[0].longValue() + (next[1].signum() == 0 ? 0 : 1);
+    return (first - 1) ^ Long.MIN_VALUE;
+  }
+
+  /** Runs an action on each shard, one after the other, and then a task on the last shard. */
+  void onEach(Consumer<EngineShard> action, Runnable then) {
+    threads.onEach(shard -> action.accept(shards.get(shard.index())), then);
+  }
+
+  /** Flushes the memtables that need segments before this one, so that these can be deleted. */
+  void flushBefore(long segmentId) {
+    for (EngineShard shard : shards) {
+      shard.shard().execute(() -> shard.flushBefore(segmentId));
+    }
+  }
+
+  /** Syncs the appended writes of all shards, then runs a task on one of them. */
+  void drainLog(Runnable done) {
+    Runnable last = done;
+    for (EngineShard shard : shards) {
+      Runnable next = last;
+      last = () -> shard.shard().execute(() -> shard.log().drain(next));
+    }
+    last.run();
+  }
+}

@@ -1,0 +1,189 @@
+package io.quorate.sstable;
+
+import io.quorate.sstable.commitlog.CommitLog;
+import io.quorate.sstable.file.SSTable;
+import io.quorate.sstable.maintenance.Compaction;
+import io.quorate.sstable.row.SizeEstimate;
+import io.quorate.sstable.row.TokenRange;
+import io.quorate.sstable.table.Table;
+import io.quorate.sstable.table.TableFiles;
+import io.quorate.sstable.table.TableHistograms;
+import io.quorate.sstable.table.TableManifest;
+import io.quorate.sstable.table.TableStats;
+import io.quorate.sstable.table.TableUse;
+import io.quorate.sstable.table.Version;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The counters, sizes and failures of a {@link StorageEngine}. Safe for concurrent use. */
+public final class EngineStatus {
+  private final TableFiles files;
+  private final EngineShards shards;
+  private final CommitLog commitLog;
+  private final MemtableFlush flush;
+  private final Recovery.Replayed replayed;
+
+  EngineStatus(
+      TableFiles files,
+      EngineShards shards,
+      CommitLog commitLog,
+      MemtableFlush flush,
+      Recovery.Replayed replayed) {
+    this.files = files;
+    this.shards = shards;
+    this.commitLog = commitLog;
+    this.flush = flush;
+    this.replayed = replayed;
+  }
+
+  /** Number of mutations that the last start found in the commit log. */
+  public long replayedRecords() {
+    return replayed.records();
+  }
+
+  /**
+   * Number of damaged parts and unreadable records of the commit log that the last start moved to
+   * the quarantine.
+   */
+  public long setAsideRecords() {
+    return replayed.setAside();
+  }
+
+  /**
+   * Number of replayed mutations that were skipped because their tables had been dropped or
+   * truncated.
+   */
+  public long skippedRecords() {
+    return replayed.skipped();
+  }
+
+  /** The reason why writes are refused; null when they are accepted. */
+  public @Nullable String writeRefusal() {
+    CommitLog.Refusal refusal = commitLog.refusal();
+    return refusal == null ? null : refusal.reason();
+  }
+
+  /** Number of syncs of the commit log since the start. */
+  public long commitLogSyncs() {
+    return commitLog.syncs();
+  }
+
+  /** Duration of all syncs of the commit log, with the time that the current one has taken. */
+  public long commitLogSyncNanos() {
+    return commitLog.syncNanos();
+  }
+
+  /** The reason why the last flush failed; null when it succeeded. */
+  public @Nullable String flushFailure() {
+    return flush.failure();
+  }
+
+  /** Gives the figures of a table, or null when the table does not exist. */
+  public void tableStats(UUID tableId, Consumer<@Nullable TableStats> done) {
+    AtomicLong memtableBytes = new AtomicLong();
+    AtomicReference<@Nullable Table> found = new AtomicReference<>();
+    shards.onEach(
+        shard -> {
+          TableShard table = shard.table(tableId);
+          if (table != null) {
+            found.set(table.table);
+            memtableBytes.addAndGet(table.memoryBytes());
+          }
+        },
+        () -> {
+          Table table = found.get();
+          done.accept(table == null ? null : stats(table, memtableBytes.get()));
+        });
+  }
+
+  private static TableStats stats(Table table, long memtableBytes) {
+    Version version = table.version();
+    List<SSTable> open = version.tables();
+    return new TableStats(
+        memtableBytes,
+        open.size() + version.quarantined().size(),
+        version.quarantined().size(),
+        open.stream().mapToLong(SSTable::fileBytes).sum(),
+        open.stream().mapToLong(SSTable::falsePositives).sum(),
+        Compaction.countDue(table, open),
+        open.stream().mapToLong(sstable -> sstable.statistics().partitionCount()).sum(),
+        open.stream().mapToLong(sstable -> sstable.statistics().tombstoneCount()).sum());
+  }
+
+  /**
+   * Estimates the size of a table's SSTables in a range of tokens. Must be called on a shard,
+   * because it holds no references to the SSTables.
+   */
+  public SizeEstimate estimateSize(UUID tableId, TokenRange tokens) {
+    double partitions = 0;
+    double bytes = 0;
+    for (SSTable sstable : files.version(tableId).tables()) {
+      double share = sstable.shareOf(tokens);
+      partitions += share * sstable.statistics().partitionCount();
+      bytes += share * sstable.statistics().dataBytes();
+    }
+    return new SizeEstimate(Math.round(partitions), Math.round(bytes));
+  }
+
+  /** Returns the use of each table. May be called from any thread. */
+  public List<TableUse> tableUse() {
+    return files.tables().values().stream().map(Table::use).toList();
+  }
+
+  /**
+   * Returns the durations of requests for a table, and the sizes of its partitions; null if there
+   * is no such table. May be called from any thread.
+   */
+  public @Nullable TableHistograms tableHistograms(UUID tableId) {
+    Table table = files.tables().get(tableId);
+    return table == null ? null : table.histograms();
+  }
+
+  /**
+   * Gives the partitions that have got most of the requests in the last seconds.
+   *
+   * @param done called on a shard
+   */
+  public void usedPartitions(Consumer<UsedPartitions> done) {
+    List<UsedPartitions> ofShards = new ArrayList<>();
+    shards.onEach(
+        shard -> ofShards.add(shard.usedPartitions()),
+        () -> done.accept(UsedPartitions.together(ofShards)));
+  }
+
+  /** Gives the figures of all tables together, on a background thread. */
+  public void figures(Consumer<StorageFigures> done) {
+    files.execute(() -> {
+      long bytes = 0;
+      long indexBytes = 0;
+      int quarantined = 0;
+      int lost = 0;
+      for (Table table : files.tables().values()) {
+        Version version = table.version();
+        for (TableManifest.Listed damaged : version.quarantined()) {
+          if (files.quarantined().has(table.pathOf(damaged.number()))) {
+            quarantined++;
+          } else {
+            lost++; // scrub has recovered the rest of the SSTable
+          }
+        }
+        for (SSTable sstable : version.tables()) {
+          bytes += sstable.fileBytes();
+          indexBytes += sstable.indexBytes();
+        }
+      }
+      done.accept(
+          new StorageFigures(bytes, indexBytes, quarantined, lost, commitLog.segmentsToArchive()));
+    });
+  }
+
+  /** The memory in bytes that the block cache takes. */
+  public long cachedBytes() {
+    return files.cachedBytes();
+  }
+}

@@ -1,0 +1,123 @@
+package io.quorate.sstable;
+
+import io.quorate.environment.Answer;
+import io.quorate.environment.Done;
+import io.quorate.environment.FileSystem;
+import io.quorate.sstable.row.TokenRange;
+import io.quorate.sstable.table.Table;
+import io.quorate.sstable.table.TableFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/**
+ * The state of the local data that anti-entropy repair needs: the tokens with damage, the age of
+ * recent data, and a restore of which the cluster does not know yet. Safe for concurrent use.
+ */
+public final class RepairState {
+  /** The file that exists from a restore until the cluster knows of it. */
+  static final String RESTORED = "RESTORED";
+
+  private final FileSystem disk;
+  private final Path directory;
+  private final TableFiles files;
+  private final EngineShards shards;
+
+  RepairState(FileSystem disk, Path directory, TableFiles files, EngineShards shards) {
+    this.disk = disk;
+    this.directory = directory;
+    this.files = files;
+    this.shards = shards;
+  }
+
+  /** Returns the numbers of the quarantined SSTables of a table. */
+  public Set<Long> quarantinedFiles(UUID tableId) {
+    return files.version(tableId).quarantinedNumbers();
+  }
+
+  /** Returns whether reads of a token are refused because of damage. Called on any shard. */
+  public boolean isDamaged(UUID tableId, long token) {
+    TableShard table = shards.current().table(tableId);
+    return table != null && table.table.version().damagedBetween(token, token) != null;
+  }
+
+  /** Returns the tokens of each table whose reads are refused because of damage. */
+  public Map<UUID, List<TokenRange>> damagedTokens() {
+    Map<UUID, List<TokenRange>> damaged = new TreeMap<>();
+    for (Table table : files.tables().values()) {
+      List<TokenRange> ranges = table.version().damagedTokens();
+      if (!ranges.isEmpty()) {
+        damaged.put(table.id(), ranges);
+      }
+    }
+    return damaged;
+  }
+
+  /**
+   * Answers reads again that were refused because of quarantined SSTables. Called when their data
+   * was fetched from other replicas.
+   *
+   * @param numbers of these SSTables, as {@link #quarantinedFiles} has returned them
+   */
+  public void forgetQuarantined(UUID tableId, Set<Long> numbers, Answer<Done, IOException> answer) {
+    files.withTable(
+        tableId,
+        answer,
+        table -> {
+          table.forgetQuarantined(numbers);
+          answer.succeeded(Done.DONE);
+        });
+  }
+
+  /**
+   * Gives the least timestamp that each table has flushed or imported since the last acknowledged
+   * report.
+   */
+  public void reportArrivals(Answer<Map<UUID, Long>, IOException> answer) {
+    files.execute(() -> {
+      try {
+        answer.succeeded(files.arrivals().report());
+      } catch (IOException e) {
+        answer.failed(e);
+      }
+    });
+  }
+
+  /** Acknowledges the last report of {@link #reportArrivals}. */
+  public void acknowledgeArrivals(Answer<Done, IOException> answer) {
+    files.execute(() -> {
+      try {
+        files.arrivals().acknowledge();
+        answer.succeeded(Done.DONE);
+      } catch (IOException e) {
+        answer.failed(e);
+      }
+    });
+  }
+
+  /**
+   * Returns whether the tables were restored to a point in time, and the cluster has not been told.
+   */
+  public boolean isRestored() {
+    return disk.exists(directory.resolve(RESTORED));
+  }
+
+  /** Records that the cluster knows of the restore. */
+  public void forgetRestore(Answer<Done, IOException> answer) {
+    files.execute(() -> {
+      try {
+        if (isRestored()) {
+          disk.delete(directory.resolve(RESTORED));
+          disk.syncDirectory(directory);
+        }
+        answer.succeeded(Done.DONE);
+      } catch (IOException e) {
+        answer.failed(e);
+      }
+    });
+  }
+}

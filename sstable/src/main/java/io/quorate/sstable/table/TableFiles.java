@@ -1,0 +1,271 @@
+package io.quorate.sstable.table;
+
+import io.quorate.environment.Answer;
+import io.quorate.environment.CorruptFileException;
+import io.quorate.environment.Done;
+import io.quorate.environment.Environment;
+import io.quorate.environment.FileSystem;
+import io.quorate.sstable.file.BlockCache;
+import io.quorate.sstable.file.SSTable;
+import io.quorate.sstable.row.Partitioner;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The tables of a node, and the life of their SSTables: it creates, opens, quarantines and deletes
+ * them. Flushes, compactions and snapshots all work through it.
+ *
+ * <p>Safe for concurrent use. Tables are added and removed only on the admin thread, and at start.
+ */
+public final class TableFiles {
+  /** The most memory in which a flush or a compaction sorts the postings of secondary indexes. */
+  private static final long MAX_SORT_BYTES = 64 << 20;
+
+  private final Environment environment;
+  private final FileSystem files;
+  private final Partitioner partitioner;
+  private final StorageEvents events;
+  private final BlockCache cache;
+  private final long reservedDiskBytes;
+  private final long sortBytes;
+  private final SSTableNumbers numbers = new SSTableNumbers();
+  private final Quarantine quarantine;
+  private final Truncations truncations;
+  private final Arrivals arrivals;
+  private final Executor adminThread;
+  private final Map<UUID, Table> tables = new ConcurrentSkipListMap<>();
+
+  /**
+   * The memory and the disk space that the tables may use.
+   *
+   * @param reservedDiskBytes free space that is left for the commit log
+   */
+  public record Limits(long blockCacheBytes, long memtableBytes, long reservedDiskBytes) {}
+
+  /** An action on a table that may fail with a disk error. */
+  public interface TableAction {
+    void run(Table table) throws IOException;
+  }
+
+  /** Writes a whole file to a path. */
+  public interface FileMaker {
+    void make(Path path) throws IOException;
+  }
+
+  /** Begins without tables. Blocks. */
+  public TableFiles(
+      Environment environment,
+      Path directory,
+      Partitioner partitioner,
+      Limits limits,
+      StorageEvents events)
+      throws IOException {
+    this.environment = environment;
+    this.files = environment.files();
+    this.partitioner = partitioner;
+    this.events = events;
+    this.reservedDiskBytes = limits.reservedDiskBytes();
+    this.sortBytes = Math.min(limits.memtableBytes() / 8, MAX_SORT_BYTES);
+    this.truncations = Truncations.load(files, directory);
+    this.arrivals = Arrivals.load(files, directory);
+    this.cache = new BlockCache(limits.blockCacheBytes());
+    this.quarantine = new Quarantine(files, directory.resolve("quarantine"), cache, partitioner);
+    this.adminThread = environment.background().serial("storage-admin");
+  }
+
+  // ---- tables ----
+
+  /** Returns all tables by their ids, sorted. The map follows later changes. */
+  public Map<UUID, Table> tables() {
+    return Collections.unmodifiableMap(tables);
+  }
+
+  public void add(Table table) {
+    tables.put(table.id(), table);
+  }
+
+  /** Removes a table, but not its files. Returns null if it does not exist. */
+  public @Nullable Table remove(UUID tableId) {
+    return tables.remove(tableId);
+  }
+
+  /** Returns the SSTables of a table; none if it does not exist. */
+  public Version version(UUID tableId) {
+    Table table = tables.get(tableId);
+    return table == null ? Version.EMPTY : table.version();
+  }
+
+  /** Runs a task on the admin thread. */
+  public void execute(Runnable task) {
+    adminThread.execute(task);
+  }
+
+  /**
+   * Runs an action on the admin thread. The answer gets the failure, also if there is no such
+   * table.
+   */
+  public void withTable(UUID tableId, Answer<Done, IOException> answer, TableAction action) {
+    adminThread.execute(() -> {
+      Table table = tables.get(tableId);
+      if (table == null) {
+        answer.failed(new IOException("there is no table " + tableId));
+        return;
+      }
+      try {
+        action.run(table);
+      } catch (IOException e) {
+        answer.failed(e);
+      }
+    });
+  }
+
+  public Truncations truncations() {
+    return truncations;
+  }
+
+  public Arrivals arrivals() {
+    return arrivals;
+  }
+
+  // ---- new SSTables ----
+
+  /** Gives numbers to new SSTables. */
+  public SSTableNumbers numbers() {
+    return numbers;
+  }
+
+  /** Opens an SSTable that a manifest lists. */
+  public SSTable openListed(Path file, TableManifest.Listed listed) throws IOException {
+    return SSTable.open(files, file, listed.number(), listed.level(), cache, partitioner);
+  }
+
+  /**
+   * Opens a writer for new SSTables of a table. The caller adds them to the table when they are
+   * complete.
+   */
+  public SSTableSeries newTables(Table table, int level, List<Long> boundaries, long outputBytes) {
+    return new SSTableSeries(
+        files,
+        table,
+        numbers::next,
+        environment.clock()::wallSeconds,
+        cache,
+        partitioner,
+        level,
+        boundaries,
+        outputBytes,
+        sortBytes);
+  }
+
+  /** Opens a writer for one SSTable on level 0. */
+  public SSTableSeries newTables(Table table) {
+    return newTables(table, 0, List.of(), Long.MAX_VALUE);
+  }
+
+  /**
+   * Opens an SSTable that comes from elsewhere, under a new number. The caller adds it to the
+   * table.
+   */
+  public SSTable adopt(Table table, FileMaker maker) throws IOException {
+    long number = numbers.next();
+    Path path = table.pathOf(number);
+    maker.make(path);
+    return SSTable.open(files, path, number, 0, cache, partitioner);
+  }
+
+  /** Opens an SSTable of another directory, for a scan. */
+  public SSTable openElsewhere(Path path, long number) throws IOException {
+    // A cache of its own: an SSTable of this engine may have the same number.
+    return SSTable.open(files, path, number, 0, new BlockCache(0), partitioner);
+  }
+
+  /** Bytes that can be written next to a path before writes are refused. */
+  public long usableBytes(Path path) throws IOException {
+    return Math.max(0, files.usableBytes(path) - reservedDiskBytes);
+  }
+
+  // ---- quarantine and deletion ----
+
+  /** The damaged files. */
+  public Quarantine quarantined() {
+    return quarantine;
+  }
+
+  /** Moves a damaged SSTable to the quarantine. Reads that may need it are refused from then on. */
+  public void quarantine(Table table, CorruptFileException damage) {
+    adminThread.execute(() -> {
+      for (SSTable sstable : table.version().tables()) {
+        if (sstable.path().equals(damage.file())) {
+          quarantine(table, sstable, String.valueOf(damage.getMessage()));
+          return;
+        }
+      }
+    });
+  }
+
+  private void quarantine(Table table, SSTable damaged, String reason) {
+    try {
+      quarantine.link(damaged.path());
+      if (table.quarantine(damaged)) {
+        events.tableQuarantined(damaged.path(), reason);
+        retire(List.of(damaged));
+      }
+    } catch (IOException e) {
+      events.backgroundWorkFailed("putting " + damaged.path() + " aside", e);
+    }
+  }
+
+  /** Deletes SSTables that no manifest has listed. */
+  public void discard(List<SSTable> unlisted) {
+    unlisted.forEach(SSTable::obsolete);
+    release(unlisted);
+  }
+
+  public void retire(List<SSTable> removed) {
+    retire(removed, () -> {});
+  }
+
+  /**
+   * Deletes SSTables that are in no version any more. A read on a shard may still use one without
+   * holding a reference. After each shard has run another task, such reads have ended.
+   */
+  public void retire(List<SSTable> removed, Runnable done) {
+    removed.forEach(SSTable::obsolete);
+    environment
+        .shards()
+        .afterAll(() ->
+            adminThread.execute(() -> {
+              release(removed);
+              done.run();
+            }));
+  }
+
+  /** Releases references to SSTables. Called on a background thread. */
+  public void release(List<SSTable> retained) {
+    for (SSTable table : retained) {
+      try {
+        table.release();
+      } catch (IOException e) {
+        events.backgroundWorkFailed("closing " + table.path(), e);
+      }
+    }
+  }
+
+  /** The memory in bytes that the block cache takes. */
+  public long cachedBytes() {
+    return cache.memoryBytes();
+  }
+
+  /** Closes all SSTables. Called on the admin thread. */
+  public void close() {
+    tables.values().forEach(table -> release(table.version().tables()));
+    cache.close();
+  }
+}
