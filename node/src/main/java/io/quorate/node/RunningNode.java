@@ -152,7 +152,7 @@ public final class RunningNode {
         .look(
             node.engine(),
             () -> {
-              long load = node.watch().figures().tableBytes();
+              long load = node.watch().metrics().tableBytes();
               node.membership()
                   .updateSelf(self -> self.withLoadBytes(load).withMetadataEpoch(epoch));
             });

@@ -36,13 +36,13 @@ import org.junit.jupiter.api.io.TempDir;
 class OverviewTest {
   private static final String SUBNET = "127.0.46";
   private static final byte REQUEST = 1;
-  private static final byte FIGURES = 22;
+  private static final byte METRICS = 22;
   private static final byte UNKNOWN = 63;
 
   private final HttpClient http = HttpClient.newHttpClient();
   private LocalCluster cluster;
 
-  /** Host of the node that gets no questions for its figures; empty if there is none. */
+  /** Host of the node that gets no questions for its metrics; empty if there is none. */
   private volatile String hanging = "";
 
   private final AtomicInteger questions = new AtomicInteger();
@@ -81,7 +81,7 @@ class OverviewTest {
     return world.withMessaging(new Tap(world.messaging()));
   }
 
-  /** Loses or changes the questions for figures. */
+  /** Loses or changes the questions for metrics. */
   private final class Tap implements Messaging {
     private final Messaging real;
 
@@ -97,7 +97,7 @@ class OverviewTest {
     @Override
     public void send(Endpoint to, ByteBuf message) {
       int at = message.readerIndex();
-      if (message.getByte(at) == REQUEST && message.getByte(at + 1) == FIGURES) {
+      if (message.getByte(at) == REQUEST && message.getByte(at + 1) == METRICS) {
         questions.incrementAndGet();
         if (to.host().equals(hanging)) {
           message.release();
@@ -143,7 +143,7 @@ class OverviewTest {
   }
 
   @Test
-  void oneNodeShowsTheFiguresOfAll() throws Exception {
+  void oneNodeShowsTheMetricsOfAll() throws Exception {
     try (CqlSession session =
         CqlSession.builder()
             .addContactPoint(cluster.contact(2))
@@ -219,7 +219,7 @@ class OverviewTest {
   }
 
   @Test
-  void aNodeOfAnOlderVersionIsShownWithoutFigures() throws Exception {
+  void aNodeOfAnOlderVersionIsShownWithoutMetrics() throws Exception {
     old = cluster.address(3);
     Awaitility.await()
         .atMost(Patience.LIMIT)

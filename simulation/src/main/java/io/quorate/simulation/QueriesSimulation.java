@@ -63,14 +63,14 @@ public final class QueriesSimulation {
    * The result of a run.
    *
    * @param violations descriptions of the failed checks; empty if all have passed
-   * @param figures numbers of writes, checked reads, changes of indexes, and faults
+   * @param counts numbers of writes, checked reads, changes of indexes, and faults
    * @param traceHash equal for two runs with the same seed
    * @param story a log of the run, one line per event
    */
   public record Verdict(
       long seed,
       List<String> violations,
-      SortedMap<String, Long> figures,
+      SortedMap<String, Long> counts,
       long traceHash,
       List<String> story) {}
 
@@ -92,7 +92,7 @@ public final class QueriesSimulation {
 
   private Verdict run() {
     List<String> violations = new ArrayList<>();
-    SortedMap<String, Long> figures = new TreeMap<>();
+    SortedMap<String, Long> counts = new TreeMap<>();
     QueryClients clients = null;
     try {
       clients = start();
@@ -105,15 +105,15 @@ public final class QueriesSimulation {
     }
     if (clients != null) {
       violations.addAll(0, clients.violations());
-      figures.putAll(clients.figures());
+      counts.putAll(clients.counts());
     }
-    figures.put("crashes", faults.crashes());
-    figures.put(
+    counts.put("crashes", faults.crashes());
+    counts.put(
         "ownership_changes",
         List.of("JOIN", "LEAVE", "MOVE", "REMOVE", "REPLACE").stream()
             .mapToLong(kind -> operator.done().getOrDefault(kind, 0))
             .sum());
-    return new Verdict(world.seed(), violations, figures, world.traceHash(), story.lines());
+    return new Verdict(world.seed(), violations, counts, world.traceHash(), story.lines());
   }
 
   private QueryClients start() {

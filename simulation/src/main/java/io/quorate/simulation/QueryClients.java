@@ -73,7 +73,7 @@ final class QueryClients {
   /** The indexes that were created and not dropped since, oldest first. */
   private final SequencedSet<Index> indexes = new LinkedHashSet<>();
 
-  private final SortedMap<String, Long> figures = new TreeMap<>();
+  private final SortedMap<String, Long> counts = new TreeMap<>();
   private final List<String> violations = new ArrayList<>();
   private boolean isWorking = true;
 
@@ -91,8 +91,8 @@ final class QueryClients {
         (int) cluster.wallSeconds(cluster.hosts().getFirst()) + TableModel.READ_AHEAD_SECONDS;
   }
 
-  SortedMap<String, Long> figures() {
-    return figures;
+  SortedMap<String, Long> counts() {
+    return counts;
   }
 
   List<String> violations() {
@@ -118,8 +118,8 @@ final class QueryClients {
     world.after(TimeUnit.MILLISECONDS.toNanos(1 + random.nextInt(mostMillis)), task);
   }
 
-  private void count(String figure) {
-    figures.merge(figure, 1L, Long::sum);
+  private void count(String name) {
+    counts.merge(name, 1L, Long::sum);
   }
 
   private @Nullable SimulatedHost anyHost() {
@@ -314,8 +314,7 @@ final class QueryClients {
             case JSON -> "json_reads";
             case GROUPS_BY_PARTITION, GROUPS_BY_CLUSTERING -> "group_reads";
           });
-      figures.merge(
-          "compared_rows", (long) RandomQuery.outside(changing, answer).size(), Long::sum);
+      counts.merge("compared_rows", (long) RandomQuery.outside(changing, answer).size(), Long::sum);
       if (query.needsIndex()) {
         count("reads_by_index");
       }

@@ -19,18 +19,18 @@ class QueriesSimulationTest {
   @Test
   void eachAnswerEqualsAFullScan() {
     List<String> broken = new ArrayList<>();
-    Map<String, Long> figures = new TreeMap<>();
+    Map<String, Long> counts = new TreeMap<>();
     for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
       Verdict verdict = QueriesSimulation.run(seed, Control.NONE);
       if (!verdict.violations().isEmpty()) {
         broken.add("seed " + seed + ": " + verdict.violations().getFirst());
       }
-      verdict.figures().forEach((name, count) -> figures.merge(name, count, Long::sum));
+      verdict.counts().forEach((name, count) -> counts.merge(name, count, Long::sum));
     }
-    System.out.printf("%d runs: %s%n", SEEDS, figures);
+    System.out.printf("%d runs: %s%n", SEEDS, counts);
     assertThat(broken).isEmpty();
     for (String reads : List.of("reads_by_index", "group_reads", "json_reads")) {
-      assertThat(figures.get(reads)).as(reads).isGreaterThan(10L * SEEDS);
+      assertThat(counts.get(reads)).as(reads).isGreaterThan(10L * SEEDS);
     }
   }
 

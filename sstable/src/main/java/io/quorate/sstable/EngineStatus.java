@@ -83,7 +83,7 @@ public final class EngineStatus {
     return flush.failure();
   }
 
-  /** Gives the figures of a table, or null when the table does not exist. */
+  /** Gives the metrics of a table, or null when the table does not exist. */
   public void tableStats(UUID tableId, Consumer<@Nullable TableStats> done) {
     AtomicLong memtableBytes = new AtomicLong();
     AtomicReference<@Nullable Table> found = new AtomicReference<>();
@@ -156,8 +156,8 @@ public final class EngineStatus {
         () -> done.accept(UsedPartitions.together(ofShards)));
   }
 
-  /** Gives the figures of all tables together, on a background thread. */
-  public void figures(Consumer<StorageFigures> done) {
+  /** Gives the metrics of all tables together, on a background thread. */
+  public void metrics(Consumer<StorageMetrics> done) {
     files.execute(() -> {
       long bytes = 0;
       long indexBytes = 0;
@@ -178,7 +178,7 @@ public final class EngineStatus {
         }
       }
       done.accept(
-          new StorageFigures(bytes, indexBytes, quarantined, lost, commitLog.segmentsToArchive()));
+          new StorageMetrics(bytes, indexBytes, quarantined, lost, commitLog.segmentsToArchive()));
     });
   }
 

@@ -464,13 +464,13 @@ class BadDiskTest {
     fixture.reopenWith(UNCACHED.withArchiveDirectory(Path.of("/archive")));
     disk.fail(operation, "/archive");
     doEverything();
-    assertThat(fixture.figures().segmentsToArchive()).isPositive();
+    assertThat(fixture.metrics().segmentsToArchive()).isPositive();
     assertThat(fixture.events.failed).anyMatch(line -> line.startsWith("archiving "));
     int kept = segments().size();
-    assertThat(kept).isGreaterThan(fixture.figures().segmentsToArchive());
+    assertThat(kept).isGreaterThan(fixture.metrics().segmentsToArchive());
     disk.heal();
     fixture.world.runFor(30 * SECOND);
-    assertThat(fixture.figures().segmentsToArchive()).isZero();
+    assertThat(fixture.metrics().segmentsToArchive()).isZero();
     assertThat(fixture.files("/archive/").size()).isGreaterThan(kept / 2);
     allIsWell(false);
   }

@@ -212,13 +212,13 @@ public final class EngineFixture {
     world.runUntil(() -> answer.get() != null, PATIENCE_NANOS);
     TableStats stats = answer.get();
     if (stats == null) {
-      throw new AssertionError("no figures");
+      throw new AssertionError("no metrics");
     }
     return stats;
   }
 
-  public StorageFigures figures() {
-    return this.<StorageFigures>run(done -> engine.status().figures(done::succeeded)).value();
+  public StorageMetrics metrics() {
+    return this.<StorageMetrics>run(done -> engine.status().metrics(done::succeeded)).value();
   }
 
   /** The timestamp of the last write. */

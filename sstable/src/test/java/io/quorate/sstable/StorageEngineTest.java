@@ -355,14 +355,14 @@ class StorageEngineTest {
             ReadEffort.DEFAULT);
     EngineFixture fixture = new EngineFixture(roomy, 1);
     fixture.createTable(TABLE, TableSettings.DEFAULT);
-    assertThat(fixture.figures().indexBytes()).isZero();
+    assertThat(fixture.metrics().indexBytes()).isZero();
     for (int i = 0; i < 1_000; i++) {
       fixture.put(String.format("%016d", i), "v".repeat(100));
     }
     fixture.succeed(done -> fixture.engine.flush(TABLE, done));
-    assertThat(fixture.figures().indexBytes()).isBetween(2_000L, 2_500L);
+    assertThat(fixture.metrics().indexBytes()).isBetween(2_000L, 2_500L);
     fixture.truncate(TABLE);
-    assertThat(fixture.figures().indexBytes()).isZero();
+    assertThat(fixture.metrics().indexBytes()).isZero();
   }
 
   private static void apply(EngineFixture fixture, Mutation mutation) {

@@ -103,7 +103,7 @@ public final class SimCommand implements Callable<Integer> {
 
   /** The result of a run of any scenario. */
   private record Shown(
-      long seed, List<String> violations, Map<String, Object> figures, List<String> story) {}
+      long seed, List<String> violations, Map<String, Object> results, List<String> story) {}
 
   @Override
   public Integer call() throws IOException, InterruptedException {
@@ -164,20 +164,20 @@ public final class SimCommand implements Callable<Integer> {
     if (history != null) {
       write(history, ElleHistory.json(verdict.conditionalHistories()));
     }
-    Map<String, Object> figures = new LinkedHashMap<>();
-    verdict.shapes().forEach((shape, count) -> figures.put(shape.toLowerCase(Locale.ROOT), count));
-    figures.put("acknowledged_writes", verdict.acknowledgedWrites());
-    figures.put("unknown_writes", verdict.unknownWrites());
-    figures.put("reads", verdict.reads());
-    figures.put("metadata_operations", verdict.metadataOperations());
-    figures.put("schema_changes", verdict.schemaChanges());
-    figures.put("crashes", verdict.crashes());
-    figures.put("cuts", verdict.cuts());
-    figures.put("leader_after_ms", verdict.leaderAfterMillis());
-    figures.put("settled_after_ms", verdict.settledAfterMillis());
-    figures.put("converged_after_ms", verdict.convergedAfterMillis());
-    figures.put("trace", hex(verdict.traceHash()));
-    return new Shown(seed, verdict.violations(), figures, verdict.story());
+    Map<String, Object> results = new LinkedHashMap<>();
+    verdict.shapes().forEach((shape, count) -> results.put(shape.toLowerCase(Locale.ROOT), count));
+    results.put("acknowledged_writes", verdict.acknowledgedWrites());
+    results.put("unknown_writes", verdict.unknownWrites());
+    results.put("reads", verdict.reads());
+    results.put("metadata_operations", verdict.metadataOperations());
+    results.put("schema_changes", verdict.schemaChanges());
+    results.put("crashes", verdict.crashes());
+    results.put("cuts", verdict.cuts());
+    results.put("leader_after_ms", verdict.leaderAfterMillis());
+    results.put("settled_after_ms", verdict.settledAfterMillis());
+    results.put("converged_after_ms", verdict.convergedAfterMillis());
+    results.put("trace", hex(verdict.traceHash()));
+    return new Shown(seed, verdict.violations(), results, verdict.story());
   }
 
   private static void write(Path file, String text) {
@@ -190,35 +190,35 @@ public final class SimCommand implements Callable<Integer> {
 
   private static Shown steady(long seed) {
     ClusterSimulation.Verdict verdict = ClusterSimulation.run(seed, Options.QUORUM);
-    Map<String, Object> figures = new LinkedHashMap<>();
-    figures.put("acknowledged_writes", verdict.acknowledgedWrites());
-    figures.put("unknown_writes", verdict.unknownWrites());
-    figures.put("reads", verdict.reads());
-    figures.put("crashes", verdict.crashes());
-    figures.put("cuts", verdict.cuts());
-    figures.put("converged_after_ms", verdict.convergedAfterMillis());
-    figures.put("trace", hex(verdict.traceHash()));
-    return new Shown(seed, verdict.violations(), figures, List.of());
+    Map<String, Object> results = new LinkedHashMap<>();
+    results.put("acknowledged_writes", verdict.acknowledgedWrites());
+    results.put("unknown_writes", verdict.unknownWrites());
+    results.put("reads", verdict.reads());
+    results.put("crashes", verdict.crashes());
+    results.put("cuts", verdict.cuts());
+    results.put("converged_after_ms", verdict.convergedAfterMillis());
+    results.put("trace", hex(verdict.traceHash()));
+    return new Shown(seed, verdict.violations(), results, List.of());
   }
 
   private static Shown deletes(long seed) {
     DeletesSimulation.Verdict verdict = DeletesSimulation.run(seed, DeletesSimulation.Control.NONE);
-    Map<String, Object> figures = new LinkedHashMap<>();
-    figures.put("deletes", verdict.deletes());
-    figures.put("rounds", verdict.rounds());
-    figures.put("absences", verdict.absences());
-    figures.put("damaged_files", verdict.damages());
-    figures.put("ownership_changes", verdict.moves());
-    figures.put("imports", verdict.imports());
-    figures.put("equal_after_ms", verdict.equalAfterMillis());
-    return new Shown(seed, verdict.violations(), figures, verdict.story());
+    Map<String, Object> results = new LinkedHashMap<>();
+    results.put("deletes", verdict.deletes());
+    results.put("rounds", verdict.rounds());
+    results.put("absences", verdict.absences());
+    results.put("damaged_files", verdict.damages());
+    results.put("ownership_changes", verdict.moves());
+    results.put("imports", verdict.imports());
+    results.put("equal_after_ms", verdict.equalAfterMillis());
+    return new Shown(seed, verdict.violations(), results, verdict.story());
   }
 
   private static Shown queries(long seed) {
     QueriesSimulation.Verdict verdict = QueriesSimulation.run(seed, QueriesSimulation.Control.NONE);
-    Map<String, Object> figures = new LinkedHashMap<>(verdict.figures());
-    figures.put("trace", hex(verdict.traceHash()));
-    return new Shown(seed, verdict.violations(), figures, verdict.story());
+    Map<String, Object> results = new LinkedHashMap<>(verdict.counts());
+    results.put("trace", hex(verdict.traceHash()));
+    return new Shown(seed, verdict.violations(), results, verdict.story());
   }
 
   private static String hex(long hash) {
@@ -232,7 +232,7 @@ public final class SimCommand implements Callable<Integer> {
       run.story().forEach(line -> text.append(line).append('\n'));
     }
     text.append("seed ").append(run.seed()).append(": ").append(holds ? "ok" : "VIOLATED");
-    run.figures()
+    run.results()
         .forEach((name, value) ->
             text.append(", ").append(name.replace('_', ' ')).append(' ').append(value));
     run.violations().forEach(violation -> text.append("\n  ").append(violation));
@@ -248,7 +248,7 @@ public final class SimCommand implements Callable<Integer> {
     json.put("seed", run.seed());
     json.put("ok", run.violations().isEmpty());
     json.put("violations", run.violations());
-    json.putAll(run.figures());
+    json.putAll(run.results());
     return json;
   }
 }

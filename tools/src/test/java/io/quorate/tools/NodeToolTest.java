@@ -147,12 +147,12 @@ class NodeToolTest {
         .contains("(bytes)")
         .containsPattern("\n99% +[0-9.]+ +[0-9.]+ +1\\.00 +[0-9]+ +[0-9]+\n")
         .endsWith("\n\n");
-    JsonValue figures = json("tablehistograms shop.visits").elements().getFirst();
-    assertThat(figures.at("write_micros").number("count")).isEqualTo(100);
-    assertThat(figures.at("write_micros").real("p99")).isPositive();
-    assertThat(figures.at("partition_cells").number("count")).isEqualTo(10);
-    assertThat(figures.at("partition_cells").real("p50")).isBetween(8.0, 12.0);
-    assertThat(figures.at("partition_bytes").real("max")).isBetween(100.0, 2_000.0);
+    JsonValue histograms = json("tablehistograms shop.visits").elements().getFirst();
+    assertThat(histograms.at("write_micros").number("count")).isEqualTo(100);
+    assertThat(histograms.at("write_micros").real("p99")).isPositive();
+    assertThat(histograms.at("partition_cells").number("count")).isEqualTo(10);
+    assertThat(histograms.at("partition_cells").real("p50")).isBetween(8.0, 12.0);
+    assertThat(histograms.at("partition_bytes").real("max")).isBetween(100.0, 2_000.0);
 
     assertThat(tool("proxyhistograms"))
         .startsWith("proxy histograms\nPercentile       Read Latency      Write Latency      Range")

@@ -23,7 +23,7 @@ public enum Verb {
   RECOVERY(19),
   ADOPTED(20),
   CLOCK(21),
-  FIGURES(22),
+  METRICS(22),
   CANARY(23),
   SEARCH_INDEX(25);
 

@@ -24,7 +24,7 @@ import java.util.function.Supplier;
  */
 final class EstimateTables {
   private static final String NAMES = "keyspace_name text PK, table_name text CK, ";
-  private static final String FIGURES =
+  private static final String ESTIMATES =
       "range_start text CK, range_end text CK, mean_partition_size bigint, partitions_count bigint";
 
   private final ClusterView cluster;
@@ -54,8 +54,8 @@ final class EstimateTables {
 
   List<VirtualTable> all() {
     return List.of(
-        table("size_estimates", NAMES + FIGURES, this::sizeEstimates),
-        table("table_estimates", NAMES + "range_type text CK, " + FIGURES, this::tableEstimates));
+        table("size_estimates", NAMES + ESTIMATES, this::sizeEstimates),
+        table("table_estimates", NAMES + "range_type text CK, " + ESTIMATES, this::tableEstimates));
   }
 
   /** Creates a table. A query that names a keyspace computes only the rows of that keyspace. */

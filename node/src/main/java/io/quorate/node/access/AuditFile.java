@@ -129,7 +129,7 @@ final class AuditFile {
         isScheduled.set(false);
         writeBatch();
         if (!queue.isEmpty()) {
-          schedule(); // after the other file has had its turn
+          schedule(); // so that the other file is written in between
         }
       });
     }

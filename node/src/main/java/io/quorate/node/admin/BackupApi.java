@@ -156,7 +156,8 @@ final class BackupApi {
             node.engine()
                 .snapshots()
                 .allExported(
-                    directory, snapshots.answering(reply, exports -> backups(directory, exports))));
+                    directory,
+                    SnapshotApi.answering(reply, exports -> backups(directory, exports))));
   }
 
   private Backups backups(Path directory, Map<String, List<SnapshotManifest>> exportsByName) {

@@ -14,7 +14,7 @@ import io.quorate.node.monitor.ProblemWatch;
  *
  * <pre>
  *   GET  /                 the console
- *   GET  /v1/overview      figures of all nodes
+ *   GET  /v1/overview      metrics of all nodes
  *   GET  /v1/problems      problems that this node sees, and what to do
  * </pre>
  */

@@ -41,6 +41,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -88,28 +89,12 @@ final class SnapshotApi {
     return node.engine().snapshots();
   }
 
-  /** Creates the body of a reply from a result, on a background thread. */
-  interface Body<T> {
-    Object of(T value) throws IOException;
-  }
-
   /** Returns a receiver that replies with the result, or with the reason of a failure. */
-  <T> Answer<T, IOException> answering(Consumer<Reply> reply, Body<T> body) {
-    return new Answer<>() {
-      @Override
-      public void succeeded(T value) {
-        try {
-          reply.accept(Reply.json(body.of(value)));
-        } catch (IOException e) {
-          failed(e);
-        }
-      }
+  static <T> Answer<T, IOException> answering(Consumer<Reply> reply, Function<T, Object> body) {
 
-      @Override
-      public void failed(IOException why) {
-        reply.accept(Reply.error(500, FileFailure.describe(why)));
-      }
-    };
+    return Answer.of(
+        value -> reply.accept(Reply.json(body.apply(value))),
+        why -> reply.accept(Reply.error(500, FileFailure.describe(why))));
   }
 
   /** Returns the name of a snapshot, which is also the name of its directory. */

@@ -52,7 +52,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class StatusApi {
-  /** Time limit for updating the figures of the storage before an answer. */
+  /** Time limit for updating the metrics of the storage before an answer. */
   private static final long UPDATE_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Environment environment;
@@ -122,8 +122,8 @@ final class StatusApi {
   }
 
   /**
-   * Updates the figures of the storage before the answer, so that it has the latest problems. If
-   * the storage hangs, the answer has the last figures.
+   * Updates the metrics of the storage before the answer, so that it has the latest problems. If
+   * the storage hangs, the answer has the last metrics.
    */
   private AdminServer.Route afterUpdate(Supplier<Object> answer) {
     return (request, reply) -> {
@@ -135,7 +135,7 @@ final class StatusApi {
               reply.accept(Reply.json(answer.get()));
             }
           };
-      node.watch().updateFigures(node.engine(), () -> shard.execute(once));
+      node.watch().updateMetrics(node.engine(), () -> shard.execute(once));
       shard.schedule(UPDATE_LIMIT_NANOS, once);
     };
   }
@@ -213,7 +213,7 @@ final class StatusApi {
         node.clients().connectionCount(),
         node.metadata().epoch(),
         node.engine().status().cachedBytes(),
-        node.watch().figures().indexBytes(),
+        node.watch().metrics().indexBytes(),
         node.engine().status().replayedRecords(),
         node.coordinator().digestMismatches(),
         node.coordinator().readRepairs(),

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class ThreadsApi {
-  /** Time limit for the answer. A shard that takes longer is reported without figures. */
+  /** Time limit for the answer. A shard that takes longer is reported without metrics. */
   private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private static final long NOT_KNOWN = -1;

@@ -9,9 +9,10 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
-import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Array;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -22,7 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
-import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +36,33 @@ import org.jspecify.annotations.Nullable;
  * work together.
  */
 public final class Json {
-  private static final Pattern CAPITAL = Pattern.compile("(?=[A-Z])");
+  /** The components of each record class. Reflection is too slow to repeat for each value. */
+  private static final ClassValue<List<Component>> COMPONENTS =
+      new ClassValue<>() {
+        @Override
+        protected List<Component> computeValue(Class<?> type) {
+          return Stream.of(type.getRecordComponents()).map(Component::of).toList();
+        }
+      };
+
+  private record Component(String name, Method accessor, boolean isInline, boolean isNullable) {
+    static Component of(RecordComponent component) {
+      component.getAccessor().setAccessible(true);
+      return new Component(
+          component.getName().replaceAll("[A-Z]", "_$0").toLowerCase(Locale.ROOT),
+          component.getAccessor(),
+          component.isAnnotationPresent(Inline.class),
+          component.getAnnotatedType().isAnnotationPresent(Nullable.class));
+    }
+
+    Class<?> type() {
+      return accessor.getReturnType();
+    }
+
+    String firstName() {
+      return isInline ? COMPONENTS.get(type()).getFirst().firstName() : name;
+    }
+  }
 
   private Json() {}
 
@@ -81,29 +108,20 @@ public final class Json {
   }
 
   private static Object addFields(Object record, Map<String, @Nullable Object> fields) {
-    for (RecordComponent component : record.getClass().getRecordComponents()) {
+    for (Component component : COMPONENTS.get(record.getClass())) {
       Object value;
       try {
-        value = accessible(component.getAccessor()).invoke(record);
+        value = component.accessor().invoke(record);
       } catch (ReflectiveOperationException e) {
         throw new IllegalStateException(e);
       }
-      if (value != null && component.isAnnotationPresent(Inline.class)) {
+      if (value != null && component.isInline()) {
         addFields(value, fields);
       } else if (value != null) {
-        fields.put(name(component), tree(value));
+        fields.put(component.name(), tree(value));
       }
     }
     return fields;
-  }
-
-  private static <T extends AccessibleObject> T accessible(T member) {
-    member.setAccessible(true);
-    return member;
-  }
-
-  private static String name(RecordComponent component) {
-    return String.join("_", CAPITAL.split(component.getName())).toLowerCase(Locale.ROOT);
   }
 
   /**
@@ -177,34 +195,29 @@ public final class Json {
   }
 
   private static Object record(Map<?, ?> fields, Class<?> type, String path) throws IOException {
-    RecordComponent[] components = type.getRecordComponents();
-    Class<?>[] types = new Class<?>[components.length];
-    @Nullable Object[] values = new Object[components.length];
-    for (int i = 0; i < components.length; i++) {
-      RecordComponent component = components[i];
-      types[i] = component.getType();
-      boolean isMissing = fields.get(firstName(component)) == null;
-      if (!isMissing || !component.getAnnotatedType().isAnnotationPresent(Nullable.class)) {
-        String name = name(component);
-        values[i] =
-            component.isAnnotationPresent(Inline.class)
-                ? record(fields, types[i], path)
-                : convert(fields.get(name), component.getGenericType(), path + "." + name);
+    List<Component> components = COMPONENTS.get(type);
+    List<@Nullable Object> values = new ArrayList<>();
+    for (Component each : components) {
+      if (each.isNullable() && fields.get(each.firstName()) == null) {
+        values.add(null);
+      } else if (each.isInline()) {
+        values.add(record(fields, each.type(), path));
+      } else {
+        Type generic = each.accessor().getGenericReturnType();
+        values.add(convert(fields.get(each.name()), generic, path + "." + each.name()));
       }
     }
     try {
-      return accessible(type.getDeclaredConstructor(types)).newInstance(values);
+      Constructor<?> constructor =
+          type.getDeclaredConstructor(
+              components.stream().map(Component::type).toArray(Class<?>[]::new));
+      constructor.setAccessible(true);
+      return constructor.newInstance(values.toArray());
     } catch (InvocationTargetException e) {
       throw invalid(path, "is invalid: " + e.getTargetException().getMessage());
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException(e);
     }
-  }
-
-  private static String firstName(RecordComponent component) {
-    return component.isAnnotationPresent(Inline.class)
-        ? firstName(component.getType().getRecordComponents()[0])
-        : name(component);
   }
 
   private static IOException invalid(String path, String why) {

@@ -14,8 +14,8 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A canary: one of the rows that a node writes in turn to test the cluster. The version of a row is
- * the timestamp of its last write.
+ * A canary: one of the rows that a node writes, one after the other, to test the cluster. The
+ * version of a row is the timestamp of its last write.
  *
  * <pre>
  *   partition key := writer 16 bytes | number i32

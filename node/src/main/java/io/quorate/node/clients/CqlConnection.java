@@ -53,6 +53,19 @@ import org.slf4j.LoggerFactory;
  * connection starts no request and reads nothing until responses have been sent. Requests that
  * cannot wait are refused as overloaded: messages that exceed the free memory, and rows for which
  * there is no memory left.
+ *
+ * <p>The connections of a shard take <i>turns</i>, so that a client with many requests does not
+ * delay the others. A turn ends after 256 messages or 1 ms. The remaining messages wait for the
+ * next turn, which begins after the other connections have had theirs.
+ *
+ * <p>The socket is not read while one of these conditions holds:
+ *
+ * <pre>
+ * condition                 ends when
+ * messages wait             a new turn has started them; it needs free memory
+ * responses are unsent      the client has read enough of them
+ * the node is overloaded    the pause that the LoadGate sets is over
+ * </pre>
  */
 public final class CqlConnection implements Handler {
   private static final Logger log = LoggerFactory.getLogger(CqlConnection.class);
@@ -86,10 +99,6 @@ public final class CqlConnection implements Handler {
   /** Memory of a waiting message in addition to its body. */
   private static final int ENVELOPE_BYTES = 64;
 
-  /**
-   * Limits of one turn of a connection, in messages and time, so that a client with many requests
-   * does not delay the others of its shard.
-   */
   private static final int TURN_MESSAGES = 256;
 
   private static final long TURN_NANOS = 1_000_000;
@@ -123,7 +132,7 @@ public final class CqlConnection implements Handler {
   private final FrameEncoder encoder = new FrameEncoder();
   private final Set<Response.Event.Type> registered = EnumSet.noneOf(Response.Event.Type.class);
   private final Runnable flush = this::flush;
-  private final Runnable goOn = this::goOn;
+  private final Runnable nextTurn = this::nextTurn;
   private final Timer startupTimer;
 
   /**
@@ -143,9 +152,16 @@ public final class CqlConnection implements Handler {
 
   private boolean flushScheduled;
   private boolean closed;
-  private boolean paused;
-  private boolean resting;
-  private boolean goingOn;
+
+  /** True while the socket is not read. Changed only by {@link #readOrPause}. */
+  private boolean isPaused;
+
+  /** True during the pause after a refusal because of overload. */
+  private boolean isBackingOff;
+
+  /** True during {@link #nextTurn}, which an immediate answer would otherwise enter again. */
+  private boolean isStartingWaiting;
+
   private int inFlight;
 
   /** Number of requests so far. */
@@ -188,7 +204,7 @@ public final class CqlConnection implements Handler {
   private long turnBeganNanos;
   private int turnMessages;
 
-  /** True from the end of a turn until {@link #goOn}, which is scheduled then, begins the next. */
+  /** True between two turns. Then {@link #nextTurn} is scheduled. */
   private boolean isTurnOver;
 
   /** Follows the state of connections. Called on their shard. */
@@ -331,7 +347,7 @@ public final class CqlConnection implements Handler {
         turnMessages % MESSAGES_BETWEEN_LOOKS == 0 || envelope.body().length > QUICK_MESSAGE_BYTES;
     if (looks && (turnMessages >= TURN_MESSAGES || clock.nanos() - turnBeganNanos > TURN_NANOS)) {
       isTurnOver = true;
-      connection.shard().afterCurrentBatch(goOn);
+      connection.shard().afterCurrentBatch(nextTurn);
     }
   }
 
@@ -466,7 +482,7 @@ public final class CqlConnection implements Handler {
     requests++;
     if (gate.isClosed()) {
       refuse(envelope.version(), envelope.stream(), TOO_BUSY);
-      rest();
+      backOff();
       return;
     }
     gate.started();
@@ -498,12 +514,12 @@ public final class CqlConnection implements Handler {
   }
 
   /** Stops reading for a while, so that further requests arrive, and are refused, together. */
-  private void rest() {
-    if (!resting) {
-      resting = true;
+  private void backOff() {
+    if (!isBackingOff) {
+      isBackingOff = true;
       readOrPause();
       gate.afterRest(() -> {
-        resting = false;
+        isBackingOff = false;
         readOrPause();
       });
     }
@@ -639,8 +655,8 @@ public final class CqlConnection implements Handler {
     if (rowsBytes > SMALL_BYTES) {
       noteMemory();
     }
-    if (paused && !isTurnOver) {
-      goOn();
+    if (isPaused && !isTurnOver) {
+      nextTurn();
     }
   }
 
@@ -661,11 +677,11 @@ public final class CqlConnection implements Handler {
   }
 
   /** Handles waiting messages while there is memory. Resumes reading when none is left. */
-  private void goOn() {
-    if (goingOn) {
+  private void nextTurn() {
+    if (isStartingWaiting) {
       return; // an answer came before the loop below has ended
     }
-    goingOn = true;
+    isStartingWaiting = true;
     beginTurn();
     while (!waiting.isEmpty() && !isTurnOver && mayStart()) {
       Envelope next = waiting.remove();
@@ -673,7 +689,7 @@ public final class CqlConnection implements Handler {
       handle(next);
       handled(next);
     }
-    goingOn = false;
+    isStartingWaiting = false;
     readOrPause();
   }
 
@@ -683,9 +699,9 @@ public final class CqlConnection implements Handler {
 
   private void readOrPause() {
     boolean pause =
-        resting || !waiting.isEmpty() || unsentBytes > Math.min(MAX_UNSENT_BYTES, limitBytes);
-    if (pause != paused && !closed) {
-      paused = pause;
+        isBackingOff || !waiting.isEmpty() || unsentBytes > Math.min(MAX_UNSENT_BYTES, limitBytes);
+    if (pause != isPaused && !closed) {
+      isPaused = pause;
       connection.setReading(!pause);
     }
   }
@@ -741,8 +757,8 @@ public final class CqlConnection implements Handler {
       ByteBuf out = PooledByteBufAllocator.DEFAULT.ioBuffer(encoder.pendingBytes() + 64);
       encoder.flush(out);
       connection.write(out);
-      if (paused && !isTurnOver) {
-        connection.shard().afterCurrentBatch(goOn);
+      if (isPaused && !isTurnOver) {
+        connection.shard().afterCurrentBatch(nextTurn);
       }
     }
     noteMemory();
@@ -755,7 +771,7 @@ public final class CqlConnection implements Handler {
       unsentEvents = bytes == 0 ? 0 : unsentEvents;
       noteMemory();
       if (!isTurnOver) {
-        goOn();
+        nextTurn();
       }
     }
   }

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks all nodes for their figures, through the connections between nodes. Nothing is sent while
+ * Asks all nodes for their metrics, through the connections between nodes. Nothing is sent while
  * nobody looks, and at most one question a second to each node: all requests in this time share the
  * answers.
  *
@@ -57,10 +57,10 @@ public final class ClusterPoll {
   /**
    * The answer of a node.
    *
-   * @param figures null if it has refused
+   * @param metrics null if it has refused
    * @param refusal the reason; empty if it has not refused
    */
-  public record Heard(@Nullable ReportedMetrics figures, String refusal) {}
+  public record Heard(@Nullable ReportedMetrics metrics, String refusal) {}
 
   public ClusterPoll(Environment environment, AdministeredNode node, OwnMetrics own) {
     this.environment = environment;
@@ -74,15 +74,15 @@ public final class ClusterPoll {
   public void handleQuestions() {
     node.internode()
         .onRequest(
-            Verb.FIGURES,
+            Verb.METRICS,
             payload -> "",
             (from, epoch, deadline, nothing, reply) ->
-                own.ask(figures -> shard.execute(() -> answer(reply, figures))));
+                own.ask(metrics -> shard.execute(() -> answer(reply, metrics))));
   }
 
-  private static void answer(Internode.Reply reply, ReportedMetrics figures) {
+  private static void answer(Internode.Reply reply, ReportedMetrics metrics) {
     ByteBuf response = reply.begin(Internode.Status.OK, 1 << 10);
-    figures.write(response);
+    metrics.write(response);
     reply.send(response);
   }
 
@@ -129,7 +129,7 @@ public final class ClusterPoll {
       }
       lastNanos = beganNanos;
       awaited.add(node.hostId());
-      own.ask(figures -> shard.execute(() -> heard(node.hostId(), new Heard(figures, ""))));
+      own.ask(metrics -> shard.execute(() -> heard(node.hostId(), new Heard(metrics, ""))));
       for (NodeInfo info : node.metadata().members()) {
         UUID hostId = info.hostId();
         if (!hostId.equals(node.hostId())) {
@@ -137,11 +137,11 @@ public final class ClusterPoll {
           node.internode()
               .ask(
                   info.internode(),
-                  Verb.FIGURES,
+                  Verb.METRICS,
                   beganNanos + PATIENCE_NANOS,
                   ReportedMetrics::read,
                   Answer.of(
-                      figures -> heard(hostId, new Heard(figures, "")),
+                      metrics -> heard(hostId, new Heard(metrics, "")),
                       refusal -> refused(hostId, refusal.why())));
         }
       }

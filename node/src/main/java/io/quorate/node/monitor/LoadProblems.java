@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The problems that show in the requests of some seconds. Their texts have no changing figures, so
+ * The problems that show in the requests of some seconds. Their texts have no changing numbers, so
  * that several nodes report the same text, and it does not change while somebody reads it.
  *
  * @param used the partitions with most requests

@@ -11,10 +11,9 @@ import io.quorate.gossip.Membership;
 import io.quorate.hintedhandoff.HintStats;
 import io.quorate.hintedhandoff.HintStats.Target;
 import io.quorate.node.canary.CanaryReport;
-import io.quorate.node.metadata.RaftMetadataRing;
 import io.quorate.raft.RaftStatus;
 import io.quorate.sstable.EngineStatus;
-import io.quorate.sstable.StorageFigures;
+import io.quorate.sstable.StorageMetrics;
 import io.quorate.sstable.maintenance.CompactionStats;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -35,20 +34,20 @@ public final class Metrics {
     this.node = node;
     this.environment = environment;
     gauge("quorate.ready", "1 if the node serves clients, otherwise 0", n -> n.isServing() ? 1 : 0);
-    gauge("quorate.nodes.known", "Nodes in the cluster", n -> metadataNodes(n));
+    gauge("quorate.nodes.known", "Nodes in the cluster", n -> n.metadata().nodes().size());
     gauge("quorate.nodes.alive", "Nodes that this node sees as up", Metrics::aliveNodes);
     gauge(
         "quorate.metadata.epoch",
         "Epoch of the metadata that this node uses",
-        n -> ring(n).metadata().epoch());
+        n -> n.metadata().epoch());
     gauge(
         "quorate.ownership.changes",
         "Changes of token ownership in progress",
-        n -> ring(n).metadata().transitions().size());
+        n -> n.metadata().transitions().size());
     gauge(
         "quorate.raft.has.leader",
         "1 if the metadata ring has a leader, otherwise 0",
-        n -> hasLeader(raft(n)));
+        n -> raft(n).leader() == null ? 0 : 1);
     gauge("quorate.raft.term", "Raft term of the metadata ring", n -> raft(n).term());
     gauge(
         "quorate.raft.commit.index",
@@ -88,7 +87,7 @@ public final class Metrics {
     gauge(
         "quorate.repair.absent.nodes",
         "Nodes that may lack writes, so that tombstones are kept for them",
-        n -> ring(n).metadata().repairRounds().absences().size());
+        n -> n.metadata().repairRounds().absences().size());
     counter(
         "quorate.repair.differences",
         "Token ranges that differed after a replica had missed writes",
@@ -104,11 +103,11 @@ public final class Metrics {
     counter(
         "quorate.reads.mismatches",
         "Reads whose replicas returned different data",
-        n -> mismatches(n));
+        n -> n.coordinator().digestMismatches());
     counter(
         "quorate.reads.repairs",
         "Mutations sent to outdated replicas by read repair",
-        n -> repairs(n));
+        n -> n.coordinator().readRepairs());
     counter(
         "quorate.messages.dropped",
         "Messages dropped, because a node was unreachable or too slow",
@@ -129,16 +128,19 @@ public final class Metrics {
         "quorate.audit.dropped",
         "Events that are missing in the audit log, because its disk was too slow or has failed",
         n -> n.audit().dropped());
-    gauge("quorate.connections", "Open CQL connections", n -> connections(n));
+    gauge("quorate.connections", "Open CQL connections", n -> n.clients().connectionCount());
     gauge(
         "quorate.request.memory.bytes",
         "Memory of client requests in progress",
         n -> n.clients().requestMemory().usedBytes());
-    gauge("quorate.block.cache.bytes", "Size of the block cache", n -> engineCache(n));
+    gauge(
+        "quorate.block.cache.bytes",
+        "Size of the block cache",
+        n -> n.engine().status().cachedBytes());
     gauge(
         "quorate.index.bytes",
         "Memory of the indexes and filters of SSTables",
-        n -> n.watch().figures().indexBytes());
+        n -> n.watch().metrics().indexBytes());
     gauge(
         "quorate.commitlog.set.aside",
         "Damaged parts of the commit log moved to the quarantine since the start",
@@ -193,11 +195,11 @@ public final class Metrics {
     gauge(
         "quorate.disk.usable.bytes",
         "Free space on the disk of the data directory",
-        n -> space(n).usableBytes());
+        n -> n.watch().space().usableBytes());
     gauge(
         "quorate.disk.usable.share",
         "Free share of the disk of the data directory, 0 to 1",
-        n -> space(n).usableShare());
+        n -> n.watch().space().usableShare());
     counter(
         "quorate.corruptions",
         "Damaged SSTables and parts of the commit log found",
@@ -237,7 +239,7 @@ public final class Metrics {
     gauge(
         "quorate.archive.waiting.segments",
         "Commit log segments that wait to be archived",
-        n -> n.watch().figures().segmentsToArchive());
+        n -> n.watch().metrics().segmentsToArchive());
     gauge(
         "quorate.snapshot.age.seconds",
         "Age of the newest snapshot; NaN if there is none",
@@ -257,12 +259,8 @@ public final class Metrics {
   }
 
   private static int damaged(AdministeredNode node) {
-    StorageFigures figures = node.watch().figures();
-    return figures.quarantined() + figures.lost();
-  }
-
-  private static StorageWatch.Space space(AdministeredNode node) {
-    return node.watch().space();
+    StorageMetrics metrics = node.watch().metrics();
+    return metrics.quarantined() + metrics.lost();
   }
 
   private double snapshotAge(AdministeredNode of) {
@@ -297,10 +295,6 @@ public final class Metrics {
     return registry.scrape();
   }
 
-  private static RaftMetadataRing ring(AdministeredNode node) {
-    return node.ring();
-  }
-
   private static RaftStatus raft(AdministeredNode node) {
     return node.raft().status();
   }
@@ -309,19 +303,11 @@ public final class Metrics {
     return node.hints().stats();
   }
 
-  private static int metadataNodes(AdministeredNode node) {
-    return ring(node).metadata().nodes().size();
-  }
-
   private static double aliveNodes(AdministeredNode node) {
     Membership membership = node.membership();
-    return ring(node).metadata().nodes().stream()
+    return node.metadata().nodes().stream()
         .filter(info -> membership.isAlive(info.hostId()))
         .count();
-  }
-
-  private static int hasLeader(RaftStatus raft) {
-    return raft.leader() == null ? 0 : 1;
   }
 
   private static double slowest(RaftStatus raft) {
@@ -332,24 +318,8 @@ public final class Metrics {
     return hints(node).targets().stream().mapToLong(HintStats.Target::hints).sum();
   }
 
-  private static long mismatches(AdministeredNode node) {
-    return node.coordinator().digestMismatches();
-  }
-
-  private static long repairs(AdministeredNode node) {
-    return node.coordinator().readRepairs();
-  }
-
-  private static int connections(AdministeredNode node) {
-    return node.clients().connectionCount();
-  }
-
   private static CompactionStats stats(AdministeredNode node) {
     return node.engine().maintenance().stats();
-  }
-
-  private static long engineCache(AdministeredNode node) {
-    return node.engine().status().cachedBytes();
   }
 
   private static long usedHeap() {

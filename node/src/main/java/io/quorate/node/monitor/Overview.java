@@ -28,7 +28,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The figures of all nodes as one answer.
+ * The metrics of all nodes as one answer.
  *
  * @param answers of the nodes, by host ID
  * @param silent the nodes that have not answered several times in a row
@@ -54,14 +54,14 @@ public record Overview(AdministeredNode node, Map<UUID, Heard> answers, Set<UUID
     return metadata.members().stream().sorted(Comparator.comparing(NodeInfo::internode)).toList();
   }
 
-  private @Nullable ReportedMetrics figuresOf(NodeInfo info) {
+  private @Nullable ReportedMetrics metricsOf(NodeInfo info) {
     Heard heard = answers.get(info.hostId());
-    return heard == null ? null : heard.figures();
+    return heard == null ? null : heard.metrics();
   }
 
   private NodeOverview node(ClusterMetadata metadata, NodeInfo info, Map<UUID, Double> owned) {
     Heard heard = answers.get(info.hostId());
-    ReportedMetrics figures = figuresOf(info);
+    ReportedMetrics metrics = metricsOf(info);
     return new NodeOverview(
         info.hostId(),
         info.internode(),
@@ -69,34 +69,34 @@ public record Overview(AdministeredNode node, Map<UUID, Heard> answers, Set<UUID
         info.rack(),
         info.isWitness() ? "witness" : "data",
         state(metadata, info),
-        heard == null || figures != null ? null : "it sends no metrics: " + heard.refusal(),
-        figures == null
+        heard == null || metrics != null ? null : "it sends no metrics: " + heard.refusal(),
+        metrics == null
             ? null
             : new Reported(
-                figures.load(),
-                figures.problems().size(),
-                figures.tasks().size(),
-                newestIndex() - figures.appliedIndex()),
+                metrics.load(),
+                metrics.problems().size(),
+                metrics.tasks().size(),
+                newestIndex() - metrics.appliedIndex()),
         owned.getOrDefault(info.hostId(), 0.0));
   }
 
   /** Returns {@code UP}, {@code DOWN}, {@code SILENT}, or a state such as {@code JOINING}. */
   private String state(ClusterMetadata metadata, NodeInfo info) {
-    ReportedMetrics figures = figuresOf(info);
-    if (figures == null && !node.isAlive(info.hostId())) {
+    ReportedMetrics metrics = metricsOf(info);
+    if (metrics == null && !node.isAlive(info.hostId())) {
       return "DOWN";
     }
     if (!answers.containsKey(info.hostId())) {
       return "SILENT";
     }
-    if (figures != null && !figures.state().equals("NORMAL")) {
-      return figures.state();
+    if (metrics != null && !metrics.state().equals("NORMAL")) {
+      return metrics.state();
     }
     return AdministeredNode.ownershipState(metadata, info.hostId(), "UP");
   }
 
   private long newestIndex() {
-    return allFigures().stream().mapToLong(ReportedMetrics::appliedIndex).max().orElse(0);
+    return allMetrics().stream().mapToLong(ReportedMetrics::appliedIndex).max().orElse(0);
   }
 
   /**
@@ -106,9 +106,9 @@ public record Overview(AdministeredNode node, Map<UUID, Heard> answers, Set<UUID
     Map<Problem, List<String>> seenBy = new LinkedHashMap<>();
     List<String> silentHosts = new ArrayList<>();
     for (NodeInfo info : members(metadata)) {
-      ReportedMetrics figures = figuresOf(info);
-      if (figures != null) {
-        figures
+      ReportedMetrics metrics = metricsOf(info);
+      if (metrics != null) {
+        metrics
             .problems()
             .forEach(problem ->
                 seenBy
@@ -133,13 +133,13 @@ public record Overview(AdministeredNode node, Map<UUID, Heard> answers, Set<UUID
         .toList();
   }
 
-  private List<ReportedMetrics> allFigures() {
-    return answers.values().stream().map(Heard::figures).filter(Objects::nonNull).toList();
+  private List<ReportedMetrics> allMetrics() {
+    return answers.values().stream().map(Heard::metrics).filter(Objects::nonNull).toList();
   }
 
   /** Returns the number of tables. Each node has all of them, but sends only the busiest ones. */
   private int tableCount() {
-    return allFigures().stream().mapToInt(ReportedMetrics::tableCount).max().orElse(0);
+    return allMetrics().stream().mapToInt(ReportedMetrics::tableCount).max().orElse(0);
   }
 
   /**
@@ -149,13 +149,13 @@ public record Overview(AdministeredNode node, Map<UUID, Heard> answers, Set<UUID
   private List<TableLoad> tables(ClusterMetadata metadata) {
     Map<UUID, ReportedMetrics.OfTable> sums = new TreeMap<>();
     List<Set<UUID>> parts = new ArrayList<>();
-    for (ReportedMetrics figures : allFigures()) {
+    for (ReportedMetrics metrics : allMetrics()) {
       Set<UUID> sent = new HashSet<>();
-      for (ReportedMetrics.OfTable table : figures.tables()) {
+      for (ReportedMetrics.OfTable table : metrics.tables()) {
         sums.merge(table.id(), table, ReportedMetrics.OfTable::plus);
         sent.add(table.id());
       }
-      if (sent.size() < figures.tableCount()) {
+      if (sent.size() < metrics.tableCount()) {
         parts.add(sent);
       }
     }
@@ -180,9 +180,9 @@ public record Overview(AdministeredNode node, Map<UUID, Heard> answers, Set<UUID
   private List<NodeWork> tasks(ClusterMetadata metadata) {
     List<NodeWork> tasks = new ArrayList<>();
     for (NodeInfo info : members(metadata)) {
-      ReportedMetrics figures = figuresOf(info);
-      if (figures != null) {
-        figures.tasks().forEach(work -> tasks.add(new NodeWork(info.internode(), work)));
+      ReportedMetrics metrics = metricsOf(info);
+      if (metrics != null) {
+        metrics.tasks().forEach(work -> tasks.add(new NodeWork(info.internode(), work)));
       }
     }
     return tasks;
@@ -193,10 +193,10 @@ public record Overview(AdministeredNode node, Map<UUID, Heard> answers, Set<UUID
     RaftStatus raft = node.raft().status();
     long term = raft.term();
     PeerId leader = raft.leader();
-    for (ReportedMetrics figures : allFigures()) {
-      if (figures.term() >= term && figures.leader() != null) {
-        term = figures.term();
-        leader = figures.leader();
+    for (ReportedMetrics metrics : allMetrics()) {
+      if (metrics.term() >= term && metrics.leader() != null) {
+        term = metrics.term();
+        leader = metrics.leader();
       }
     }
     return new RingOverview(

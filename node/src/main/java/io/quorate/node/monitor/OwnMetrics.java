@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the figures of this node, at most once a second, on the thread of {@link ProblemWatch}.
+ * Collects the metrics of this node, at most once a second, on the thread of {@link ProblemWatch}.
  * Safe for concurrent use.
  */
 public final class OwnMetrics {
@@ -37,7 +37,7 @@ public final class OwnMetrics {
   }
 
   /**
-   * Collects the figures, unless they are younger than a second.
+   * Collects the metrics, unless they are younger than a second.
    *
    * @param done called on the thread
    */
@@ -45,13 +45,13 @@ public final class OwnMetrics {
     problems
         .thread()
         .execute(() -> {
-          ReportedMetrics figures = last;
-          if (figures == null || clock.nanos() - lastNanos >= FRESH_NANOS) {
-            figures = collect();
-            last = figures;
+          ReportedMetrics metrics = last;
+          if (metrics == null || clock.nanos() - lastNanos >= FRESH_NANOS) {
+            metrics = collect();
+            last = metrics;
             lastNanos = clock.nanos();
           }
-          done.accept(figures);
+          done.accept(metrics);
         });
   }
 
@@ -68,7 +68,7 @@ public final class OwnMetrics {
             load.perSecond(load.errors(RequestStats.OF_CLUSTER)),
             latency(load, load.reads()),
             latency(load, load.writes()),
-            node.watch().figures().tableBytes(),
+            node.watch().metrics().tableBytes(),
             space.usableBytes(),
             space.totalBytes()),
         raft.term(),

@@ -62,7 +62,7 @@ public final class ProblemWatch {
 
   public ProblemWatch(Environment environment, AdministeredNode node) {
     this.environment = environment;
-    this.thread = environment.background().serial("figures");
+    this.thread = environment.background().serial("metrics");
     this.node = node;
     long now = environment.clock().nanos();
     this.recentLoad = new RecentLoad(environment.clock(), node);

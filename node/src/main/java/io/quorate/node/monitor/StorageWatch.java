@@ -6,7 +6,7 @@ import io.quorate.node.state.Alert;
 import io.quorate.node.state.Problem;
 import io.quorate.raft.RaftStatus;
 import io.quorate.sstable.StorageEngine;
-import io.quorate.sstable.StorageFigures;
+import io.quorate.sstable.StorageMetrics;
 import io.quorate.sstable.maintenance.Snapshots;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ public final class StorageWatch {
   private final Path directory;
   private int looks;
 
-  private volatile StorageFigures figures = new StorageFigures(0, 0, 0, 0, 0);
+  private volatile StorageMetrics metrics = new StorageMetrics(0, 0, 0, 0, 0);
   private volatile Space space = new Space(0, 0);
   private volatile double residentBytes = Double.NaN;
   private volatile long newestSnapshotMillis;
@@ -54,28 +54,28 @@ public final class StorageWatch {
   }
 
   /**
-   * Updates the figures, and at each sixth call the age of the newest snapshot. Called by one
+   * Updates the metrics, and at each sixth call the age of the newest snapshot. Called by one
    * thread.
    *
    * @param then called on a background thread
    */
   public void look(StorageEngine engine, Runnable then) {
-    updateFigures(engine, then);
+    updateMetrics(engine, then);
     if (looks++ % LOOKS_BETWEEN_SNAPSHOTS == 0) {
       engine.snapshots().list(new NewestSnapshot());
     }
   }
 
   /**
-   * Updates the figures.
+   * Updates the metrics.
    *
    * @param then called on a background thread
    */
-  public void updateFigures(StorageEngine engine, Runnable then) {
+  public void updateMetrics(StorageEngine engine, Runnable then) {
     engine
         .status()
-        .figures(found -> {
-          figures = found;
+        .metrics(found -> {
+          metrics = found;
           try {
             space = new Space(files.usableBytes(directory), files.totalBytes(directory));
             residentBytes = ResidentMemory.bytes(files);
@@ -110,8 +110,8 @@ public final class StorageWatch {
     return reports;
   }
 
-  public StorageFigures figures() {
-    return figures;
+  public StorageMetrics metrics() {
+    return metrics;
   }
 
   public Space space() {
@@ -156,26 +156,26 @@ public final class StorageWatch {
           Alert.METADATA_MEMBER_FAILED.because(
               "this node does not take part in the metadata ring: " + raft.failure()));
     }
-    if (figures.quarantined() > 0) {
+    if (metrics.quarantined() > 0) {
       problems.add(
           Alert.FILES_DAMAGED.because(
               "damaged SSTables: "
-                  + figures.quarantined()
+                  + metrics.quarantined()
                   + "; this node refuses reads of their rows until they are restored from other"
                   + " replicas or a backup"));
     }
-    if (figures.lost() > 0) {
+    if (metrics.lost() > 0) {
       problems.add(
           Alert.FILES_DAMAGED.because(
               "token ranges with lost rows: "
-                  + figures.lost()
+                  + metrics.lost()
                   + "; this node refuses reads of them until they are restored from other replicas"
                   + " or a backup"));
     }
-    if (figures.segmentsToArchive() > 0) {
+    if (metrics.segmentsToArchive() > 0) {
       problems.add(
           Alert.ARCHIVE_WAITING.because(
-              figures.segmentsToArchive()
+              metrics.segmentsToArchive()
                   + " segments of the commit log are waiting to be archived"));
     }
     if (files.lastError() != null) {

@@ -17,9 +17,9 @@ import java.util.Random;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** If this breaks, a wrong message of one node hides the figures of the whole cluster. */
+/** If this breaks, a wrong message of one node hides the metrics of the whole cluster. */
 class ReportedMetricsTest {
-  private static final ReportedMetrics FIGURES =
+  private static final ReportedMetrics METRICS =
       new ReportedMetrics(
           "NORMAL",
           new NodeLoad(
@@ -41,15 +41,15 @@ class ReportedMetricsTest {
 
   private static byte[] encoded() {
     ByteBuf out = Unpooled.buffer();
-    FIGURES.write(out);
+    METRICS.write(out);
     return ByteBufUtil.getBytes(out);
   }
 
   @Test
-  void figuresArriveUnchangedAlsoWithTheFieldsOfALaterVersion() {
-    assertThat(ReportedMetrics.read(Unpooled.wrappedBuffer(encoded()))).isEqualTo(FIGURES);
+  void metricsArriveUnchangedAlsoWithTheFieldsOfALaterVersion() {
+    assertThat(ReportedMetrics.read(Unpooled.wrappedBuffer(encoded()))).isEqualTo(METRICS);
     ByteBuf later = changed("\"term\"", "\"later\":[1],\"term\"");
-    assertThat(ReportedMetrics.read(later)).isEqualTo(FIGURES);
+    assertThat(ReportedMetrics.read(later)).isEqualTo(METRICS);
   }
 
   @Test

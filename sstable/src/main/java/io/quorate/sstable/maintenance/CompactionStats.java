@@ -1,7 +1,7 @@
 package io.quorate.sstable.maintenance;
 
 /**
- * Figures of compaction since the start.
+ * Metrics of compaction since the start.
  *
  * @param pending number of due compactions, and of waiting jobs of requests
  * @param running number of running jobs

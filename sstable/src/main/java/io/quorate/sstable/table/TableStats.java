@@ -1,7 +1,7 @@
 package io.quorate.sstable.table;
 
 /**
- * The figures of a table on this node.
+ * The metrics of a table on this node.
  *
  * @param memtableBytes memory of its memtables on all shards
  * @param tableCount number of SSTables

@@ -174,7 +174,7 @@ class CompactionStrategyTest {
     assertThat(table.tables).hasSize(10);
   }
 
-  /** Checks the figures of the default strategy in docs/compaction.md. */
+  /** Checks the numbers of the default strategy in docs/compaction.md. */
   @Test
   void theDefaultStrategyStaysWithinItsLimits() {
     SimulatedCompaction growing =

@@ -210,13 +210,13 @@ final class SchemaBenchCommand implements Callable<Integer> {
     if (file == null) {
       return;
     }
-    Map<String, Object> figures = new LinkedHashMap<>();
-    figures.put("tables", there);
-    figures.put("nodes", nodes);
-    figures.put("answered_us", figures(answered));
-    figures.put("all_agree_us", figures(agreed));
+    Map<String, Object> results = new LinkedHashMap<>();
+    results.put("tables", there);
+    results.put("nodes", nodes);
+    results.put("answered_us", results(answered));
+    results.put("all_agree_us", results(agreed));
     try {
-      Files.writeString(file, JSON.std.asString(figures) + "\n");
+      Files.writeString(file, JSON.std.asString(results) + "\n");
     } catch (IOException e) {
       throw new CommandFailed("cannot write " + file + ": " + e.getMessage(), e);
     }
@@ -231,11 +231,11 @@ final class SchemaBenchCommand implements Callable<Integer> {
         micros.getMaxValue());
   }
 
-  private static Map<String, Object> figures(Histogram micros) {
-    Map<String, Object> figures = new LinkedHashMap<>();
-    figures.put("p50", micros.getValueAtPercentile(50));
-    figures.put("p99", micros.getValueAtPercentile(99));
-    figures.put("max", micros.getMaxValue());
-    return figures;
+  private static Map<String, Object> results(Histogram micros) {
+    Map<String, Object> results = new LinkedHashMap<>();
+    results.put("p50", micros.getValueAtPercentile(50));
+    results.put("p99", micros.getValueAtPercentile(99));
+    results.put("max", micros.getMaxValue());
+    return results;
   }
 }

@@ -90,14 +90,14 @@ final class Cut implements Drill {
     Stage.pause(2_000);
     stage.stepHints(healedAgain, "the second heal");
     stage.verifyWrites(healedAgain);
-    DrillWorkload.Figures figures = inMajority.figures();
+    DrillWorkload.Totals totals = inMajority.totals();
     report.promise(
-        figures.failed() + figures.unknown() == 0,
+        totals.failed() + totals.unknown() == 0,
         String.format(
             Locale.ROOT,
             "%,d of %,d requests to the majority failed",
-            figures.failed() + figures.unknown(),
-            figures.requests()));
+            totals.failed() + totals.unknown(),
+            totals.requests()));
     report.timeLimit(
         back != null && back < BACK_LIMIT_SECONDS,
         String.format(Locale.ROOT, "the other nodes reported it UP %.1f s after the heal", back));

@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Causes faults in a new cluster of three nodes under load, and measures the effects.",
       "Drills: leader-killed, cut, slow-node, rolling-restart, all-killed; by default all."
-          + " Prints a timeline, request figures and the checked guarantees; fails when one was"
+          + " Prints a timeline, request metrics and the checked guarantees; fails when one was"
           + " violated. The drill 'cut' needs root and the command 'ip'.",
       "'drill restore' tries a backup instead."
     })
@@ -206,9 +206,9 @@ public final class DrillCommand implements Callable<Integer> {
     for (Report report : reports) {
       table.row(
           report.drill(),
-          report.total(DrillWorkload.Figures::requests),
-          report.total(DrillWorkload.Figures::failed),
-          report.total(DrillWorkload.Figures::unknown),
+          report.total(DrillWorkload.Totals::requests),
+          report.total(DrillWorkload.Totals::failed),
+          report.total(DrillWorkload.Totals::unknown),
           report.isSkipped() ? "" : report.lost(),
           report.isSkipped() ? "skipped" : report.broken().isEmpty() ? "held" : "BROKEN");
     }

@@ -223,7 +223,7 @@ final class DrillWorkload implements AutoCloseable {
    * @param staleReads reads that did not return an acknowledged write
    * @param errors number of failures by message
    */
-  record Figures(
+  record Totals(
       String name,
       long requests,
       long failed,
@@ -235,8 +235,8 @@ final class DrillWorkload implements AutoCloseable {
       double maxMillis,
       Map<String, Integer> errors) {}
 
-  synchronized Figures figures() {
-    return new Figures(
+  synchronized Totals totals() {
+    return new Totals(
         name,
         requests,
         failed,

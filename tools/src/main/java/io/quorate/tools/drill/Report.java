@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The report of one drill. Prints progress while the drill runs; at the end has the timeline, the
- * load figures and the checked guarantees.
+ * load metrics and the checked guarantees.
  */
 final class Report {
   private final String drill;
@@ -22,7 +22,7 @@ final class Report {
   private final long beginNanos = System.nanoTime();
   private final List<Step> steps = new ArrayList<>();
   private final List<Promise> promises = new ArrayList<>();
-  private final List<DrillWorkload.Figures> loads = new ArrayList<>();
+  private final List<DrillWorkload.Totals> loads = new ArrayList<>();
   private final Map<String, Object> facts = new LinkedHashMap<>();
   private @Nullable String skipped;
 
@@ -83,11 +83,11 @@ final class Report {
     promises.add(new Promise(isKept, true, text));
   }
 
-  void load(DrillWorkload.Figures figures) {
-    loads.add(figures);
+  void load(DrillWorkload.Totals totals) {
+    loads.add(totals);
   }
 
-  /** Adds a further figure to the JSON report. */
+  /** Adds a further metric to the JSON report. */
   void fact(String name, Object value) {
     facts.put(name, value);
   }
@@ -127,8 +127,8 @@ final class Report {
     return broken.isEmpty() ? "held" : "BROKEN: " + String.join("; ", broken);
   }
 
-  long total(java.util.function.ToLongFunction<DrillWorkload.Figures> figure) {
-    return loads.stream().mapToLong(figure).sum();
+  long total(java.util.function.ToLongFunction<DrillWorkload.Totals> metric) {
+    return loads.stream().mapToLong(metric).sum();
   }
 
   /** Returns timeline, load and guarantees in at most 80 columns. */
@@ -147,7 +147,7 @@ final class Report {
     text.append('\n').append(timeline);
     TextTable table =
         new TextTable("load", "requests", "failed", "unknown", "p50 ms", "p99 ms", "max ms");
-    for (DrillWorkload.Figures load : loads) {
+    for (DrillWorkload.Totals load : loads) {
       table.row(
           load.name(),
           String.format(Locale.ROOT, "%,d", load.requests()),
@@ -190,7 +190,7 @@ final class Report {
     json.put("timeline", timeline);
     json.putAll(facts);
     List<Object> all = new ArrayList<>();
-    for (DrillWorkload.Figures load : loads) {
+    for (DrillWorkload.Totals load : loads) {
       Map<String, Object> entry = new LinkedHashMap<>();
       entry.put("load", load.name());
       entry.put("requests", load.requests());

@@ -49,7 +49,7 @@ final class SlowNode implements Drill {
     Report report = stage.report();
     others.measure();
     stage.hold();
-    double before = others.figures().p99Millis();
+    double before = others.totals().p99Millis();
     report.progress(
         String.format(
             Locale.ROOT, "%s is suspended for %d ms each second", slow.name(), SHORT_PAUSE_MILLIS));
@@ -65,7 +65,7 @@ final class SlowNode implements Drill {
     } finally {
       slow.pause(false);
     }
-    double during = others.figures().p99Millis();
+    double during = others.totals().p99Millis();
     others.measure();
     report.fact("others_p99_ms_without_pauses", before);
     report.fact("others_p99_ms_with_short_pauses", during);
@@ -99,7 +99,7 @@ final class SlowNode implements Drill {
     } finally {
       slow.pause(false);
     }
-    double p99 = others.figures().p99Millis();
+    double p99 = others.totals().p99Millis();
     List<Event> seen = stage.eventLog().all(begin, System.nanoTime(), event -> true);
     long downs = seen.stream().filter(event -> event.type() == EventType.DOWN).count();
     long terms =

@@ -403,7 +403,7 @@ final class Stage implements AutoCloseable {
     loads.forEach(DrillWorkload::close);
     List<Long> keys = new ArrayList<>();
     for (DrillWorkload load : loads) {
-      report.load(load.figures());
+      report.load(load.totals());
       keys.addAll(load.acknowledged());
     }
     report.progress(
@@ -438,7 +438,7 @@ final class Stage implements AutoCloseable {
     report.promise(
         lost == 0 && !keys.isEmpty(),
         String.format(Locale.ROOT, "%,d acknowledged writes, %,d lost", keys.size(), lost));
-    long staleReads = report.total(DrillWorkload.Figures::staleReads);
+    long staleReads = report.total(DrillWorkload.Totals::staleReads);
     report.promise(
         staleReads == 0,
         String.format(Locale.ROOT, "%,d reads did not return an acknowledged write", staleReads));
@@ -472,14 +472,14 @@ final class Stage implements AutoCloseable {
   /** Adds the guarantee that no request failed. */
   void promiseNoFailure() {
     long failed =
-        report.total(DrillWorkload.Figures::failed) + report.total(DrillWorkload.Figures::unknown);
+        report.total(DrillWorkload.Totals::failed) + report.total(DrillWorkload.Totals::unknown);
     report.promise(
         failed == 0,
         String.format(
             Locale.ROOT,
             "%,d of %,d requests at QUORUM failed",
             failed,
-            report.total(DrillWorkload.Figures::requests)));
+            report.total(DrillWorkload.Totals::requests)));
   }
 
   @Override

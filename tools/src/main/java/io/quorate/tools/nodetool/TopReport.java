@@ -21,7 +21,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.function.ToDoubleFunction;
 
-/** Formats the figures of all nodes, and the partitions that get most requests. */
+/** Formats the metrics of all nodes, and the partitions that get most requests. */
 final class TopReport {
   private static final int ADDRESS_WIDTH = 16;
   private static final int STATE_WIDTH = 8;

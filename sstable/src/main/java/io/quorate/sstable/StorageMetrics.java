@@ -1,7 +1,7 @@
 package io.quorate.sstable;
 
 /**
- * The figures of all tables together.
+ * The metrics of all tables together.
  *
  * @param tableBytes size of all SSTables
  * @param indexBytes memory outside the heap for the indexes and filters of all SSTables
@@ -9,5 +9,5 @@ package io.quorate.sstable;
  * @param lost number of token ranges whose rows are lost, because blocks could not be recovered
  * @param segmentsToArchive number of commit-log segments that could not be archived yet
  */
-public record StorageFigures(
+public record StorageMetrics(
     long tableBytes, long indexBytes, int quarantined, int lost, int segmentsToArchive) {}
