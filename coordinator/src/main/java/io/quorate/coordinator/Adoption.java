@@ -5,6 +5,7 @@ import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.environment.Answer;
+import io.quorate.environment.Backoff;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.NodeInfo;
 import java.util.ArrayList;
@@ -21,7 +22,6 @@ import java.util.stream.Collectors;
  */
 final class Adoption extends TimeoutWheel.Entry {
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
-  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /**
    * The nodes that may still have older metadata.
@@ -41,11 +41,13 @@ final class Adoption extends TimeoutWheel.Entry {
   private final Consumer<Missing> ended;
   private final List<NodeInfo> down = new ArrayList<>();
   private final List<NodeInfo> awaited = new ArrayList<>();
+  private final Backoff backoff;
 
   Adoption(Shard shard, Replicas replicas, Consumer<Missing> ended) {
     this.shard = shard;
     this.replicas = replicas;
     this.ended = ended;
+    this.backoff = replicas.internode().backoff();
   }
 
   void start(List<NodeInfo> nodes, long deadlineNanos) {
@@ -73,7 +75,7 @@ final class Adoption extends TimeoutWheel.Entry {
               Internode.EMPTY,
               Answer.of(
                   confirmed -> stopAwaiting(node),
-                  refusal -> shard.schedule(PAUSE_NANOS, () -> ask(node))));
+                  refusal -> shard.schedule(backoff.nextNanos(), () -> ask(node))));
     }
   }
 

@@ -38,6 +38,7 @@ import io.quorate.environment.Environment;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.Messaging;
 import io.quorate.environment.Shard;
+import io.quorate.environment.Throttle;
 import io.quorate.environment.simulated.RecordedAnswer;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
@@ -246,7 +247,8 @@ public final class SimulatedReplicas {
               node -> !dead.contains(node),
               memory.open());
       serial = new SerialService(environment, clock, replicas, barrier, requests);
-      repairs = new RepairService(environment, replicas, requests);
+      repairs =
+          new RepairService(environment, replicas, requests, new Throttle(environment.clock(), 0));
       coordinator =
           new RingCoordinator(
               environment.shards(),

@@ -63,6 +63,11 @@ public final class Shards {
     onEach(shard -> {}, then);
   }
 
+  /** As {@link #afterAll}, but also after the tasks that those tasks hand to another shard. */
+  public void afterAllTwice(Runnable then) {
+    afterAll(() -> afterAll(then));
+  }
+
   private void onEachFrom(int index, Consumer<Shard> action, Runnable then) {
     Shard shard = shards.get(index);
     shard.execute(() -> {

@@ -1,6 +1,7 @@
 package io.quorate.hintedhandoff;
 
 import io.quorate.environment.Shard;
+import io.quorate.environment.Throttle;
 import io.quorate.environment.Timer;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -93,7 +94,7 @@ public final class HintDispatcher {
         shard,
         () -> {
           boolean isEmpty = store.waitingTargets().isEmpty() && deliveries.isEmpty();
-          if (isEmpty || !isRunning || store.nanos() >= deadlineNanos) {
+          if (isEmpty || !isRunning || store.clock().nanos() >= deadlineNanos) {
             done.run();
             return;
           }
@@ -159,6 +160,7 @@ public final class HintDispatcher {
 
   /** The delivery to one target, until no hint is left or it is aborted. */
   private final class Delivery {
+    private final Throttle throttle = new Throttle(store.clock(), config.bytesPerSecond());
     final UUID target;
     long arrived;
 
@@ -263,7 +265,7 @@ public final class HintDispatcher {
         finish();
         return;
       }
-      long pauseNanos = current.bytes() * 1_000_000_000L / config.bytesPerSecond();
+      long pauseNanos = throttle.pauseNanos(current.bytes());
       if (pauseNanos == 0) {
         readNext();
       } else {

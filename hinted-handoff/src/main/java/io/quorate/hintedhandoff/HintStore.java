@@ -1,5 +1,6 @@
 package io.quorate.hintedhandoff;
 
+import io.quorate.environment.Clock;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import java.io.IOException;
@@ -458,9 +459,9 @@ public final class HintStore {
     });
   }
 
-  /** The current time on the monotonic clock. */
-  long nanos() {
-    return environment.clock().nanos();
+  /** The clock of the node. */
+  Clock clock() {
+    return environment.clock();
   }
 
   /** The targets that have hints on disk, sorted. */

@@ -28,6 +28,7 @@ import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.Shard;
+import io.quorate.environment.Throttle;
 import io.quorate.gossip.GossipConfig;
 import io.quorate.gossip.Member;
 import io.quorate.gossip.Membership;
@@ -261,14 +262,24 @@ final class Assembly {
     membership.addListener(new PeerEvents(ring, membership, hints, clock, clients));
 
     // Background services
+    Throttle throttle = new Throttle(environment.clock(), config.streamBytesPerSecond());
     RangeFetch.Services fetches =
-        new RangeFetch.Services(environment.clock(), shard, internode, local, serial.acceptor());
+        new RangeFetch.Services(
+            environment.clock(),
+            environment.random(),
+            shard,
+            internode,
+            local,
+            serial.acceptor(),
+            throttle);
     StreamingFactory streamings = streamings(fetches);
     Transitions transitions =
         new Transitions(environment, shard, self.hostId(), ring, streamings, events);
     TableRepairs repairs =
         new TableRepairs(
-            shard, new RepairService(environment, replicas, requests), opened.tasks()::add);
+            shard,
+            new RepairService(environment, replicas, requests, throttle),
+            opened.tasks()::add);
     RoundServices roundServices = roundServices(hints, batchLog);
     RoundMember rounds =
         new RoundMember(
@@ -298,9 +309,8 @@ final class Assembly {
                 fetches,
                 membership::isAlive,
                 counters::beginParts,
-                config.streamBytesPerSecond(),
                 opened.tasks()::add),
-            new DamagedRegisters(roundServices, fetches, config.streamBytesPerSecond()),
+            new DamagedRegisters(roundServices, fetches),
             canaries);
 
     AdministeredNode node =
@@ -399,7 +409,6 @@ final class Assembly {
         engine,
         fetches,
         config.dataDirectory(),
-        config.streamBytesPerSecond(),
         table -> ring.metadata().table(table) != null,
         table -> isDurable(ring.metadata(), table),
         environment.background().serial("streaming"),
@@ -434,7 +443,7 @@ final class Assembly {
   private RaftMetadataRing.Preparation preparation() {
     return config.isWitness()
         ? (next, ready) -> ready.run()
-        : new SchemaFollower(engine, shard)::prepare;
+        : new SchemaFollower(engine, shard, environment.random())::prepare;
   }
 
   private QueryProcessor queryProcessor(

@@ -1,6 +1,7 @@
 package io.quorate.sstable;
 
 import io.quorate.environment.Answer;
+import io.quorate.environment.Backoff;
 import io.quorate.environment.Clock;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.Environment;
@@ -44,7 +45,6 @@ import org.jspecify.annotations.Nullable;
  * commit log. All methods must be called on the shard unless they say otherwise.
  */
 final class EngineShard {
-  private static final long RETRY_NANOS = 500_000_000L;
 
   /** The longest delay of an answer to a write, when the memory for memtables is nearly full. */
   private static final long LONGEST_DELAY_NANOS = 1_000_000_000L;
@@ -79,6 +79,7 @@ final class EngineShard {
   private final long memoryLimitBytes;
   private final long memtableMaxAgeNanos;
   private final Clock clock;
+  private final Backoff backoff;
   private boolean agingPlanned;
   private final Map<UUID, TableShard> tables = new LinkedHashMap<>();
 
@@ -117,6 +118,7 @@ final class EngineShard {
     this.memtableMaxAgeNanos = TimeUnit.MILLISECONDS.toNanos(o.memtableMaxAgeMillis());
     this.clock = environment.clock();
     this.sampler = new PartitionSampler(clock);
+    this.backoff = Backoff.afterFailure(environment.random());
     this.log.onRefused(this::refused);
   }
 
@@ -437,8 +439,8 @@ final class EngineShard {
         Answer.of(
             done -> shard.execute(() -> flushed(table, frozen)),
             failure ->
-                shard.execute(
-                    () -> shard.schedule(RETRY_NANOS, () -> retry(table, frozen, generation)))));
+                shard.execute(() ->
+                    shard.schedule(backoff.nextNanos(), () -> retry(table, frozen, generation)))));
   }
 
   /**
@@ -478,6 +480,7 @@ final class EngineShard {
   }
 
   private void flushed(TableShard table, Memtable frozen) {
+    backoff.reset();
     if (table.frozen.remove(frozen)) {
       frozenBytes -= frozen.memoryBytes();
       table.flushed(frozen, log);

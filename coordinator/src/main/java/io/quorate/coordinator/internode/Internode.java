@@ -5,12 +5,14 @@ import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.util.collection.LongObjectHashMap;
 import io.quorate.environment.Answer;
+import io.quorate.environment.Backoff;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Done;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.LogLimit;
 import io.quorate.environment.Messaging;
+import io.quorate.environment.Randomness;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
 import java.nio.charset.StandardCharsets;
@@ -187,6 +189,7 @@ public final class Internode {
   }
 
   private final Clock clock;
+  private final Randomness random;
   private final Shards shards;
   private final Messaging messaging;
   private final LongSupplier epoch;
@@ -211,6 +214,7 @@ public final class Internode {
     this.known = known;
     this.nodes = nodes;
     this.clock = environment.clock();
+    this.random = environment.random();
     this.shards = environment.shards();
     this.messaging = environment.messaging();
     this.epoch = epoch;
@@ -230,11 +234,6 @@ public final class Internode {
     oneWayRoutes.put(verb, new OneWayRoute<>(decoder, handler));
   }
 
-  /** Returns the timeouts of the current shard. */
-  public TimeoutWheel timeouts() {
-    return lane().timeouts;
-  }
-
   /** Returns the timer of the current shard for waits of a few milliseconds. */
   public TimeoutWheel speculations() {
     return lane().speculations;
@@ -248,6 +247,16 @@ public final class Internode {
   /** Returns the replicas that are slow, as the current shard has measured them. */
   public SlowReplicas slowReplicas() {
     return lane().slowReplicas;
+  }
+
+  /** Returns the timeouts of the current shard. */
+  public TimeoutWheel timeouts() {
+    return lane().timeouts;
+  }
+
+  /** Returns new pauses for a request that is repeated after refusals. */
+  public Backoff backoff() {
+    return Backoff.afterRefusal(random);
   }
 
   /** Returns this node's metadata epoch. */

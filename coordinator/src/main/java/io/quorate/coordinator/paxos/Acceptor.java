@@ -7,8 +7,10 @@ import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.replica.LocalReplica.Append;
 import io.quorate.coordinator.request.Coordinator.PartitionRows;
 import io.quorate.environment.Answer;
+import io.quorate.environment.Backoff;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Done;
+import io.quorate.environment.Randomness;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
 import io.quorate.metadata.InternalTable;
@@ -50,7 +52,6 @@ import org.jspecify.annotations.Nullable;
  * other, from the registers in memory ({@link HeldRegisters}).
  */
 public final class Acceptor {
-  private static final long RETRY_NANOS = 1_000_000_000;
 
   private final Clock clock;
   private final Shards shards;
@@ -60,6 +61,7 @@ public final class Acceptor {
   private final List<OfShard> parts = new ArrayList<>();
   private final RegisterFloor floor;
   private final Consumer<Partition> settle;
+  private final Backoff backoff;
 
   /**
    * @param takesPart whether this node may decide on a partition. A new owner may not before all
@@ -69,6 +71,7 @@ public final class Acceptor {
    */
   Acceptor(
       Clock clock,
+      Randomness random,
       Shards shards,
       LocalReplica local,
       PaxosBarrier barrier,
@@ -81,6 +84,7 @@ public final class Acceptor {
     this.takesPart = takesPart;
     this.settle = settle;
     this.floor = new RegisterFloor(clock, shards, local);
+    this.backoff = Backoff.afterFailure(random);
     shards.all().forEach(shard -> parts.add(new OfShard(shard, barrier.of(shard))));
   }
 
@@ -723,10 +727,11 @@ public final class Acceptor {
       engine.flushAll(
           Answer.of(
               done -> shard.execute(this::resume),
-              failure -> shard.execute(() -> shard.schedule(RETRY_NANOS, this::flush))));
+              failure -> shard.execute(() -> shard.schedule(backoff.nextNanos(), this::flush))));
     }
 
     private void resume() {
+      backoff.reset();
       isInDoubt = false;
       registers.resume();
     }

@@ -10,7 +10,9 @@ import io.quorate.coordinator.request.Coordinator.PartitionRows;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.environment.Answer;
+import io.quorate.environment.Backoff;
 import io.quorate.environment.Clock;
+import io.quorate.environment.Randomness;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.InternalTable;
@@ -51,7 +53,6 @@ final class RegisterSweep {
   private static final int PAGE_ROWS = 100;
 
   private static final int MAX_PAGE_ROWS = 1_000;
-  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -64,9 +65,11 @@ final class RegisterSweep {
   private final LocalReplica local;
   private final Replicas replicas;
   private final Acceptor acceptor;
+  private final Backoff backoff;
 
   RegisterSweep(
       Clock clock,
+      Randomness random,
       Shard shard,
       MetadataRing ring,
       LocalReplica local,
@@ -78,6 +81,7 @@ final class RegisterSweep {
     this.local = local;
     this.replicas = replicas;
     this.acceptor = acceptor;
+    this.backoff = Backoff.afterFailure(random);
   }
 
   void start() {
@@ -125,7 +129,7 @@ final class RegisterSweep {
   private void noteLater(RangePosition from, ReplicaRefusal refusal) {
     log.warn("cannot read the open conditional updates: {}", refusal.why());
     acceptor.refuseEarlyReads(refusal);
-    shard.schedule(RETRY_NANOS, () -> noteOpen(from));
+    shard.schedule(backoff.nextNanos(), () -> noteOpen(from));
   }
 
   private void repeat() {

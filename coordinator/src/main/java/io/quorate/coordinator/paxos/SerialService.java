@@ -70,6 +70,7 @@ public final class SerialService {
     this.acceptor =
         new Acceptor(
             clock,
+            environment.random(),
             shards,
             replicas.local(),
             barrier,
@@ -81,7 +82,8 @@ public final class SerialService {
                 hostId, clock, environment.random(), timestamps, ring, replicas, acceptor),
             shards);
     this.sweep =
-        new RegisterSweep(clock, shards.get(0), ring, replicas.local(), replicas, acceptor);
+        new RegisterSweep(
+            clock, environment.random(), shards.get(0), ring, replicas.local(), replicas, acceptor);
     sweep.start();
     requests.onOwned(
         Verb.PAXOS,

@@ -9,6 +9,7 @@ import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Shard;
+import io.quorate.environment.Throttle;
 import io.quorate.sstable.RangeCommand;
 import io.quorate.sstable.row.Digest;
 import io.quorate.sstable.row.Purge;
@@ -18,7 +19,6 @@ import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.TokenRange;
 import java.util.Arrays;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Reads the rows of this node in a token range, and computes their checksums. Reads page by page,
@@ -101,7 +101,8 @@ final class RangeChecksum implements Answer<RangeRows, ReplicaRefusal> {
   private final long deadlineNanos;
   private final Answer<Result, ReplicaRefusal> answer;
   private final RangeSums sums;
-  private final long begunNanos;
+  private final Throttle ofRequest;
+  private final Throttle ofNode;
   private RangePosition from;
   private long bytes;
 
@@ -109,6 +110,7 @@ final class RangeChecksum implements Answer<RangeRows, ReplicaRefusal> {
       Clock clock,
       Shard shard,
       LocalReplica local,
+      Throttle ofNode,
       Request request,
       long deadlineNanos,
       Answer<Result, ReplicaRefusal> answer) {
@@ -119,23 +121,26 @@ final class RangeChecksum implements Answer<RangeRows, ReplicaRefusal> {
     this.deadlineNanos = deadlineNanos;
     this.answer = answer;
     this.sums = new RangeSums(request.range, request.leftOut);
-    this.begunNanos = clock.nanos();
+    this.ofRequest = new Throttle(clock, request.bytesPerSecond);
+    this.ofNode = ofNode;
     this.from = RangePosition.startOf(request.range.first());
   }
 
   /**
    * Begins on the current shard, which also gets the answer.
    *
+   * @param ofNode the budget of the node for all fetches and repairs
    * @param deadlineNanos after this time nobody waits for the answer
    */
   static void start(
       Clock clock,
       Shard shard,
       LocalReplica local,
+      Throttle ofNode,
       Request request,
       long deadlineNanos,
       Answer<Result, ReplicaRefusal> answer) {
-    new RangeChecksum(clock, shard, local, request, deadlineNanos, answer).readPage();
+    new RangeChecksum(clock, shard, local, ofNode, request, deadlineNanos, answer).readPage();
   }
 
   private void readPage() {
@@ -153,6 +158,7 @@ final class RangeChecksum implements Answer<RangeRows, ReplicaRefusal> {
 
   @Override
   public void succeeded(RangeRows rows) {
+    long before = bytes;
     for (PartitionRows partition : rows.partitions()) {
       boolean isContinued =
           from.isInsidePartition()
@@ -161,33 +167,26 @@ final class RangeChecksum implements Answer<RangeRows, ReplicaRefusal> {
       sums.add(partition.token(), partition.key(), partition.fragment(), isContinued);
       bytes += partition.fragment().length;
     }
+    long pause = Math.max(ofRequest.pauseNanos(bytes - before), ofNode.pauseNanos(bytes - before));
+    boolean isLate = clock.nanos() + pause - deadlineNanos >= 0;
     RangePosition next = rows.next();
     if (next == null) {
-      answer.succeeded(result());
-      return;
-    }
-    from = next;
-    long pause = pauseNanos();
-    if (clock.nanos() + pause - deadlineNanos >= 0) {
+      after(isLate ? 0 : pause, () -> answer.succeeded(result()));
+    } else if (isLate) {
       answer.failed(
           new ReplicaRefusal(ReplicaRefusal.Kind.TIMEOUT, "its rows could not be read in time"));
-    } else if (pause > 0) {
-      shard.schedule(pause, this::readPage);
     } else {
-      readPage();
+      from = next;
+      after(pause, this::readPage);
     }
   }
 
-  /**
-   * Returns the pause before the next page, which keeps the rate limit. It ends at the deadline.
-   */
-  private long pauseNanos() {
-    if (request.bytesPerSecond == 0) {
-      return 0;
+  private void after(long pauseNanos, Runnable then) {
+    if (pauseNanos > 0) {
+      shard.schedule(pauseNanos, then);
+    } else {
+      then.run();
     }
-    double wanted = (double) TimeUnit.SECONDS.toNanos(1) * bytes / request.bytesPerSecond;
-    long least = (long) Math.min(wanted, (double) (deadlineNanos - begunNanos));
-    return Math.max(0, begunNanos + least - clock.nanos());
   }
 
   private Result result() {

@@ -14,9 +14,12 @@ import io.quorate.coordinator.replica.Reconciliation;
 import io.quorate.coordinator.request.Coordinator.PartitionRows;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.environment.Answer;
+import io.quorate.environment.Backoff;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Done;
+import io.quorate.environment.Randomness;
 import io.quorate.environment.Shard;
+import io.quorate.environment.Throttle;
 import io.quorate.metadata.InternalTable;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.sstable.ReadCommand;
@@ -43,7 +46,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RangeFetch {
   private static final long PAGE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
-  private static final long FULL_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final int FIRST_ROW_LIMIT = 1_024;
 
   /** At least the bytes that a mutation has beside its key and its rows. */
@@ -83,9 +85,19 @@ public final class RangeFetch {
     }
   }
 
-  /** The services of the node that a fetch uses. */
+  /**
+   * The services of the node that a fetch uses.
+   *
+   * @param throttle the budget of the node for all fetches and repairs
+   */
   public record Services(
-      Clock clock, Shard shard, Internode internode, LocalReplica local, Acceptor acceptor) {}
+      Clock clock,
+      Randomness random,
+      Shard shard,
+      Internode internode,
+      LocalReplica local,
+      Acceptor acceptor,
+      Throttle throttle) {}
 
   private final Clock clock;
   private final Shard shard;
@@ -97,8 +109,9 @@ public final class RangeFetch {
   private final boolean ofRegisters;
   private final boolean onlyMissing;
   private final long lastToken;
-  private final long bytesPerSecond;
+  private final Throttle throttle;
   private final Listener listener;
+  private final Backoff backoff;
   private List<UUID> registerTables;
   private boolean acceptsDamage;
   private boolean stopped;
@@ -114,7 +127,6 @@ public final class RangeFetch {
    *     place of its rows
    * @param onlyMissing whether rows are compared with those of this node, and not written if it has
    *     them
-   * @param bytesPerSecond rate limit of this fetch; 0 for none
    */
   public RangeFetch(
       Services node,
@@ -123,7 +135,6 @@ public final class RangeFetch {
       boolean ofRegisters,
       boolean onlyMissing,
       long lastToken,
-      long bytesPerSecond,
       Listener listener) {
     this.clock = node.clock;
     this.shard = node.shard;
@@ -136,8 +147,9 @@ public final class RangeFetch {
     this.ofRegisters = ofRegisters;
     this.onlyMissing = onlyMissing;
     this.lastToken = lastToken;
-    this.bytesPerSecond = bytesPerSecond;
+    this.throttle = node.throttle;
     this.listener = listener;
+    this.backoff = Backoff.afterRefusal(node.random);
   }
 
   /** Also fetches tokens whose data is damaged at the source, as far as it is readable. */
@@ -251,10 +263,9 @@ public final class RangeFetch {
     private final RangeRows rows;
     private final long epoch;
     private final long bytes;
-    private final long begunNanos = clock.nanos();
 
     /** The time at which a partition was applied last. */
-    private long progressNanos = begunNanos;
+    private long progressNanos = clock.nanos();
 
     /** Number of partitions that are being applied, plus one. */
     private int open;
@@ -316,9 +327,9 @@ public final class RangeFetch {
       if (failure != null) {
         fail("cannot apply a page of rows: " + failure);
       } else if (withoutRoom.isEmpty()) {
-        pageApplied(rows, bytes, begunNanos);
+        pageApplied(rows, bytes);
       } else {
-        shard.schedule(FULL_PAUSE_NANOS, () -> apply(withoutRoom));
+        shard.schedule(backoff.nextNanos(), () -> apply(withoutRoom));
       }
     }
   }
@@ -350,23 +361,24 @@ public final class RangeFetch {
             applied::failed));
   }
 
-  private void pageApplied(RangeRows rows, long bytes, long begunNanos) {
+  private void pageApplied(RangeRows rows, long bytes) {
+    backoff.reset();
     RangePosition next = rows.next();
-    if (next == null) {
-      stopped = true;
-      listener.reached(RangePosition.startOf(lastToken), bytes);
-      listener.done();
-      return;
-    }
-    listener.reached(next, bytes);
-    long pause =
-        bytesPerSecond == 0
-            ? 0
-            : begunNanos + TimeUnit.SECONDS.toNanos(1) * bytes / bytesPerSecond - clock.nanos();
+    listener.reached(next == null ? RangePosition.startOf(lastToken) : next, bytes);
+    // The last page is paid for, too. Otherwise many small fetches would have no limit.
+    Runnable then = next == null ? this::end : () -> start(next);
+    long pause = throttle.pauseNanos(bytes);
     if (pause > 0) {
-      shard.schedule(pause, () -> start(next));
+      shard.schedule(pause, then);
     } else {
-      start(next);
+      then.run();
+    }
+  }
+
+  private void end() {
+    if (!stopped) {
+      stopped = true;
+      listener.done();
     }
   }
 

@@ -11,6 +11,7 @@ import io.quorate.coordinator.repair.RangeChecksum.Result;
 import io.quorate.coordinator.replica.ReplicaService;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Environment;
+import io.quorate.environment.Throttle;
 import io.quorate.metadata.NodeInfo;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -25,11 +26,18 @@ public final class RepairService {
   private final Environment environment;
   private final Replicas replicas;
   private final AtomicInteger running = new AtomicInteger();
+  private final Throttle throttle;
 
-  /** Registers a message handler, so it must be created before the messaging starts. */
-  public RepairService(Environment environment, Replicas replicas, ReplicaService requests) {
+  /**
+   * Registers a message handler, so it must be created before the messaging starts.
+   *
+   * @param throttle the budget of the node for all fetches and repairs
+   */
+  public RepairService(
+      Environment environment, Replicas replicas, ReplicaService requests, Throttle throttle) {
     this.environment = environment;
     this.replicas = replicas;
+    this.throttle = throttle;
     requests.onOwned(
         Verb.SUM_RANGE,
         Request::read,
@@ -41,7 +49,7 @@ public final class RepairService {
 
   /** Starts the repair of a table. Called on the shard that runs it. */
   public void repair(TableRepair.Scope scope, TableRepair.Listener listener) {
-    new TableRepair(environment, replicas, this, scope, listener).start();
+    new TableRepair(environment, replicas, this, throttle, scope, listener).start();
   }
 
   private void answer(Request request, long deadlineNanos, Reply reply) {
@@ -75,6 +83,7 @@ public final class RepairService {
         environment.clock(),
         environment.shards().currentOrFirst(),
         replicas.local(),
+        throttle,
         request,
         deadlineNanos,
         answer);

@@ -11,10 +11,11 @@ import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.coordinator.request.RangeRead;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
+import io.quorate.environment.Backoff;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Environment;
-import io.quorate.environment.Randomness;
 import io.quorate.environment.Shard;
+import io.quorate.environment.Throttle;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RepairRounds;
@@ -74,7 +75,9 @@ public final class TableRepair {
   private static final double GROWTH = 256;
 
   private static final int MAX_ATTEMPTS = 4;
-  private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** The time in which a write in progress reaches all replicas. */
+  private static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** The number of attempts while a replica is busy with the repairs of other nodes. */
   private static final int MAX_BUSY = 1_000;
@@ -125,7 +128,8 @@ public final class TableRepair {
    * @param onlyLacking whether to compare only the data that a replica may lack according to {@link
    *     RepairRounds}
    * @param absent replicas that are left out, as if they were none
-   * @param bytesPerSecond rate at which each replica reads; 0 for no limit
+   * @param bytesPerSecond highest rate at which a replica reads for this repair, within the budget
+   *     of its node; 0 for no limit
    */
   public record Scope(
       UUID table,
@@ -143,7 +147,9 @@ public final class TableRepair {
   }
 
   private final Clock clock;
-  private final Randomness random;
+  private final Backoff backoff;
+  private final Throttle ofScope;
+  private final Throttle ofNode;
   private final Shard shard;
   private final MetadataRing ring;
   private final RepairService service;
@@ -163,10 +169,13 @@ public final class TableRepair {
       Environment environment,
       Replicas cluster,
       RepairService service,
+      Throttle ofNode,
       Scope scope,
       Listener listener) {
     this.clock = environment.clock();
-    this.random = environment.random();
+    this.backoff = Backoff.ofBackgroundWork(environment.random());
+    this.ofScope = new Throttle(clock, scope.bytesPerSecond);
+    this.ofNode = ofNode;
     this.shard = environment.shards().currentOrFirst();
     this.ring = cluster.ring();
     this.service = service;
@@ -278,6 +287,7 @@ public final class TableRepair {
 
   private void done(TokenRange piece, long bytes) {
     attempts = 0;
+    backoff.reset();
     timesBusy = 0;
     comparedBytes += bytes;
     listener.compared(bytes, 0.5 + piece.last() / 0x1p64);
@@ -410,7 +420,7 @@ public final class TableRepair {
       } else if (!found.isEmpty() && !scope.onlyLacking) {
         differing = found;
         results.clear();
-        shard.schedule(PAUSE_NANOS, this::sum);
+        shard.schedule(SETTLE_NANOS, this::sum);
         return;
       }
       differences += found.cardinality();
@@ -424,14 +434,14 @@ public final class TableRepair {
     }
 
     private void tryAgain(ReplicaRefusal why) {
-      long pause = PAUSE_NANOS + random.nextLong(PAUSE_NANOS);
+
       boolean isBusy = why.kind() == ReplicaRefusal.Kind.OVERLOADED;
       if (isBusy ? ++timesBusy < MAX_BUSY : ++attempts < MAX_ATTEMPTS) {
         if (why.kind() == ReplicaRefusal.Kind.TIMEOUT) {
           double tokensHere = tokens.last() - (double) tokens.first();
           width = Math.max(1, Math.min(width, tokensHere) / GROWTH);
         }
-        shard.schedule(pause, () -> compareFrom(tokens.first()));
+        shard.schedule(backoff.nextNanos(), () -> compareFrom(tokens.first()));
       } else if (why.kind() == ReplicaRefusal.Kind.TIMEOUT) {
         // One partition can have too many rows for one checksum. A read gets them page by page.
         read(RangePosition.startOf(tokens.first()), tokens.last(), () -> done(tokens, 0));
@@ -476,19 +486,21 @@ public final class TableRepair {
         stopAt(tokens.first());
         return;
       }
-      long begunNanos = clock.nanos();
+
       ReadLimits all = ReadLimits.all(clock.wallSeconds());
       RangeCoordination.startRepair(
           cluster,
           new RangeRead(table, from, last, all, PAGE_ROWS, sinceMicros),
           without(),
-          begunNanos + TIMEOUT_NANOS,
+          clock.nanos() + TIMEOUT_NANOS,
           new Answer<RangeRows, RequestFailure>() {
             @Override
             public void succeeded(RangeRows rows) {
               RangePosition next = rows.next();
               Runnable following = next == null ? then : () -> read(next, last, then);
-              shard.schedule(pauseNanos(rows.sizeBytes(), begunNanos), following);
+              long bytes = rows.sizeBytes();
+              shard.schedule(
+                  Math.max(ofScope.pauseNanos(bytes), ofNode.pauseNanos(bytes)), following);
             }
 
             @Override
@@ -507,15 +519,6 @@ public final class TableRepair {
         }
       }
       return without;
-    }
-
-    /** Returns the pause after a page of rows, which keeps the rate limit. */
-    private long pauseNanos(long bytes, long begunNanos) {
-      if (scope.bytesPerSecond == 0) {
-        return 0;
-      }
-      double least = (double) TimeUnit.SECONDS.toNanos(1) * bytes / scope.bytesPerSecond;
-      return Math.max(0, begunNanos + (long) least - clock.nanos());
     }
   }
 }

@@ -61,15 +61,7 @@ public final class PurgeHorizon implements PurgeRule {
    * compactions find it.
    */
   public void metadataChanged(ClusterMetadata newer) {
-    passShards(0, () -> passShards(0, () -> use(newer)));
-  }
-
-  private void passShards(int index, Runnable then) {
-    if (index == shards.count()) {
-      then.run();
-    } else {
-      shards.get(index).execute(() -> passShards(index + 1, then));
-    }
+    shards.afterAllTwice(() -> use(newer));
   }
 
   private synchronized void use(ClusterMetadata newer) {

@@ -11,6 +11,7 @@ import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.write.BatchEntry.Removal;
 import io.quorate.environment.Answer;
+import io.quorate.environment.Backoff;
 import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.LogLimit;
@@ -57,7 +58,6 @@ public final class BatchLog {
   private static final Logger log = LoggerFactory.getLogger(BatchLog.class);
 
   private static final long REPLAY_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
-  private static final long FINISH_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final int REPLAY_PAGE_ENTRIES = 128;
 
   /** Gives a coordinator that is alive the time to replay its batches itself. */
@@ -71,6 +71,7 @@ public final class BatchLog {
   private final Predicate<UUID> alive;
   private final long replayAfterMicros;
   private final LogLimit logLimit;
+  private final Backoff backoff;
 
   /**
    * Registers message handlers, so it must be created before the messaging starts.
@@ -96,6 +97,7 @@ public final class BatchLog {
     this.alive = alive;
     this.replayAfterMicros = replayAfterNanos / 1_000;
     this.logLimit = new LogLimit(environment.clock());
+    this.backoff = Backoff.afterFailure(environment.random());
     internode.onRequest(
         Verb.BATCH_STORE,
         BatchEntry::readCopy,
@@ -316,7 +318,7 @@ public final class BatchLog {
                     done.run();
                   } else {
                     shard.schedule(
-                        FINISH_PAUSE_NANOS, () -> finish(shard, write, deadlineNanos, done));
+                        backoff.nextNanos(), () -> finish(shard, write, deadlineNanos, done));
                   }
                 }))
         .start();

@@ -11,6 +11,7 @@ import io.quorate.coordinator.repair.RangeFetch;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
+import io.quorate.environment.Throttle;
 import io.quorate.environment.simulated.RecordedAnswer;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.Replication;
@@ -189,16 +190,17 @@ class ForgottenRegistersTest {
         new RangeFetch(
                 new RangeFetch.Services(
                     next.environment.clock(),
+                    next.environment.random(),
                     next.firstShard(),
                     next.internode,
                     next.local,
-                    next.serial.acceptor()),
+                    next.serial.acceptor(),
+                    new Throttle(next.environment.clock(), 0)),
                 old.info,
                 tables.getFirst(),
                 true,
                 false,
                 Long.MAX_VALUE,
-                0,
                 new RangeFetch.Listener() {
                   @Override
                   public void reached(RangePosition position, long bytes) {}

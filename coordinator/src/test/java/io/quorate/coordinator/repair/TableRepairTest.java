@@ -6,6 +6,7 @@ import io.quorate.coordinator.SimulatedReplicas;
 import io.quorate.coordinator.SimulatedReplicas.Peer;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.environment.Answer;
+import io.quorate.environment.Throttle;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange.BeginRound;
 import io.quorate.metadata.MetadataChange.CloseRound;
@@ -243,6 +244,7 @@ class TableRepairTest {
             first.environment.clock(),
             first.firstShard(),
             first.local,
+            new Throttle(first.environment.clock(), 0),
             slow,
             first.environment.clock().nanos() + TimeUnit.MINUTES.toNanos(1),
             Answer.of(result -> {}, refusals::add)));

@@ -19,6 +19,7 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
+import io.quorate.environment.Backoff;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.LogLimit;
@@ -94,8 +95,6 @@ final class TcpMessaging implements Messaging {
    */
   private static final int UNACKNOWLEDGED_LIMIT_MILLIS = 3_000;
 
-  private static final long FIRST_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-  private static final long LAST_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final int QUEUED_BYTES_LIMIT = 16 << 20;
 
   private static final int SHARD_PORTS = 64;
@@ -500,7 +499,8 @@ final class TcpMessaging implements Messaging {
     /** True if a message was sent since the last call of {@link #closeIfIdle}. */
     private boolean isUsed;
 
-    private long backoffNanos = FIRST_BACKOFF_NANOS;
+    private final Backoff backoff =
+        new Backoff(() -> ThreadLocalRandom.current().nextLong(), 50, 1_000);
     private long notBeforeNanos;
 
     Peer(NettyShard shard, Endpoint endpoint) {
@@ -704,7 +704,7 @@ final class TcpMessaging implements Messaging {
     private void connected(Channel open, Identity identity) {
       connecting = false;
       connectAgain = false;
-      backoffNanos = FIRST_BACKOFF_NANOS;
+      backoff.reset();
       channels.add(open);
       channel = open;
       open.write(MessageFrames.hello(identity));
@@ -720,7 +720,7 @@ final class TcpMessaging implements Messaging {
     /** Ends the backoff, so that the next message, often an answer, is not dropped. */
     void retry(boolean usesTls) {
       hasShownTls = usesTls;
-      backoffNanos = FIRST_BACKOFF_NANOS;
+      backoff.reset();
       notBeforeNanos = System.nanoTime();
       connectAgain = connecting;
     }
@@ -734,8 +734,7 @@ final class TcpMessaging implements Messaging {
       waiting.forEach(this::drop);
       waiting.clear();
       waitingBytes = 0;
-      notBeforeNanos = System.nanoTime() + backoffNanos;
-      backoffNanos = Math.min(LAST_BACKOFF_NANOS, 2 * backoffNanos);
+      notBeforeNanos = System.nanoTime() + backoff.nextNanos();
     }
 
     /**

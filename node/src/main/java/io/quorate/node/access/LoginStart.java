@@ -3,6 +3,7 @@ package io.quorate.node.access;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.cql.roles.Passwords;
 import io.quorate.environment.Answer;
+import io.quorate.environment.Backoff;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
@@ -37,7 +38,6 @@ public final class LoginStart implements NodeService {
   private static final Logger log = LoggerFactory.getLogger(LoginStart.class);
   private static final String SUPERUSER = "admin";
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
-  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final Environment environment;
   private final Shard shard;
@@ -45,6 +45,7 @@ public final class LoginStart implements NodeService {
   private final Passwords passwords;
   private final Authenticator authenticator;
   private final @Nullable String password;
+  private final Backoff backoff;
   private boolean hasCaughtUp;
 
   /**
@@ -62,6 +63,7 @@ public final class LoginStart implements NodeService {
     this.passwords = passwords;
     this.authenticator = authenticator;
     this.password = password;
+    this.backoff = Backoff.afterRefusal(environment.random());
   }
 
   /** Takes the first step. Called when the node has read its log of the metadata. */
@@ -76,7 +78,7 @@ public final class LoginStart implements NodeService {
         () -> shard.execute(this::open),
         why -> {
           if (environment.clock().nanos() - deadlineNanos < 0) {
-            shard.schedule(PAUSE_NANOS, () -> catchUp(deadlineNanos));
+            shard.schedule(backoff.nextNanos(), () -> catchUp(deadlineNanos));
           } else {
             log.warn("using the roles on the disk until the metadata ring answers: {}", why);
             shard.execute(this::open);
@@ -96,7 +98,8 @@ public final class LoginStart implements NodeService {
    * @param then called on the shard when a superuser can log in
    */
   public void ensureSuperuser(BiConsumer<String, String> generated, Runnable then) {
-    Runnable again = () -> shard.schedule(PAUSE_NANOS, () -> ensureSuperuser(generated, then));
+    Runnable again =
+        () -> shard.schedule(backoff.nextNanos(), () -> ensureSuperuser(generated, then));
     if (!hasCaughtUp) {
       again.run();
     } else if (superuser(ring.metadata().roles()) != null) {
@@ -144,7 +147,7 @@ public final class LoginStart implements NodeService {
           Role.named(id, freeName(metadata.roles()))
               .withStatus(true, true)
               .with(Credentials.NONE.withPasswordHash(hash));
-      Runnable again = () -> shard.schedule(PAUSE_NANOS, () -> propose(hash));
+      Runnable again = () -> shard.schedule(backoff.nextNanos(), () -> propose(hash));
       ring.change(
           new MetadataChange.ChangeRoles(metadata.epoch(), List.of(role), new TreeSet<>()),
           environment.clock().nanos() + PATIENCE_NANOS,

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param slowQueryMillis duration from which requests are logged as slow; 0 for none
  * @param canaryIntervalMillis pause between two rows that test the cluster; 0 for none
  * @param repairIntervalMillis pause between two repair rounds, which make the replicas equal
- * @param streamBytesPerSecond rate limit for fetching rows when ownership changes; 0 for none
+ * @param streamBytesPerSecond rate limit of the node for streaming and repair together; 0 for none
  * @param backupDirectory the only directory for exports and imports of snapshots
  * @param adminHostNames accepted host names of the admin server; addresses are always accepted
  * @param replaceNode host ID or address of a dead node that this node replaces; null for none

@@ -3,6 +3,7 @@ package io.quorate.node.metadata;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
+import io.quorate.environment.Backoff;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Invariant;
 import io.quorate.environment.Shard;
@@ -27,6 +28,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,6 +50,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class RaftMetadataRing implements MetadataRing, StateMachine {
   private static final Logger log = LoggerFactory.getLogger(RaftMetadataRing.class);
+
+  /** The time after which {@link #proposeWhile} gives an attempt up. */
+  private static final long PROPOSAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final Environment environment;
   private final Shard shard;
@@ -170,6 +176,26 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
                         failed.accept(refused.reason().explanation());
                   }
                 }));
+  }
+
+  /**
+   * Proposes a change again and again, until it has taken effect or is no longer needed.
+   *
+   * @param caller the calling shard, on which {@code isWanted} is asked before each attempt
+   */
+  public void proposeWhile(BooleanSupplier isWanted, MetadataChange change, Shard caller) {
+    proposeWhile(isWanted, change, caller, Backoff.afterRefusal(environment.random()));
+  }
+
+  private void proposeWhile(
+      BooleanSupplier isWanted, MetadataChange change, Shard caller, Backoff backoff) {
+    if (isWanted.getAsBoolean()) {
+      Runnable again = () -> proposeWhile(isWanted, change, caller, backoff);
+      change(
+          change,
+          environment.clock().nanos() + PROPOSAL_NANOS,
+          Answer.ended(() -> caller.schedule(backoff.nextNanos(), again)));
+    }
   }
 
   @Override

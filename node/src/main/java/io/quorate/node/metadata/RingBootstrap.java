@@ -1,5 +1,7 @@
 package io.quorate.node.metadata;
 
+import io.quorate.environment.Backoff;
+import io.quorate.environment.Randomness;
 import io.quorate.environment.Shard;
 import io.quorate.raft.PeerId;
 import io.quorate.raft.Ring;
@@ -40,14 +42,14 @@ final class RingBootstrap {
   private static final long LISTEN_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-  private static final int ROUNDS_PER_LOG_LINE = 40;
+  private static final int ROUNDS_PER_LOG_LINE = 25;
 
   private final Shard shard;
   private final MetadataRecovery recovery;
   private final Set<PeerId> others;
   private final Supplier<Set<PeerId>> liveMembers;
   private final Runnable founded;
+  private final Backoff backoff;
   private int rounds;
 
   /** Nodes that have not answered while this node waits to form the ring. Read by any thread. */
@@ -60,6 +62,7 @@ final class RingBootstrap {
    */
   RingBootstrap(
       Shard shard,
+      Randomness random,
       MetadataRecovery recovery,
       Set<PeerId> others,
       Supplier<Set<PeerId>> liveMembers,
@@ -69,6 +72,7 @@ final class RingBootstrap {
     this.others = Set.copyOf(others);
     this.liveMembers = liveMembers;
     this.founded = founded;
+    this.backoff = Backoff.afterRefusal(random);
   }
 
   /**
@@ -113,7 +117,7 @@ final class RingBootstrap {
     if (++rounds % ROUNDS_PER_LOG_LINE == 0) {
       log.info("waiting for all configured voters to form the metadata ring; missing: {}", silent);
     }
-    shard.schedule(PAUSE_NANOS, this::ask);
+    shard.schedule(backoff.nextNanos(), this::ask);
   }
 
   /** Returns whether a node has no entries of any ring. */

@@ -2,7 +2,9 @@ package io.quorate.node.metadata;
 
 import io.quorate.coordinator.index.ColumnIndex;
 import io.quorate.environment.Answer;
+import io.quorate.environment.Backoff;
 import io.quorate.environment.Done;
+import io.quorate.environment.Randomness;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.KeyspaceMetadata;
@@ -15,7 +17,6 @@ import io.quorate.sstable.table.TableSettings;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,17 +28,17 @@ import org.slf4j.LoggerFactory;
 public final class SchemaFollower {
   private static final Logger log = LoggerFactory.getLogger(SchemaFollower.class);
 
-  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
-
   private final StorageEngine engine;
   private final Shard shard;
+  private final Backoff backoff;
 
   /** The metadata that were applied last. */
   private ClusterMetadata known = ClusterMetadata.EMPTY;
 
-  public SchemaFollower(StorageEngine engine, Shard shard) {
+  public SchemaFollower(StorageEngine engine, Shard shard, Randomness random) {
     this.engine = engine;
     this.shard = shard;
+    this.backoff = Backoff.afterFailure(random);
   }
 
   /**
@@ -132,8 +133,8 @@ public final class SchemaFollower {
    * it, but publishes new metadata: other tables are not affected.
    */
   private void createLater(UUID id, IOException failure) {
-    log.error("cannot create table {}; retrying in 1 s: {}", id, failure.getMessage());
-    shard.schedule(RETRY_NANOS, () -> createAgain(id));
+    log.error("cannot create table {}; retrying: {}", id, failure.getMessage());
+    shard.schedule(backoff.nextNanos(), () -> createAgain(id));
   }
 
   private void createAgain(UUID id) {
@@ -186,8 +187,8 @@ public final class SchemaFollower {
                 done.run();
                 return;
               }
-              log.error("cannot truncate table {}; retrying in 1 s: {}", id, failure.getMessage());
-              shard.schedule(RETRY_NANOS, () -> truncate(id, epoch, done));
+              log.error("cannot truncate table {}; retrying: {}", id, failure.getMessage());
+              shard.schedule(backoff.nextNanos(), () -> truncate(id, epoch, done));
             }));
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.node.metadata;
 
+import io.quorate.environment.Backoff;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.Shard;
@@ -25,7 +26,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class VotingRight {
   private static final Logger log = LoggerFactory.getLogger(VotingRight.class);
-  private static final long SETTLE_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long LOOK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final Environment environment;
@@ -39,6 +39,7 @@ public final class VotingRight {
   private final RaftNode raft;
   private final MetadataRecovery recovery;
   private final Supplier<Set<PeerId>> liveMembers;
+  private final Backoff backoff;
 
   /** True if this node may vote, according to its identity on disk. */
   private boolean isEligible;
@@ -75,6 +76,7 @@ public final class VotingRight {
     this.raft = raft;
     this.recovery = recovery;
     this.liveMembers = liveMembers;
+    this.backoff = Backoff.afterFailure(environment.random());
   }
 
   /** Starts to update the right to vote when the metadata change. */
@@ -96,7 +98,9 @@ public final class VotingRight {
     }
     Set<PeerId> others = new TreeSet<>(firstVoters);
     if (!isEligible && !isReplacement && others.remove(RaftMetadataRing.peer(self))) {
-      RingBootstrap begun = new RingBootstrap(shard, recovery, others, liveMembers, this::settle);
+      RingBootstrap begun =
+          new RingBootstrap(
+              shard, environment.random(), recovery, others, liveMembers, this::settle);
       bootstrap = begun;
       begun.start();
     }
@@ -166,7 +170,7 @@ public final class VotingRight {
         failure -> {
           log.error("this node cannot vote yet: {}", FileFailure.describe(failure));
           shard.schedule(
-              SETTLE_AGAIN_NANOS,
+              backoff.nextNanos(),
               () -> {
                 isSettling = false;
                 settle();

@@ -2,6 +2,7 @@ package io.quorate.node.ownership;
 
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
+import io.quorate.environment.Backoff;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ChangeOutcome;
@@ -33,7 +34,6 @@ import org.slf4j.LoggerFactory;
 public final class Joining {
   private static final Logger log = LoggerFactory.getLogger(Joining.class);
   private static final long ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(5);
-  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /**
    * Time to listen to gossip before a node counts as dead; longer than the failure detector needs.
@@ -54,6 +54,7 @@ public final class Joining {
   private final Predicate<UUID> alive;
   private final Listener listener;
   private final long begunNanos;
+  private final Backoff backoff;
   private boolean isJoined;
 
   /** True once the metadata have contained this node at its own address. */
@@ -114,6 +115,7 @@ public final class Joining {
     this.alive = alive;
     this.listener = listener;
     this.begunNanos = environment.clock().nanos();
+    this.backoff = Backoff.afterRefusal(environment.random());
   }
 
   /** Starts to join. Called on the shard when the metadata log has been read. */
@@ -185,7 +187,7 @@ public final class Joining {
   }
 
   private void retry() {
-    shard.schedule(PAUSE_NANOS, this::joinWithNewestMetadata);
+    shard.schedule(backoff.nextNanos(), this::joinWithNewestMetadata);
   }
 
   /**

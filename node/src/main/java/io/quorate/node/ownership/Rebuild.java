@@ -125,12 +125,8 @@ public final class Rebuild {
     runningFor = metadata.ownershipEpoch();
     Streaming begun =
         streamingFactory.of(
-            pieces,
-            FILE,
-            runningFor,
-            () -> 1,
-            () -> finish(finished),
-            "rebuild from " + datacenter);
+            pieces, FILE, runningFor, () -> finish(finished), "rebuild from " + datacenter);
+
     running = begun;
     begun.start();
     return begun.task();

@@ -1,6 +1,8 @@
 package io.quorate.node.ownership;
 
 import io.quorate.coordinator.repair.RangeFetch;
+import io.quorate.environment.Backoff;
+import io.quorate.environment.Randomness;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.KeyspaceMetadata;
@@ -42,10 +44,8 @@ import org.slf4j.LoggerFactory;
 public final class Streaming {
   private static final Logger log = LoggerFactory.getLogger(Streaming.class);
 
-  /** Number of pieces that are fetched concurrently; they share the rate limit. */
+  /** Number of pieces that are fetched concurrently. */
   static final int CONCURRENCY = 2;
-
-  private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** Time between two flushes of a table. A restart repeats at most the pieces of this time. */
   static final long FLUSH_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -131,6 +131,7 @@ public final class Streaming {
   private final StorageTask task;
   private final ArrayDeque<Piece> waiting = new ArrayDeque<>();
   private final List<PieceFetch> running = new ArrayList<>();
+  private final Backoff backoff;
 
   /** The names of completed pieces whose rows may not be durable yet, by table. */
   private final Map<UUID, List<String>> unflushed = new HashMap<>();
@@ -153,6 +154,7 @@ public final class Streaming {
    */
   Streaming(
       Shard shard,
+      Randomness random,
       List<Piece> all,
       Tables tables,
       Fetches fetches,
@@ -165,6 +167,7 @@ public final class Streaming {
     this.doneLog = doneLog;
     this.finished = finished;
     this.task = task;
+    this.backoff = Backoff.afterFailure(random);
     Set<String> done = doneLog.done();
     all.stream()
         .filter(piece -> done.isEmpty() || !done.contains(piece.name()))
@@ -309,9 +312,9 @@ public final class Streaming {
     @Override
     public void failed(String why) {
       running.remove(fetch);
-      log.warn("fetching rows of table {} failed; retrying in 1 s: {}", piece.table(), why);
+      log.warn("fetching rows of table {} failed; retrying: {}", piece.table(), why);
       progress = new Progress(donePieces, pieces, progress.bytes(), why);
-      shard.schedule(PAUSE_NANOS, this::retry);
+      shard.schedule(backoff.nextNanos(), this::retry);
     }
 
     private void retry() {

@@ -3,6 +3,7 @@ package io.quorate.node.ownership;
 import io.quorate.coordinator.repair.RangeFetch;
 import io.quorate.coordinator.replica.PurgeHorizon;
 import io.quorate.environment.Answer;
+import io.quorate.environment.Backoff;
 import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
@@ -28,7 +29,6 @@ import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,7 +36,6 @@ import org.slf4j.LoggerFactory;
 /**
  * Creates {@link Streaming} instances.
  *
- * @param bytesPerSecond rate limit of this node; 0 for none
  * @param tables returns whether a table still exists
  * @param durable returns whether a write to a table is durable when it is acknowledged
  * @param notes executes the writes of {@link StreamingLog} in order
@@ -48,13 +47,11 @@ public record StreamingFactory(
     StorageEngine engine,
     RangeFetch.Services fetches,
     Path dataDirectory,
-    long bytesPerSecond,
     Predicate<UUID> tables,
     Predicate<UUID> durable,
     Executor notes,
     Consumer<StorageTask> tasks) {
   private static final Logger log = LoggerFactory.getLogger(StreamingFactory.class);
-  private static final long RETRY_NANOS = 1_000_000_000;
 
   /** New writes arrive while old rows are removed. */
   private static final long MARGIN_SECONDS = 600;
@@ -97,12 +94,17 @@ public record StreamingFactory(
             .add(new TokenRange(piece.firstToken(), piece.lastToken()));
       }
     }
-    removeNext(metadata, new ArrayDeque<>(tokens.entrySet()), then);
+    removeNext(
+        metadata,
+        new ArrayDeque<>(tokens.entrySet()),
+        Backoff.afterFailure(environment.random()),
+        then);
   }
 
   private void removeNext(
       ClusterMetadata metadata,
       ArrayDeque<Map.Entry<UUID, SortedSet<TokenRange>>> waiting,
+      Backoff backoff,
       Runnable then) {
     Map.Entry<UUID, SortedSet<TokenRange>> next = waiting.peek();
     if (next == null) {
@@ -115,7 +117,7 @@ public record StreamingFactory(
         CompactionSettings.purgesByAge(table.options().compaction())
             ? now - MARGIN_SECONDS
             : PurgeHorizon.purgedBeforeSeconds(metadata, table, now);
-    Runnable again = () -> removeNext(metadata, waiting, then);
+    Runnable again = () -> removeNext(metadata, waiting, backoff, then);
     Answer<Done, IOException> removed =
         Answer.of(
             done ->
@@ -125,7 +127,7 @@ public record StreamingFactory(
                 }),
             failure -> {
               log.warn("cannot remove outdated rows of {} yet: {}", table, failure.getMessage());
-              shard.execute(() -> shard.schedule(RETRY_NANOS, again));
+              shard.execute(() -> shard.schedule(backoff.nextNanos(), again));
             });
     List<TokenRange> tokens = List.copyOf(next.getValue());
     long beforeMicros = TimeUnit.SECONDS.toMicros(before);
@@ -136,7 +138,7 @@ public record StreamingFactory(
             removed::failed));
   }
 
-  private RangeFetch fetch(Streaming.Piece piece, int share, RangeFetch.Listener listener) {
+  private RangeFetch fetch(Streaming.Piece piece, RangeFetch.Listener listener) {
     return new RangeFetch(
             fetches,
             piece.source(),
@@ -144,7 +146,6 @@ public record StreamingFactory(
             piece.ofRegisters(),
             piece.onlyMissing(),
             piece.lastToken(),
-            bytesPerSecond / Streaming.CONCURRENCY / Math.max(1, share),
             listener)
         .withRegistersOf(piece.tables());
   }
@@ -162,6 +163,8 @@ public record StreamingFactory(
   }
 
   private final class NodeTables implements Streaming.Tables {
+    private final Backoff backoff = Backoff.afterFailure(environment.random());
+
     @Override
     public boolean exists(UUID table) {
       return tables.test(table);
@@ -192,9 +195,8 @@ public record StreamingFactory(
           Answer.of(
               done -> shard.execute(then),
               failure -> {
-                log.warn(
-                    "cannot flush the fetched rows; retrying in 1 s: {}", failure.getMessage());
-                shard.execute(() -> shard.schedule(RETRY_NANOS, () -> flushAll(then)));
+                log.warn("cannot flush the fetched rows; retrying: {}", failure.getMessage());
+                shard.execute(() -> shard.schedule(backoff.nextNanos(), () -> flushAll(then)));
               }));
     }
   }
@@ -202,24 +204,20 @@ public record StreamingFactory(
   /**
    * @param file name of the log of fetched pieces, in the data directory
    * @param number identifies the purpose of the fetch in the log
-   * @param share number of concurrent fetches of this node, which share the rate limit
    * @param finished called once, on the shard
    * @param what name of the task, for administrators
    */
   Streaming of(
-      List<Streaming.Piece> pieces,
-      String file,
-      long number,
-      IntSupplier share,
-      Runnable finished,
-      String what) {
+      List<Streaming.Piece> pieces, String file, long number, Runnable finished, String what) {
+
     StorageTask task = new StorageTask(StorageTask.Kind.STREAM, what);
     tasks.accept(task);
     return new Streaming(
         shard,
+        environment.random(),
         pieces,
         new NodeTables(),
-        (piece, listener) -> new FromNode(fetch(piece, share.getAsInt(), listener)),
+        (piece, listener) -> new FromNode(fetch(piece, listener)),
         StreamingLog.open(environment.files(), notes, dataDirectory.resolve(file), number),
         finished,
         task);

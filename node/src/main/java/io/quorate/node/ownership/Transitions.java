@@ -1,10 +1,7 @@
 package io.quorate.node.ownership;
 
-import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.environment.Answer;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
-import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.Transition;
@@ -16,8 +13,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,8 +25,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Transitions implements NodeService {
   private static final Logger log = LoggerFactory.getLogger(Transitions.class);
-  private static final long ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(5);
-  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final Environment environment;
   private final Shard shard;
@@ -133,7 +126,9 @@ public final class Transitions implements NodeService {
       // Pass all shards twice, since a request that was planned with the previous step may be
       // handed from one shard to another. Then wait until the step is durable: otherwise this node
       // could use the previous step again after a power loss.
-      passShards(0, () -> passShards(0, () -> ring.whenDurable(() -> acknowledged(step))));
+      environment
+          .shards()
+          .afterAllTwice(() -> shard.execute(() -> ring.whenDurable(() -> acknowledged(step))));
     }
   }
 
@@ -151,18 +146,11 @@ public final class Transitions implements NodeService {
     }
   }
 
-  private void passShards(int index, Runnable then) {
-    if (index == environment.shards().count()) {
-      shard.execute(then);
-    } else {
-      environment.shards().get(index).execute(() -> passShards(index + 1, then));
-    }
-  }
-
   private void proposeAcknowledgement(Step step) {
-    propose(
+    ring.proposeWhile(
+        () -> acknowledging.get(step.transition()) == step.step() && isAwaited(step),
         new MetadataChange.AcknowledgeStep(step.transition(), step.step(), hostId),
-        () -> acknowledging.get(step.transition()) == step.step() && isAwaited(step));
+        shard);
   }
 
   private boolean isAwaited(Step step) {
@@ -180,7 +168,6 @@ public final class Transitions implements NodeService {
               pieces,
               StreamingLog.name(number),
               number,
-              streaming::size,
               () -> proposeFetched(number),
               transition.describe());
       streaming.put(number, begun);
@@ -201,40 +188,12 @@ public final class Transitions implements NodeService {
   }
 
   private void proposeFetched(long number) {
-    propose(
-        new MetadataChange.FinishStreaming(number, hostId),
+    ring.proposeWhile(
         () -> {
           Transition now = ring.metadata().transition(number);
           return now != null && now.receivers().contains(hostId);
-        });
-  }
-
-  /** Proposes a change repeatedly until it has taken effect or is no longer needed. */
-  private void propose(MetadataChange change, BooleanSupplier stillWanted) {
-    if (!stillWanted.getAsBoolean()) {
-      return;
-    }
-    ring.change(
-        change,
-        environment.clock().nanos() + ATTEMPT_NANOS,
-        new Answer<>() {
-          @Override
-          public void succeeded(ChangeOutcome outcome) {
-            again();
-          }
-
-          @Override
-          public void failed(RequestFailure failure) {
-            again();
-          }
-
-          private void again() {
-            shard.execute(() -> {
-              if (stillWanted.getAsBoolean()) {
-                shard.schedule(PAUSE_NANOS, () -> propose(change, stillWanted));
-              }
-            });
-          }
-        });
+        },
+        new MetadataChange.FinishStreaming(number, hostId),
+        shard);
   }
 }

@@ -49,18 +49,13 @@ public final class DamagedRegisters implements NodeService {
 
   private final RoundServices node;
   private final RangeFetch.Services fetches;
-  private final long bytesPerSecond;
 
   /** The reason of the last failure, which is not logged again. */
   private String trouble = "";
 
-  /**
-   * @param bytesPerSecond rate limit for fetching; 0 for none
-   */
-  public DamagedRegisters(RoundServices node, RangeFetch.Services fetches, long bytesPerSecond) {
+  public DamagedRegisters(RoundServices node, RangeFetch.Services fetches) {
     this.node = node;
     this.fetches = fetches;
-    this.bytesPerSecond = bytesPerSecond;
   }
 
   @Override
@@ -261,7 +256,6 @@ public final class DamagedRegisters implements NodeService {
               part.content != Content.ROWS,
               false,
               part.tokens.last(),
-              bytesPerSecond,
               listener);
       (part.content == Content.READABLE_REGISTERS ? fetch.acceptingDamage() : fetch)
           .start(RangePosition.startOf(part.tokens.first()));

@@ -2,6 +2,7 @@ package io.quorate.node.repair;
 
 import io.quorate.coordinator.repair.RangeFetch;
 import io.quorate.environment.Answer;
+import io.quorate.environment.Backoff;
 import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
@@ -59,12 +60,6 @@ public final class DamagedRows implements NodeService {
   private static final Logger log = LoggerFactory.getLogger(DamagedRows.class);
   private static final long LOOK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** Short enough that the rows are restored within a minute after another replica is back. */
-  private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(40);
-
-  /** The longest pause if no other node has the rows. */
-  private static final long MAX_PAUSE_WITHOUT_SOURCE_NANOS = TimeUnit.MINUTES.toNanos(5);
-
   private final Environment environment;
   private final Shard shard;
   private final UUID hostId;
@@ -74,18 +69,16 @@ public final class DamagedRows implements NodeService {
   private final RangeFetch.Services fetches;
   private final Predicate<UUID> alive;
   private final Runnable countersRestored;
-  private final long bytesPerSecond;
   private final Consumer<StorageTask> tasks;
   private final Map<UUID, Pause> pauses = new HashMap<>();
 
   /** The time of the next attempt for a table that could not be restored. */
-  private record Pause(long untilNanos, long lengthNanos) {}
+  private record Pause(long untilNanos, Backoff backoff, boolean hasSource) {}
 
   /**
    * @param alive returns whether another node is considered alive
    * @param countersRestored called when the totals in a table with counters may be older than
    *     before
-   * @param bytesPerSecond rate limit for fetching rows; 0 for none
    * @param tasks receives a task for each table that is restored
    */
   public DamagedRows(
@@ -93,7 +86,6 @@ public final class DamagedRows implements NodeService {
       RangeFetch.Services fetches,
       Predicate<UUID> alive,
       Runnable countersRestored,
-      long bytesPerSecond,
       Consumer<StorageTask> tasks) {
     this.environment = node.environment();
     this.shard = node.shard();
@@ -104,7 +96,7 @@ public final class DamagedRows implements NodeService {
     this.fetches = fetches;
     this.alive = alive;
     this.countersRestored = countersRestored;
-    this.bytesPerSecond = bytesPerSecond;
+
     this.tasks = tasks;
   }
 
@@ -172,12 +164,14 @@ public final class DamagedRows implements NodeService {
 
   private void pause(UUID table) {
     Pause last = pauses.get(table);
-    long longest =
-        canFetchSome(ring.metadata(), hostId, engine.repairState().damagedTokens())
-            ? MAX_PAUSE_NANOS
-            : MAX_PAUSE_WITHOUT_SOURCE_NANOS;
-    long length = last == null ? LOOK_EVERY_NANOS : Math.min(longest, 2 * last.lengthNanos);
-    pauses.put(table, new Pause(environment.clock().nanos() + length, length));
+    boolean hasSource = canFetchSome(ring.metadata(), hostId, engine.repairState().damagedTokens());
+    // If no other node has the rows, further attempts are unlikely to succeed.
+    Backoff backoff =
+        last != null && last.hasSource == hasSource
+            ? last.backoff
+            : new Backoff(environment.random(), 5_000, hasSource ? 40_000 : 300_000);
+    pauses.put(
+        table, new Pause(environment.clock().nanos() + backoff.nextNanos(), backoff, hasSource));
   }
 
   /**
@@ -371,7 +365,6 @@ public final class DamagedRows implements NodeService {
               false,
               false,
               tokens.last(),
-              bytesPerSecond,
               new RangeFetch.Listener() {
                 @Override
                 public void reached(RangePosition position, long bytes) {

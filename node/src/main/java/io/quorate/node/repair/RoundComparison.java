@@ -2,6 +2,8 @@ package io.quorate.node.repair;
 
 import io.quorate.coordinator.repair.TableRepair.Report;
 import io.quorate.coordinator.repair.TableRepair.Scope;
+import io.quorate.environment.Backoff;
+import io.quorate.environment.Randomness;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.KeyspaceMetadata;
@@ -13,7 +15,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -33,7 +34,6 @@ import java.util.function.BooleanSupplier;
  * <p>Owned by one shard.
  */
 final class RoundComparison {
-  private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /** The rate at which each replica reads the rows of the second part. */
   private static final long CHECK_BYTES_PER_SECOND = 4 << 20;
@@ -46,6 +46,7 @@ final class RoundComparison {
   private final Runnable done;
   private final ArrayDeque<Scope> lacking = new ArrayDeque<>();
   private final ArrayDeque<Scope> checks = new ArrayDeque<>();
+  private final Backoff backoff;
 
   /**
    * @param bytesPerSecond rate at which each replica reads the data of the first part; 0 for no
@@ -55,6 +56,7 @@ final class RoundComparison {
    */
   RoundComparison(
       Shard shard,
+      Randomness random,
       ClusterMetadata metadata,
       TableRepairs repairs,
       RepairCounters counters,
@@ -68,6 +70,7 @@ final class RoundComparison {
     this.progress = progress;
     this.isObsolete = isObsolete;
     this.done = done;
+    this.backoff = Backoff.ofBackgroundWork(random);
     RepairRounds rounds = metadata.repairRounds();
     Set<UUID> absent = new TreeSet<>(rounds.newest().absent());
     for (KeyspaceMetadata keyspace : metadata.keyspaces()) {
@@ -113,6 +116,7 @@ final class RoundComparison {
   private void ended(Scope scope, Report report) {
     counters.compared(report);
     if (report.skipped().isEmpty()) {
+      backoff.reset();
       next();
       return;
     }
@@ -125,6 +129,6 @@ final class RoundComparison {
             scope.onlyLacking(),
             scope.absent(),
             scope.bytesPerSecond()));
-    shard.schedule(PAUSE_NANOS, this::next);
+    shard.schedule(backoff.nextNanos(), this::next);
   }
 }

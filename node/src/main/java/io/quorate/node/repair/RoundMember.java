@@ -102,7 +102,8 @@ public final class RoundMember implements NodeService {
   /**
    * @param last the last round that this node closed before its start
    * @param alive returns whether another node is considered alive
-   * @param bytesPerSecond rate limit for streaming; 0 for none. Comparisons use a quarter of it
+   * @param bytesPerSecond rate limit for streaming; 0 for none. A comparison uses at most a quarter
+   *     of it
    * @param fail receives the reason if this node must not serve any more
    */
   public RoundMember(
@@ -335,6 +336,7 @@ public final class RoundMember implements NodeService {
         () -> isStopped || node.ring().metadata().repairRounds().newest().stepEpoch() != step;
     new RoundComparison(
             node.shard(),
+            node.environment().random(),
             metadata,
             repairs,
             counters,

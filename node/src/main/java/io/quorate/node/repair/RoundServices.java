@@ -40,7 +40,6 @@ public record RoundServices(
   static final long MAX_PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(10);
 
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
-  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /** Returns the time after which a round continues without a node. */
   long patienceNanos() {
@@ -68,13 +67,7 @@ public record RoundServices(
 
   /** Proposes a change until it has taken effect or is no longer needed. */
   void propose(MetadataChange change, BooleanSupplier isWanted) {
-    if (isWanted.getAsBoolean()) {
-      Runnable again = () -> shard.schedule(PAUSE_NANOS, () -> propose(change, isWanted));
-      ring.change(
-          change,
-          environment.clock().nanos() + PATIENCE_NANOS,
-          Answer.ended(() -> shard.execute(again)));
-    }
+    ring.proposeWhile(isWanted, change, shard);
   }
 
   /**
@@ -82,14 +75,6 @@ public record RoundServices(
    * these add.
    */
   void passShards(Runnable then) {
-    pass(0, () -> pass(0, () -> shard.execute(then)));
-  }
-
-  private void pass(int index, Runnable then) {
-    if (index == environment.shards().count()) {
-      then.run();
-    } else {
-      environment.shards().get(index).execute(() -> pass(index + 1, then));
-    }
+    environment.shards().afterAllTwice(() -> shard.execute(then));
   }
 }

@@ -98,6 +98,7 @@ class StreamingTest {
     Streaming streaming =
         new Streaming(
             environment.shards().get(0),
+            environment.random(),
             List.of(pieces),
             tables,
             this::fetch,

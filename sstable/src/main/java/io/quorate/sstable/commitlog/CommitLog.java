@@ -1,5 +1,6 @@
 package io.quorate.sstable.commitlog;
 
+import io.quorate.environment.Backoff;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
@@ -44,7 +45,6 @@ import org.jspecify.annotations.Nullable;
  * methods that say so. All others belong to the log's thread.
  */
 public final class CommitLog {
-  private static final long RETRY_NANOS = 250_000_000L;
 
   /** A refusal that lasts, or comes and goes, is logged once in this time. */
   private static final long LOG_AGAIN_NANOS = 60_000_000_000L;
@@ -66,6 +66,7 @@ public final class CommitLog {
   private final CommitLogSegments segments;
   private final Shards shards;
   private final List<LogAppender> appenders = new ArrayList<>();
+  private final Backoff backoff;
 
   /**
    * True if no task of this log is queued or runs. The next shard that hands over a batch queues
@@ -156,6 +157,7 @@ public final class CommitLog {
     this.thread = environment.background().essential("commitlog");
     this.timers = environment.shards().get(0);
     this.segments = new CommitLogSegments(environment, beginning, options, events);
+    this.backoff = Backoff.afterFailure(environment.random());
     this.writer =
         new SegmentWriter(environment.files(), options.segmentBytes(), beginning.earlier());
     this.nextSegmentId = beginning.firstSegmentId();
@@ -471,7 +473,7 @@ public final class CommitLog {
       isAcceptanceLogged = false;
       events.writesRefused(reason);
     }
-    timers.schedule(RETRY_NANOS, () -> thread.execute(this::tryAgain));
+    timers.schedule(backoff.nextNanos(), () -> thread.execute(this::tryAgain));
   }
 
   /** Accepts writes again if a segment can be created. Runs without waiting for a write. */
@@ -483,6 +485,7 @@ public final class CommitLog {
     try {
       beginNext();
       refusal = null;
+      backoff.reset();
       // Writes that nobody waited for are missing in the log. Only the memtables have them.
       segments.flushAll();
       if (!isAcceptanceLogged) {

@@ -1,5 +1,6 @@
 package io.quorate.sstable.commitlog;
 
+import io.quorate.environment.Backoff;
 import io.quorate.environment.DiskFullException;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileSystem;
@@ -29,7 +30,6 @@ import org.jspecify.annotations.Nullable;
  * any thread. The list of closed segments belongs to the thread of this class.
  */
 final class CommitLogSegments {
-  private static final long ARCHIVE_RETRY_NANOS = 10_000_000_000L;
 
   private final Path directory;
   private final FileSystem files;
@@ -38,6 +38,7 @@ final class CommitLogSegments {
   private final Executor thread;
   private final @Nullable CommitLogArchive archive;
   private final Shard timers;
+  private final Backoff backoff;
   private boolean retryPlanned;
 
   /** Files that can be reused once the removal of their old names is durable. */
@@ -94,6 +95,7 @@ final class CommitLogSegments {
     this.files = environment.files();
     this.thread = environment.background().essential("commitlog-segments");
     this.lastClosedId = beginning.firstSegmentId() - 1;
+    this.backoff = Backoff.ofBackgroundWork(environment.random());
     for (Segment segment : beginning.earlier().segments()) {
       closed.add(new ClosedSegment(segment.id(), segment.path(), true, true));
     }
@@ -301,13 +303,14 @@ final class CommitLogSegments {
     }
     try {
       archive.add(segment.path());
+      backoff.reset();
       return true;
     } catch (IOException e) {
       events.archiveFailed(segment.path(), e);
       if (!retryPlanned) {
         retryPlanned = true;
         timers.schedule(
-            ARCHIVE_RETRY_NANOS,
+            backoff.nextNanos(),
             () ->
                 thread.execute(() -> {
                   retryPlanned = false;

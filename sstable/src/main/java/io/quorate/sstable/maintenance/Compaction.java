@@ -49,7 +49,8 @@ import org.jspecify.annotations.Nullable;
  * #stop}, and those that say otherwise.
  */
 public final class Compaction {
-  private static final long SPACE_RETRY_NANOS = 60_000_000_000L;
+  /** The time for which a table is left alone after a cancellation, or while there is no space. */
+  private static final long REST_NANOS = 60_000_000_000L;
 
   private final Environment environment;
   private final Clock clock;
@@ -58,7 +59,7 @@ public final class Compaction {
   private final Maintenance maintenance;
   private final StorageEvents events;
   private final Executor thread;
-  private final Throughput throughput = new Throughput(CompactionOptions.DEFAULT.bytesPerSecond());
+  private final Throughput throughput;
   private volatile CompactionOptions options = CompactionOptions.DEFAULT;
   private volatile PurgeRule purgeRule = PurgeRule.AFTER_GRACE;
   private volatile PurgeLimit purgeLimit = PurgeLimit.EVERYTHING;
@@ -115,6 +116,7 @@ public final class Compaction {
       Environment environment, TableFiles files, Memtables memtables, StorageEvents events) {
     this.environment = environment;
     this.clock = environment.clock();
+    this.throughput = new Throughput(clock, CompactionOptions.DEFAULT.bytesPerSecond());
     this.files = files;
     this.events = events;
     this.thread = environment.background().serial("compaction");
@@ -145,7 +147,7 @@ public final class Compaction {
         .settings()
         .compaction()
         .strategy()
-        .due(new CompactionQueue().candidates(sstables))
+        .due(CompactionQueue.candidates(sstables, Set.of()))
         .size();
   }
 
@@ -171,7 +173,7 @@ public final class Compaction {
   // ---- decisions ----
 
   CompactionQueue queue(Table table) {
-    return queues.computeIfAbsent(table, unknown -> new CompactionQueue());
+    return queues.computeIfAbsent(table, unknown -> new CompactionQueue(environment.random()));
   }
 
   /** Schedules the next check for expired data, which can make a compaction due without a flush. */
@@ -252,7 +254,7 @@ public final class Compaction {
             failure -> {
               if (files.tables().containsKey(table.id())) {
                 events.backgroundWorkFailed("indexing " + table.directory(), failure);
-                later(SPACE_RETRY_NANOS, again);
+                later(REST_NANOS, again);
               }
             }));
   }
@@ -434,7 +436,7 @@ public final class Compaction {
     }
     if (postponed != null) {
       events.compactionPostponed(table.directory(), postponed.inputBytes(), usableBytes(table));
-      pause(table, SPACE_RETRY_NANOS);
+      pause(table, REST_NANOS);
     }
     return null;
   }
@@ -472,7 +474,7 @@ public final class Compaction {
       }
     } catch (IOException e) {
       events.backgroundWorkFailed("moving a table of " + table.directory(), e);
-      pause(table, queue(table).failedNanos());
+      pause(table, queue(table).backoff.nextNanos());
     }
   }
 
@@ -590,7 +592,7 @@ public final class Compaction {
   /** Waits so that requests go first and the throughput is kept. Runs on the job's thread. */
   private void pauseBetweenSteps(long bytes, Runnable then) {
     long sent = clock.nanos();
-    long delay = throughput.delayNanos(bytes, sent);
+    long delay = throughput.pauseNanos(bytes);
     Shard shard = environment.shards().currentOrFirst();
     if (delay > Throughput.BUSY_NANOS) {
       shard.schedule(delay, then);
@@ -678,13 +680,13 @@ public final class Compaction {
       if (!(failure instanceof CorruptFileException)) {
         events.backgroundWorkFailed("compacting " + table.directory(), failure);
       }
-      pause(table, queue(table).failedNanos());
+      pause(table, queue(table).backoff.nextNanos());
     } else if (cancelled) {
       work.task.end(StorageTask.State.CANCELLED, null);
-      pause(table, SPACE_RETRY_NANOS);
+      pause(table, REST_NANOS);
     } else {
       work.task.end(StorageTask.State.DONE, null);
-      queue(table).succeeded();
+      queue(table).backoff.reset();
     }
   }
 }

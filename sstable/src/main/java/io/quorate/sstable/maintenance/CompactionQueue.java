@@ -1,5 +1,7 @@
 package io.quorate.sstable.maintenance;
 
+import io.quorate.environment.Backoff;
+import io.quorate.environment.Randomness;
 import io.quorate.sstable.compaction.CompactionCandidate;
 import io.quorate.sstable.compaction.TombstoneRule;
 import io.quorate.sstable.file.SSTable;
@@ -19,8 +21,6 @@ import org.jspecify.annotations.Nullable;
  * request of an administrator. Owned by the compaction thread.
  */
 final class CompactionQueue {
-  private static final long FIRST_RETRY_NANOS = 1_000_000_000L;
-  private static final int MOST_DOUBLINGS = 9;
 
   /** The wait before a count of due compactions, as a multiple of the duration of the last one. */
   private static final int COUNT_WAIT = 20;
@@ -55,9 +55,15 @@ final class CompactionQueue {
   private long countNanos;
 
   private int running;
-  private int failures;
   private int pauses;
   private boolean closed;
+
+  /** The pauses after failed compactions. */
+  final Backoff backoff;
+
+  CompactionQueue(Randomness random) {
+    backoff = new Backoff(random, 1_000, 500_000);
+  }
 
   void began(List<SSTable> inputs) {
     busy.addAll(inputs);
@@ -76,16 +82,6 @@ final class CompactionQueue {
   /** Returns whether a due compaction may begin. */
   boolean isOpen() {
     return !closed && pauses == 0 && current == null && waiting.isEmpty();
-  }
-
-  void succeeded() {
-    failures = 0;
-  }
-
-  /** Time to wait after a failure. It doubles with each failure. */
-  long failedNanos() {
-    failures = Math.min(failures + 1, MOST_DOUBLINGS + 1);
-    return FIRST_RETRY_NANOS << (failures - 1);
   }
 
   void pause() {
@@ -197,6 +193,10 @@ final class CompactionQueue {
 
   /** Describes SSTables for the strategies. */
   List<CompactionCandidate> candidates(List<SSTable> tables) {
+    return candidates(tables, busy);
+  }
+
+  static List<CompactionCandidate> candidates(List<SSTable> tables, Set<SSTable> busy) {
     List<CompactionCandidate> candidates = new ArrayList<>(tables.size());
     for (SSTable table : tables) {
       SSTableStatistics statistics = table.statistics();

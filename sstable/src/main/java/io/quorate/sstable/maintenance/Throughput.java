@@ -1,24 +1,19 @@
 package io.quorate.sstable.maintenance;
 
-import java.util.concurrent.atomic.AtomicLong;
+import io.quorate.environment.Clock;
+import io.quorate.environment.Throttle;
 
 /**
  * Limits the bytes that compactions read a second, and lets them pause while shards are busy. If
  * much work waits, the limit rises and the pauses end, so that SSTables do not pile up.
  *
- * <p>Safe for concurrent use. Later callers wait longer.
+ * <p>Safe for concurrent use.
  */
 final class Throughput {
   /** A shard that takes longer than this to begin a task is busy. */
   static final long BUSY_NANOS = 1_000_000;
 
   private static final long LONGEST_YIELD_NANOS = 20_000_000;
-
-  /**
-   * Callers also spend time on their work and are woken up late. They may make up for this much of
-   * it, so that the throughput reaches the limit.
-   */
-  private static final long MOST_CREDIT_NANOS = 100_000_000;
 
   /**
    * If the waiting work would take longer than this, the limit rises in proportion. A large
@@ -31,16 +26,15 @@ final class Throughput {
   /** From this multiple of the limit on, compactions do not pause for busy shards. */
   private static final double URGENT_RAISE = 2;
 
+  private final Throttle throttle;
   private volatile long bytesPerSecond;
   private volatile long waitingBytes;
 
   /** The current limit, as a multiple of {@link #bytesPerSecond}. */
   private volatile double factor = 1;
 
-  /** Time until which the bytes so far use up the throughput. */
-  private final AtomicLong paidUntilNanos = new AtomicLong(Long.MIN_VALUE);
-
-  Throughput(long bytesPerSecond) {
+  Throughput(Clock clock, long bytesPerSecond) {
+    this.throttle = new Throttle(clock, bytesPerSecond);
     this.bytesPerSecond = bytesPerSecond;
   }
 
@@ -58,19 +52,12 @@ final class Throughput {
   private void adapt() {
     long rate = bytesPerSecond == 0 ? CompactionOptions.DEFAULT.bytesPerSecond() : bytesPerSecond;
     factor = Math.clamp(waitingBytes / (rate * USUAL_WAIT_SECONDS), 1, MOST_RAISE);
+    throttle.limitTo((long) (bytesPerSecond * factor));
   }
 
   /** Time to wait after reading bytes, so that the limit is kept. */
-  long delayNanos(long bytes, long nowNanos) {
-    long rate = bytesPerSecond;
-    if (rate == 0) {
-      return 0;
-    }
-    long cost = (long) (bytes * 1e9 / (rate * factor));
-    long until =
-        paidUntilNanos.updateAndGet(
-            before -> Math.max(before, nowNanos - MOST_CREDIT_NANOS) + cost);
-    return Math.max(0, until - nowNanos);
+  long pauseNanos(long bytes) {
+    return throttle.pauseNanos(bytes);
   }
 
   /**

@@ -217,19 +217,6 @@ class MaintenanceTest {
     assertThat(last(fixture).state()).isEqualTo(StorageTask.State.DONE);
   }
 
-  /** The time of the steps counts, too. Otherwise compaction stays far below its throughput. */
-  @Test
-  void slowStepsDoNotLowerTheThroughput() {
-    Throughput throughput = new Throughput(1_000_000);
-    long now = 0;
-    for (int step = 0; step < 1_000; step++) {
-      now += 2_000_000; // the step
-      now += throughput.delayNanos(4_000, now);
-      now += 500_000; // the timer is late
-    }
-    assertThat(now).as("for 4 MB, at 1 MB/s").isBetween(3_800_000_000L, 4_100_000_000L);
-  }
-
   @Test
   void compactionsThatWaitForAThreadAreCounted() throws IOException {
     EngineFixture fixture = tiered();
@@ -331,7 +318,7 @@ class MaintenanceTest {
   /** Otherwise the thread that begins compactions is busy with a table of many SSTables. */
   @Test
   void countingTheWaitingCompactionsTakesASmallShareOfTheTime() {
-    CompactionQueue queue = new CompactionQueue();
+    CompactionQueue queue = new CompactionQueue(() -> 0);
     assertThat(queue.planCount()).isZero();
     assertThat(queue.planCount()).as("planned already").isEqualTo(-1);
     queue.counted(SECOND);
@@ -339,8 +326,8 @@ class MaintenanceTest {
   }
 
   @Test
-  void compactionDoesNotWaitForBusyShardsWhenItIsBehind() {
-    Throughput throughput = new Throughput(1_000);
+  void compactionDoesNotWaitForBusyShardsWhenItIsBehind() throws IOException {
+    Throughput throughput = new Throughput(quiet().environment.clock(), 1_000);
     assertThat(throughput.yieldNanos(500_000)).isZero();
     assertThat(throughput.yieldNanos(5_000_000)).isEqualTo(5_000_000);
     throughput.setWaiting(1_000 * 120);
