@@ -312,6 +312,17 @@ class ArchitectureTest {
     assertThat(callers).containsOnly("LocalReplica.applyOnOwner");
   }
 
+  /** A search, a stack trace or a document then leads to one class. */
+  @Test
+  void noTwoClassesHaveTheSameName() {
+    assertThat(
+            classes.stream()
+                .filter(JavaClass::isTopLevelClass)
+                .map(JavaClass::getSimpleName)
+                .filter(name -> !name.equals("package-info")))
+        .doesNotHaveDuplicates();
+  }
+
   @Test
   void packagesOfTheServerHaveNoCircles() {
     HAS_NO_CIRCLES.check(classes.that(resideOutsideOfPackage(TOOLS)));
