@@ -68,6 +68,8 @@ import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.row.RowReader;
+import io.quorate.sstable.table.PurgeRule;
+import io.quorate.sstable.table.StorageEvents;
 import io.quorate.sstable.table.TableSettings;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -205,7 +207,14 @@ public final class SimulatedReplicas {
       ring = new SettableRing(environment, metadata);
       internode =
           new Internode(environment, () -> ring.metadata().epoch(), from -> true, from -> true);
-      engine = StorageEngine.open(environment, Path.of("/data"), Murmur3::token, options);
+      engine =
+          StorageEngine.open(
+              environment,
+              Path.of("/data"),
+              Murmur3::token,
+              options,
+              PurgeRule.AFTER_GRACE,
+              new StorageEvents() {});
       TableSettings settings = TableSettings.DEFAULT.withGcGraceSeconds(0);
       for (UUID table :
           List.of(TABLE_ID, InternalTable.BATCH_LOG.id(), InternalTable.REGISTERS.id())) {

@@ -137,6 +137,7 @@ final class Assembly {
       KeyReloader tlsKeys,
       @Nullable Encryption encryption,
       StorageEngine engine,
+      PurgeHorizon purgeHorizon,
       StorageWatch watch,
       Tasks tasks,
       ClosedRound lastRound) {}
@@ -216,10 +217,7 @@ final class Assembly {
         new ClusterClock(
             environment.clock(), shard, internode, ring, self.hostId(), membership::isAlive);
     HintedHandoff hints = hints(local);
-    PurgeHorizon purgeHorizon =
-        new PurgeHorizon(self.hostId(), environment.shards(), engine.repairState()::isRestored);
-    ring.onMetadata(purgeHorizon::metadataChanged);
-    engine.purgeBy(purgeHorizon);
+    ring.onMetadata(opened.purgeHorizon()::metadataChanged);
     BatchLog batchLog = batchLog(local);
     Replicas replicas = replicas(local, hints);
     SerialService serial = new SerialService(environment, clock, replicas, barrier, requests);

@@ -1,5 +1,6 @@
 package io.quorate.node;
 
+import io.quorate.coordinator.replica.PurgeHorizon;
 import io.quorate.cql.Rehearsal;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Endpoint;
@@ -113,12 +114,14 @@ public final class Node {
           isNew ? ClosedRound.OF_NEW_NODE : ClosedRound.load(environment.files(), data);
       lastRound.clean(false).store(environment.files(), data);
       StartReserve.keep(environment.files(), data);
+      PurgeHorizon purgeHorizon = new PurgeHorizon(identity.hostId(), environment.shards());
       StorageEngine engine =
           StorageEngine.open(
               Encryption.forData(environment, encryption),
               data.resolve("storage"),
               Murmur3::token,
               Assembly.engineOptions(config),
+              purgeHorizon,
               watch.reports());
       engine.maintenance().configure(config.compaction());
       // The first requests would wait for both, and time out on a busy machine.
@@ -133,6 +136,7 @@ public final class Node {
               tlsKeys,
               encryption,
               engine,
+              purgeHorizon,
               watch,
               tasks,
               lastRound);

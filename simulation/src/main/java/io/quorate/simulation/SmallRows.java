@@ -65,6 +65,11 @@ final class SmallRows {
     return without("only_purge_repaired_tombstones", graceSeconds);
   }
 
+  /** Returns the default options, with another {@code gc_grace_seconds}. */
+  static TableOptions withGrace(int graceSeconds) {
+    return without("unchecked_tombstone_compaction", graceSeconds); // it is off by default
+  }
+
   /** Returns the default options, except that compactions run only on request. */
   static TableOptions compactedOnRequest() {
     return without("enabled", TableOptions.DEFAULT.gcGraceSeconds());

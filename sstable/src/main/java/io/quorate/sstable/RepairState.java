@@ -3,7 +3,9 @@ package io.quorate.sstable;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
 import io.quorate.environment.FileSystem;
+import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.TokenRange;
+import io.quorate.sstable.table.PurgeRule;
 import io.quorate.sstable.table.Table;
 import io.quorate.sstable.table.TableFiles;
 import java.io.IOException;
@@ -104,6 +106,14 @@ public final class RepairState {
    */
   public boolean isRestored() {
     return disk.exists(directory.resolve(RESTORED));
+  }
+
+  /** Returns a rule that purges nothing while {@link #isRestored} is true. */
+  PurgeRule unlessRestored(PurgeRule rule) {
+    return (tableId, settings, nowSeconds) ->
+        isRestored()
+            ? PurgeRule.Horizon.of(Purge.NONE)
+            : rule.horizon(tableId, settings, nowSeconds);
   }
 
   /** Records that the cluster knows of the restore. */

@@ -86,6 +86,7 @@ public final class StorageEngine {
       Path directory,
       Partitioner partitioner,
       EngineOptions options,
+      PurgeRule purgeRule,
       StorageEvents events,
       Closeable lock)
       throws IOException {
@@ -96,11 +97,13 @@ public final class StorageEngine {
     maxMutationBytes = options.commitLog().maxMutationBytes();
     files = new TableFiles(environment, directory, partitioner, options.tableLimits(), events);
     shards = new EngineShards(environment.shards());
+    repairState = new RepairState(disk, directory, files, shards);
     compaction =
         new Compaction(
             environment,
             files,
             (shard, table) -> shards.get(shard).minTimestampMicros(table),
+            repairState.unlessRestored(purgeRule),
             events);
     flush =
         new MemtableFlush(environment, files, shards, compaction, events, options.memtableBytes());
@@ -112,7 +115,6 @@ public final class StorageEngine {
             flush::flushWhere,
             directory.resolve("snapshots"),
             events);
-    repairState = new RepairState(disk, directory, files, shards);
 
     Recovery recovery = new Recovery(environment, directory, options, events, files);
     recovery.openTables();
@@ -134,6 +136,7 @@ public final class StorageEngine {
    * does not exist. Blocks; must not be called on a shard.
    *
    * @param partitioner must be the same each time the directory is opened
+   * @param purgeRule asked by compactions, which begin before this method returns
    * @throws IOException when the directory cannot be used, with a message for the operator
    */
   public static StorageEngine open(
@@ -141,25 +144,20 @@ public final class StorageEngine {
       Path directory,
       Partitioner partitioner,
       EngineOptions options,
+      PurgeRule purgeRule,
       StorageEvents events)
       throws IOException {
     environment.files().createDirectories(directory);
     Closeable lock = environment.files().lock(directory.resolve("lock"));
     try {
       StorageEngine engine =
-          new StorageEngine(environment, directory, partitioner, options, events, lock);
+          new StorageEngine(environment, directory, partitioner, options, purgeRule, events, lock);
       engine.start(environment.shards());
       return engine;
     } catch (IOException | RuntimeException e) {
       lock.close();
       throw e;
     }
-  }
-
-  public static StorageEngine open(
-      Environment environment, Path directory, Partitioner partitioner, EngineOptions options)
-      throws IOException {
-    return open(environment, directory, partitioner, options, new StorageEvents() {});
   }
 
   /** Starts the background work. */
@@ -446,11 +444,6 @@ public final class StorageEngine {
   /** Compaction and other work on SSTables that an administrator can ask for. */
   public Maintenance maintenance() {
     return compaction.maintenance();
-  }
-
-  /** Replaces the rule that decides which tombstones can be purged. */
-  public void purgeBy(PurgeRule rule) {
-    compaction.purgeBy(rule);
   }
 
   /** Replaces the check for older data outside a compaction by a wrong one: a negative control. */

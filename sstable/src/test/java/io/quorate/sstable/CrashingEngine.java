@@ -21,6 +21,7 @@ import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.row.RowKeys;
 import io.quorate.sstable.row.Slice;
+import io.quorate.sstable.table.PurgeRule;
 import io.quorate.sstable.table.ReadFailure;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -109,7 +110,9 @@ final class CrashingEngine {
 
   private StorageEngine opened() throws IOException {
     events = new CountedEvents();
-    StorageEngine opened = StorageEngine.open(environment, DIRECTORY, PARTITIONER, options, events);
+    StorageEngine opened =
+        StorageEngine.open(
+            environment, DIRECTORY, PARTITIONER, options, PurgeRule.AFTER_GRACE, events);
     opened.maintenance().configure(randomOptions.compactions());
     prepare.accept(opened);
     return opened;

@@ -23,6 +23,7 @@ import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.row.RowReader;
 import io.quorate.sstable.row.TokenRange;
+import io.quorate.sstable.table.PurgeRule;
 import io.quorate.sstable.table.ReadFailure;
 import io.quorate.sstable.table.TableSettings;
 import io.quorate.sstable.table.TableStats;
@@ -57,6 +58,10 @@ public final class EngineFixture {
   public final SimulatedWorld world;
   public final SimulatedHost host;
   public final CountedEvents events = new CountedEvents();
+
+  /** The rule by which the engine purges tombstones. A test may replace it at any time. */
+  public PurgeRule purgeRule = PurgeRule.AFTER_GRACE;
+
   public Environment environment;
   public StorageEngine engine;
   private EngineOptions options;
@@ -69,12 +74,17 @@ public final class EngineFixture {
     this.host = world.addHost("node", shardCount);
     this.environment = host.boot();
     this.engine =
-        StorageEngine.open(environment, DIRECTORY, EngineFixture.PARTITIONER, options, events);
+        StorageEngine.open(
+            environment, DIRECTORY, EngineFixture.PARTITIONER, options, this::horizon, events);
   }
 
   public EngineFixture() throws IOException {
     this(SMALL, 2);
     createTable(TABLE, TableSettings.DEFAULT);
+  }
+
+  private PurgeRule.Horizon horizon(UUID table, TableSettings settings, long nowSeconds) {
+    return purgeRule.horizon(table, settings, nowSeconds);
   }
 
   public void createTable(UUID id, TableSettings settings) {
@@ -88,7 +98,9 @@ public final class EngineFixture {
 
   public void reopen() throws IOException {
     environment = host.boot();
-    engine = StorageEngine.open(environment, DIRECTORY, EngineFixture.PARTITIONER, options, events);
+    engine =
+        StorageEngine.open(
+            environment, DIRECTORY, EngineFixture.PARTITIONER, options, this::horizon, events);
   }
 
   public void reopenWith(EngineOptions next) throws IOException {

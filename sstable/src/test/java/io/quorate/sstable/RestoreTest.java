@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileSystem;
+import io.quorate.sstable.table.PurgeRule;
 import io.quorate.sstable.table.TableSettings;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -323,7 +324,12 @@ class RestoreTest {
             real.random());
     fixture.engine =
         StorageEngine.open(
-            fixture.environment, DIRECTORY, EngineFixture.PARTITIONER, ARCHIVED, fixture.events);
+            fixture.environment,
+            DIRECTORY,
+            EngineFixture.PARTITIONER,
+            ARCHIVED,
+            PurgeRule.AFTER_GRACE,
+            fixture.events);
     fixture.createTable(TABLE, TableSettings.DEFAULT);
     write(fixture, 140, new HashMap<>());
     for (int i = 0; i < 10; i++) {

@@ -20,6 +20,7 @@ import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.row.RowKeys;
 import io.quorate.sstable.row.Slice;
+import io.quorate.sstable.table.PurgeRule;
 import io.quorate.sstable.table.ReadFailure;
 import io.quorate.sstable.table.TableSettings;
 import java.io.IOException;
@@ -244,6 +245,7 @@ class StorageEngineTest {
                 EngineFixture.DIRECTORY,
                 EngineFixture.PARTITIONER,
                 SMALL,
+                PurgeRule.AFTER_GRACE,
                 fixture.events))
         .isInstanceOf(IOException.class);
   }

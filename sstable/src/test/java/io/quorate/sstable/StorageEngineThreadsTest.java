@@ -21,7 +21,9 @@ import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.row.RowReader;
+import io.quorate.sstable.table.PurgeRule;
 import io.quorate.sstable.table.ReadFailure;
+import io.quorate.sstable.table.StorageEvents;
 import io.quorate.sstable.table.TableSettings;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -148,7 +150,13 @@ class StorageEngineThreadsTest {
         new RealEnvironment(2, failure -> wrong.add(String.valueOf(failure)))) {
       Environment environment = real.environment();
       StorageEngine engine =
-          StorageEngine.open(environment, directory, EngineFixture.PARTITIONER, OPTIONS, events);
+          StorageEngine.open(
+              environment,
+              directory,
+              EngineFixture.PARTITIONER,
+              OPTIONS,
+              PurgeRule.AFTER_GRACE,
+              events);
       TableSettings settings =
           new TableSettings(
               0.01,
@@ -192,7 +200,12 @@ class StorageEngineThreadsTest {
         new RealEnvironment(3, failure -> wrong.add(String.valueOf(failure)))) {
       StorageEngine engine =
           StorageEngine.open(
-              real.environment(), directory, EngineFixture.PARTITIONER, OPTIONS, events);
+              real.environment(),
+              directory,
+              EngineFixture.PARTITIONER,
+              OPTIONS,
+              PurgeRule.AFTER_GRACE,
+              events);
       assertThat(countPartitions(real.environment(), engine)).isEqualTo(KEYS);
       // Waits for the compaction that began at start. Its files would otherwise be deleted below.
       await(compacted -> engine.maintenance().compact(TABLE, compacted));
@@ -235,7 +248,13 @@ class StorageEngineThreadsTest {
     try (RealEnvironment real =
         new RealEnvironment(3, failure -> wrong.add(String.valueOf(failure)))) {
       StorageEngine engine =
-          StorageEngine.open(real.environment(), directory, EngineFixture.PARTITIONER, OPTIONS);
+          StorageEngine.open(
+              real.environment(),
+              directory,
+              EngineFixture.PARTITIONER,
+              OPTIONS,
+              PurgeRule.AFTER_GRACE,
+              new StorageEvents() {});
       for (int shard = 0; shard < 3; shard++) {
         bounds.add(engine.firstToken(shard));
         bounds.add(engine.lastToken(shard));

@@ -12,6 +12,8 @@ import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.EntryCursor;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.RowKeys;
+import io.quorate.sstable.table.PurgeRule;
+import io.quorate.sstable.table.StorageEvents;
 import io.quorate.sstable.table.TableSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -205,7 +207,13 @@ public class WriteBenchmark {
     public void write(WriteBenchmark benchmark) throws Exception {
       logged = benchmark.directory.resolve("logged");
       StorageEngine engine =
-          StorageEngine.open(real.environment(), logged, BenchmarkRows.PARTITIONER, roomy());
+          StorageEngine.open(
+              real.environment(),
+              logged,
+              BenchmarkRows.PARTITIONER,
+              roomy(),
+              PurgeRule.AFTER_GRACE,
+              new StorageEvents() {});
       await(done ->
           engine.createTable(BenchmarkRows.TABLE, TableSettings.DEFAULT, Answer.ended(done)));
       SplittableRandom random = new SplittableRandom(5);
@@ -255,7 +263,12 @@ public class WriteBenchmark {
     private StorageEngine start() throws IOException {
       StorageEngine engine =
           StorageEngine.open(
-              real.environment(), copy, BenchmarkRows.PARTITIONER, EngineOptions.DEFAULT);
+              real.environment(),
+              copy,
+              BenchmarkRows.PARTITIONER,
+              EngineOptions.DEFAULT,
+              PurgeRule.AFTER_GRACE,
+              new StorageEvents() {});
       started = engine;
       return engine;
     }

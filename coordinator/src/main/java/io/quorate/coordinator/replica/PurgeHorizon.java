@@ -19,7 +19,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 
 /**
  * Lets compaction purge the tombstones that all replicas have according to the {@link
@@ -35,7 +34,7 @@ import java.util.function.BooleanSupplier;
 public final class PurgeHorizon implements PurgeRule {
   private final UUID hostId;
   private final Shards shards;
-  private final BooleanSupplier isRestored;
+
   private volatile State state = new State(ClusterMetadata.EMPTY, new ConcurrentHashMap<>());
 
   /**
@@ -45,13 +44,10 @@ public final class PurgeHorizon implements PurgeRule {
 
   /**
    * @param hostId the id of this node
-   * @param isRestored returns whether the tables of this node were restored to a point in time, and
-   *     the cluster does not know this yet. Then nothing is purged
    */
-  public PurgeHorizon(UUID hostId, Shards shards, BooleanSupplier isRestored) {
+  public PurgeHorizon(UUID hostId, Shards shards) {
     this.hostId = hostId;
     this.shards = shards;
-    this.isRestored = isRestored;
   }
 
   /**
@@ -168,7 +164,7 @@ public final class PurgeHorizon implements PurgeRule {
       return AFTER_GRACE.horizon(tableId, settings, nowSeconds);
     }
     // A node that is starting does not know the tables yet.
-    if (table == null || isRestored.getAsBoolean()) {
+    if (table == null) {
       return Horizon.of(Purge.NONE);
     }
     RepairRounds rounds = now.repairRounds();

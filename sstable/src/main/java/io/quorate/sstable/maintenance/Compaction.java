@@ -61,7 +61,7 @@ public final class Compaction {
   private final Executor thread;
   private final Throughput throughput;
   private volatile CompactionOptions options = CompactionOptions.DEFAULT;
-  private volatile PurgeRule purgeRule = PurgeRule.AFTER_GRACE;
+  private final PurgeRule purgeRule;
   private volatile PurgeLimit purgeLimit = PurgeLimit.EVERYTHING;
   private boolean stopped;
 
@@ -113,7 +113,12 @@ public final class Compaction {
   }
 
   public Compaction(
-      Environment environment, TableFiles files, Memtables memtables, StorageEvents events) {
+      Environment environment,
+      TableFiles files,
+      Memtables memtables,
+      PurgeRule purgeRule,
+      StorageEvents events) {
+    this.purgeRule = purgeRule;
     this.environment = environment;
     this.clock = environment.clock();
     this.throughput = new Throughput(clock, CompactionOptions.DEFAULT.bytesPerSecond());
@@ -127,11 +132,6 @@ public final class Compaction {
   /** May be called on any thread. */
   public Maintenance maintenance() {
     return maintenance;
-  }
-
-  /** Replaces the rule that decides which tombstones can be purged. May be called on any thread. */
-  public void purgeBy(PurgeRule rule) {
-    purgeRule = rule;
   }
 
   /** Replaces the check for older data outside a compaction. May be called on any thread. */

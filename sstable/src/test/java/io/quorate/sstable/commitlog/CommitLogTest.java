@@ -15,6 +15,7 @@ import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.row.ApplyOutcome;
 import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.table.PurgeRule;
 import io.quorate.sstable.table.TableSettings;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -56,6 +57,7 @@ class CommitLogTest {
             EngineFixture.DIRECTORY,
             EngineFixture.PARTITIONER,
             SMALL,
+            PurgeRule.AFTER_GRACE,
             fixture.events);
     assertThat(single.status().replayedRecords()).isEqualTo(50);
     fixture.host.disk().losePower();

@@ -540,8 +540,9 @@ class MaintenanceTest {
     fixture.succeed(done -> fixture.engine.flush(TABLE, done));
     fixture.succeed(done -> fixture.engine.maintenance().compact(TABLE, done));
     assertThat(fixture.stats(TABLE).tombstones()).as("its grace is not over").isEqualTo(1);
-    fixture.engine.purgeBy((tableId, settings, nowSeconds) ->
-        PurgeRule.Horizon.of(new Purge(nowSeconds + 1, Long.MAX_VALUE)));
+    fixture.purgeRule =
+        (tableId, settings, nowSeconds) ->
+            PurgeRule.Horizon.of(new Purge(nowSeconds + 1, Long.MAX_VALUE));
     fixture.succeed(done -> fixture.engine.maintenance().compact(TABLE, done));
     assertThat(fixture.stats(TABLE).tombstones()).isZero();
     assertThat(fixture.value("key")).isNull();

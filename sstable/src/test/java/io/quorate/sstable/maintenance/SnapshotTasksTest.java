@@ -16,6 +16,7 @@ import io.quorate.sstable.compaction.CompactionSettings;
 import io.quorate.sstable.maintenance.SnapshotExport.Exported;
 import io.quorate.sstable.maintenance.SnapshotImport.Imported;
 import io.quorate.sstable.row.TokenRange;
+import io.quorate.sstable.table.PurgeRule;
 import io.quorate.sstable.table.StorageTask;
 import io.quorate.sstable.table.TableSettings;
 import java.io.IOException;
@@ -76,7 +77,12 @@ class SnapshotTasksTest {
             real.random());
     fixture.engine =
         StorageEngine.open(
-            fixture.environment, DIRECTORY, EngineFixture.PARTITIONER, SMALL, fixture.events);
+            fixture.environment,
+            DIRECTORY,
+            EngineFixture.PARTITIONER,
+            SMALL,
+            PurgeRule.AFTER_GRACE,
+            fixture.events);
     CompactionSettings none =
         new CompactionSettings(Map.of("class", "SizeTieredCompactionStrategy", "enabled", "false"));
     fixture.createTable(TABLE, TableSettings.DEFAULT.withCompaction(none));
