@@ -41,7 +41,7 @@ public final class CanaryReport {
   private volatile @Nullable Loss loss;
   private volatile int lateInARow;
 
-  public CanaryReport(Clock clock) {
+  CanaryReport(Clock clock) {
     this.clock = clock;
     for (Result result : Result.values()) {
       counts.put(result, new LongAdder());

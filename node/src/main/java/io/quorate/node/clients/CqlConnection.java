@@ -67,7 +67,7 @@ import org.slf4j.LoggerFactory;
  * the node is overloaded    the pause that the LoadGate sets is over
  * </pre>
  */
-public final class CqlConnection implements Handler {
+final class CqlConnection implements Handler {
   private static final Logger log = LoggerFactory.getLogger(CqlConnection.class);
 
   /** Limit of requests in progress, from which the connection is not read. */

@@ -39,7 +39,7 @@ public final class RequestStats {
   }
 
   /** Returns the kind and level of the requests; empty for those without a kind. */
-  public String name() {
+  String name() {
     return name;
   }
 

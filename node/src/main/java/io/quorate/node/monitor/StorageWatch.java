@@ -136,7 +136,7 @@ public final class StorageWatch {
    *
    * @param engine storage engine of this node
    */
-  public List<Problem> problems(StorageEngine engine, RaftStatus raft) {
+  List<Problem> problems(StorageEngine engine, RaftStatus raft) {
     List<Problem> problems = new ArrayList<>();
     String writeRefusal = engine.status().writeRefusal();
     if (writeRefusal != null) {
