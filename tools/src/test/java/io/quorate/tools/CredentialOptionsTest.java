@@ -3,7 +3,7 @@ package io.quorate.tools;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.node.api.NodeAnswers.Info;
+import io.quorate.node.api.NodeAnswers.InfoAnswer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,7 +57,7 @@ class CredentialOptionsTest {
   void aTokenDoesNotLeaveThisMachineWithoutTls() {
     ClientCredentials token = new ClientCredentials(null, "", "secret", null);
     assertThatThrownBy(
-            () -> new AdminClient("192.0.2.1", 7080, 1, token).get("/v1/info", Info.class))
+            () -> new AdminClient("192.0.2.1", 7080, 1, token).get("/v1/info", InfoAnswer.class))
         .hasMessage("a token is sent to 192.0.2.1 only with TLS: add --ssl");
   }
 }

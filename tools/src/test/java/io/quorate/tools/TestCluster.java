@@ -1,7 +1,7 @@
 package io.quorate.tools;
 
 import io.quorate.client.Session;
-import io.quorate.node.api.NodeAnswers.Info;
+import io.quorate.node.api.NodeAnswers.InfoAnswer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -117,7 +117,7 @@ final class TestCluster implements AutoCloseable {
   }
 
   long pendingHints(int number) {
-    return admin(number).get("/v1/info", Info.class).hints().pending();
+    return admin(number).get("/v1/info", InfoAnswer.class).hints().pending();
   }
 
   /** Returns a session with the first running node. */

@@ -17,7 +17,7 @@ import io.quorate.node.api.ClusterAnswers.RingToken;
 import io.quorate.node.api.ClusterAnswers.Status;
 import io.quorate.node.api.NodeAnswers.DeletedHints;
 import io.quorate.node.api.NodeAnswers.HintCounts;
-import io.quorate.node.api.NodeAnswers.Info;
+import io.quorate.node.api.NodeAnswers.InfoAnswer;
 import io.quorate.node.api.NodeAnswers.Versions;
 import io.quorate.node.config.ReleaseVersion;
 import io.quorate.node.metadata.NodeLookup;
@@ -192,12 +192,12 @@ final class StatusApi {
                         : Reply.json(new DeletedHints(deleted))));
   }
 
-  private Info info() {
+  private InfoAnswer info() {
     Runtime runtime = Runtime.getRuntime();
     HintStats hints = node.hints().stats();
     long pending = hints.targets().stream().mapToLong(HintStats.Target::hints).sum();
     StorageWatch.Space space = node.watch().space();
-    return new Info(
+    return new InfoAnswer(
         node.hostId(),
         node.life().state().name(),
         ReleaseVersion.OWN,

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public interface NodeAnswers {
 
   /** {@code /v1/info}. */
-  record Info(
+  record InfoAnswer(
       UUID hostId,
       String state,
       String version,

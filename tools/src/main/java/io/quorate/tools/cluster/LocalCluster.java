@@ -3,7 +3,7 @@ package io.quorate.tools.cluster;
 import io.quorate.environment.Endpoint;
 import io.quorate.node.api.ClusterAnswers.NodeStatus;
 import io.quorate.node.api.ClusterAnswers.Status;
-import io.quorate.node.api.NodeAnswers.Info;
+import io.quorate.node.api.NodeAnswers.InfoAnswer;
 import io.quorate.node.api.OwnershipAnswers.Changes;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.node.ownership.Streaming.Progress;
@@ -372,7 +372,7 @@ public final class LocalCluster {
       if (!node.readiness().isOk()) {
         return false;
       }
-      Info info = ask(node, "/v1/info", Info.class);
+      InfoAnswer info = ask(node, "/v1/info", InfoAnswer.class);
       return info == null || node.isHostId(info.hostId().toString());
     } catch (CommandFailed notYet) {
       return false;

@@ -1,6 +1,6 @@
 package io.quorate.tools.cluster;
 
-import io.quorate.node.api.NodeAnswers.Info;
+import io.quorate.node.api.NodeAnswers.InfoAnswer;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.tools.AdminClient;
 import io.quorate.tools.CommandFailed;
@@ -70,7 +70,7 @@ final class Ports {
     try {
       String data =
           new AdminClient(host, adminPort, ANSWER_MILLIS)
-              .get("/v1/info", Info.class)
+              .get("/v1/info", InfoAnswer.class)
               .dataDirectory();
       Path node = Path.of(data).getParent();
       return node == null || node.getParent() == null ? Path.of(data) : node.getParent();

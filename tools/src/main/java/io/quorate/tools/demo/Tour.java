@@ -10,7 +10,7 @@ import io.quorate.client.Statement;
 import io.quorate.node.api.ClusterAnswers.NodeStatus;
 import io.quorate.node.api.ClusterAnswers.Status;
 import io.quorate.node.api.NodeAnswers.HintCounts;
-import io.quorate.node.api.NodeAnswers.Info;
+import io.quorate.node.api.NodeAnswers.InfoAnswer;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorDetails;
@@ -210,10 +210,11 @@ final class Tour implements AutoCloseable {
     try (Session asked = only(third)) {
       String before = text(asked, ConsistencyLevel.ONE, id);
       output.claim("old".equals(before), "node 3 at ONE reads '" + before + "': it is stale");
-      long repairs = third.admin(START_LIMIT).get("/v1/info", Info.class).readRepairs();
+      long repairs = third.admin(START_LIMIT).get("/v1/info", InfoAnswer.class).readRepairs();
       String quorum = text(asked, ConsistencyLevel.QUORUM, id);
       output.claim("new".equals(quorum), "node 3 at QUORUM reads '" + quorum + "'");
-      long repaired = third.admin(START_LIMIT).get("/v1/info", Info.class).readRepairs() - repairs;
+      long repaired =
+          third.admin(START_LIMIT).get("/v1/info", InfoAnswer.class).readRepairs() - repairs;
       String after = text(asked, ConsistencyLevel.ONE, id);
       output.claim(
           "new".equals(after) && repaired > 0,
@@ -291,7 +292,7 @@ final class Tour implements AutoCloseable {
   private long hints(ToLongFunction<HintCounts> counter) {
     long sum = 0;
     for (NodeDirectory node : List.of(first, second)) {
-      sum += counter.applyAsLong(node.admin(START_LIMIT).get("/v1/info", Info.class).hints());
+      sum += counter.applyAsLong(node.admin(START_LIMIT).get("/v1/info", InfoAnswer.class).hints());
     }
     return sum;
   }

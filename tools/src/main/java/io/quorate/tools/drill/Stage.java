@@ -6,7 +6,7 @@ import io.quorate.client.ResultPage;
 import io.quorate.client.Session;
 import io.quorate.client.SessionBuilder;
 import io.quorate.client.Statement;
-import io.quorate.node.api.NodeAnswers.Info;
+import io.quorate.node.api.NodeAnswers.InfoAnswer;
 import io.quorate.node.api.RingAnswers.RaftState;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.protocol.ConsistencyLevel;
@@ -383,7 +383,7 @@ final class Stage implements AutoCloseable {
     long pending = 0;
     for (NodeDirectory node : nodes()) {
       try {
-        pending += node.admin().get("/v1/info", Info.class).hints().pending();
+        pending += node.admin().get("/v1/info", InfoAnswer.class).hints().pending();
       } catch (CommandFailed notYet) {
         return Long.MAX_VALUE;
       }

@@ -4,7 +4,7 @@ import io.quorate.environment.Endpoint;
 import io.quorate.node.api.ClusterAnswers.Epochs;
 import io.quorate.node.api.ClusterAnswers.NodeStatus;
 import io.quorate.node.api.ClusterAnswers.Status;
-import io.quorate.node.api.NodeAnswers.Info;
+import io.quorate.node.api.NodeAnswers.InfoAnswer;
 import io.quorate.node.api.SnapshotAnswers.BackupManifest;
 import io.quorate.node.api.SnapshotAnswers.BackupNode;
 import io.quorate.node.api.SnapshotAnswers.Contents;
@@ -114,7 +114,7 @@ public final class ClusterBackup {
 
   private static @Nullable String problem(AdminClient admin, UUID hostId) {
     try {
-      return admin.get("/v1/info", Info.class).hostId().equals(hostId)
+      return admin.get("/v1/info", InfoAnswer.class).hostId().equals(hostId)
           ? null
           : "another node answers at this address";
     } catch (CommandFailed failure) {

@@ -6,7 +6,7 @@ import io.quorate.node.api.ClusterAnswers.RingToken;
 import io.quorate.node.api.Json;
 import io.quorate.node.api.NodeAnswers.ClientList;
 import io.quorate.node.api.NodeAnswers.DeletedHints;
-import io.quorate.node.api.NodeAnswers.Info;
+import io.quorate.node.api.NodeAnswers.InfoAnswer;
 import io.quorate.node.api.NodeAnswers.Threads;
 import io.quorate.node.api.NodeAnswers.TraceProbability;
 import io.quorate.node.api.NodeAnswers.Versions;
@@ -291,7 +291,7 @@ public final class NodeTool implements Callable<Integer> {
 
   @Command(description = "Shows a node: version, memory, hints, repairs.")
   int info() {
-    return show("/v1/info", Info.class, Reports::info);
+    return show("/v1/info", InfoAnswer.class, Reports::info);
   }
 
   @Command(description = "Shows the version of a node.")

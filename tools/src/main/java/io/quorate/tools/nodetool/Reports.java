@@ -5,7 +5,7 @@ import io.quorate.node.api.ClusterAnswers.Description;
 import io.quorate.node.api.ClusterAnswers.GossipState;
 import io.quorate.node.api.ClusterAnswers.RingToken;
 import io.quorate.node.api.NodeAnswers.HintCounts;
-import io.quorate.node.api.NodeAnswers.Info;
+import io.quorate.node.api.NodeAnswers.InfoAnswer;
 import io.quorate.node.api.TableAnswers.Endpoints;
 import io.quorate.node.api.TableAnswers.TableInfo;
 import io.quorate.node.api.TableAnswers.TableSize;
@@ -96,7 +96,7 @@ final class Reports {
             offsetSeconds > 0 ? "ahead of" : "behind");
   }
 
-  static String info(Info info) {
+  static String info(InfoAnswer info) {
     Lines lines = new Lines();
     lines.add("Host ID", info.hostId());
     lines.add("State", info.state());

@@ -3,7 +3,7 @@ package io.quorate.tools.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.Session;
-import io.quorate.node.api.NodeAnswers.Info;
+import io.quorate.node.api.NodeAnswers.InfoAnswer;
 import io.quorate.tools.AdminClient;
 import io.quorate.tools.ClientCredentials;
 import io.quorate.tools.LocalLogin;
@@ -144,7 +144,8 @@ class SecureClusterTest {
     ClientCredentials byToken =
         new ClientCredentials(
             null, "", token, new LocalLogin(null, Path.of(ca)).credentials().tls());
-    assertThat(new AdminClient(FIRST, 7080, 30_000, byToken).get("/v1/info", Info.class).state())
+    assertThat(
+            new AdminClient(FIRST, 7080, 30_000, byToken).get("/v1/info", InfoAnswer.class).state())
         .isEqualTo("NORMAL");
 
     Path certificates = directory.resolve("certificates");

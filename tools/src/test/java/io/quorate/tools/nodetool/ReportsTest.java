@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.node.api.ClusterAnswers.Description;
 import io.quorate.node.api.ClusterAnswers.Status;
-import io.quorate.node.api.NodeAnswers.Info;
+import io.quorate.node.api.NodeAnswers.InfoAnswer;
 import io.quorate.node.api.OverviewAnswers.ClusterOverview;
 import io.quorate.node.api.RingAnswers.RaftState;
 import io.quorate.node.api.RingAnswers.Recovered;
@@ -183,8 +183,9 @@ class ReportsTest {
 
   @Test
   void memoryOfANodeIsShown() throws IOException {
-    Info info =
-        PartialAnswer.of(Info.class, "{\"block_cache_bytes\": 1048576, \"index_bytes\": 2048}");
+    InfoAnswer info =
+        PartialAnswer.of(
+            InfoAnswer.class, "{\"block_cache_bytes\": 1048576, \"index_bytes\": 2048}");
     assertThat(Reports.info(info))
         .contains("Block cache         1.00 MiB\n")
         .contains("Index and filter    2.00 KiB\n");
@@ -198,12 +199,12 @@ class ReportsTest {
          "disk_usable_bytes": 1024, "disk_total_bytes": 1048576,
          "answers": [{"problems": ["writes are refused: the disk is full"]}]}
         """;
-    assertThat(Reports.info(PartialAnswer.of(Info.class, sick)))
+    assertThat(Reports.info(PartialAnswer.of(InfoAnswer.class, sick)))
         .contains("Data disk           1.00 KiB free of 1.00 MiB\n")
         .endsWith("Health              problems:\n  writes are refused: the disk is full\n");
     assertThat(StatusReport.of(PartialAnswer.of(ClusterStatus.class, sick)))
         .endsWith("problems of the contacted node:\n  writes are refused: the disk is full\n");
-    assertThat(Reports.info(PartialAnswer.of(Info.class, "{}"))).endsWith("no problems\n");
+    assertThat(Reports.info(PartialAnswer.of(InfoAnswer.class, "{}"))).endsWith("no problems\n");
   }
 
   @Test
