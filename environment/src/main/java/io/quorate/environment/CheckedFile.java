@@ -36,7 +36,7 @@ public record CheckedFile(String content, int magic, int version) {
    *
    * @throws CorruptFileException when it is damaged, or has another content
    * @throws MissingKeyException when it is encrypted, and the file system lacks its key
-   * @throws IOException also when its version cannot be read, such as that of a later release
+   * @throws OtherVersionException when another version has written it
    */
   public ByteBuffer read(FileSystem files, Path path) throws IOException {
     byte[] bytes = files.readAll(path);
@@ -55,15 +55,9 @@ public record CheckedFile(String content, int magic, int version) {
     }
     int found = Short.toUnsignedInt(file.getShort());
     if (found != version) {
-      throw new IOException(otherVersion(path, found, version));
+      throw new OtherVersionException(path, found, version);
     }
     return file.limit(bytes.length - CHECKSUM_BYTES).slice();
-  }
-
-  /** Returns the error message for an intact file that another release has written. */
-  public static String otherVersion(Path path, int found, int known) {
-    return "%s was written by %s version of Quorate, and only that version can read it (format %d, not %d)"
-        .formatted(path, found < known ? "an earlier" : "a later", found, known);
   }
 
   /** Returns the checksum of all bytes before the last four. */

@@ -103,7 +103,7 @@ class CheckedFileTest {
     for (int version : new int[] {1, 4, 0xFFFF}) {
       new CheckedFile("a list", FORMAT.magic(), version).write(disk, FILE, body("x"));
       assertThatThrownBy(() -> read(disk))
-          .isExactlyInstanceOf(IOException.class)
+          .isExactlyInstanceOf(OtherVersionException.class)
           .hasMessage(
               "/data/MANIFEST was written by %s version of Quorate, and only that version can read it (format %d, not 2)",
               version < 2 ? "an earlier" : "a later", version);

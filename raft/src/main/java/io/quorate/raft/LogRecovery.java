@@ -10,8 +10,8 @@ import static io.quorate.raft.DurableLog.SEGMENT_MAGIC;
 import static io.quorate.raft.DurableLog.VERSION;
 import static io.quorate.raft.DurableLog.VOTERS;
 
-import io.quorate.environment.CheckedFile;
 import io.quorate.environment.FileSystem;
+import io.quorate.environment.OtherVersionException;
 import io.quorate.raft.DurableLog.Segment;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
@@ -153,7 +153,7 @@ final class LogRecovery {
     }
     int version = bytes.getShort();
     if (version != VERSION) {
-      throw new IOException(CheckedFile.otherVersion(path, version, VERSION));
+      throw new OtherVersionException(path, version, VERSION);
     }
     bytes.getShort();
   }

@@ -1,10 +1,10 @@
 package io.quorate.sstable.file;
 
-import io.quorate.environment.CheckedFile;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.FileSystem.StoredFile;
 import io.quorate.environment.Invariant;
+import io.quorate.environment.OtherVersionException;
 import io.quorate.sstable.index.CandidateSearch;
 import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.ByteWriter;
@@ -198,7 +198,7 @@ public final class SSTable {
     }
     int version = ByteReader.unsignedShortAt(footer, footer.length - 16);
     if (version != SSTableFormat.VERSION) {
-      throw new IOException(CheckedFile.otherVersion(path, version, SSTableFormat.VERSION));
+      throw new OtherVersionException(path, version, SSTableFormat.VERSION);
     }
   }
 

@@ -3,6 +3,7 @@ package io.quorate.sstable.maintenance;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.MissingKeyException;
+import io.quorate.environment.OtherVersionException;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.maintenance.SnapshotManifest.DataFile;
 import io.quorate.sstable.maintenance.SnapshotManifest.SavedTable;
@@ -294,7 +295,7 @@ public final class SnapshotImport {
     return sources;
   }
 
-  /** The intact manifests in a directory of exports, by the name of the snapshot. */
+  /** The readable manifests in a directory of exports, by the name of the snapshot. */
   static SortedMap<String, List<SnapshotManifest>> allSources(FileSystem files, Path exports)
       throws IOException {
     SortedMap<String, List<SnapshotManifest>> sources = new TreeMap<>();
@@ -306,7 +307,7 @@ public final class SnapshotImport {
           try {
             SnapshotManifest manifest = SnapshotManifest.load(files, snapshot);
             sources.computeIfAbsent(name, n -> new ArrayList<>()).add(manifest);
-          } catch (CorruptFileException | MissingKeyException e) {
+          } catch (CorruptFileException | MissingKeyException | OtherVersionException e) {
             StorageEvents.LOG.warn("an export is left out: {}", e.getMessage());
           }
         }
