@@ -33,8 +33,9 @@ import java.util.function.BooleanSupplier;
  * bits of SSTables flip and clocks jump. Repair rounds run every few seconds, and compactions purge
  * tombstones as early as possible.
  *
- * <p>Each run has only some kinds of faults (Groce et al., Swarm Testing, 2012). With all kinds,
- * the repair of one fault would often hide that another fault was overlooked.
+ * <p>Each run has only some kinds of faults (Groce et al., Swarm Testing, 2012), and every third
+ * seed has only one. With all kinds, the repair of one fault would often hide that another fault
+ * was overlooked.
  *
  * <p>Checks that no acknowledged deletion is undone, and that all replicas are equal soon after the
  * last fault.
@@ -88,7 +89,7 @@ public final class DeletesSimulation {
   private int damages;
   private int moves;
 
-  private enum Fault {
+  enum Fault {
     ABSENCE,
     RESTART,
     BAD_HINTS,
@@ -169,6 +170,7 @@ public final class DeletesSimulation {
 
   private void chooseFaults() {
     int percent = 15 + world.random().nextInt(60);
+
     while (faults.isEmpty()) {
       for (Fault fault : Fault.values()) {
         if (world.random().nextInt(100) < percent && isTolerated(fault)) {
@@ -176,6 +178,14 @@ public final class DeletesSimulation {
         }
       }
     }
+    if (world.seed() % 3 == 0) {
+      faults.retainAll(List.of(faults.get(world.random().nextInt(faults.size()))));
+    }
+  }
+
+  /** Returns the kinds of faults of a seed, without running it. */
+  static List<Fault> faultsOf(long seed) {
+    return new DeletesSimulation(seed, Control.NONE).faults;
   }
 
   /** Returns whether the cluster keeps its promises under a fault and those that were chosen. */

@@ -2,12 +2,14 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.simulation.DeletesSimulation.Fault;
 import io.quorate.simulation.Mutant.Edit;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.LongFunction;
 import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,7 +23,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  * removed from the code. {@code -Dquorate.simulation.mistakes=true} tries all mistakes.
  */
 class RepairMistakesTest {
-  private static final int SEEDS = 2_000;
+  /** The most runs for a mistake. About ten are enough on average. */
+  private static final int RUNS = 500;
 
   /** The violations that clients could see. A mutant that only hangs or fails does not count. */
   private static final Pattern WRONG_DATA = Pattern.compile(" is back: |the replicas differ: row");
@@ -31,62 +34,62 @@ class RepairMistakesTest {
   @SuppressWarnings("ImmutableEnumChecker") // the list is immutable
   enum Mistake {
     PURGES_BY_AGE_WITHOUT_ROUNDS(
-        4,
+        Fault.ABSENCE,
         new Edit(
             "coordinator.replica.PurgeHorizon",
             "return Horizon.of(before(rounds.purgeableBeforeSeconds(List.of())));",
             "return Horizon.of(before(nowSeconds - 15));"),
         new Edit("node.repair.RoundMember", "isDue(metadata, now)", "false")),
     PURGES_BEFORE_THE_NEXT_ROUND(
-        24,
+        Fault.CUT,
         new Edit(
             "coordinator.replica.PurgeHorizon",
             "rounds.purgeableBeforeSeconds(List.of())",
             "rounds.equalSeconds()")),
     DELIVERS_OLD_HINTS(
-        112,
+        Fault.BAD_HINTS,
         new Edit("node.repair.RoundClosing", "!undelivered.isEmpty() && isPatient", "false"),
         new Edit(
             "coordinator.replica.PurgeHorizon",
             "plannedEpoch < metadata.repairRounds().fence()",
             "false")),
     PURGES_TIMESTAMPS_OF_THE_FUTURE(
-        1,
+        Fault.CUT,
         new Edit(
             "coordinator.replica.PurgeHorizon",
             "new Purge(seconds, TimeUnit.SECONDS.toMicros(seconds))",
             "new Purge(seconds, Long.MAX_VALUE)")),
     REFILL_KEEPS_OLD_ROWS(
-        111, new Edit("node.repair.DamagedRows", "piece.beforeMicros != Long.MIN_VALUE", "false")),
+        Fault.DAMAGED_ROWS,
+        new Edit("node.repair.DamagedRows", "piece.beforeMicros != Long.MIN_VALUE", "false")),
     IMPORTS_OLD_SNAPSHOTS(
-        67,
+        Fault.IMPORT,
         new Edit(
             "sstable.maintenance.SnapshotImport", "oldestMicros(piece) < purgedMicros", "false")),
     CLOSES_WITHOUT_FLUSH(
-        60, new Edit("node.repair.RoundClosing", ".flushAll(", ".flush(new UUID(0, 0),")),
+        Fault.RESTART,
+        new Edit("node.repair.RoundClosing", ".flushAll(", ".flush(new UUID(0, 0),")),
     IGNORES_LOST_HINTS(
-        314, new Edit("node.Assembly", "lacking.add(target, ring.metadata().epoch())", "{}")),
-    IGNORES_CRASHES(42, new Edit("node.repair.RoundMember", "!last.isClean()", "false")),
+        Fault.BAD_HINTS,
+        new Edit("node.Assembly", "lacking.add(target, ring.metadata().epoch())", "{}")),
+    IGNORES_CRASHES(Fault.RESTART, new Edit("node.repair.RoundMember", "!last.isClean()", "false")),
     IGNORES_IMPORTS(
-        32,
+        Fault.IMPORT,
         new Edit(
             "node.monitor.AdministeredNode",
             "lackingNodes.add(hostId(), metadata().epoch());",
             "")),
     KEEPS_ROWS_THAT_IT_GAVE_UP(
-        59,
+        Fault.MOVE,
         new Edit("node.ownership.StreamingFactory", "!piece.ofRegisters() && !isOwner", "false"));
 
-    /**
-     * The search begins here. The seed showed the mistake when this number was last updated. Most
-     * changes of the server change the runs, so update it when the search becomes long.
-     */
-    private final long firstSeed;
+    /** The fault that provokes the mistake. The search skips all seeds with other faults. */
+    private final Fault fault;
 
     private final List<Edit> edits;
 
-    Mistake(long firstSeed, Edit... edits) {
-      this.firstSeed = firstSeed;
+    Mistake(Fault fault, Edit... edits) {
+      this.fault = fault;
       this.edits = List.of(edits);
     }
   }
@@ -113,17 +116,25 @@ class RepairMistakesTest {
   @Tag("slow")
   @Execution(ExecutionMode.CONCURRENT)
   void eachMistakeIsDetected(Mistake mistake) throws Exception {
-
     try (Mutant mutant = new Mutant(directory, mistake.edits)) {
       LongFunction<?> mutated = (LongFunction<?>) mutant.create(Run.class);
-      for (long seed = mistake.firstSeed; seed < mistake.firstSeed + SEEDS; seed++) {
+      long seed = 0;
+      for (int run = 1; run <= RUNS; run++) {
+        seed = nextSeed(seed, mistake.fault);
         if (WRONG_DATA.matcher(mutated.apply(seed).toString()).find()) {
           assertThat(new Run().apply(seed)).as("seed %d without the mistake", seed).isEmpty();
-          System.out.printf("%s is detected by seed %d%n", mistake, seed);
+          System.out.printf("%s is detected by seed %d, in run %d%n", mistake, seed, run);
           return;
         }
       }
     }
     throw new AssertionError(mistake + " was not detected");
+  }
+
+  private static long nextSeed(long after, Fault only) {
+    return LongStream.iterate(after + 1, seed -> seed + 1)
+        .filter(seed -> DeletesSimulation.faultsOf(seed).equals(List.of(only)))
+        .findFirst()
+        .orElseThrow();
   }
 }
