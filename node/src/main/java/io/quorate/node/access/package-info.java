@@ -1,5 +1,5 @@
 /**
- * Logins and the audit log. The port for CQL and the admin port both use them.
+ * Authentication and the audit log. The port for CQL and the admin port both use them.
  *
  * <ul>
  *   <li>{@link io.quorate.node.access.Authenticator}: checks a password, a client certificate or a

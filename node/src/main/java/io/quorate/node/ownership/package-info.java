@@ -1,5 +1,5 @@
 /**
- * This node's part in changes of ownership.
+ * This node's part in changes of ownership: bootstrap, decommission, and the streaming of rows.
  *
  * <ul>
  *   <li>{@link io.quorate.node.ownership.Joining}: the join of this node, step by step.

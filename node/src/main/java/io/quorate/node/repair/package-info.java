@@ -1,5 +1,5 @@
 /**
- * Repair: makes the replicas equal. Each replica gets the rows that it lacks.
+ * Anti-entropy repair: makes the replicas equal. Each replica gets the rows that it lacks.
  *
  * <p>All nodes do this together in repair rounds. {@link io.quorate.metadata.RepairRounds} explains
  * the rounds and holds their state. The classes for them are:
