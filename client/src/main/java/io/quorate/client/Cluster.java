@@ -291,8 +291,8 @@ final class Cluster {
    * @return false if its time limit or the {@link RepeatBudget} do not allow it; then neither runs
    */
   boolean tryLater(int pauses, long deadlineNanos, Runnable task, Runnable cancelled) {
-    long pauseNanos = Backoff.pauseNanos(pauses);
-    if (pauses == Backoff.MAX_PAUSES
+    long pauseNanos = RetryPauses.pauseNanos(pauses);
+    if (pauses == RetryPauses.MAX_PAUSES
         || System.nanoTime() + pauseNanos - deadlineNanos >= 0
         || !repeatBudget.take()) {
       return false;

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  * executing it, the next node is tried. When the outcome is unknown, this is done only for
  * idempotent statements.
  *
- * <p>When no node is left, all of them are tried again after a pause ({@link Backoff}), as long as
- * the time limit and the {@link RepeatBudget} allow. After a refusal for overload, the nodes that
- * refused requests for that reason a moment ago are skipped, so that the cluster is spared.
+ * <p>When no node is left, all of them are tried again after a pause ({@link RetryPauses}), as long
+ * as the time limit and the {@link RepeatBudget} allow. After a refusal for overload, the nodes
+ * that refused requests for that reason a moment ago are skipped, so that the cluster is spared.
  *
  * <p>A node that reports too few replicas may itself be cut off from the cluster, so one other node
  * is asked. No further node is asked, because all would report the same if replicas are really

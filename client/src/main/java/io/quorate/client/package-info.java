@@ -21,7 +21,7 @@
  *       new addresses. {@code SessionTls}, {@code PasswordLogin}: the first steps of a connection.
  *       {@code NettyTransport}: the event loops and sockets of Netty.
  *   <li>{@code Execution}: the execution of a statement, with retries on other nodes. {@code
- *       Backoff}: the pauses between retries. {@code RepeatBudget}: limits them. {@code
+ *       RetryPauses}: the pauses between retries. {@code RepeatBudget}: limits them. {@code
  *       TimestampGenerator}: the timestamps of idempotent writes, which are the same in each retry.
  *   <li>{@code NodeHealth}: the results of the requests to one node. {@code CircuitBreaker}: avoids
  *       a node that fails most of them. {@code SilenceWatch}: notices that a node pauses. {@code

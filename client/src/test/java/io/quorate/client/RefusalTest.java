@@ -71,10 +71,10 @@ class RefusalTest {
 
   @Test
   void theDriverMakesPausesThatGrow() {
-    for (int number = 0; number < Backoff.MAX_PAUSES; number++) {
+    for (int number = 0; number < RetryPauses.MAX_PAUSES; number++) {
       long longest = TimeUnit.MILLISECONDS.toNanos(10L << number);
       for (int i = 0; i < 100; i++) {
-        assertThat(Backoff.pauseNanos(number)).isBetween(longest / 2, longest);
+        assertThat(RetryPauses.pauseNanos(number)).isBetween(longest / 2, longest);
       }
     }
   }

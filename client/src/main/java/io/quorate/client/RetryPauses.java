@@ -8,13 +8,13 @@ import java.util.concurrent.TimeUnit;
  * The pauses double, from 10 ms to 320 ms. Each is shortened by up to a half at random, so that the
  * statements of many clients do not return at the same time.
  */
-final class Backoff {
+final class RetryPauses {
   /** The greatest number of pauses. Together they take at most 0.63 seconds. */
   static final int MAX_PAUSES = 6;
 
   private static final long FIRST_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  private Backoff() {}
+  private RetryPauses() {}
 
   /**
    * Returns the length of a pause.
