@@ -14,7 +14,6 @@ import io.quorate.coordinator.read.IndexedRead;
 import io.quorate.coordinator.read.RangeCoordination;
 import io.quorate.coordinator.read.ReadCoordination;
 import io.quorate.coordinator.replica.LocalReplica;
-import io.quorate.coordinator.replica.PurgeHorizon;
 import io.quorate.coordinator.request.CausalSession;
 import io.quorate.coordinator.request.Coordinator;
 import io.quorate.coordinator.request.MetadataRing;
@@ -138,15 +137,17 @@ public final class RingCoordinator implements Coordinator {
       Answer<Done, RequestFailure> answer) {
     RequestQuorum quorum = quorum(metadata, table, mutation.token(), context);
     CausalSession session = context.session();
-    WriteCoordination.start(
-        replicas,
-        mutation,
-        quorum,
-        kind,
-        context,
-        session == null
-            ? answer
-            : new CausalRequest(replicas, session).noting(table, mutation.token(), quorum, answer));
+    new WriteCoordination(
+            replicas,
+            mutation,
+            quorum,
+            kind,
+            context,
+            session == null
+                ? answer
+                : new CausalRequest(replicas, session)
+                    .noting(table, mutation.token(), quorum, answer))
+        .start();
   }
 
   private RequestQuorum quorum(
@@ -272,44 +273,6 @@ public final class RingCoordinator implements Coordinator {
         answer.failed(isSingle ? failure : failure.ofOnePart(kind));
       }
     }
-  }
-
-  /**
-   * Sends a mutation of an incomplete batch again. Replicas that are down get hints.
-   *
-   * @param epoch epoch of the metadata with which the batch was planned
-   */
-  public void replay(
-      byte[] bytes, long epoch, long deadlineNanos, Answer<Done, RequestFailure> answer) {
-    if (ring.metadata().epoch() < epoch) {
-      // This node has restarted, or keeps the batch for another one. It may not know the table yet.
-      answer.failed(RequestFailure.metadataUnavailable("this node does not know epoch " + epoch));
-      return;
-    }
-    Mutation mutation = Mutation.of(bytes);
-    Replanning.start(
-        replicas,
-        deadlineNanos,
-        answer,
-        (metadata, planned) -> {
-          TableMetadata table = metadata.table(mutation.tableId());
-          if (table == null || epoch < metadata.truncatedAt(table)) {
-            planned.succeeded(Done.DONE); // the table was dropped or truncated meanwhile
-            return;
-          }
-          WriteCoordination.start(
-              replicas,
-              mutation,
-              RequestQuorum.ofReplay(
-                  metadata,
-                  table.keyspace(),
-                  mutation.token(),
-                  PurgeHorizon.epochOfReplay(metadata, epoch),
-                  replicas.localDatacenter()),
-              WriteType.BATCH,
-              new RequestContext(ConsistencyLevel.ALL, deadlineNanos),
-              planned);
-        });
   }
 
   @Override

@@ -223,15 +223,6 @@ public final class SimulatedReplicas {
       PaxosBarrier barrier = new PaxosBarrier(environment.clock(), environment.shards());
       local =
           new LocalReplica(environment.shards(), engine, new MaybeWaiting(barrier), memory.open());
-      batchLog =
-          new BatchLog(
-              info.hostId(),
-              environment,
-              ring,
-              internode,
-              local,
-              node -> !dead.contains(node),
-              BATCH_AGE_NANOS);
       hintDelivery =
           new HintDelivery(
               info.hostId(), environment.clock(), ring, internode, local, node -> true);
@@ -255,6 +246,7 @@ public final class SimulatedReplicas {
               this::keepHint,
               node -> !dead.contains(node),
               memory.open());
+      batchLog = new BatchLog(environment, replicas, TIMEOUT_NANOS);
       serial = new SerialService(environment, clock, replicas, barrier, requests);
       repairs =
           new RepairService(environment, replicas, requests, new Throttle(environment.clock(), 0));

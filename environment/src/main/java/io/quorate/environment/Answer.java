@@ -30,6 +30,13 @@ public interface Answer<T, F> {
     };
   }
 
+  /** Returns an answer that passes the result on to this one, in a task of a shard. */
+  default Answer<T, F> on(Shard shard) {
+    return of(
+        value -> shard.execute(() -> succeeded(value)),
+        failure -> shard.execute(() -> failed(failure)));
+  }
+
   /** Returns an answer that runs a task in either case. */
   static <T, F> Answer<T, F> ended(Runnable then) {
     return of(value -> then.run(), failure -> then.run());

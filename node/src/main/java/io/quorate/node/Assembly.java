@@ -190,16 +190,16 @@ final class Assembly {
   /** Returns the options of the storage engine. */
   static EngineOptions engineOptions(NodeConfig config) {
     return new EngineOptions(
-            config.commitLogSync(),
-            config.commitLogSyncPeriodMillis(),
-            config.commitLogSegmentBytes(),
-            MAX_COMMIT_LOG_BYTES,
-            config.memtableBytes(),
-            config.memtableMaxAgeMillis(),
-            config.blockCacheBytes(),
-            RESERVED_DISK_BYTES,
-            ReadEffort.DEFAULT)
-        .withArchiveDirectory(config.commitLogArchiveDirectory());
+        config.commitLogSync(),
+        config.commitLogSyncPeriodMillis(),
+        config.commitLogSegmentBytes(),
+        MAX_COMMIT_LOG_BYTES,
+        config.memtableBytes(),
+        config.memtableMaxAgeMillis(),
+        config.blockCacheBytes(),
+        RESERVED_DISK_BYTES,
+        ReadEffort.DEFAULT,
+        config.commitLogArchiveDirectory());
   }
 
   NodeParts make(Events events) {
@@ -218,16 +218,15 @@ final class Assembly {
             environment.clock(), shard, internode, ring, self.hostId(), membership::isAlive);
     HintedHandoff hints = hints(local);
     ring.onMetadata(opened.purgeHorizon()::metadataChanged);
-    BatchLog batchLog = batchLog(local);
     Replicas replicas = replicas(local, hints);
+    BatchLog batchLog =
+        new BatchLog(
+            environment, replicas, TimeUnit.MILLISECONDS.toNanos(config.writeTimeoutMillis()));
     SerialService serial = new SerialService(environment, clock, replicas, barrier, requests);
     CounterService counters =
         new CounterService(environment, identity.generation(), clock, replicas, requests);
     RingCoordinator coordinator =
         new RingCoordinator(environment.shards(), clock, replicas, batchLog, serial, counters);
-    LoggedBatches batches =
-        new LoggedBatches(
-            batchLog, shard, coordinator, environment.clock(), config.writeTimeoutMillis());
 
     // Clients
     Passwords passwords =
@@ -300,7 +299,7 @@ final class Assembly {
             .toList();
     List<NodeService> dataServices =
         List.of(
-            batches,
+            () -> batchLog.startReplay(shard),
             rounds,
             new DamagedRows(
                 roundServices,
@@ -342,7 +341,7 @@ final class Assembly {
             authenticator,
             audit);
     return new NodeParts(
-        node, identityFile, queries, batches, logins, metadataServices, dataServices);
+        node, identityFile, queries, batchLog, logins, metadataServices, dataServices);
   }
 
   private MetadataRecovery recovery(RaftNode raft) {
@@ -374,17 +373,6 @@ final class Assembly {
         raft,
         recovery,
         this::liveMembers);
-  }
-
-  private BatchLog batchLog(LocalReplica local) {
-    return new BatchLog(
-        self.hostId(),
-        environment,
-        ring,
-        internode,
-        local,
-        membership::isAlive,
-        TimeUnit.MILLISECONDS.toNanos(2 * config.writeTimeoutMillis() + 5_000));
   }
 
   private Replicas replicas(LocalReplica local, HintedHandoff hints) {

@@ -1,5 +1,6 @@
 package io.quorate.node;
 
+import io.quorate.coordinator.write.BatchLog;
 import io.quorate.node.access.LoginStart;
 import io.quorate.node.clients.Queries;
 import io.quorate.node.monitor.AdministeredNode;
@@ -19,7 +20,7 @@ record NodeParts(
     AdministeredNode node,
     IdentityFile identityFile,
     Queries queries,
-    LoggedBatches batches,
+    BatchLog batchLog,
     @Nullable LoginStart logins,
     List<NodeService> metadataServices,
     List<NodeService> dataServices) {}

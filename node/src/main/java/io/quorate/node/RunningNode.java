@@ -1,30 +1,23 @@
 package io.quorate.node;
 
 import io.quorate.coordinator.RingCoordinator;
-import io.quorate.coordinator.tracing.Tracing;
-import io.quorate.cql.QueryProcessor;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.Messaging;
 import io.quorate.environment.Shard;
-import io.quorate.hintedhandoff.HintStats;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.node.admin.AdminPort;
-import io.quorate.node.canary.CanaryReport;
+import io.quorate.node.clients.Queries;
 import io.quorate.node.config.AccessConfig;
 import io.quorate.node.config.NodeConfig;
-import io.quorate.node.keys.Encryption;
-import io.quorate.node.metadata.MetadataRecovery;
 import io.quorate.node.metadata.RaftMetadataRing;
 import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.node.monitor.ProblemWatch;
 import io.quorate.node.monitor.Tasks;
 import io.quorate.node.ownership.Joining;
-import io.quorate.node.repair.RepairCounters;
-import io.quorate.node.repair.TableRepairs;
 import io.quorate.node.state.Lifecycle;
 import io.quorate.node.state.NodeService;
 import io.quorate.node.state.NodeState;
@@ -40,9 +33,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -340,7 +331,7 @@ public final class RunningNode {
   /** Hands over the batches and hints of this node, which cannot deliver them after it has left. */
   private void handOver(long patienceNanos, Runnable then) {
     long deadlineNanos = environment.clock().nanos() + patienceNanos;
-    parts.batches().finish(deadlineNanos, () -> node.hints().handOver(deadlineNanos, then));
+    parts.batchLog().finish(shard, deadlineNanos, () -> node.hints().handOver(deadlineNanos, then));
   }
 
   /**
@@ -392,8 +383,14 @@ public final class RunningNode {
   // ---------------------------------------------------------------------------------------------
   // For checkers and tests
 
-  NodeParts parts() {
-    return parts;
+  /** Returns the parts of this node. */
+  public AdministeredNode parts() {
+    return node;
+  }
+
+  /** Returns the entry point for CQL requests, for simulated clients, which have no connection. */
+  public Queries queries() {
+    return parts.queries();
   }
 
   public NodeState state() {
@@ -410,36 +407,6 @@ public final class RunningNode {
     return node.coordinator();
   }
 
-  /** Returns the traces of this node, and the share of requests that are traced. */
-  public Tracing tracing() {
-    return node.tracing();
-  }
-
-  /** Returns the queue of the repairs of tables. */
-  public TableRepairs repairs() {
-    return node.repairs();
-  }
-
-  /** Returns the processor of CQL requests, for simulated clients, which have no connection. */
-  public QueryProcessor queryProcessor() {
-    return parts.queries().processor();
-  }
-
-  /** Records that the other replicas may lack rows that were imported here. */
-  public void rowsImported() {
-    node.rowsImported();
-  }
-
-  /** Returns what this node waits for before it can close a repair round; null if nothing. */
-  public @Nullable String waitsForRound() {
-    return node.rounds().waitsFor();
-  }
-
-  /** Returns statistics of this node's comparisons in repair rounds. */
-  public RepairCounters repairCounters() {
-    return node.rounds().counters();
-  }
-
   /** Returns the storage of this node. */
   public StorageEngine engine() {
     return node.engine();
@@ -450,69 +417,8 @@ public final class RunningNode {
     return node.tasks().all().stream().map(Tasks.Task::work).toList();
   }
 
-  /** Returns the encryption of this node's files; null if it is off. */
-  public @Nullable Encryption encryption() {
-    return node.encryption();
-  }
-
   /** Returns this node's member of the metadata ring. */
   public RaftNode raft() {
     return node.raft();
-  }
-
-  /** Returns the results of the rows with which this node tests the cluster. */
-  public CanaryReport canaries() {
-    return node.canaries();
-  }
-
-  /** Returns statistics of the hints that this node stores for others. */
-  public HintStats hints() {
-    return node.hints().stats();
-  }
-
-  /**
-   * A linearizable read of the metadata: when it completes, {@link RingCoordinator#metadata}
-   * includes all changes that were committed before the call.
-   *
-   * <p>One of the callbacks is called, on the metadata ring's shard.
-   *
-   * @param failed receives the reason
-   */
-  public void catchUp(long deadlineNanos, Runnable done, Consumer<String> failed) {
-    node.ring().catchUp(deadlineNanos, done, failed);
-  }
-
-  /**
-   * Fetches the rows that this node owns from another data centre.
-   *
-   * @param finished called when all rows have been fetched
-   * @param refused receives the reason if that is impossible
-   */
-  public void rebuild(String datacenter, Runnable finished, Consumer<String> refused) {
-    node.rebuild().start(datacenter, null, begun -> {}, refused, finished);
-  }
-
-  /**
-   * Cancels a rebuild. The next one continues from there.
-   *
-   * @return whether one was in progress
-   */
-  public boolean cancelRebuild() {
-    return node.tasks().all().stream().anyMatch(task -> node.rebuild().cancel(task.work()));
-  }
-
-  /**
-   * Starts a new metadata ring if the majority of the current one is lost.
-   *
-   * @param refused receives the reason if nothing was done
-   */
-  public void recoverMetadata(Runnable done, Consumer<String> refused) {
-    node.recovery()
-        .recover(outcome -> {
-          switch (outcome) {
-            case MetadataRecovery.Started started -> done.run();
-            case MetadataRecovery.Refused nothing -> refused.accept(nothing.why());
-          }
-        });
   }
 }

@@ -37,7 +37,6 @@
  * <ul>
  *   <li>{@code KnownAddresses}: the addresses whose requests this node answers.
  *   <li>{@code PeerEvents}: tells hints, clock and clients that a node is up or down.
- *   <li>{@code LoggedBatches}: finishes batches that a crash has interrupted.
  * </ul>
  *
  * <p>Invariants:

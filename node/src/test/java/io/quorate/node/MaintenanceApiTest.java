@@ -71,7 +71,7 @@ class MaintenanceApiTest {
       Awaitility.await()
           .atMost(Patience.LIMIT)
           .until(() -> {
-            Membership membership = cluster.node(2).parts().node().membership();
+            Membership membership = cluster.node(2).parts().membership();
             membership.updateSelf(self -> self.withSchemaVersion(other));
             return schemaVersions()
                 .equals(Map.of(version, List.of(first), other.toString(), List.of(second)));

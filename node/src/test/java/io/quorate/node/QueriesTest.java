@@ -62,7 +62,6 @@ class QueriesTest {
                 public void ready() {
                   session =
                       running()
-                          .parts()
                           .queries()
                           .newSession(
                               new MemoryBudget(1 << 20).open(), new InetSocketAddress(0), null);

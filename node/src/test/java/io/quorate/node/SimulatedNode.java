@@ -84,7 +84,6 @@ final class SimulatedNode {
               public void ready() {
                 session =
                     running()
-                        .parts()
                         .queries()
                         .newSession(
                             new MemoryBudget(64 << 20).open(), new InetSocketAddress(0), null);

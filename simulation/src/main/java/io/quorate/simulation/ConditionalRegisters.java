@@ -11,10 +11,8 @@ import io.quorate.environment.simulated.Linearizability.Action;
 import io.quorate.environment.simulated.Linearizability.Operation;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
-import io.quorate.metadata.ColumnMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.TableMetadata;
-import io.quorate.metadata.TableOptions;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
@@ -47,16 +45,7 @@ final class ConditionalRegisters {
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
   private static final byte[] ROW_KEY = {0x40};
   private static final TableMetadata TABLE =
-      new TableMetadata(
-          TABLE_ID,
-          Registers.KEYSPACE,
-          "conditional_registers",
-          List.of(
-              new ColumnMetadata("k", Scalar.INT, ColumnMetadata.Kind.PARTITION_KEY, 0, false, 0),
-              new ColumnMetadata("v", Scalar.BIGINT, ColumnMetadata.Kind.REGULAR, -1, false, 1)),
-          List.of(),
-          2,
-          TableOptions.DEFAULT);
+      KeyedTables.of(TABLE_ID, Registers.KEYSPACE, "conditional_registers", Scalar.BIGINT);
 
   private final SimulatedCluster cluster;
   private final SimulatedWorld world;
@@ -128,25 +117,26 @@ final class ConditionalRegisters {
       pause(client);
       return;
     }
-    Attempt attempt = new Attempt(client, register);
+    RecordedOperation attempt =
+        new RecordedOperation(world, histories.get(register), client, () -> pause(client));
     if (world.random().nextInt(3) == 0) {
-      read(host, attempt);
+      read(host, register, attempt);
     } else {
       long expected =
           world.random().nextInt(6) == 0 ? world.random().nextLong(nextValue) : lastSeen[register];
-      swap(host, attempt, new Swap(register, expected, nextValue++));
+      swap(host, register, attempt, new Swap(register, expected, nextValue++));
     }
   }
 
-  private void read(SimulatedHost host, Attempt attempt) {
+  private void read(SimulatedHost host, int register, RecordedOperation attempt) {
     read(
         cluster,
         host,
-        attempt.register,
+        register,
         world.random().nextInt(2) == 0 ? ConsistencyLevel.SERIAL : ConsistencyLevel.QUORUM,
         Answer.of(
             value -> {
-              lastSeen[attempt.register] = value;
+              lastSeen[register] = value;
               attempt.end(new Action.Read(value));
             },
             failure -> attempt.end(null)));
@@ -176,7 +166,7 @@ final class ConditionalRegisters {
                     answer::failed)));
   }
 
-  private void swap(SimulatedHost host, Attempt attempt, Swap statement) {
+  private void swap(SimulatedHost host, int register, RecordedOperation attempt, Swap statement) {
     Action.Swap swap = new Action.Swap(statement.expected(), statement.next());
     swap(
         cluster,
@@ -186,11 +176,11 @@ final class ConditionalRegisters {
             outcome -> {
               if (outcome.applied()) {
                 applied++;
-                lastSeen[attempt.register] = statement.next();
+                lastSeen[register] = statement.next();
                 attempt.end(swap);
               } else {
                 long found = Registers.value(outcome.rows().fragment());
-                lastSeen[attempt.register] = found;
+                lastSeen[register] = found;
                 attempt.end(new Action.Read(found));
               }
             },
@@ -283,44 +273,6 @@ final class ConditionalRegisters {
               .cell(1, null, timestampMicros, ByteBuffer.allocate(8).putLong(next).array())
               .endRow()
               .finish());
-    }
-  }
-
-  /** An operation of a client. It ends once, with the answer or the client's timeout. */
-  private final class Attempt {
-    private final String client;
-    private final int register;
-    private final long beginNanos = world.nowNanos();
-    private boolean ended;
-
-    Attempt(String client, int register) {
-      this.client = client;
-      this.register = register;
-    }
-
-    /**
-     * Ends the operation.
-     *
-     * @param action null when it had no effect and returned no value
-     */
-    void end(@Nullable Action action) {
-      end(action, world.nowNanos());
-    }
-
-    void endUnknown(Action action) {
-      end(action, Linearizability.NEVER);
-    }
-
-    private void end(@Nullable Action action, long endNanos) {
-      if (ended) {
-        return;
-      }
-      ended = true;
-      if (action != null) {
-        histories.get(register).add(new Operation(client, action, beginNanos, endNanos));
-        world.mix(action.hashCode());
-      }
-      pause(client);
     }
   }
 }

@@ -9,10 +9,8 @@ import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
-import io.quorate.metadata.ColumnMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.TableMetadata;
-import io.quorate.metadata.TableOptions;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.types.CqlType.Scalar;
@@ -39,16 +37,7 @@ final class Counters {
   private static final int READ_ATTEMPTS = 20;
 
   private static final TableMetadata TABLE =
-      new TableMetadata(
-          TABLE_ID,
-          Registers.KEYSPACE,
-          "c",
-          List.of(
-              new ColumnMetadata("k", Scalar.INT, ColumnMetadata.Kind.PARTITION_KEY, 0, false, 0),
-              new ColumnMetadata("n", Scalar.COUNTER, ColumnMetadata.Kind.REGULAR, -1, false, 1)),
-          List.of(),
-          2,
-          TableOptions.DEFAULT);
+      KeyedTables.of(TABLE_ID, Registers.KEYSPACE, "c", Scalar.COUNTER);
 
   private final SimulatedCluster cluster;
   private final SimulatedWorld world;

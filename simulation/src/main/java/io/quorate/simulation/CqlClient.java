@@ -57,7 +57,7 @@ final class CqlClient {
           }
         };
     world.after(PATIENCE_NANOS, () -> once.accept(NO_ANSWER));
-    QueryProcessor processor = cluster.node(host).queryProcessor();
+    QueryProcessor processor = cluster.node(host).queries().processor();
     ClientState client = new ClientState(new MemoryBudget(MEMORY_BYTES).open(), null);
     cluster
         .shard(host, world.random().nextInt(2))

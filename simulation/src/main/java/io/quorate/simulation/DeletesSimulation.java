@@ -301,7 +301,7 @@ public final class DeletesSimulation {
     StringBuilder waiting = new StringBuilder();
     for (SimulatedHost host : cluster.hosts()) {
       if (cluster.serves(host)) {
-        String what = cluster.node(host).waitsForRound();
+        String what = cluster.node(host).parts().rounds().waitsFor();
         waiting.append(what == null ? "" : "; " + host.name() + " waits for " + what);
       }
     }
@@ -345,7 +345,7 @@ public final class DeletesSimulation {
     List<TableRepair.Report> reports = new ArrayList<>();
 
     TableRepair.Scope all = TableRepair.Scope.ofAll(DeletedRows.TABLE_ID, true, 0);
-    cluster.node(host).repairs().add(all, false, () -> false, token -> {}, reports::add);
+    cluster.node(host).parts().repairs().add(all, false, () -> false, token -> {}, reports::add);
     world.runUntil(() -> !reports.isEmpty(), TimeUnit.SECONDS.toNanos(60));
     if (reports.isEmpty()) {
       violations.add("the last comparison does not end");

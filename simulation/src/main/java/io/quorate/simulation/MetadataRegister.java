@@ -1,6 +1,5 @@
 package io.quorate.simulation;
 
-import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.environment.simulated.Linearizability;
 import io.quorate.environment.simulated.Linearizability.Action;
@@ -8,17 +7,14 @@ import io.quorate.environment.simulated.Linearizability.Operation;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ChangeOutcome;
-import io.quorate.metadata.ColumnMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.metadata.TableOptions;
 import io.quorate.node.RunningNode;
-import io.quorate.protocol.types.CqlType.Scalar;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A register in the metadata ring, with clients that read it and change it by compare-and-set at
@@ -55,17 +51,7 @@ final class MetadataRegister {
   /** The change that creates the register. The keyspace must exist. */
   static MetadataChange creation() {
     return new MetadataChange.CreateTable(
-        new TableMetadata(
-            TABLE_ID,
-            Registers.KEYSPACE,
-            "metadata_register",
-            List.of(
-                new ColumnMetadata(
-                    "k", Scalar.INT, ColumnMetadata.Kind.PARTITION_KEY, 0, false, 0)),
-            List.of(),
-            1,
-            TableOptions.DEFAULT),
-        false);
+        KeyedTables.of(TABLE_ID, Registers.KEYSPACE, "metadata_register"), false);
   }
 
   List<Operation> history() {
@@ -114,7 +100,7 @@ final class MetadataRegister {
 
   private void read(String client, SimulatedHost host) {
     RunningNode node = cluster.node(host);
-    Attempt attempt = new Attempt(client);
+    RecordedOperation attempt = new RecordedOperation(world, history, client, () -> pause(client));
     cluster
         .shard(host, 0)
         .execute(() -> {
@@ -122,10 +108,12 @@ final class MetadataRegister {
             attempt.end(new Action.Read(value(node)));
             return;
           }
-          node.catchUp(
-              world.nowNanos() + PATIENCE_NANOS,
-              () -> attempt.end(new Action.Read(value(node))),
-              failure -> attempt.end(null));
+          node.parts()
+              .ring()
+              .catchUp(
+                  world.nowNanos() + PATIENCE_NANOS,
+                  () -> attempt.end(new Action.Read(value(node))),
+                  failure -> attempt.end(null));
         });
     world.after(PATIENCE_NANOS, () -> attempt.end(null));
   }
@@ -138,9 +126,10 @@ final class MetadataRegister {
   private void swap(String client, SimulatedHost host, TableMetadata before) {
     int next = nextValue++;
     long expected = before.options().gcGraceSeconds();
-    TableMetadata after = before.withOptions(withGcGrace(before.options(), next));
+    TableMetadata after =
+        before.withOptions(KeyedTables.options(before.options().compaction(), next));
     RunningNode node = cluster.node(host);
-    Attempt attempt = new Attempt(client);
+    RecordedOperation attempt = new RecordedOperation(world, history, client, () -> pause(client));
     Action.Swap swap = new Action.Swap(expected, next);
     cluster
         .shard(host, 0)
@@ -149,82 +138,19 @@ final class MetadataRegister {
                 .change(
                     new MetadataChange.AlterTable(before, after),
                     world.nowNanos() + PATIENCE_NANOS,
-                    new Answer<ChangeOutcome, RequestFailure>() {
-                      @Override
-                      public void succeeded(ChangeOutcome outcome) {
-                        attempt.end(
-                            outcome instanceof ChangeOutcome.Applied
-                                ? swap
-                                : new Action.Miss(expected));
-                      }
-
-                      @Override
-                      public void failed(RequestFailure failure) {
-                        if (failure.hasNoEffect()) {
-                          attempt.end(null); // nothing was changed
-                        } else {
-                          attempt.endUnknown(swap);
-                        }
-                      }
-                    }));
+                    Answer.of(
+                        outcome ->
+                            attempt.end(
+                                outcome instanceof ChangeOutcome.Applied
+                                    ? swap
+                                    : new Action.Miss(expected)),
+                        failure -> {
+                          if (failure.hasNoEffect()) {
+                            attempt.end(null); // nothing was changed
+                          } else {
+                            attempt.endUnknown(swap);
+                          }
+                        })));
     world.after(PATIENCE_NANOS, () -> attempt.endUnknown(swap));
-  }
-
-  private static TableOptions withGcGrace(TableOptions options, int seconds) {
-    return new TableOptions(
-        options.comment(),
-        options.bloomFilterFpChance(),
-        options.caching(),
-        options.cdc(),
-        options.compaction(),
-        options.compression(),
-        options.crcCheckChance(),
-        options.defaultTimeToLiveSeconds(),
-        seconds,
-        options.memtableFlushPeriodMillis(),
-        options.minIndexInterval(),
-        options.maxIndexInterval(),
-        options.memtable(),
-        options.readRepair(),
-        options.speculativeRetry(),
-        options.additionalWritePolicy(),
-        options.allowAutoSnapshot(),
-        options.incrementalBackups());
-  }
-
-  /** An operation of a client. It ends once, with the answer or the client's timeout. */
-  private final class Attempt {
-    private final String client;
-    private final long beginNanos = world.nowNanos();
-    private boolean ended;
-
-    Attempt(String client) {
-      this.client = client;
-    }
-
-    /**
-     * Ends the operation.
-     *
-     * @param action null when it had no effect and returned no value
-     */
-    void end(@Nullable Action action) {
-      end(action, world.nowNanos());
-    }
-
-    void endUnknown(Action action) {
-      end(action, Linearizability.NEVER);
-    }
-
-    private void end(@Nullable Action action, long endNanos) {
-      if (ended) {
-        return;
-      }
-      ended = true;
-      if (action != null) {
-        history.add(new Operation(client, action, beginNanos, endNanos));
-        world.mix(action.hashCode());
-      }
-      pause(client);
-    }
   }
 }

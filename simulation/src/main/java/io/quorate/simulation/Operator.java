@@ -1,7 +1,6 @@
 package io.quorate.simulation;
 
 import io.quorate.coordinator.RingCoordinator;
-import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.simulated.SimulatedHost;
@@ -667,18 +666,14 @@ final class Operator {
             coordinator.change(
                 change,
                 world.nowNanos() + PATIENCE_NANOS,
-                new Answer<ChangeOutcome, RequestFailure>() {
-                  @Override
-                  public void succeeded(ChangeOutcome outcome) {
-                    if (outcome instanceof ChangeOutcome.Invalid invalid) {
-                      story.tell("operator: refused: " + invalid.message());
-                    }
-                  }
-
-                  @Override
-                  public void failed(RequestFailure failure) {
-                    // The operator repeats it if necessary.
-                  }
-                }));
+                Answer.of(
+                    outcome -> {
+                      if (outcome instanceof ChangeOutcome.Invalid invalid) {
+                        story.tell("operator: refused: " + invalid.message());
+                      }
+                    },
+                    failure -> {
+                      // The operator repeats it if necessary.
+                    })));
   }
 }

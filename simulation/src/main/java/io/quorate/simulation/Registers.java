@@ -7,16 +7,13 @@ import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
-import io.quorate.environment.Done;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ChangeOutcome;
-import io.quorate.metadata.ColumnMetadata;
 import io.quorate.metadata.KeyspaceMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.Replication;
 import io.quorate.metadata.TableMetadata;
-import io.quorate.metadata.TableOptions;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.QueryParameters;
@@ -27,10 +24,8 @@ import io.quorate.simulation.History.Outcome;
 import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.ReadLimits;
-import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.row.RowReader;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -61,17 +56,7 @@ final class Registers {
     this.cluster = cluster;
     this.world = cluster.world();
     this.history = history;
-    this.table =
-        new TableMetadata(
-            TABLE_ID,
-            KEYSPACE,
-            "r",
-            List.of(
-                new ColumnMetadata("k", Scalar.INT, ColumnMetadata.Kind.PARTITION_KEY, 0, false, 0),
-                new ColumnMetadata("v", Scalar.BIGINT, ColumnMetadata.Kind.REGULAR, -1, false, 1)),
-            List.of(),
-            2,
-            TableOptions.DEFAULT);
+    this.table = KeyedTables.of(TABLE_ID, KEYSPACE, "r", Scalar.BIGINT);
   }
 
   /** Lets the coordinators assign the timestamps of writes from now on. */
@@ -121,21 +106,14 @@ final class Registers {
             coordinator.change(
                 change,
                 world.nowNanos() + CLIENT_TIMEOUT_NANOS,
-                new Answer<ChangeOutcome, RequestFailure>() {
-                  @Override
-                  public void succeeded(ChangeOutcome outcome) {
-                    once.end(
-                        outcome instanceof ChangeOutcome.Applied
-                                || outcome instanceof ChangeOutcome.Unchanged
-                            ? Outcome.OK
-                            : Outcome.REFUSED);
-                  }
-
-                  @Override
-                  public void failed(RequestFailure failure) {
-                    once.end(outcome(failure));
-                  }
-                }));
+                Answer.of(
+                    outcome ->
+                        once.end(
+                            outcome instanceof ChangeOutcome.Applied
+                                    || outcome instanceof ChangeOutcome.Unchanged
+                                ? Outcome.OK
+                                : Outcome.REFUSED),
+                    failure -> once.end(outcome(failure)))));
     world.after(CLIENT_TIMEOUT_NANOS, () -> once.end(Outcome.UNKNOWN));
   }
 
@@ -149,17 +127,7 @@ final class Registers {
             coordinator.truncate(
                 table,
                 world.nowNanos() + CLIENT_TIMEOUT_NANOS,
-                new Answer<Done, RequestFailure>() {
-                  @Override
-                  public void succeeded(Done done) {
-                    once.end(Outcome.OK);
-                  }
-
-                  @Override
-                  public void failed(RequestFailure failure) {
-                    once.end(outcome(failure));
-                  }
-                }));
+                Answer.of(applied -> once.end(Outcome.OK), failure -> once.end(outcome(failure)))));
     world.after(CLIENT_TIMEOUT_NANOS, () -> once.end(Outcome.UNKNOWN));
   }
 
@@ -226,17 +194,7 @@ final class Registers {
                 mutation,
                 new RequestContext(
                     level, world.nowNanos() + TimeUnit.SECONDS.toNanos(1), null, session),
-                new Answer<Done, RequestFailure>() {
-                  @Override
-                  public void succeeded(Done done) {
-                    once.end(Outcome.OK);
-                  }
-
-                  @Override
-                  public void failed(RequestFailure failure) {
-                    once.end(outcome(failure));
-                  }
-                }));
+                Answer.of(applied -> once.end(Outcome.OK), failure -> once.end(outcome(failure)))));
     world.after(CLIENT_TIMEOUT_NANOS, () -> once.end(Outcome.UNKNOWN));
   }
 
@@ -304,18 +262,12 @@ final class Registers {
                 read,
                 new RequestContext(
                     level, world.nowNanos() + TimeUnit.SECONDS.toNanos(2), null, session),
-                new Answer<ReadResult, RequestFailure>() {
-                  @Override
-                  public void succeeded(ReadResult result) {
-                    value[0] = value(result.fragment());
-                    once.end(Outcome.OK);
-                  }
-
-                  @Override
-                  public void failed(RequestFailure failure) {
-                    once.end(outcome(failure));
-                  }
-                }));
+                Answer.of(
+                    result -> {
+                      value[0] = value(result.fragment());
+                      once.end(Outcome.OK);
+                    },
+                    failure -> once.end(outcome(failure)))));
     world.after(CLIENT_TIMEOUT_NANOS, () -> once.end(Outcome.UNKNOWN));
   }
 

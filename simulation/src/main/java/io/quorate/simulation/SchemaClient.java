@@ -10,7 +10,6 @@ import io.quorate.metadata.KeyspaceMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.Replication;
 import io.quorate.metadata.TableMetadata;
-import io.quorate.metadata.TableOptions;
 import io.quorate.node.RunningNode;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.sstable.commitlog.SyncMode;
@@ -117,15 +116,7 @@ final class SchemaClient {
   }
 
   private TableMetadata table(String keyspace, String name) {
-    return new TableMetadata(
-        world.random().nextUuid(),
-        keyspace,
-        name,
-        List.of(
-            new ColumnMetadata("k", Scalar.INT, ColumnMetadata.Kind.PARTITION_KEY, 0, false, 0)),
-        List.of(),
-        1,
-        TableOptions.DEFAULT);
+    return KeyedTables.of(world.random().nextUuid(), keyspace, name);
   }
 
   private static TableMetadata changed(TableMetadata table) {

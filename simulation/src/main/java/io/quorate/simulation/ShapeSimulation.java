@@ -461,7 +461,7 @@ public final class ShapeSimulation {
     return cluster.hosts().stream()
         .allMatch(host -> {
           ClusterMetadata metadata = cluster.node(host).coordinator().metadata();
-          return cluster.node(host).hints().targets().stream()
+          return cluster.node(host).parts().hints().stats().targets().stream()
               .map(HintStats.Target::target)
               .noneMatch(target -> metadata.member(target) != null || metadata.isRemoved(target));
         });

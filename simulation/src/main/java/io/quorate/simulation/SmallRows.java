@@ -3,13 +3,10 @@ package io.quorate.simulation;
 import io.quorate.coordinator.request.Coordinator;
 import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RequestContext;
-import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
-import io.quorate.environment.Done;
 import io.quorate.environment.Shards;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
-import io.quorate.metadata.ColumnMetadata;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.metadata.TableOptions;
 import io.quorate.node.RunningNode;
@@ -22,7 +19,6 @@ import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.table.ReadFailure;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -43,17 +39,7 @@ final class SmallRows {
   SmallRows(SimulatedCluster cluster, UUID id, String keyspace, String name, TableOptions options) {
     this.cluster = cluster;
     this.world = cluster.world();
-    this.table =
-        new TableMetadata(
-            id,
-            keyspace,
-            name,
-            List.of(
-                new ColumnMetadata("k", Scalar.INT, ColumnMetadata.Kind.PARTITION_KEY, 0, false, 0),
-                new ColumnMetadata("v", Scalar.BIGINT, ColumnMetadata.Kind.REGULAR, -1, false, 1)),
-            List.of(),
-            2,
-            options);
+    this.table = KeyedTables.of(id, keyspace, name, Scalar.BIGINT).withOptions(options);
   }
 
   TableMetadata table() {
@@ -76,26 +62,8 @@ final class SmallRows {
   }
 
   private static TableOptions without(String compactionOption, int graceSeconds) {
-    TableOptions usual = TableOptions.DEFAULT;
-    return new TableOptions(
-        usual.comment(),
-        usual.bloomFilterFpChance(),
-        usual.caching(),
-        usual.cdc(),
-        Map.of("class", "UnifiedCompactionStrategy", compactionOption, "false"),
-        usual.compression(),
-        usual.crcCheckChance(),
-        usual.defaultTimeToLiveSeconds(),
-        graceSeconds,
-        usual.memtableFlushPeriodMillis(),
-        usual.minIndexInterval(),
-        usual.maxIndexInterval(),
-        usual.memtable(),
-        usual.readRepair(),
-        usual.speculativeRetry(),
-        usual.additionalWritePolicy(),
-        usual.allowAutoSnapshot(),
-        usual.incrementalBackups());
+    return KeyedTables.options(
+        Map.of("class", "UnifiedCompactionStrategy", compactionOption, "false"), graceSeconds);
   }
 
   private static byte[] key(int number) {
@@ -151,17 +119,7 @@ final class SmallRows {
                 table,
                 bytes,
                 new RequestContext(level, world.nowNanos() + TIMEOUT_NANOS),
-                new Answer<Done, RequestFailure>() {
-                  @Override
-                  public void succeeded(Done done) {
-                    once.accept(0);
-                  }
-
-                  @Override
-                  public void failed(RequestFailure failure) {
-                    once.accept(-1);
-                  }
-                }));
+                Answer.of(done -> once.accept(0), failure -> once.accept(-1))));
   }
 
   /**
@@ -180,17 +138,9 @@ final class SmallRows {
                 new PartitionRead(
                     table, Murmur3.token(partition), partition, ReadLimits.all(1_900_000_000L)),
                 new RequestContext(level, world.nowNanos() + TIMEOUT_NANOS),
-                new Answer<ReadResult, RequestFailure>() {
-                  @Override
-                  public void succeeded(ReadResult result) {
-                    once.accept(Registers.value(result.fragment()));
-                  }
-
-                  @Override
-                  public void failed(RequestFailure failure) {
-                    once.accept(-1);
-                  }
-                }));
+                Answer.of(
+                    result -> once.accept(Registers.value(result.fragment())),
+                    failure -> once.accept(-1))));
   }
 
   /**

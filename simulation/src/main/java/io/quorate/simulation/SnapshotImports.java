@@ -142,7 +142,7 @@ final class SnapshotImports {
                         cluster.wallSeconds(host)));
     Runnable imported =
         () -> {
-          node.rowsImported();
+          node.parts().rowsImported();
           imports++;
           story.tell(host.name() + " has imported " + name + (merges ? " of another table" : ""));
         };

@@ -34,13 +34,13 @@ class CanaryTest {
 
   private static long count(SimulatedCluster cluster, Result result) {
     return cluster.hosts().stream()
-        .mapToLong(host -> cluster.node(host).canaries().count(result))
+        .mapToLong(host -> cluster.node(host).parts().canaries().count(result))
         .sum();
   }
 
   private static void assertNoLoss(SimulatedCluster cluster) {
     for (SimulatedHost host : cluster.hosts()) {
-      CanaryReport report = cluster.node(host).canaries();
+      CanaryReport report = cluster.node(host).parts().canaries();
       assertThat(report.loss()).as("seed %d, %s", cluster.world().seed(), host.name()).isNull();
     }
   }
@@ -85,7 +85,8 @@ class CanaryTest {
       assertNoLoss(cluster);
       assertThat(count(cluster, Result.OK)).isPositive();
       assertThat(cluster.hosts())
-          .allMatch(host -> cluster.node(host).hints().stored() == 0, "keeps no hints");
+          .allMatch(
+              host -> cluster.node(host).parts().hints().stats().stored() == 0, "keeps no hints");
     }
   }
 
@@ -123,7 +124,7 @@ class CanaryTest {
             .runUntil(() -> liars.stream().allMatch(cluster::serves), TimeUnit.SECONDS.toNanos(60));
     assertThat(serves).isTrue();
     runFor(cluster, 20);
-    CanaryReport report = cluster.node(cluster.hosts().getFirst()).canaries();
+    CanaryReport report = cluster.node(cluster.hosts().getFirst()).parts().canaries();
     assertThat(report.count(Result.LOST) + report.count(Result.STALE) > 0)
         .isEqualTo(report.loss() != null);
     return report.loss();
@@ -132,7 +133,7 @@ class CanaryTest {
   @Test
   void slowReplicasAreReportedUntilTheyAreFastAgain() {
     SimulatedCluster cluster = start(1, 3);
-    CanaryReport report = cluster.node(cluster.hosts().getFirst()).canaries();
+    CanaryReport report = cluster.node(cluster.hosts().getFirst()).parts().canaries();
     runFor(cluster, 5);
     assertThat(report.isLate()).isFalse();
     cluster

@@ -179,7 +179,8 @@ class EncryptedClusterTest {
       }
       try {
         StorageTask task = new StorageTask(StorageTask.Kind.KEY_ROTATION, "keys");
-        Objects.requireNonNull(node.encryption()).rotate(Path.of("/backups"), new UUID(0, 0), task);
+        Objects.requireNonNull(node.parts().encryption())
+            .rotate(Path.of("/backups"), new UUID(0, 0), task);
         host.disk().cancelPowerLoss();
         keys.subList(0, keys.size() - 1).clear();
         store(host, keys);

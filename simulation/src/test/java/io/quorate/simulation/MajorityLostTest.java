@@ -8,6 +8,7 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.Transition;
+import io.quorate.node.metadata.MetadataRecovery;
 import io.quorate.node.metadata.VoterPolicy;
 import io.quorate.node.state.NodeState;
 import io.quorate.protocol.ConsistencyLevel;
@@ -61,7 +62,16 @@ class MajorityLostTest {
     List<String> heard = new ArrayList<>();
     cluster
         .shard(host, 0)
-        .execute(() -> cluster.node(host).recoverMetadata(() -> heard.add("done"), heard::add));
+        .execute(() ->
+            cluster
+                .node(host)
+                .parts()
+                .recovery()
+                .recover(outcome ->
+                    heard.add(
+                        outcome instanceof MetadataRecovery.Refused refused
+                            ? refused.why()
+                            : "done")));
     await("an answer", () -> !heard.isEmpty());
     return heard.getFirst();
   }

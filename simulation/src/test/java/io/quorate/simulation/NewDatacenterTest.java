@@ -172,7 +172,12 @@ class NewDatacenterTest {
   private void rebuild(SimulatedHost host, String source, List<String> ended) {
     cluster
         .shard(host, 0)
-        .execute(() -> cluster.node(host).rebuild(source, () -> ended.add("done"), ended::add));
+        .execute(() ->
+            cluster
+                .node(host)
+                .parts()
+                .rebuild()
+                .start(source, null, begun -> {}, ended::add, () -> ended.add("done")));
   }
 
   /** An operator may cancel a rebuild, for example because of a wrong data centre. */
@@ -182,11 +187,11 @@ class NewDatacenterTest {
     List<String> ended = new ArrayList<>();
     for (SimulatedHost host : newNodes) {
       rebuild(host, ended);
-      await("it is cancelled", () -> cluster.node(host).cancelRebuild());
+      await("it is cancelled", () -> cancelRebuild(host));
     }
     world.runFor(TimeUnit.SECONDS.toNanos(5));
     assertThat(ended).isEmpty();
-    assertThat(newNodes).noneMatch(host -> cluster.node(host).cancelRebuild());
+    assertThat(newNodes).noneMatch(host -> cancelRebuild(host));
     newNodes.forEach(host -> rebuild(host, ended));
     await("both are rebuilt", () -> ended.size() == 2);
     assertThat(ended).containsOnly("done");
@@ -211,5 +216,11 @@ class NewDatacenterTest {
   void aDatacenterWithoutARebuildHasNoRows() {
     addEmptyDatacenter();
     assertThat(rowsWithoutTheOldDatacenter()).isLessThan(ROWS / 2);
+  }
+
+  /** Returns whether a rebuild was in progress. */
+  private boolean cancelRebuild(SimulatedHost host) {
+    return cluster.node(host).tasks().stream()
+        .anyMatch(cluster.node(host).parts().rebuild()::cancel);
   }
 }

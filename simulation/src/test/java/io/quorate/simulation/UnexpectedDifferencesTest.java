@@ -129,8 +129,8 @@ class UnexpectedDifferencesTest {
     world.runFor(TimeUnit.SECONDS.toNanos(downSeconds));
     cluster.start(victim);
     awaitEnd();
-    assertThat(cluster.node(writer).repairCounters().differences()).isPositive();
-    assertThat(cluster.node(writer).repairCounters().unexpectedDifferences()).isZero();
+    assertThat(cluster.node(writer).parts().rounds().counters().differences()).isPositive();
+    assertThat(cluster.node(writer).parts().rounds().counters().unexpectedDifferences()).isZero();
   }
 
   /** The negative control: no node knows that two replicas lack this old row. */
@@ -149,6 +149,7 @@ class UnexpectedDifferencesTest {
         () -> cluster.node(victim).engine().apply(Mutation.of(row), shard, outcome -> {}));
     awaitComparison();
     awaitEnd();
-    assertThat(cluster.node(writer).repairCounters().unexpectedDifferences()).isEqualTo(1);
+    assertThat(cluster.node(writer).parts().rounds().counters().unexpectedDifferences())
+        .isEqualTo(1);
   }
 }

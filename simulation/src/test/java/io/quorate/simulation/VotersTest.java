@@ -9,6 +9,7 @@ import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.Replication;
 import io.quorate.metadata.Transition;
+import io.quorate.node.metadata.MetadataRecovery;
 import io.quorate.node.metadata.VoterPolicy;
 import io.quorate.node.state.NodeState;
 import io.quorate.raft.PeerId;
@@ -187,7 +188,11 @@ class VotersTest {
       other.runFor(TimeUnit.SECONDS.toNanos(20));
       assertThat(grown.state(first)).as("seed %d", seed).isEqualTo(NodeState.JOINING);
 
-      grown.node(second).recoverMetadata(() -> {}, why -> assertThat(why).isNull());
+      grown
+          .node(second)
+          .parts()
+          .recovery()
+          .recover(outcome -> assertThat(outcome).isInstanceOf(MetadataRecovery.Started.class));
       other.runUntil(() -> grown.failure(first) != null, TimeUnit.SECONDS.toNanos(60));
       assertThat(grown.failure(first)).as("seed %d", seed).contains("replace_node");
     }

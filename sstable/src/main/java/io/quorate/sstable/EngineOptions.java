@@ -48,30 +48,6 @@ public record EngineOptions(
           ReadEffort.DEFAULT,
           null);
 
-  /** Options without an archive. */
-  public EngineOptions(
-      SyncMode syncMode,
-      long syncPeriodMillis,
-      int segmentBytes,
-      long commitLogBytes,
-      long memtableBytes,
-      long memtableMaxAgeMillis,
-      long blockCacheBytes,
-      long reservedDiskBytes,
-      ReadEffort readEffort) {
-    this(
-        syncMode,
-        syncPeriodMillis,
-        segmentBytes,
-        commitLogBytes,
-        memtableBytes,
-        memtableMaxAgeMillis,
-        blockCacheBytes,
-        reservedDiskBytes,
-        readEffort,
-        null);
-  }
-
   public EngineOptions {
     if (segmentBytes < FileSystem.BLOCK_BYTES
         || segmentBytes % FileSystem.BLOCK_BYTES != 0

@@ -37,7 +37,8 @@ class BackPressureTest {
           3_600_000,
           1 << 20,
           0,
-          ReadEffort.DEFAULT);
+          ReadEffort.DEFAULT,
+          null);
 
   /** An engine whose disk is used by flushes only. Each takes about a second, in 30 steps. */
   private static EngineFixture slowDisk() throws IOException {
@@ -218,7 +219,8 @@ class BackPressureTest {
             60_000,
             1 << 20,
             0,
-            ReadEffort.DEFAULT);
+            ReadEffort.DEFAULT,
+            null);
     EngineFixture fixture = new EngineFixture(aged, 2);
     fixture.createTable(TABLE, TableSettings.DEFAULT);
     fixture.put("key", value);

@@ -62,7 +62,16 @@ class BadDiskTest {
   /** Options without a cache, so that each read uses the disk. */
   private static final EngineOptions UNCACHED =
       new EngineOptions(
-          SyncMode.GROUP, 1_000, 16 << 10, 64 << 10, 4 << 20, 3_600_000, 0, 0, ReadEffort.DEFAULT);
+          SyncMode.GROUP,
+          1_000,
+          16 << 10,
+          64 << 10,
+          4 << 20,
+          3_600_000,
+          0,
+          0,
+          ReadEffort.DEFAULT,
+          null);
 
   private EngineFixture fixture;
   private SimulatedFileSystem disk;
@@ -588,7 +597,16 @@ class BadDiskTest {
 
   private static EngineOptions withMemtableBytes(long bytes) {
     return new EngineOptions(
-        SyncMode.GROUP, 1_000, 256 << 10, 64 << 20, bytes, 3_600_000, 0, 0, ReadEffort.DEFAULT);
+        SyncMode.GROUP,
+        1_000,
+        256 << 10,
+        64 << 20,
+        bytes,
+        3_600_000,
+        0,
+        0,
+        ReadEffort.DEFAULT,
+        null);
   }
 
   @Test

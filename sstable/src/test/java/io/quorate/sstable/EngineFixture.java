@@ -52,7 +52,8 @@ public final class EngineFixture {
           3_600_000,
           1 << 20,
           0,
-          ReadEffort.DEFAULT);
+          ReadEffort.DEFAULT,
+          null);
   private static final long PATIENCE_NANOS = 60_000_000_000L;
 
   public final SimulatedWorld world;

@@ -38,7 +38,8 @@ class LossTableTest {
           3_600_000,
           1 << 20,
           0,
-          ReadEffort.DEFAULT);
+          ReadEffort.DEFAULT,
+          null);
 
   private record Acknowledged(String key, long atNanos) {}
 

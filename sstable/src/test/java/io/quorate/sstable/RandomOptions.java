@@ -36,7 +36,8 @@ final class RandomOptions {
         random.nextBoolean() ? 3_600_000 : 1 + random.nextInt(100),
         roomyCache ? 1L << 30 : (8 << 10) << random.nextInt(8),
         0,
-        new ReadEffort(32 << random.nextInt(12), 2 << random.nextInt(8)));
+        new ReadEffort(32 << random.nextInt(12), 2 << random.nextInt(8)),
+        null);
   }
 
   CompactionOptions compactions() {

@@ -46,7 +46,8 @@ class ReadEffortTest {
                 small.memtableMaxAgeMillis(),
                 small.blockCacheBytes(),
                 small.reservedDiskBytes(),
-                new ReadEffort(1 << 20, EFFORT_ROWS)),
+                new ReadEffort(1 << 20, EFFORT_ROWS),
+                null),
             1);
     fixture.createTable(TABLE, TableSettings.DEFAULT);
   }

@@ -279,7 +279,16 @@ class SecondaryIndexTest {
   private void start(long memtableBytes, ReadEffort effort) throws IOException {
     EngineOptions options =
         new EngineOptions(
-            SyncMode.GROUP, 1_000, 1 << 20, 16 << 20, memtableBytes, 3_600_000, 1 << 20, 0, effort);
+            SyncMode.GROUP,
+            1_000,
+            1 << 20,
+            16 << 20,
+            memtableBytes,
+            3_600_000,
+            1 << 20,
+            0,
+            effort,
+            null);
     fixture = new EngineFixture(options, 1);
     fixture.createTable(TABLE, TableSettings.DEFAULT);
   }

@@ -354,7 +354,8 @@ class StorageEngineTest {
             3_600_000,
             1 << 20,
             0,
-            ReadEffort.DEFAULT);
+            ReadEffort.DEFAULT,
+            null);
     EngineFixture fixture = new EngineFixture(roomy, 1);
     fixture.createTable(TABLE, TableSettings.DEFAULT);
     assertThat(fixture.metrics().indexBytes()).isZero();

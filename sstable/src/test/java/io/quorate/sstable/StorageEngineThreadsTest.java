@@ -58,7 +58,8 @@ class StorageEngineThreadsTest {
           3_600_000,
           256 << 10,
           0,
-          ReadEffort.DEFAULT);
+          ReadEffort.DEFAULT,
+          null);
 
   private final Queue<String> wrong = new ConcurrentLinkedQueue<>();
 

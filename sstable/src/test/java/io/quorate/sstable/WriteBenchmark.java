@@ -241,7 +241,8 @@ public class WriteBenchmark {
           o.memtableMaxAgeMillis(),
           o.blockCacheBytes(),
           o.reservedDiskBytes(),
-          o.readEffort());
+          o.readEffort(),
+          null);
     }
 
     @Setup(Level.Invocation)

@@ -47,7 +47,7 @@ final class CounterCoordination extends TimeoutWheel.Entry {
   private int refusals;
   private @Nullable Answer<Done, RequestFailure> waiting;
 
-  private CounterCoordination(
+  CounterCoordination(
       Replicas replicas,
       CounterLeader self,
       ForwardedIncrement increment,
@@ -64,22 +64,14 @@ final class CounterCoordination extends TimeoutWheel.Entry {
     this.waiting = answer;
   }
 
-  static void start(
-      Replicas replicas,
-      CounterLeader self,
-      ForwardedIncrement increment,
-      RequestQuorum quorum,
-      RequestContext context,
-      Answer<Done, RequestFailure> answer) {
+  void start() {
     Optional<RequestFailure> unavailable = WriteCoordination.unavailable(replicas, quorum);
     if (unavailable.isPresent()) {
-      answer.failed(unavailable.get());
+      end().failed(unavailable.get());
       return;
     }
-    CounterCoordination coordination =
-        new CounterCoordination(replicas, self, increment, quorum, context, answer);
-    replicas.internode().timeouts().enter(coordination, context.deadlineNanos());
-    coordination.askNext("no replica is alive");
+    replicas.internode().timeouts().enter(this, deadlineNanos);
+    askNext("no replica is alive");
   }
 
   /**

@@ -102,11 +102,7 @@ final class CounterLeader {
 
   /** Adds to counters for this node itself. The answer arrives on the calling shard. */
   void add(Increment increment) {
-    Shard caller = shards.currentOrFirst();
-    Answer<Done, RequestFailure> back =
-        Answer.of(
-            done -> caller.execute(() -> increment.answer().succeeded(done)),
-            failure -> caller.execute(() -> increment.answer().failed(failure)));
+    Answer<Done, RequestFailure> back = increment.answer().on(shards.currentOrFirst());
     Shard owner = shards.owner(increment.update().mutation().token());
     owner.execute(() ->
         add(

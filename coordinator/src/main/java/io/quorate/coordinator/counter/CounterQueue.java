@@ -203,14 +203,15 @@ final class CounterQueue {
               planned.succeeded(Done.DONE); // the increments came before the truncation
               return;
             }
-            WriteCoordination.startFromOwnCopy(
-                replicas,
-                totals,
-                RequestQuorum.ofWrite(
-                    current, now.keyspace(), totals.token(), level, replicas.localDatacenter()),
-                WriteType.COUNTER,
-                new RequestContext(level, deadlineNanos),
-                planned);
+            new WriteCoordination(
+                    replicas,
+                    totals,
+                    RequestQuorum.ofWrite(
+                        current, now.keyspace(), totals.token(), level, replicas.localDatacenter()),
+                    WriteType.COUNTER,
+                    new RequestContext(level, deadlineNanos),
+                    planned)
+                .startFromOwnCopy();
           });
     }
 

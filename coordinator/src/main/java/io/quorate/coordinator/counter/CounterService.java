@@ -85,15 +85,23 @@ public final class CounterService {
         context.deadlineNanos(),
         answer,
         (metadata, planned) ->
-            CounterCoordination.start(
-                replicas,
-                leader,
-                new ForwardedIncrement(
-                    level, generation, increments.incrementAndGet(), new CounterUpdate(amounts)),
-                RequestQuorum.ofWrite(
-                    metadata, table.keyspace(), amounts.token(), level, replicas.localDatacenter()),
-                context,
-                planned));
+            new CounterCoordination(
+                    replicas,
+                    leader,
+                    new ForwardedIncrement(
+                        level,
+                        generation,
+                        increments.incrementAndGet(),
+                        new CounterUpdate(amounts)),
+                    RequestQuorum.ofWrite(
+                        metadata,
+                        table.keyspace(),
+                        amounts.token(),
+                        level,
+                        replicas.localDatacenter()),
+                    context,
+                    planned)
+                .start());
   }
 
   /**

@@ -93,7 +93,7 @@ public final class Acceptor {
    * use.
    */
   public void applyFetched(PartitionRows fetched, Answer<Done, ReplicaRefusal> answer) {
-    Answer<Done, ReplicaRefusal> back = new Back<>(shards.currentOrFirst(), answer);
+    Answer<Done, ReplicaRefusal> back = answer.on(shards.currentOrFirst());
     local.apply(
         Mutation.of(
             InternalTable.REGISTERS.id(), fetched.token(), fetched.key(), fetched.fragment()),
@@ -217,20 +217,7 @@ public final class Acceptor {
       return;
     }
     Shard caller = shards.currentOrFirst();
-    owner.execute(() -> parts.get(owner.index()).handle(request, new Back<>(caller, answer)));
-  }
-
-  private record Back<T>(Shard caller, Answer<T, ReplicaRefusal> answer)
-      implements Answer<T, ReplicaRefusal> {
-    @Override
-    public void succeeded(T reply) {
-      caller.execute(() -> answer.succeeded(reply));
-    }
-
-    @Override
-    public void failed(ReplicaRefusal refusal) {
-      caller.execute(() -> answer.failed(refusal));
-    }
+    owner.execute(() -> parts.get(owner.index()).handle(request, answer.on(caller)));
   }
 
   /** The partitions of one shard, to which they belong. */

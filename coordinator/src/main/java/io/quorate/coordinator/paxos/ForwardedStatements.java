@@ -81,23 +81,17 @@ public final class ForwardedStatements {
     } else {
       statements.decode(
           request.update(),
-          new Answer<>() {
-            @Override
-            public void succeeded(SerialStatement statement) {
-              if (statement.table().id().equals(request.table())
-                  && Arrays.equals(statement.key(), request.key())) {
-                submit(from, request, statement, deadlineNanos, answer);
-              } else {
-                answer.failed(
-                    RequestFailure.invalid("A forwarded statement is for another partition"));
-              }
-            }
-
-            @Override
-            public void failed(RequestFailure failure) {
-              answer.failed(failure);
-            }
-          });
+          Answer.of(
+              statement -> {
+                if (statement.table().id().equals(request.table())
+                    && Arrays.equals(statement.key(), request.key())) {
+                  submit(from, request, statement, deadlineNanos, answer);
+                } else {
+                  answer.failed(
+                      RequestFailure.invalid("A forwarded statement is for another partition"));
+                }
+              },
+              failure -> answer.failed(failure)));
     }
   }
 

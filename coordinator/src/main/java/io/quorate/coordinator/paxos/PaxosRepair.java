@@ -73,17 +73,7 @@ final class PaxosRepair {
         missing,
         quorum.epoch(),
         deadlineNanos,
-        new Answer<>() {
-          @Override
-          public void succeeded(Done done) {
-            has(replica);
-          }
-
-          @Override
-          public void failed(ReplicaRefusal refusal) {
-            lacks(replica, refusal, rows);
-          }
-        });
+        Answer.of(done -> has(replica), refusal -> lacks(replica, refusal, rows)));
   }
 
   private void has(NodeInfo replica) {

@@ -71,11 +71,7 @@ public final class RegisterFloor {
       answer.succeeded(known);
       return;
     }
-    owner.execute(() ->
-        load(
-            Answer.of(
-                found -> caller.execute(() -> answer.succeeded(found)),
-                refusal -> caller.execute(() -> answer.failed(refusal)))));
+    owner.execute(() -> load(answer.on(caller)));
   }
 
   /** Reads the floor from the storage engine. Called on the owner. */

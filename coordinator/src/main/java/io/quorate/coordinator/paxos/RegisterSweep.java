@@ -67,18 +67,11 @@ final class RegisterSweep {
   private final Acceptor acceptor;
   private final Backoff backoff;
 
-  RegisterSweep(
-      Clock clock,
-      Randomness random,
-      Shard shard,
-      MetadataRing ring,
-      LocalReplica local,
-      Replicas replicas,
-      Acceptor acceptor) {
+  RegisterSweep(Clock clock, Randomness random, Shard shard, Replicas replicas, Acceptor acceptor) {
     this.clock = clock;
     this.shard = shard;
-    this.ring = ring;
-    this.local = local;
+    this.ring = replicas.ring();
+    this.local = replicas.local();
     this.replicas = replicas;
     this.acceptor = acceptor;
     this.backoff = Backoff.afterFailure(random);

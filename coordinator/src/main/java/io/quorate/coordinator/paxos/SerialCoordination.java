@@ -1,9 +1,6 @@
 package io.quorate.coordinator.paxos;
 
-import io.netty.buffer.ByteBuf;
-import io.quorate.coordinator.internode.Internode;
-import io.quorate.coordinator.internode.Internode.MalformedPayload;
-import io.quorate.coordinator.internode.Internode.Status;
+import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.quorum.CoordinationTrace;
@@ -140,17 +137,16 @@ final class SerialCoordination extends TimeoutWheel.Entry {
           waiting);
       return;
     }
-    Internode internode = replicas.internode();
-    ByteBuf request =
-        internode.request(
+    replicas
+        .internode()
+        .ask(
             next.internode(),
             Verb.SERIAL_STATEMENT,
-            512,
-            new Response(waiting),
+            out -> SerialCodec.writeRequest(out, id, isRepetition, statement, serial, commit),
+            quorum.epoch(),
             deadlineNanos,
-            quorum.epoch());
-    SerialCodec.writeRequest(request, id, isRepetition, statement, serial, commit);
-    internode.send(next.internode(), request);
+            SerialCodec::readReply,
+            Answer.of(reply -> reply.tell(waiting), waiting::refused));
   }
 
   private RequestFailure timeout(RequestQuorum quorum) {
@@ -210,6 +206,12 @@ final class SerialCoordination extends TimeoutWheel.Entry {
       }
     }
 
+    void refused(ReplicaRefusal refusal) {
+      if (refusal.kind() != ReplicaRefusal.Kind.TIMEOUT) { // the coordination has the same deadline
+        tryAgain();
+      }
+    }
+
     /** Asks the next replica, after a pause in which this node may get newer metadata. */
     private void tryAgain() {
       if (!answered && number == attempts) {
@@ -218,28 +220,6 @@ final class SerialCoordination extends TimeoutWheel.Entry {
             .timeouts()
             .enter(SerialCoordination.this, replicas.nowNanos() + PAUSE_NANOS);
       }
-    }
-  }
-
-  private static final class Response extends Internode.Pending {
-    private final Attempt attempt;
-
-    Response(Attempt attempt) {
-      this.attempt = attempt;
-    }
-
-    @Override
-    public void responded(Status status, ByteBuf payload) throws MalformedPayload {
-      if (status == Status.OK) {
-        Internode.decode(payload, SerialCodec::readReply).tell(attempt);
-      } else {
-        attempt.tryAgain();
-      }
-    }
-
-    @Override
-    public void expired() {
-      // The coordination has the same deadline, and handles it.
     }
   }
 }

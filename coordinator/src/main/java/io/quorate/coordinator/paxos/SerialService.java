@@ -81,9 +81,7 @@ public final class SerialService {
             new Proposer.Services(
                 hostId, clock, environment.random(), timestamps, ring, replicas, acceptor),
             shards);
-    this.sweep =
-        new RegisterSweep(
-            clock, environment.random(), shards.get(0), ring, replicas.local(), replicas, acceptor);
+    this.sweep = new RegisterSweep(clock, environment.random(), shards.get(0), replicas, acceptor);
     sweep.start();
     requests.onOwned(
         Verb.PAXOS,

@@ -316,17 +316,8 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
     private void contact(NodeInfo replica) {
       trace.asksForRange(replica, piece);
       Answer<RangeRows, ReplicaRefusal> taker =
-          new Answer<>() {
-            @Override
-            public void succeeded(RangeRows value) {
-              addAnswer(replica, value);
-            }
-
-            @Override
-            public void failed(ReplicaRefusal refusal) {
-              handleRefusal(replica, refusal.why());
-            }
-          };
+          Answer.of(
+              value -> addAnswer(replica, value), refusal -> handleRefusal(replica, refusal.why()));
       if (replicas.isLocal(replica)) {
         if (replicas.isStale(metadata.epoch())) {
           taker.failed(Replicas.STALE);

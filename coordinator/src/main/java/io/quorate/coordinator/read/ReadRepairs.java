@@ -35,18 +35,12 @@ final class ReadRepairs<R> {
   /** Returns the receiver for the answer of a replica to its repair, which is about to be sent. */
   Answer<Done, ReplicaRefusal> of(R replica) {
     open++;
-    return new Answer<>() {
-      @Override
-      public void succeeded(Done done) {
-        ended();
-      }
-
-      @Override
-      public void failed(ReplicaRefusal refusal) {
-        refused = new Refused<>(replica, refusal.why());
-        ended();
-      }
-    };
+    return Answer.of(
+        done -> ended(),
+        refusal -> {
+          refused = new Refused<>(replica, refusal.why());
+          ended();
+        });
   }
 
   /** Called after the last repair was sent. */

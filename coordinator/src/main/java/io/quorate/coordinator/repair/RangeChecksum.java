@@ -40,7 +40,6 @@ final class RangeChecksum implements Answer<RangeRows, ReplicaRefusal> {
    */
   record Request(
       UUID table, TokenRange range, long nowSeconds, Purge leftOut, long bytesPerSecond) {
-    static final int SIZE_BYTES = 72;
 
     Request {
       if (nowSeconds < 0 || leftOut.beforeSeconds() < 0 || bytesPerSecond < 0) {

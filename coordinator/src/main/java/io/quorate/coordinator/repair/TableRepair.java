@@ -6,10 +6,8 @@ import io.quorate.coordinator.read.RangeCoordination;
 import io.quorate.coordinator.repair.RangeChecksum.Request;
 import io.quorate.coordinator.repair.RangeChecksum.Result;
 import io.quorate.coordinator.replica.PurgeHorizon;
-import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.coordinator.request.RangeRead;
-import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.Clock;
@@ -493,21 +491,15 @@ public final class TableRepair {
           new RangeRead(table, from, last, all, PAGE_ROWS, sinceMicros),
           without(),
           clock.nanos() + TIMEOUT_NANOS,
-          new Answer<RangeRows, RequestFailure>() {
-            @Override
-            public void succeeded(RangeRows rows) {
-              RangePosition next = rows.next();
-              Runnable following = next == null ? then : () -> read(next, last, then);
-              long bytes = rows.sizeBytes();
-              shard.schedule(
-                  Math.max(ofScope.pauseNanos(bytes), ofNode.pauseNanos(bytes)), following);
-            }
-
-            @Override
-            public void failed(RequestFailure failure) {
-              leaveOut(refusal == null ? failure.message() : refusal.why());
-            }
-          });
+          Answer.of(
+              rows -> {
+                RangePosition next = rows.next();
+                Runnable following = next == null ? then : () -> read(next, last, then);
+                long bytes = rows.sizeBytes();
+                shard.schedule(
+                    Math.max(ofScope.pauseNanos(bytes), ofNode.pauseNanos(bytes)), following);
+              },
+              failure -> leaveOut(refusal == null ? failure.message() : refusal.why())));
     }
 
     /** Returns the replicas that are down or absent. */

@@ -3,11 +3,15 @@ package io.quorate.coordinator.write;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.quorum.Replanning;
+import io.quorate.coordinator.quorum.Replicas;
+import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.replica.PurgeHorizon;
 import io.quorate.coordinator.request.Coordinator.PartitionRows;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.MetadataRing;
+import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.write.BatchEntry.Removal;
 import io.quorate.environment.Answer;
@@ -23,6 +27,7 @@ import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.ErrorDetails;
+import io.quorate.protocol.WriteType;
 import io.quorate.sstable.compaction.CompactionSettings;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.RangePosition;
@@ -35,6 +40,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
@@ -58,6 +64,7 @@ public final class BatchLog {
   private static final Logger log = LoggerFactory.getLogger(BatchLog.class);
 
   private static final long REPLAY_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long REPLAY_MARGIN_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final int REPLAY_PAGE_ENTRIES = 128;
 
   /** Gives a coordinator that is alive the time to replay its batches itself. */
@@ -68,34 +75,27 @@ public final class BatchLog {
   private final MetadataRing ring;
   private final Internode internode;
   private final LocalReplica local;
-  private final Predicate<UUID> alive;
+  private final Replicas replicas;
+  private final long timeoutNanos;
   private final long replayAfterMicros;
   private final LogLimit logLimit;
   private final Backoff backoff;
+  private final LongAdder resent = new LongAdder();
 
   /**
    * Registers message handlers, so it must be created before the messaging starts.
    *
-   * @param hostId ID of this node
-   * @param alive returns whether another node is considered alive
-   * @param replayAfterNanos age from which an entry is replayed; must be longer than any batch
-   *     takes
+   * @param timeoutNanos the timeout of a write. An entry is replayed when it is much older
    */
-  public BatchLog(
-      UUID hostId,
-      Environment environment,
-      MetadataRing ring,
-      Internode internode,
-      LocalReplica local,
-      Predicate<UUID> alive,
-      long replayAfterNanos) {
-    this.hostId = hostId;
+  public BatchLog(Environment environment, Replicas replicas, long timeoutNanos) {
+    this.hostId = replicas.localHostId();
     this.environment = environment;
-    this.ring = ring;
-    this.internode = internode;
-    this.local = local;
-    this.alive = alive;
-    this.replayAfterMicros = replayAfterNanos / 1_000;
+    this.replicas = replicas;
+    this.ring = replicas.ring();
+    this.internode = replicas.internode();
+    this.local = replicas.local();
+    this.timeoutNanos = timeoutNanos;
+    this.replayAfterMicros = (2 * timeoutNanos + REPLAY_MARGIN_NANOS) / 1_000;
     this.logLimit = new LogLimit(environment.clock());
     this.backoff = Backoff.afterFailure(environment.random());
     internode.onRequest(
@@ -110,6 +110,11 @@ public final class BatchLog {
 
   UUID hostId() {
     return hostId;
+  }
+
+  /** Returns the number of mutations that replays have sent since the start. */
+  long resentMutations() {
+    return resent.sum();
   }
 
   long nowNanos() {
@@ -171,7 +176,7 @@ public final class BatchLog {
     List<NodeInfo> sameRack = new ArrayList<>();
     long now = environment.clock().nanos();
     for (NodeInfo node : others) {
-      if (alive.test(node.hostId())) {
+      if (replicas.isAlive(node.hostId())) {
         (node.rack().equals(ownRack) ? sameRack : elsewhere).add(node);
       }
     }
@@ -221,26 +226,53 @@ public final class BatchLog {
             }));
   }
 
-  /** Sends a mutation of a replayed batch. */
-  public interface MutationWriter {
-    /**
-     * @param epoch of the metadata with which the batch was planned; 0 if unknown
-     */
-    void write(byte[] mutation, long epoch, Answer<Done, RequestFailure> answer);
+  /** Replays old entries now and then periodically. */
+  public void startReplay(Shard shard) {
+    new Replay(
+            this::isDue,
+            Long.MAX_VALUE,
+            found -> shard.schedule(REPLAY_INTERVAL_NANOS, () -> startReplay(shard)))
+        .readPage();
   }
 
   /**
-   * Replays old entries now and then periodically.
+   * Sends a mutation of an incomplete batch again. Replicas that are down get hints.
    *
-   * @param write sends one mutation to its replicas, with hints for those that are down
+   * @param epoch epoch of the metadata with which the batch was planned
    */
-  public void startReplay(Shard shard, MutationWriter write) {
-    new Replay(
-            write,
-            this::isDue,
-            Long.MAX_VALUE,
-            found -> shard.schedule(REPLAY_INTERVAL_NANOS, () -> startReplay(shard, write)))
-        .start();
+  void resend(byte[] bytes, long epoch, Answer<Done, RequestFailure> answer) {
+    resent.increment();
+    if (ring.metadata().epoch() < epoch) {
+      // This node has restarted, or keeps the batch for another one. It may not know the table yet.
+      answer.failed(RequestFailure.metadataUnavailable("this node does not know epoch " + epoch));
+      return;
+    }
+    long deadlineNanos = nowNanos() + timeoutNanos;
+    Mutation mutation = Mutation.of(bytes);
+    Replanning.start(
+        replicas,
+        deadlineNanos,
+        answer,
+        (metadata, planned) -> {
+          TableMetadata table = metadata.table(mutation.tableId());
+          if (table == null || epoch < metadata.truncatedAt(table)) {
+            planned.succeeded(Done.DONE); // the table was dropped or truncated meanwhile
+            return;
+          }
+          new WriteCoordination(
+                  replicas,
+                  mutation,
+                  RequestQuorum.ofReplay(
+                      metadata,
+                      table.keyspace(),
+                      mutation.token(),
+                      PurgeHorizon.epochOfReplay(metadata, epoch),
+                      replicas.localDatacenter()),
+                  WriteType.BATCH,
+                  new RequestContext(ConsistencyLevel.ALL, deadlineNanos),
+                  planned)
+              .start();
+        });
   }
 
   /**
@@ -268,13 +300,8 @@ public final class BatchLog {
   }
 
   private void hasBefore(long epoch, RangePosition from, Consumer<Boolean> answer) {
-    local.readRange(
-        LocalReplica.rangeCommand(
-            InternalTable.BATCH_LOG.id(),
-            from,
-            Long.MAX_VALUE,
-            ReadLimits.all(environment.clock().wallSeconds()),
-            REPLAY_PAGE_ENTRIES),
+    readEntries(
+        from,
         Answer.of(
             rows -> {
               RangePosition next = rows.next();
@@ -291,10 +318,18 @@ public final class BatchLog {
             refusal -> answer.accept(true)));
   }
 
+  private void readEntries(RangePosition from, Answer<RangeRows, ReplicaRefusal> answer) {
+    ReadLimits all = ReadLimits.all(environment.clock().wallSeconds());
+    local.readRange(
+        LocalReplica.rangeCommand(
+            InternalTable.BATCH_LOG.id(), from, Long.MAX_VALUE, all, REPLAY_PAGE_ENTRIES),
+        answer);
+  }
+
   private boolean isDue(BatchEntry entry) {
     long ageMicros = environment.clock().wallMicros() - entry.keptSinceMicros();
     boolean coordinatorMayReplay =
-        entry.isCopy() && entry.partner() != null && alive.test(entry.partner());
+        entry.isCopy() && entry.partner() != null && replicas.isAlive(entry.partner());
     // After the clock was set back, the age is unknown.
     return ageMicros < 0
         || ageMicros >= replayAfterMicros * (coordinatorMayReplay ? COPY_PATIENCE : 1);
@@ -307,9 +342,8 @@ public final class BatchLog {
    * @param deadlineNanos on the monotonic clock; entries that are left then are abandoned
    * @param done called on the shard when the log is empty, or at the deadline
    */
-  public void finish(Shard shard, MutationWriter write, long deadlineNanos, Runnable done) {
+  public void finish(Shard shard, long deadlineNanos, Runnable done) {
     new Replay(
-            write,
             entry -> true,
             deadlineNanos,
             found ->
@@ -317,11 +351,10 @@ public final class BatchLog {
                   if (found == 0 || nowNanos() >= deadlineNanos) {
                     done.run();
                   } else {
-                    shard.schedule(
-                        backoff.nextNanos(), () -> finish(shard, write, deadlineNanos, done));
+                    shard.schedule(backoff.nextNanos(), () -> finish(shard, deadlineNanos, done));
                   }
                 }))
-        .start();
+        .readPage();
   }
 
   /**
@@ -331,7 +364,7 @@ public final class BatchLog {
    * <p>Owned by the calling shard.
    */
   private final class Replay implements Answer<RangeRows, ReplicaRefusal> {
-    private final MutationWriter write;
+
     private final Predicate<BatchEntry> isDue;
     private final long deadlineNanos;
     private final IntConsumer ended;
@@ -343,19 +376,14 @@ public final class BatchLog {
     /**
      * @param ended receives the number of batches that were due
      */
-    Replay(
-        MutationWriter write, Predicate<BatchEntry> isDue, long deadlineNanos, IntConsumer ended) {
-      this.write = write;
+    Replay(Predicate<BatchEntry> isDue, long deadlineNanos, IntConsumer ended) {
+
       this.isDue = isDue;
       this.deadlineNanos = deadlineNanos;
       this.ended = ended;
     }
 
-    void start() {
-      readPage();
-    }
-
-    private void readPage() {
+    void readPage() {
       RangePosition from = next;
       if (from == null || nowNanos() >= deadlineNanos) {
         if (found > 0) {
@@ -364,14 +392,7 @@ public final class BatchLog {
         ended.accept(found);
         return;
       }
-      local.readRange(
-          LocalReplica.rangeCommand(
-              InternalTable.BATCH_LOG.id(),
-              from,
-              Long.MAX_VALUE,
-              ReadLimits.all(environment.clock().wallSeconds()),
-              REPLAY_PAGE_ENTRIES),
-          this);
+      readEntries(from, this);
     }
 
     @Override
@@ -407,7 +428,7 @@ public final class BatchLog {
           }
           replayed.succeeded(Done.DONE);
         } else {
-          write.write(mutation, entry.epoch(), replayed);
+          resend(mutation, entry.epoch(), replayed);
         }
       }
     }

@@ -59,7 +59,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
 
   private @Nullable Answer<Done, RequestFailure> waiting;
 
-  private WriteCoordination(
+  public WriteCoordination(
       Replicas replicas,
       Mutation mutation,
       RequestQuorum quorum,
@@ -75,33 +75,22 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
     this.waiting = answer;
   }
 
-  public static void start(
-      Replicas replicas,
-      Mutation mutation,
-      RequestQuorum quorum,
-      WriteType kind,
-      RequestContext context,
-      Answer<Done, RequestFailure> answer) {
+  /** Sends the write, unless too few replicas are alive. */
+  public void start() {
     Optional<RequestFailure> unavailable = unavailable(replicas, quorum);
     if (unavailable.isPresent()) {
-      answer.failed(unavailable.get());
-      return;
+      fail(unavailable.get());
+    } else {
+      send(false);
     }
-    new WriteCoordination(replicas, mutation, quorum, kind, context, answer).send(false);
   }
 
   /**
    * Starts a write that this node's own replica has in its commit log already. So the write exists,
    * even if too few other replicas are alive.
    */
-  public static void startFromOwnCopy(
-      Replicas replicas,
-      Mutation mutation,
-      RequestQuorum quorum,
-      WriteType kind,
-      RequestContext context,
-      Answer<Done, RequestFailure> answer) {
-    new WriteCoordination(replicas, mutation, quorum, kind, context, answer).send(true);
+  public void startFromOwnCopy() {
+    send(true);
   }
 
   /** Returns the reason why a write would not be tried; empty if enough replicas are alive. */

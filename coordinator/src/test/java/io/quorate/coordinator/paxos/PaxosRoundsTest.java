@@ -212,7 +212,8 @@ class PaxosRoundsTest {
             defaults.memtableMaxAgeMillis(),
             defaults.blockCacheBytes(),
             defaults.reservedDiskBytes(),
-            defaults.readEffort());
+            defaults.readEffort(),
+            null);
     assertThat(swap(0, 1)).isTrue();
     Peer full = proposer().crashAndStart();
     full.host.disk().fail(FileSystem.Operation.WRITE, "tables");

@@ -169,7 +169,8 @@ public class WaitingRequestsTest {
             3_600_000,
             0,
             0,
-            ReadEffort.DEFAULT); // no block cache
+            ReadEffort.DEFAULT,
+            null); // no block cache
     Peer slow = replica.flushAndStart();
     slow.host.slowDisk(1_000_000);
     for (int batch = 0; batch < 3; batch++) {

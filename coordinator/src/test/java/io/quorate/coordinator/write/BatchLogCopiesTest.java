@@ -21,7 +21,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -76,11 +75,11 @@ class BatchLogCopiesTest {
     loseForGood(nodes, first);
     assertThat(nodes.peer(3).has(third)).isFalse();
 
-    AtomicInteger sent = BatchLogTest.startReplay(nodes.peer(2));
+    BatchLog log = BatchLogTest.startReplay(nodes.peer(2));
     nodes.run(3 * SimulatedReplicas.BATCH_AGE_NANOS);
     assertThat(nodes.peer(3).has(third)).isTrue();
     assertThat(copies()).isZero();
-    assertThat(sent).hasValue(2);
+    assertThat(log.resentMutations()).isEqualTo(2);
   }
 
   /** Each run writes batches through a node that dies, while others lose power. */
@@ -146,9 +145,9 @@ class BatchLogCopiesTest {
     long messages = nodes.messages;
     assertThat(messages).as("two writes, one copy, and its removal").isEqualTo(2 * 2 + 2 + 1);
     assertThat(copies() + first.loggedBatches()).isZero();
-    List<AtomicInteger> sent = nodes.peers.stream().map(BatchLogTest::startReplay).toList();
+    List<BatchLog> logs = nodes.peers.stream().map(BatchLogTest::startReplay).toList();
     nodes.run(4 * SimulatedReplicas.BATCH_AGE_NANOS);
-    assertThat(sent).allMatch(count -> count.get() == 0);
+    assertThat(logs).allMatch(log -> log.resentMutations() == 0);
   }
 
   @Test
@@ -251,7 +250,7 @@ class BatchLogCopiesTest {
     RecordedAnswer<Done, RequestFailure> replayed = new RecordedAnswer<>();
     byte[] mutation = HintedMutation.decode(first.hint(second)).mutation().bytes();
     long later = nodes.metadata().epoch() + 1;
-    first.onShard(() -> first.coordinator.replay(mutation, later, first.deadline(), replayed));
+    first.onShard(() -> first.batchLog.resend(mutation, later, replayed));
     nodes.run(MOMENT_NANOS);
     assertThat(replayed.failure().hasNoEffect()).isTrue();
   }

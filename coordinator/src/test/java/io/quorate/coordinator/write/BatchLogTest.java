@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, only a part of a logged batch is applied. */
@@ -37,16 +36,9 @@ public class BatchLogTest {
   }
 
   /** Replays the batch log as a node does, and counts the mutations that are sent again. */
-  public static AtomicInteger startReplay(Peer peer) {
-    AtomicInteger sent = new AtomicInteger();
-    peer.onShard(() ->
-        peer.batchLog.startReplay(
-            peer.firstShard(),
-            (mutation, epoch, answer) -> {
-              sent.incrementAndGet();
-              peer.coordinator.replay(mutation, epoch, peer.deadline(), answer);
-            }));
-    return sent;
+  public static BatchLog startReplay(Peer peer) {
+    peer.onShard(() -> peer.batchLog.startReplay(peer.firstShard()));
+    return peer.batchLog;
   }
 
   @Test
@@ -59,16 +51,16 @@ public class BatchLogTest {
     nodes.world.links().heal();
     assertThat(nodes.peer(3).has(third)).as("half of it is missing").isFalse();
 
-    AtomicInteger sent = startReplay(restarted);
+    BatchLog log = startReplay(restarted);
     nodes.run(SimulatedReplicas.BATCH_AGE_NANOS / 2);
-    assertThat(sent).as("it might still be under way").hasValue(0);
+    assertThat(log.resentMutations()).as("it might still be under way").isEqualTo(0);
     nodes.run(2 * SimulatedReplicas.BATCH_AGE_NANOS);
     assertThat(nodes.peer(2).has(second)).isTrue();
     assertThat(nodes.peer(3).has(third)).isTrue();
     assertThat(restarted.loggedBatches()).as("and it is done with").isZero();
-    int once = sent.get();
+    long once = log.resentMutations();
     nodes.run(5 * SimulatedReplicas.BATCH_AGE_NANOS);
-    assertThat(sent).hasValue(once);
+    assertThat(log.resentMutations()).isEqualTo(once);
   }
 
   @Test
@@ -93,9 +85,9 @@ public class BatchLogTest {
     nodes.run(MOMENT_NANOS);
     batch.value();
     Peer restarted = nodes.peer(1).crashAndStart();
-    AtomicInteger sent = startReplay(restarted);
+    BatchLog log = startReplay(restarted);
     nodes.run(3 * SimulatedReplicas.BATCH_AGE_NANOS);
-    assertThat(sent).hasValue(0);
+    assertThat(log.resentMutations()).isEqualTo(0);
   }
 
   /** The node does not return, so nothing could complete batches that are only on its disk. */
@@ -131,11 +123,7 @@ public class BatchLogTest {
     List<String> ended = new ArrayList<>();
     leaving.onShard(() ->
         leaving.batchLog.finish(
-            leaving.firstShard(),
-            (mutation, epoch, answer) ->
-                leaving.coordinator.replay(mutation, epoch, leaving.deadline(), answer),
-            nodes.world.nowNanos() + patienceNanos,
-            () -> ended.add("done")));
+            leaving.firstShard(), nodes.world.nowNanos() + patienceNanos, () -> ended.add("done")));
     return ended;
   }
 
@@ -176,9 +164,9 @@ public class BatchLogTest {
     nodes.run(MOMENT_NANOS);
     nodes.run(TimeUnit.SECONDS.toNanos(60));
     nodes.world.links().heal();
-    AtomicInteger sent = startReplay(nodes.peer(1));
+    BatchLog log = startReplay(nodes.peer(1));
     nodes.run(3 * SimulatedReplicas.BATCH_AGE_NANOS);
-    assertThat(sent).hasValue(0);
+    assertThat(log.resentMutations()).isEqualTo(0);
     assertThat(nodes.peer(3).has(third)).isFalse();
     assertThat(nodes.peer(1).loggedBatches()).isZero();
   }

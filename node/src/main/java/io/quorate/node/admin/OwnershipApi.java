@@ -1,6 +1,5 @@
 package io.quorate.node.admin;
 
-import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
@@ -366,24 +365,19 @@ final class OwnershipApi {
         .change(
             change,
             environment.clock().nanos() + patienceNanos,
-            new Answer<>() {
-              @Override
-              public void succeeded(ChangeOutcome outcome) {
-                reply.accept(
-                    switch (outcome) {
-                      case ChangeOutcome.Applied applied -> Reply.json(done.get());
-                      case ChangeOutcome.Unchanged unchanged -> Reply.json(done.get());
-                      case ChangeOutcome.Invalid invalid -> Reply.error(409, invalid.message());
-                      case ChangeOutcome.Conflict conflict ->
-                          Reply.error(409, "the cluster metadata have changed: try again");
-                      case ChangeOutcome.AlreadyExists exists -> Reply.error(409, exists.message());
-                    });
-              }
-
-              @Override
-              public void failed(RequestFailure failure) {
-                reply.accept(Reply.error(503, failure.message()));
-              }
-            });
+            Answer.of(
+                outcome -> {
+                  reply.accept(
+                      switch (outcome) {
+                        case ChangeOutcome.Applied applied -> Reply.json(done.get());
+                        case ChangeOutcome.Unchanged unchanged -> Reply.json(done.get());
+                        case ChangeOutcome.Invalid invalid -> Reply.error(409, invalid.message());
+                        case ChangeOutcome.Conflict conflict ->
+                            Reply.error(409, "the cluster metadata have changed: try again");
+                        case ChangeOutcome.AlreadyExists exists ->
+                            Reply.error(409, exists.message());
+                      });
+                },
+                failure -> reply.accept(Reply.error(503, failure.message()))));
   }
 }

@@ -1,6 +1,5 @@
 package io.quorate.node.metadata;
 
-import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
@@ -84,23 +83,19 @@ public final class FeatureSwitch implements NodeService {
     ring.change(
         new MetadataChange.EnableFeature(feature),
         environment.clock().nanos() + PATIENCE_NANOS,
-        new Answer<>() {
-          @Override
-          public void succeeded(ChangeOutcome outcome) {
-            if (outcome instanceof ChangeOutcome.Applied) {
-              log.info("all nodes support the feature '{}': enabled", feature);
-            }
-            shard.execute(() -> {
-              proposing = false;
-              look();
-            });
-          }
-
-          @Override
-          public void failed(RequestFailure failure) {
-            shard.execute(() -> proposing = false); // the next check retries it
-          }
-        });
+        Answer.of(
+            outcome -> {
+              if (outcome instanceof ChangeOutcome.Applied) {
+                log.info("all nodes support the feature '{}': enabled", feature);
+              }
+              shard.execute(() -> {
+                proposing = false;
+                look();
+              });
+            },
+            failure -> {
+              shard.execute(() -> proposing = false); // the next check retries it
+            }));
   }
 
   /** Returns the enabled features that a build does not support. */

@@ -1,6 +1,5 @@
 package io.quorate.node.ownership;
 
-import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.Environment;
@@ -329,25 +328,19 @@ public final class Joining {
     ring.change(
         change,
         environment.clock().nanos() + ATTEMPT_NANOS,
-        new Answer<>() {
-          @Override
-          public void succeeded(ChangeOutcome outcome) {
-            switch (outcome) {
-              case ChangeOutcome.Applied applied -> join();
-              case ChangeOutcome.Invalid invalid when isPermanentlyInvalid(change) ->
-                  refuse(invalid.message());
-              case ChangeOutcome.Invalid invalid -> retry();
-              case ChangeOutcome.Unchanged unchanged -> retry();
-              case ChangeOutcome.Conflict conflict -> retry();
-              case ChangeOutcome.AlreadyExists exists -> retry();
-            }
-          }
-
-          @Override
-          public void failed(RequestFailure failure) {
-            retry();
-          }
-        });
+        Answer.of(
+            outcome -> {
+              switch (outcome) {
+                case ChangeOutcome.Applied applied -> join();
+                case ChangeOutcome.Invalid invalid when isPermanentlyInvalid(change) ->
+                    refuse(invalid.message());
+                case ChangeOutcome.Invalid invalid -> retry();
+                case ChangeOutcome.Unchanged unchanged -> retry();
+                case ChangeOutcome.Conflict conflict -> retry();
+                case ChangeOutcome.AlreadyExists exists -> retry();
+              }
+            },
+            failure -> retry()));
   }
 
   /** Returns whether a change will be refused even after the current changes of ownership. */

@@ -385,11 +385,6 @@ class CqlConnectionTest {
     }
 
     @Override
-    public InetSocketAddress local() {
-      return new InetSocketAddress(0);
-    }
-
-    @Override
     public void write(ByteBuf bytes) {
       written.writeBytes(bytes);
       bytes.release();

@@ -9,9 +9,6 @@ import org.jspecify.annotations.Nullable;
 /** A deletion of the rows with {@code start <= key < end}. */
 public record RangeTombstone(byte[] start, byte[] end, Deletion deletion) {
 
-  /** Estimated memory, without the two bounds. */
-  static final int OVERHEAD_BYTES = 120;
-
   /**
    * Brings ranges into canonical form: disjoint, sorted, and adjacent ones with the same deletion
    * joined. Ranges that {@code floor}, the deletion of the partition, covers are removed. The

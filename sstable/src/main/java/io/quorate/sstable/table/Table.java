@@ -313,15 +313,6 @@ public final class Table {
     }
   }
 
-  TableManifest manifest() {
-    editing.lock();
-    try {
-      return new TableManifest(id, settings, generation, version.listed());
-    } finally {
-      editing.unlock();
-    }
-  }
-
   /** Publishes a version that contains new SSTables. */
   private void publishNew(Version next, List<SSTable> added) throws IOException {
     try {

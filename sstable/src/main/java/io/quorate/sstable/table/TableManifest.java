@@ -48,10 +48,6 @@ public record TableManifest(
     public Listed asQuarantined() {
       return new Listed(number, minToken, maxToken, level, true);
     }
-
-    boolean coversToken(long token) {
-      return token >= minToken && token <= maxToken;
-    }
   }
 
   public void store(FileSystem fileSystem, Path directory) throws IOException {

@@ -39,7 +39,8 @@ class KeptLogTest {
         maxAgeMillis,
         SMALL.blockCacheBytes(),
         SMALL.reservedDiskBytes(),
-        SMALL.readEffort());
+        SMALL.readEffort(),
+        null);
   }
 
   private final EngineFixture fixture = new EngineFixture(SMALL, 2);

@@ -282,7 +282,8 @@ class MaintenanceTest {
             3_600_000,
             0,
             0,
-            ReadEffort.DEFAULT);
+            ReadEffort.DEFAULT,
+            null);
     EngineFixture fixture = new EngineFixture(large, 1);
     CompactionSettings tiered =
         new CompactionSettings(Map.of("class", "SizeTieredCompactionStrategy"));

@@ -193,7 +193,7 @@ final class SimulatedOperations implements Dimension.Database {
       ids.forEach(id -> node().engine().maintenance().encrypt(id, orFail(ended::add)));
       await("the rewrite", () -> ended.size() == ids.size());
       first.disk().replace(KEYS, (key + newKey()).getBytes(US_ASCII));
-      Objects.requireNonNull(node().encryption())
+      Objects.requireNonNull(node().parts().encryption())
           .rotate(
               Path.of("/backups"),
               node().coordinator().localHostId(),
@@ -272,7 +272,7 @@ final class SimulatedOperations implements Dimension.Database {
     RunningNode node = node();
     cluster
         .shard(first, 0)
-        .execute(() -> node.queryProcessor().process(request, client, then::accept));
+        .execute(() -> node.queries().processor().process(request, client, then::accept));
   }
 
   private void change(MetadataChange change) {
