@@ -61,8 +61,6 @@ public interface Network {
 
     InetSocketAddress remote();
 
-    InetSocketAddress local();
-
     /** Returns the TLS session; null if the connection has none. Known when bytes arrive. */
     default @Nullable TlsSession tls() {
       return null;

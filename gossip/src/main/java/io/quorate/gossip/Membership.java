@@ -199,12 +199,6 @@ public final class Membership {
     return view.alive().contains(hostId);
   }
 
-  /** The suspicion level of a node at the last round; 0 when the node is unknown. */
-  public double phi(UUID hostId) {
-    Report report = reports.get(hostId);
-    return report == null ? 0 : report.phi();
-  }
-
   /** The known state of all nodes at the last round, by host id. */
   public Collection<Report> reports() {
     return reports.values();

@@ -167,14 +167,6 @@ public final class TableMetadata {
     return clustering;
   }
 
-  public List<ColumnMetadata> statics() {
-    return statics;
-  }
-
-  public List<ColumnMetadata> regulars() {
-    return regulars;
-  }
-
   /** Returns whether all static and regular columns are counters. */
   public boolean isCounter() {
     return isCounter;

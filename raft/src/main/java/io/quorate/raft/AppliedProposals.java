@@ -19,9 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class AppliedProposals {
   /** An applied proposal: its index in the log and the result of the state machine. */
-  record Applied(long index, byte[] result) {
-    static final Applied NOTHING = new Applied(0, new byte[0]);
-  }
+  record Applied(long index, byte[] result) {}
 
   private record Key(long most, long least) {
     static Key of(ProposalId id) {

@@ -247,11 +247,6 @@ final class TcpNetwork implements Network {
     }
 
     @Override
-    public InetSocketAddress local() {
-      return (InetSocketAddress) open().localAddress();
-    }
-
-    @Override
     public @Nullable TlsSession tls() {
       return handshake == null ? null : handshake.session();
     }

@@ -174,11 +174,6 @@ public final class SimulatedNetwork implements Network {
       }
 
       @Override
-      public InetSocketAddress local() {
-        return InetSocketAddress.createUnresolved(host.name(), 9042);
-      }
-
-      @Override
       public void write(ByteBuf bytes) {
         ByteBuf copy = take(bytes);
         toClient(() -> {
