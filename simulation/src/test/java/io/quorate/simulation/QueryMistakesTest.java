@@ -36,8 +36,8 @@ class QueryMistakesTest {
           new Edit("sstable.ReadEffort", "(4 << 20, 100_000)", "(4 << 20, 5)"),
           new Edit(
               "cql.request.Work",
-              "return turn == Turn.OVER;",
-              "return turn == Turn.OVER || ++uncheckedBytes % 5 == 0;"),
+              "return slice == TimeSlice.OVER;",
+              "return slice == TimeSlice.OVER || ++uncheckedBytes % 5 == 0;"),
           new Edit(
               "sstable.file.PostingsWriter",
               "postings.memoryBytes() >= segmentBytes",
