@@ -24,6 +24,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** If this breaks, {@code nodetool repair} leaves replicas different, or reads far too much. */
 class TableRepairTest {
@@ -229,8 +231,9 @@ class TableRepairTest {
   }
 
   /** A replica that waits for a rate limit beyond the deadline keeps no place for other nodes. */
-  @Test
-  void aSumThatCannotEndInTimeIsGivenUpAtOnce() {
+  @ParameterizedTest
+  @CsvSource({"1, 0", "0, 1"})
+  void aSumThatCannotEndInTimeIsGivenUpAtOnce(long rateOfRequest, long rateOfNode) {
     nodes.valueBytes = 60_000;
     for (int key = 0; key < 10; key++) {
       nodes.put(key, first);
@@ -238,13 +241,13 @@ class TableRepairTest {
     List<ReplicaRefusal> refusals = new ArrayList<>();
     RangeChecksum.Request slow =
         new RangeChecksum.Request(
-            SimulatedReplicas.TABLE_ID, TokenRange.ALL, 1_800_000_000L, Purge.NONE, 1);
+            SimulatedReplicas.TABLE_ID, TokenRange.ALL, 1_800_000_000L, Purge.NONE, rateOfRequest);
     first.onShard(() ->
         RangeChecksum.start(
             first.environment.clock(),
             first.firstShard(),
             first.local,
-            new Throttle(first.environment.clock(), 0),
+            new Throttle(first.environment.clock(), rateOfNode),
             slow,
             first.environment.clock().nanos() + TimeUnit.MINUTES.toNanos(1),
             Answer.of(result -> {}, refusals::add)));
