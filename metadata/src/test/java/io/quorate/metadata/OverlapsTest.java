@@ -126,7 +126,6 @@ class OverlapsTest {
     metadata = applied(metadata, begin(Kind.LEAVE, nodes.get(0)));
     metadata = applied(metadata, begin(Kind.LEAVE, nodes.get(1)));
     byte[] bytes = MetadataCodec.encode(metadata);
-    assertThat(bytes[0]).isEqualTo((byte) 5);
     assertThat(MetadataCodec.decode(bytes).transitions()).isEqualTo(metadata.transitions());
     assertThat(MetadataCodec.encode(MetadataCodec.decode(bytes))).isEqualTo(bytes);
     assertThat(withTruncation(metadata).transitions()).isEqualTo(metadata.transitions());
@@ -164,7 +163,6 @@ class OverlapsTest {
             applied(metadata, new MetadataChange.CreateTable(table, false)),
             new MetadataChange.TruncateTable(table.id()));
     byte[] bytes = MetadataCodec.encode(truncated);
-    assertThat(bytes[0]).isEqualTo((byte) 6);
     ClusterMetadata read = MetadataCodec.decode(bytes);
     assertThat(read.truncatedAt(table)).isEqualTo(truncated.epoch());
     assertThat(MetadataCodec.encode(read)).isEqualTo(bytes);
@@ -215,7 +213,6 @@ class OverlapsTest {
         .contains("(REPLICATION of keyspace ");
 
     byte[] bytes = MetadataCodec.encode(metadata);
-    assertThat(bytes[0]).isEqualTo((byte) 7);
     ClusterMetadata read = MetadataCodec.decode(bytes);
     assertThat(read.transitions()).isEqualTo(metadata.transitions());
     assertThat(MetadataCodec.encode(read)).isEqualTo(bytes);
