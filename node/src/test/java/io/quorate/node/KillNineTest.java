@@ -31,10 +31,12 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, a kill of all servers loses acknowledged writes. */
+@Tag("slow")
 class KillNineTest {
   private static final int NODES = 3;
   private static final int IN_FLIGHT = 64;

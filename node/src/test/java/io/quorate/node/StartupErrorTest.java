@@ -18,6 +18,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * A server that cannot start must print the reason in one line, exit with status 1, and leave its
  * data directory unchanged.
  */
+@Tag("slow")
 class StartupErrorTest {
   @TempDir Path directory;
   private final ServerProcesses servers = new ServerProcesses();

@@ -7,6 +7,7 @@ import io.quorate.simulation.ShapeSimulation.Verdict;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -75,6 +76,7 @@ class ShapeSimulationTest {
   }
 
   @Test
+  @Tag("slow")
   void theCheckerDetectsWritesThatCountOnlyTheOldOwners() {
     assertThat(firstCaught(Control.COUNTS_OWNERS_BEFORE, 1, 60, "stale read")).isPositive();
   }

@@ -18,6 +18,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * If this breaks, a feature that works alone loses or changes data in an operation of the cluster.
  * Each test takes the schema and the rows of {@link EveryFeature} through some operations.
  */
+@Tag("slow")
 class EveryFeatureTest {
   /** The number of partitions in each table. Each node owns some of them. */
   private static final int KEYS = 12;
