@@ -92,7 +92,7 @@ final class PaxosQueue {
    */
   private boolean clean;
 
-  /** Whether the next batch must read the rows from a majority, because they differ. */
+  /** True if the replicas have different rows. Then the next batch reads them from a majority. */
   private boolean differs;
 
   /** The next batch has no more statements than this. */
