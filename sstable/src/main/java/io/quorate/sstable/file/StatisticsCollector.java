@@ -178,6 +178,10 @@ final class StatisticsCollector {
       hasRowDeletions = true;
       addTombstone(row.deletionTimestampMicros(), row.deletionLocalSeconds());
     }
+    if (row.hasOriginalKey()) { // it is removed with the cells, so it has no time of its own
+      minTimestampMicros = Math.min(minTimestampMicros, row.originalKeyMicros());
+      maxTimestampMicros = Math.max(maxTimestampMicros, row.originalKeyMicros());
+    }
     while (row.nextCell()) {
       cellCount++;
       columnIds.set(row.columnId());

@@ -126,6 +126,9 @@ public final class Memtable {
     if (row.hasDeletion()) {
       minTimestampMicros = Math.min(minTimestampMicros, row.deletionTimestampMicros());
     }
+    if (row.hasOriginalKey()) {
+      minTimestampMicros = Math.min(minTimestampMicros, row.originalKeyMicros());
+    }
     while (row.nextCell()) {
       minTimestampMicros = Math.min(minTimestampMicros, row.timestampMicros());
     }

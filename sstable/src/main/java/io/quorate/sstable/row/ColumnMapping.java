@@ -57,6 +57,7 @@ public final class ColumnMapping {
     if (reader.hasDeletion()) {
       writer.deletion(reader.deletionTimestampMicros(), reader.deletionLocalSeconds());
     }
+    writer.copyOriginalKey(reader);
     for (Cell cell : cells) {
       reader.position = cell.position();
       reader.nextCell();

@@ -127,6 +127,9 @@ public final class FragmentDiff {
             || wanted.deletionLocalSeconds() != has.deletionLocalSeconds())) {
       out.rowDeletion(wanted.deletionTimestampMicros(), wanted.deletionLocalSeconds());
     }
+    if (RowReader.compareOriginalKeys(wanted, has) != 0) {
+      out.copyOriginalKey(wanted);
+    }
     boolean hasCell = has.nextCell();
     while (wanted.nextCell()) {
       while (hasCell && RowReader.compareCells(has, wanted) < 0) {

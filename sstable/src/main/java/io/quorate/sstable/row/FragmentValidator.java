@@ -65,14 +65,20 @@ public final class FragmentValidator {
   private static void validateRow(RowReader row, boolean isStatic) {
     int bodyStart = row.position;
     int flags = row.flags();
-    if (isStatic && (flags & (RowReader.LIVENESS | RowReader.DELETION)) != 0) {
+    boolean hasHead = row.hasLiveness() || row.hasDeletion() || row.hasOriginalKey();
+    if (isStatic && hasHead) {
       throw new MalformedException("a static row has cells only, at " + bodyStart);
     }
-    if ((flags & (RowReader.LIVENESS | RowReader.DELETION)) == 0 && !row.hasRemaining()) {
+    if (!hasHead && !row.hasRemaining()) {
       throw new MalformedException("an empty row at " + bodyStart);
     }
     if (row.hasLiveness() && row.livenessTimestampMicros() <= row.deletionTimestampMicros()) {
       throw new MalformedException("liveness that the row's deletion covers at " + bodyStart);
+    }
+    if (row.hasOriginalKey()
+        && (row.originalKeyMicros() <= row.deletionTimestampMicros()
+            || row.originalKeyMicros() < row.livenessTimestampMicros())) {
+      throw new MalformedException("an outdated original key at " + bodyStart);
     }
     int found = validateCells(row);
     if (found != (flags & (RowReader.HAS_EXPIRING | RowReader.HAS_TOMBSTONES))) {

@@ -121,6 +121,17 @@ public final class FragmentWriter {
     return this;
   }
 
+  /** Stores the clustering values as the client wrote them ({@link RowReader}). */
+  public FragmentWriter originalKey(long timestampMicros, byte[] originalKey) {
+    row().originalKey(timestampMicros, originalKey, 0, originalKey.length);
+    return this;
+  }
+
+  FragmentWriter copyOriginalKey(RowReader source) {
+    row().copyOriginalKey(source);
+    return this;
+  }
+
   /**
    * Adds a cell.
    *

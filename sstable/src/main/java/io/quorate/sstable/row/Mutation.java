@@ -146,6 +146,9 @@ public final class Mutation {
     if (row.hasDeletion()) {
       result = operator.applyAsLong(result, row.deletionTimestampMicros());
     }
+    if (row.hasOriginalKey()) {
+      result = operator.applyAsLong(result, row.originalKeyMicros());
+    }
     while (row.nextCell()) {
       result = operator.applyAsLong(result, row.timestampMicros());
     }

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  *       an expired value wins over other values, so the value must win before, too.
  *   <li>Of two livenesses: the greater timestamp, then the later expiry, then the shorter time to
  *       live.
+ *   <li>Of two original keys: the greater timestamp, then the greater bytes. A newer liveness
+ *       removes the original key. So does a purge that leaves nothing else of the row.
  *   <li>What has expired at {@code nowSeconds} is then turned from a value into a tombstone made
  *       when it expired. Liveness stays as it is, since it would uncover an older one.
  * </ol>
@@ -84,8 +86,9 @@ public final class RowMerger {
     live = false;
     Deletion covering = mergeDeletion(cover, purge);
     mergeLiveness(covering, nowSeconds, purge);
+    long keyMicros = mergeOriginalKey(covering, purge);
     mergeCells(covering, nowSeconds, purge);
-    boolean remains = writer.end();
+    boolean remains = writer.end() && !(writer.hasOnlyOriginalKey() && purge.drops(keyMicros, 0));
     bytes = merged.bytes;
     offset = 0;
     length = merged.length;
@@ -157,6 +160,23 @@ public final class RowMerger {
     return order != 0
         ? order
         : Integer.compare(right.livenessTtlSeconds(), left.livenessTtlSeconds());
+  }
+
+  /** Returns the timestamp of the original key that wins. */
+  private long mergeOriginalKey(Deletion covering, Purge purge) {
+    RowReader best = sources[0];
+    long livenessMicros = best.livenessTimestampMicros();
+    for (int i = 1; i < sourceCount; i++) {
+      livenessMicros = Math.max(livenessMicros, sources[i].livenessTimestampMicros());
+      if (RowReader.compareOriginalKeys(sources[i], best) > 0) {
+        best = sources[i];
+      }
+    }
+    long micros = best.originalKeyMicros();
+    if (micros >= livenessMicros && !covering.covers(micros) && !purge.isOld(micros)) {
+      writer.copyOriginalKey(best);
+    }
+    return micros;
   }
 
   private void mergeCells(Deletion covering, long nowSeconds, Purge purge) {

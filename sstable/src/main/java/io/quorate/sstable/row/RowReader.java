@@ -12,10 +12,12 @@ import java.util.Arrays;
  *       | [livenessTimestamp i64]                          if LIVENESS
  *       | [ttlSeconds u32 | expiresAtSeconds u32]          if LIVENESS_EXPIRES
  *       | [deletionTimestamp i64 | localSeconds u32]       if DELETION
+ *       | [keyTimestamp i64 | length uvarint | bytes]      if ORIGINAL_KEY
  *       | cells to the end
  *   flags: 1 LIVENESS, 2 LIVENESS_EXPIRES, 4 DELETION,
  *          8 HAS_EXPIRING (some cell expires), 16 HAS_TOMBSTONES (some cell is a tombstone or a
- *          complex deletion); the last two let a reader judge a row without its cells
+ *          complex deletion); these two let a reader judge a row without its cells.
+ *          128 ORIGINAL_KEY
  * Cell := columnId uvarint | flags u8
  *       | [timestamp i64]                                  unless ROW_TIMESTAMP
  *       | [ttlSeconds u32 | expiresAtSeconds u32]          if EXPIRING
@@ -29,6 +31,10 @@ import java.util.Arrays;
  *
  * <p>A deletion of the row deletes its liveness and its cells up to a timestamp. A body does not
  * contain data that its own deletions cover.
+ *
+ * <p>The <i>original key</i> has the clustering values as the client wrote them. A row has it only
+ * if they cannot be rebuilt from the row key: the decimals 2.5 and 2.50 have the same row key. It
+ * does not make the row live. Deletions cover it like a cell, and so does a newer liveness.
  */
 public final class RowReader extends ByteReader {
   public static final int LIVENESS = 1;
@@ -36,6 +42,7 @@ public final class RowReader extends ByteReader {
   static final int DELETION = 4;
   static final int HAS_EXPIRING = 8;
   static final int HAS_TOMBSTONES = 16;
+  static final int ORIGINAL_KEY = 128;
 
   static final int TOMBSTONE = 1;
   static final int EXPIRING = 2;
@@ -52,6 +59,9 @@ public final class RowReader extends ByteReader {
   private long livenessExpiresAtSeconds;
   private long deletionTimestampMicros;
   private long deletionLocalSeconds;
+  private long originalKeyMicros;
+  private int originalKeyOffset;
+  private int originalKeyLength;
 
   private int columnId;
   private int cellFlags;
@@ -68,7 +78,8 @@ public final class RowReader extends ByteReader {
   public RowReader reset(byte[] source, int offset, int length) {
     over(source, offset, length);
     flags = readByte();
-    if (flags >= 32 || (flags & (LIVENESS | LIVENESS_EXPIRES)) == LIVENESS_EXPIRES) {
+    if ((flags & ~ORIGINAL_KEY) >= 32
+        || (flags & (LIVENESS | LIVENESS_EXPIRES)) == LIVENESS_EXPIRES) {
       throw new MalformedException("row flags " + flags + " at " + offset);
     }
     livenessTimestampMicros = (flags & LIVENESS) != 0 ? readTimestamp() : NO_TIMESTAMP;
@@ -85,6 +96,12 @@ public final class RowReader extends ByteReader {
     } else {
       deletionTimestampMicros = NO_TIMESTAMP;
       deletionLocalSeconds = 0;
+    }
+    if ((flags & ORIGINAL_KEY) != 0) {
+      originalKeyMicros = readTimestamp();
+      originalKeyLength = readLength();
+      originalKeyOffset = position;
+      position += originalKeyLength;
     }
     columnId = -1;
     return this;
@@ -218,6 +235,37 @@ public final class RowReader extends ByteReader {
 
   public long deletionLocalSeconds() {
     return deletionLocalSeconds;
+  }
+
+  public boolean hasOriginalKey() {
+    return (flags & ORIGINAL_KEY) != 0;
+  }
+
+  /** {@link #NO_TIMESTAMP} when the row has no original key. */
+  public long originalKeyMicros() {
+    return hasOriginalKey() ? originalKeyMicros : NO_TIMESTAMP;
+  }
+
+  public int originalKeyOffset() {
+    return originalKeyOffset;
+  }
+
+  public int originalKeyLength() {
+    return originalKeyLength;
+  }
+
+  /** Compares the original keys of two rows. The greater one wins; a missing one is the least. */
+  static int compareOriginalKeys(RowReader left, RowReader right) {
+    int order = Long.compare(left.originalKeyMicros(), right.originalKeyMicros());
+    return order != 0 || !left.hasOriginalKey()
+        ? order
+        : Arrays.compareUnsigned(
+            left.bytes,
+            left.originalKeyOffset,
+            left.originalKeyOffset + left.originalKeyLength,
+            right.bytes,
+            right.originalKeyOffset,
+            right.originalKeyOffset + right.originalKeyLength);
   }
 
   public int columnId() {

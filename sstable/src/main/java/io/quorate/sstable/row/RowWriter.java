@@ -21,6 +21,11 @@ final class RowWriter {
   private long livenessExpiresAtSeconds;
   private long deletionTimestampMicros;
   private long deletionLocalSeconds;
+  private long originalKeyMicros;
+  private final ByteWriter originalKey = new ByteWriter(0);
+
+  /** The position of the first cell. */
+  private int cellsStart;
 
   /** Column and timestamp of the last complex deletion. */
   private int complexColumnId;
@@ -70,6 +75,22 @@ final class RowWriter {
     headFlags |= RowReader.DELETION;
     deletionTimestampMicros = timestampMicros;
     deletionLocalSeconds = localSeconds;
+  }
+
+  void originalKey(long timestampMicros, byte[] bytes, int offset, int length) {
+    Invariant.check(!headWritten, "a row's original key comes before its cells");
+    headFlags |= RowReader.ORIGINAL_KEY;
+    originalKeyMicros = timestampMicros;
+    originalKey.clear();
+    originalKey.put(bytes, offset, length);
+  }
+
+  /** Writes the original key of a row, if it has one. */
+  void copyOriginalKey(RowReader row) {
+    if (row.hasOriginalKey()) {
+      originalKey(
+          row.originalKeyMicros(), row.bytes, row.originalKeyOffset(), row.originalKeyLength());
+    }
   }
 
   void value(
@@ -250,6 +271,10 @@ final class RowWriter {
       headFlags &= ~(RowReader.LIVENESS | RowReader.LIVENESS_EXPIRES);
       livenessTimestampMicros = RowReader.NO_TIMESTAMP;
     }
+    if (originalKeyMicros <= deletionTimestampMicros
+        || originalKeyMicros < livenessTimestampMicros) {
+      headFlags &= ~RowReader.ORIGINAL_KEY;
+    }
     out.putByte(headFlags);
     if ((headFlags & RowReader.LIVENESS) != 0) {
       out.putLong(livenessTimestampMicros);
@@ -262,6 +287,16 @@ final class RowWriter {
       out.putLong(deletionTimestampMicros);
       out.putUnsignedInt(deletionLocalSeconds);
     }
+    if ((headFlags & RowReader.ORIGINAL_KEY) != 0) {
+      out.putLong(originalKeyMicros);
+      out.putLengthPrefixed(originalKey.bytes, 0, originalKey.length);
+    }
+    cellsStart = out.length;
+  }
+
+  /** Returns whether the body that has just ended has nothing but an original key. */
+  boolean hasOnlyOriginalKey() {
+    return headFlags == RowReader.ORIGINAL_KEY && out.length == cellsStart;
   }
 
   /** Ends the body. An empty body is removed, and false is returned. */

@@ -142,8 +142,23 @@ class FragmentMergerTest {
       ReferencePartition after = new ReferencePartition();
       after.add(purged);
       assertThat(after.visible(4)).as("seed %d", seed).isEqualTo(before.visible(4));
-      assertThat(purge(4, 10, purged).length).isLessThanOrEqualTo(purged.length);
+      assertThat(merge(purged, purge(4, 10, purged)))
+          .as("a purge adds nothing, seed %d", seed)
+          .isEqualTo(merge(purged));
     }
+  }
+
+  @Test
+  void anOriginalKeyIsPurgedWithTheLastCellOfItsRow() {
+    FragmentWriter out = new FragmentWriter().begin().beginRow(RandomFragments.rowKey(1));
+    byte[] row =
+        out.originalKey(5, new byte[] {7})
+            .expiringCell(0, null, 5, 1, 3, new byte[1])
+            .endRow()
+            .finish();
+
+    assertThat(purge(2, 2, row)).isEqualTo(row);
+    assertThat(purge(4, 4, row)).isEqualTo(new FragmentWriter().begin().finish());
   }
 
   @Test

@@ -103,6 +103,9 @@ public final class RandomFragments {
     if (random.nextInt(5) == 0) {
       out.rowDeletion(timestamp(), seconds());
     }
+    if (random.nextInt(5) == 0) {
+      out.originalKey(timestamp(), new byte[] {(byte) random.nextInt(3)});
+    }
     cells(out);
     out.endRow();
   }

@@ -40,6 +40,7 @@ public final class ReferencePartition {
   private final TreeMap<String, TreeMap<String, List<Version>>> cells = new TreeMap<>();
 
   private final TreeMap<String, List<Version>> liveness = new TreeMap<>();
+  private final TreeMap<String, List<Version>> originalKeys = new TreeMap<>();
   private final TreeMap<String, Long> rowDeletions = new TreeMap<>();
   private final TreeMap<String, Long> complexDeletions = new TreeMap<>();
   private final List<RangeTombstone> ranges = new ArrayList<>();
@@ -79,6 +80,13 @@ public final class ReferencePartition {
     }
     if (row.hasDeletion()) {
       rowDeletions.merge(key, row.deletionTimestampMicros(), Math::max);
+    }
+    if (row.hasOriginalKey()) {
+      int start = row.originalKeyOffset();
+      byte[] original = Arrays.copyOfRange(row.bytes(), start, start + row.originalKeyLength());
+      originalKeys
+          .computeIfAbsent(key, k -> new ArrayList<>())
+          .add(new Version(row.originalKeyMicros(), false, 0, 0, original));
     }
     while (row.nextCell()) {
       if (row.isComplexDeletion()) {
@@ -149,6 +157,12 @@ public final class ReferencePartition {
     cells
         .getOrDefault(key, new TreeMap<>())
         .forEach((place, versions) -> row.append(visibleCell(key, place, versions, now)));
+    Version original = winner(originalKeys.getOrDefault(key, List.of()), covering);
+    if (!row.isEmpty()
+        && original != null
+        && (live == null || live.timestamp <= original.timestamp)) {
+      row.append(" as ").append(HexFormat.of().formatHex(original.value));
+    }
     String text = row.toString();
     return text.isEmpty() ? "" : key + ":" + text;
   }
