@@ -15,6 +15,7 @@ import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.compaction.CompactionSettings;
 import io.quorate.sstable.file.BlockCache;
 import io.quorate.sstable.file.SSTable;
+import io.quorate.sstable.file.SSTableParts;
 import io.quorate.sstable.maintenance.SnapshotManifest;
 import io.quorate.sstable.maintenance.Snapshots;
 import io.quorate.sstable.row.ApplyOutcome;
@@ -48,8 +49,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * in docs/failures.md.
  */
 class BadDiskTest {
-  /** See docs/sstable-format.md. */
-  private static final int FOOTER_BYTES = 52;
 
   /** See docs/commit-log-format.md. */
   private static final int SEGMENT_HEADER_BYTES = 20;
@@ -231,24 +230,22 @@ class BadDiskTest {
   }
 
   /** A position in the given part of a file. */
-  private static int position(Kind kind, byte[] bytes) {
-    int footer = bytes.length - FOOTER_BYTES;
+  private long position(Kind kind, Path file) throws IOException {
     return switch (kind) {
       case SSTABLE_DATA -> 200;
-      case SSTABLE_FILTER -> (int) ByteReader.longAt(bytes, footer) + 10;
-      case SSTABLE_STATISTICS -> (int) ByteReader.longAt(bytes, footer + 12) + 10;
-      case SSTABLE_INDEX -> (int) ByteReader.longAt(bytes, footer + 24) + 10;
-      case SSTABLE_FOOTER -> footer + 20;
+      case SSTABLE_FILTER -> SSTableParts.section(disk, file, "filter") + 10;
+      case SSTABLE_STATISTICS -> SSTableParts.section(disk, file, "statistics") + 10;
+      case SSTABLE_INDEX -> SSTableParts.section(disk, file, "index") + 10;
+      case SSTABLE_FOOTER -> SSTableParts.footer(disk, file) + 10;
       case OLDEST_SEGMENT, NEWEST_SEGMENT -> 700;
-      case TABLE_MANIFEST, SNAPSHOT_MANIFEST -> bytes.length / 2;
+      case TABLE_MANIFEST, SNAPSHOT_MANIFEST -> disk.size(file) / 2;
     };
   }
 
   private void harm(Kind kind, Harm harm, Path file) throws IOException {
-    byte[] bytes = disk.readAll(file);
     switch (harm) {
-      case FLIPPED -> disk.flipBit(file, 8L * position(kind, bytes));
-      case HALVED -> disk.cutOff(file, position(kind, bytes));
+      case FLIPPED -> disk.flipBit(file, 8L * position(kind, file));
+      case HALVED -> disk.cutOff(file, position(kind, file));
       case EMPTIED -> disk.cutOff(file, 0);
       case LOST -> disk.lose(file);
       case UNOPENED -> disk.fail(Operation.OPEN, file.toString());

@@ -9,7 +9,7 @@ import io.quorate.environment.simulated.SimulatedFileSystem;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.compaction.CompactionSettings;
 import io.quorate.sstable.file.BlockCompression;
-import io.quorate.sstable.row.ByteReader;
+import io.quorate.sstable.file.SSTableParts;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.ReadResult;
@@ -25,9 +25,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** If this breaks, one bad sector at the end of a file costs all of its rows. */
 class SalvageTest {
-  /** See docs/sstable-format.md. */
-  private static final int FOOTER_BYTES = 52;
-
   private static final int ROWS = 300;
 
   private EngineFixture fixture;
@@ -90,11 +87,10 @@ class SalvageTest {
 
   private void damage(Part part) throws IOException {
     SimulatedFileSystem disk = fixture.host.disk();
-    byte[] bytes = disk.readAll(file);
-    int footer = bytes.length - FOOTER_BYTES;
-    long filter = ByteReader.longAt(bytes, footer);
-    long statistics = ByteReader.longAt(bytes, footer + 12);
-    long index = ByteReader.longAt(bytes, footer + 24);
+    long footer = SSTableParts.footer(disk, file);
+    long filter = SSTableParts.section(disk, file, "filter");
+    long statistics = SSTableParts.section(disk, file, "statistics");
+    long index = SSTableParts.section(disk, file, "index");
     switch (part) {
       case FILTER -> disk.flipBit(file, 8 * (filter + 40));
       case STATISTICS -> disk.flipBit(file, 8 * (statistics + 30));

@@ -9,13 +9,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.environment.Shards;
 import io.quorate.environment.simulated.RecordedAnswer;
 import io.quorate.sstable.commitlog.SyncMode;
+import io.quorate.sstable.file.SSTableParts;
 import io.quorate.sstable.index.Candidates;
 import io.quorate.sstable.index.SecondaryIndex;
 import io.quorate.sstable.index.TermRange;
 import io.quorate.sstable.maintenance.CompactionOptions;
 import io.quorate.sstable.memtable.Memtable;
 import io.quorate.sstable.row.ApplyOutcome;
-import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.RandomFragments;
@@ -234,8 +234,7 @@ class SecondaryIndexTest {
   @Test
   void damagedPostingsAreNoticedAndCostNoRows() throws IOException {
     Path file = oneFileWithSeveralSegments();
-    byte[] content = fixture.host.disk().readAll(file);
-    long filter = ByteReader.longAt(content, content.length - 52);
+    long filter = SSTableParts.section(fixture.host.disk(), file, "filter");
     fixture.host.disk().flipBit(file, 8 * (filter - 20)); // in the last block of postings
     fixture.reopen();
     use(List.of(OF_ROWS));
@@ -250,7 +249,7 @@ class SecondaryIndexTest {
   @Test
   void rowsBetweenPostingsAreFoundWithoutTheFooter() throws IOException {
     Path file = oneFileWithSeveralSegments();
-    fixture.host.disk().flipBit(file, 8L * (fixture.host.disk().readAll(file).length - 49));
+    fixture.host.disk().flipBit(file, 8 * (SSTableParts.footer(fixture.host.disk(), file) + 3));
     fixture.reopen();
     use(List.of(OF_ROWS));
     assertThatScrubRecoversAll();

@@ -5,12 +5,9 @@ import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.RowKeys;
 import java.io.IOException;
 import java.lang.foreign.SegmentAllocator;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,27 +28,22 @@ record PostingSegment(
   /** If one row in this number matches, a scan of the rows finds the next candidates soon. */
   private static final int DENSE = 16;
 
-  /** Reads the directories of an SSTable. Returns the segments by the signature of their index. */
-  static Map<String, List<PostingSegment>> read(Path file, byte[] content, SegmentAllocator memory)
+  /** Reads the directory of a secondary index. */
+  static List<PostingSegment> read(Path file, byte[] content, SegmentAllocator memory)
       throws IOException {
     ByteReader in = new ByteReader();
     in.over(content, 0, content.length);
-    Map<String, List<PostingSegment>> directories = new LinkedHashMap<>();
+    List<PostingSegment> segments = new ArrayList<>();
+    byte[] above = RowKeys.LOWEST;
     while (in.hasRemaining()) {
-      String signature = new String(in.readBytes(in.readLength()), StandardCharsets.UTF_8);
-      List<PostingSegment> segments = new ArrayList<>();
-      byte[] above = RowKeys.LOWEST;
-      for (int left = in.readInt(); left > 0; left--) {
-        byte[] last = in.readBytes(in.readLength());
-        boolean isComplete = in.readByte() == 1;
-        byte[] index = in.readBytes(in.readLength());
-        SSTableIndex blocks = index.length == 0 ? null : SSTableIndex.read(file, index, memory);
-        segments.add(new PostingSegment(above, last, isComplete, blocks));
-        above = last;
-      }
-      directories.put(signature, List.copyOf(segments));
+      byte[] last = in.readBytes(in.readLength());
+      boolean isComplete = in.readByte() == 1;
+      byte[] index = in.readBytes(in.readLength());
+      SSTableIndex blocks = index.length == 0 ? null : SSTableIndex.read(file, index, memory);
+      segments.add(new PostingSegment(above, last, isComplete, blocks));
+      above = last;
     }
-    return directories;
+    return List.copyOf(segments);
   }
 
   /**

@@ -4,7 +4,6 @@ import io.quorate.sstable.index.SecondaryIndex;
 import io.quorate.sstable.memtable.PostingSorter;
 import io.quorate.sstable.row.ByteWriter;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
@@ -14,7 +13,7 @@ import java.util.Arrays;
  * range of keys.
  *
  * <pre>
- * Directory := signatureLength uvarint | signature | segmentCount u32 | segment*
+ * Directory := segment*
  * Segment   := lastLength uvarint | its last candidate | isComplete u8
  *            | indexLength uvarint | {@link SSTableIndex} of its blocks, empty without postings
  * </pre>
@@ -33,7 +32,7 @@ final class PostingsWriter {
   private final Blocks file;
   private final long segmentBytes;
   private final ByteWriter segments = new ByteWriter(256);
-  private int segmentCount;
+
   private PostingSorter postings;
 
   /** The {@link SSTableIndex} of the segment that is being written. */
@@ -83,7 +82,7 @@ final class PostingsWriter {
     segments.putLengthPrefixed(last, 0, last.length);
     segments.putByte(postings.isComplete() ? 1 : 0);
     segments.putLengthPrefixed(index.bytes(), 0, index.length());
-    segmentCount++;
+
     postings = new PostingSorter(postings.index());
   }
 
@@ -134,12 +133,13 @@ final class PostingsWriter {
     blockEntries = 0;
   }
 
-  /** Writes the last segment to the file, and appends the directory of all segments. */
-  void finish(ByteWriter directory) throws IOException {
+  String sectionName() {
+    return Sections.POSTINGS + postings.index().signature();
+  }
+
+  /** Writes the last segment to the file, and returns the directory of all segments. */
+  ByteWriter finish() throws IOException {
     endSegment();
-    byte[] signature = postings.index().signature().getBytes(StandardCharsets.UTF_8);
-    directory.putLengthPrefixed(signature, 0, signature.length);
-    directory.putInt(segmentCount);
-    directory.put(segments.bytes(), 0, segments.length());
+    return segments;
   }
 }

@@ -4,9 +4,7 @@ import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.FileSystem.StoredFile;
 import io.quorate.environment.Invariant;
-import io.quorate.environment.OtherVersionException;
 import io.quorate.sstable.index.CandidateSearch;
-import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.EntryCursor;
 import io.quorate.sstable.row.MalformedException;
@@ -14,7 +12,6 @@ import io.quorate.sstable.row.Partitioner;
 import io.quorate.sstable.row.RowKeys;
 import io.quorate.sstable.row.TokenRange;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -25,7 +22,6 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntConsumer;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,13 +34,6 @@ import org.jspecify.annotations.Nullable;
  * closed and, when it is {@link #obsolete}, deleted.
  */
 public final class SSTable {
-  static final int FILTER_SECTION = 0;
-  static final int STATISTICS_SECTION = 1;
-  static final int INDEX_SECTION = 2;
-
-  /** The length of the position and the length of a section in the footer. */
-  private static final int SECTION_BYTES = Long.BYTES + Integer.BYTES;
-
   private final FileSystem files;
   private final Path path;
   private final long number;
@@ -129,9 +118,8 @@ public final class SSTable {
     NativeMemory memory = new NativeMemory();
     boolean isOpen = false;
     try {
-      byte[] footer = readFooter(path, file);
-      byte[] statistics = readSection(path, file, footer, STATISTICS_SECTION);
-      byte[] index = readSection(path, file, footer, INDEX_SECTION);
+      Sections sections = Sections.read(path, file);
+      Sections.Extent filter = sections.extent(Sections.FILTER);
       SSTable table =
           new SSTable(
               files,
@@ -139,15 +127,10 @@ public final class SSTable {
               number,
               file,
               memory,
-              SSTableIndex.read(path, index, memory),
-              BloomFilter.read(
-                  path,
-                  file,
-                  sectionPosition(footer, FILTER_SECTION),
-                  sectionLength(footer, FILTER_SECTION),
-                  memory),
-              SSTableStatistics.read(statistics),
-              readPostings(path, file, footer, memory),
+              SSTableIndex.read(path, sections.content(Sections.INDEX), memory),
+              BloomFilter.read(path, file, filter.position(), filter.storedLength(), memory),
+              SSTableStatistics.read(sections.content(Sections.STATISTICS)),
+              readPostings(path, sections, memory),
               level,
               cache,
               partitioner);
@@ -164,73 +147,33 @@ public final class SSTable {
   }
 
   private static Map<String, List<PostingSegment>> readPostings(
-      Path path, StoredFile file, byte[] footer, NativeMemory memory) throws IOException {
-    long position = sectionPosition(footer, INDEX_SECTION) + sectionLength(footer, INDEX_SECTION);
-    long length = file.size() - footer.length - position;
-    if (length == 0) {
-      return Map.of();
+      Path path, Sections sections, NativeMemory memory) throws IOException {
+    Map<String, List<PostingSegment>> postings = new LinkedHashMap<>();
+    for (String name : sections.names()) {
+      if (name.startsWith(Sections.POSTINGS)) {
+        postings.put(
+            name.substring(Sections.POSTINGS.length()),
+            PostingSegment.read(path, sections.content(name), memory));
+      }
     }
-    byte[] directories =
-        StoredBlock.read(path, file, position, Math.clamp(length, 0, Integer.MAX_VALUE));
-    return PostingSegment.read(path, directories, memory);
+    return postings;
   }
 
   /** Reads everything but the data blocks again, and verifies it. */
   public void verifySections() throws IOException {
     open(files, path, number, level, cache, partitioner).release();
+    Sections sections = Sections.read(path, file);
+    for (String name : sections.names()) {
+      if (!name.equals(Sections.FILTER)) {
+        sections.content(name); // also the sections that this version does not know
+      }
+    }
     for (SSTableIndex blocks : cachedPostings.keySet()) {
       BlockStretch stored = new BlockStretch(path, file, blocks, bytes -> {});
       for (int block = 0; block < blocks.blockCount(); block++) {
         stored.content(block);
       }
     }
-  }
-
-  private static void checkFooter(Path path, byte[] footer) throws IOException {
-    int crcOffset = footer.length - 12;
-    CRC32C crc = new CRC32C();
-    crc.update(footer, 0, crcOffset);
-    if (ByteReader.longAt(footer, footer.length - 8) != SSTableFormat.MAGIC) {
-      throw new CorruptFileException(path, "it has no footer");
-    }
-    if ((int) crc.getValue() != ByteReader.intAt(footer, crcOffset)) {
-      throw new CorruptFileException(path, "checksum of the footer is wrong");
-    }
-    int version = ByteReader.unsignedShortAt(footer, footer.length - 16);
-    if (version != SSTableFormat.VERSION) {
-      throw new OtherVersionException(path, version, SSTableFormat.VERSION);
-    }
-  }
-
-  /**
-   * Reads and verifies the footer.
-   *
-   * @throws CorruptFileException when the file does not end with a valid footer
-   */
-  static byte[] readFooter(Path path, StoredFile file) throws IOException {
-    long size = file.size();
-    if (size < SSTableFormat.FOOTER_BYTES) {
-      throw new CorruptFileException(path, "it has only " + size + " bytes");
-    }
-    byte[] footer = new byte[SSTableFormat.FOOTER_BYTES];
-    file.readFully(ByteBuffer.wrap(footer), size - footer.length);
-    checkFooter(path, footer);
-    return footer;
-  }
-
-  /** Reads and verifies one of the sections that the footer points to. */
-  static byte[] readSection(Path path, StoredFile file, byte[] footer, int section)
-      throws IOException {
-    return StoredBlock.read(
-        path, file, sectionPosition(footer, section), sectionLength(footer, section));
-  }
-
-  private static long sectionPosition(byte[] footer, int section) {
-    return ByteReader.longAt(footer, section * SECTION_BYTES);
-  }
-
-  private static int sectionLength(byte[] footer, int section) {
-    return ByteReader.intAt(footer, section * SECTION_BYTES + Long.BYTES);
   }
 
   public long number() {

@@ -12,13 +12,16 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.zip.CRC32C;
 
 /**
- * Writes an SSTable from entries in order ({@link SSTableFormat} draws the file). The file has a
- * temporary name until {@link #finish} has synced it. Runs on a background thread; not thread-safe.
+ * Writes an SSTable from entries in order ({@code docs/sstable-format.md} draws the file). The file
+ * has a temporary name until {@link #finish} has synced it. Runs on a background thread; not
+ * thread-safe.
  */
 public final class SSTableWriter {
   private static final int WRITE_BYTES = 256 << 10;
@@ -42,6 +45,7 @@ public final class SSTableWriter {
   private final StatisticsCollector statistics = new StatisticsCollector();
   private final BloomFilter.Builder filter = new BloomFilter.Builder();
   private final List<PostingsWriter> postings = new ArrayList<>();
+  private final Map<String, Sections.Extent> sections = new LinkedHashMap<>();
   private long writtenBytes;
   private int blockCount;
 
@@ -188,32 +192,29 @@ public final class SSTableWriter {
   }
 
   private void writeTail(BloomFilter built, SSTableStatistics written) throws IOException {
-    ByteWriter directories = new ByteWriter(256);
+    Map<String, ByteWriter> directories = new LinkedHashMap<>();
     for (PostingsWriter ofIndex : postings) {
-      ofIndex.finish(directories);
+      directories.put(ofIndex.sectionName(), ofIndex.finish());
     }
-    ByteWriter footer = new ByteWriter(SSTableFormat.FOOTER_BYTES);
-    appendFilter(built, footer);
+    appendFilter(built);
     ByteWriter content = new ByteWriter(4 << 10);
     written.write(content);
-    appendBlock(content, BlockCompression.NONE, footer);
-    appendBlock(index, settings.compression(), footer);
-    if (!postings.isEmpty()) {
-      StoredBlock.append(
-          waiting, directories.bytes(), directories.length(), settings.compression());
-    }
-    footer.putShort(SSTableFormat.VERSION);
-    footer.putShort(0);
-    CRC32C crc = new CRC32C();
-    crc.update(footer.bytes(), 0, footer.length());
-    footer.putInt((int) crc.getValue());
-    footer.putLong(SSTableFormat.MAGIC);
-    waiting.put(footer.bytes(), 0, footer.length());
+    appendSection(Sections.STATISTICS, content);
+    appendSection(Sections.INDEX, index);
+    directories.forEach(this::appendSection);
+    Sections.writeEnd(sections, writtenBytes + waiting.length(), waiting);
     writeWaiting();
   }
 
+  private void appendSection(String name, ByteWriter content) {
+    long position = writtenBytes + waiting.length();
+    int length =
+        StoredBlock.append(waiting, content.bytes(), content.length(), settings.compression());
+    sections.put(name, new Sections.Extent(position, length));
+  }
+
   /** Appends the filter in pieces. It may be too large for the heap. */
-  private void appendFilter(BloomFilter built, ByteWriter footer) throws IOException {
+  private void appendFilter(BloomFilter built) throws IOException {
     long position = writtenBytes + waiting.length();
     CRC32C crc = new CRC32C();
     for (int run = 0; run < built.runCount(); run += FILTER_PIECE_RUNS) {
@@ -226,8 +227,8 @@ public final class SSTableWriter {
     }
     int contentLength = (int) (writtenBytes + waiting.length() - position);
     StoredBlock.appendTrailer(waiting, contentLength, BlockCompression.NONE, crc);
-    footer.putLong(position);
-    footer.putInt(contentLength + StoredBlock.TRAILER_BYTES);
+    sections.put(
+        Sections.FILTER, new Sections.Extent(position, contentLength + StoredBlock.TRAILER_BYTES));
   }
 
   /** Appends a block, and writes its position and its length to {@code positions}. */

@@ -3,7 +3,6 @@ package io.quorate.sstable.file;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.FileSystem.StoredFile;
-import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.EntryCursor;
 import io.quorate.sstable.row.Partitioner;
 import io.quorate.sstable.row.TokenRange;
@@ -60,9 +59,9 @@ public final class SalvagedTable implements Closeable {
     try {
       long end = file.size();
       try {
-        byte[] footer = SSTable.readFooter(path, file);
-        end = ByteReader.longAt(footer, 0);
-        byte[] index = SSTable.readSection(path, file, footer, SSTable.INDEX_SECTION);
+        Sections sections = Sections.read(path, file);
+        end = sections.extent(Sections.FILTER).position();
+        byte[] index = sections.content(Sections.INDEX);
         return new SalvagedTable(
             path,
             file,

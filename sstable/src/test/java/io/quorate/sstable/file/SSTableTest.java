@@ -3,6 +3,7 @@ package io.quorate.sstable.file;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.simulated.SimulatedFileSystem;
 import io.quorate.environment.simulated.SimulatedWorld;
@@ -19,6 +20,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -215,6 +217,32 @@ class SSTableTest {
         assertThat(BlockReader.keptBytes()).isLessThan(1 << 20);
       }
     }
+  }
+
+  /** A later version may add a section, such as a new kind of index. */
+  @Test
+  void anUnknownSectionIsIgnoredButVerified() throws IOException {
+    Random random = new Random(3);
+    NavigableMap<byte[], byte[]> entries = write(random, 20, settings(random));
+    long position = files.size(FILE);
+    try (FileSystem.StoredFile file = files.open(FILE, FileSystem.Mode.READ_WRITE)) {
+      Sections known = Sections.read(FILE, file);
+      Map<String, Sections.Extent> all = new LinkedHashMap<>();
+      for (String name : known.names()) {
+        all.put(name, known.extent(name));
+      }
+      ByteWriter end = new ByteWriter(64);
+      int length = StoredBlock.append(end, new byte[50], 50, BlockCompression.NONE);
+      all.put("vectors", new Sections.Extent(position, length));
+      Sections.writeEnd(all, position + length, end);
+      file.write(end.buffer(), position);
+    }
+    readAll(entries);
+
+    files.flipBit(FILE, 8 * position);
+    SSTable table = SSTable.open(files, FILE, 5, 0, cache, PARTITIONER);
+    assertThatThrownBy(table::verifySections).isInstanceOf(CorruptFileException.class);
+    table.release();
   }
 
   /** Flips every bit of a small SSTable, one at a time. Each must be noticed. */
