@@ -73,6 +73,17 @@ groups:
           description: >-
             Read from the first row that still exists, or begin a new partition each hour or day, so
             that reads do not pass the rows that were deleted.
+      - alert: QuorateLargeData
+        expr: quorate_problems{problem="QuorateLargeData"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            A partition, row or collection on {{ $labels.instance }} is too large, or has too many
+            tombstones
+          description: >-
+            Run 'nodetool largest' to see the keys. Add a column to the partition key, such as the
+            day, and store the elements of a large collection as rows.
 
   - name: quorate-nodes
     rules:

@@ -57,6 +57,7 @@ final class ConditionalUpdates {
     }
     byte[] key = ConditionalStatement.keyOf(statements, values, context);
     ConditionalStatement statement = new ConditionalStatement(statements, values, context, key);
+    context.largeData().checkPartition(statement.table(), key, context);
     UUID requestId = context.parameters().requestId();
     if (requestId != null) {
       checkAge(requestId);

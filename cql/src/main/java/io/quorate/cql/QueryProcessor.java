@@ -12,6 +12,7 @@ import io.quorate.cql.request.ClientState;
 import io.quorate.cql.request.Errors;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.Guardrails;
+import io.quorate.cql.request.LargeData;
 import io.quorate.cql.request.Permissions;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.RequestKind;
@@ -98,7 +99,8 @@ public final class QueryProcessor {
       Randomness random,
       int maxStatementLength,
       Timeouts timeouts,
-      Guardrails guardrails) {
+      Guardrails guardrails,
+      LargeData largeData) {
     this.coordinator = coordinator;
     this.system = system;
     this.shards = shards;
@@ -109,7 +111,7 @@ public final class QueryProcessor {
     this.writes = new Writes(timeouts);
     this.services =
         new ExecutionContext.NodeServices(
-            coordinator, clock, random, new TimeUuids(clock, random), guardrails);
+            coordinator, clock, random, new TimeUuids(clock, random), guardrails, largeData);
     this.schemaChanges = new SchemaChanges(coordinator, random);
     this.roleChanges = new RoleChanges(coordinator, passwords, clock, random);
     this.prepared = new PreparedStatements(coordinator, system);

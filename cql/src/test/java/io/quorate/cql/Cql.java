@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cql.request.ClientState;
 import io.quorate.cql.request.Guardrails;
+import io.quorate.cql.request.LargeData;
 import io.quorate.cql.request.ResponseReceiver;
 import io.quorate.cql.request.Timeouts;
 import io.quorate.cql.roles.Passwords;
@@ -21,6 +22,7 @@ import io.quorate.protocol.Response;
 import io.quorate.protocol.types.BigEndian;
 import io.quorate.protocol.types.JavaValues;
 import io.quorate.protocol.types.ValueFormat;
+import io.quorate.sstable.row.Outlier;
 import io.quorate.sstable.row.SizeEstimate;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -50,6 +52,10 @@ public final class Cql {
   /** The warnings of all requests so far. */
   final List<String> warnings = new ArrayList<>();
 
+  /** The outliers that each table is said to have. */
+  final List<Outlier> outliers = new ArrayList<>();
+
+  final LargeData largeData;
   private final Guardrails guardrails;
 
   public Cql() {
@@ -58,6 +64,7 @@ public final class Cql {
 
   Cql(Guardrails guardrails) {
     this.guardrails = guardrails;
+    this.largeData = new LargeData(guardrails.storedData(), table -> outliers);
     processor = processor(() -> wallSeconds);
     coordinator.decoder = processor::decode;
     run(
@@ -83,10 +90,15 @@ public final class Cql {
         };
     Random random = new Random(1);
     Randomness randomness = random::nextLong;
+
     return new QueryProcessor(
         coordinator,
         new SystemTables(
-            coordinator, coordinator, "test cluster", (table, tokens) -> new SizeEstimate(0, 0)),
+            coordinator,
+            coordinator,
+            "test cluster",
+            (table, tokens) -> new SizeEstimate(0, 0),
+            table -> outliers),
         shards.shards(),
         Runnable::run,
         new Passwords(shards.shards(), Runnable::run, randomness),
@@ -94,7 +106,8 @@ public final class Cql {
         randomness,
         8 << 20,
         Timeouts.DEFAULT,
-        guardrails);
+        guardrails,
+        largeData);
   }
 
   Response answer(Consumer<ResponseReceiver> request) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.cql.request.Guardrails;
 import io.quorate.cql.request.Guardrails.Reaction;
 import io.quorate.cql.request.Guardrails.Threshold;
+import io.quorate.cql.request.LargeData;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.Response;
 import java.util.List;
@@ -17,7 +18,15 @@ class GuardrailsTest {
   private static Cql cql(Reaction reaction) {
     Threshold small = new Threshold(2, 4);
     Cql cql =
-        new Cql(new Guardrails(new Threshold(500, 1_000), small, small, small, reaction, reaction));
+        new Cql(
+            new Guardrails(
+                new Threshold(500, 1_000),
+                small,
+                small,
+                small,
+                reaction,
+                reaction,
+                LargeData.Thresholds.DEFAULT));
     cql.run("CREATE TABLE t (k int, c int, v text, PRIMARY KEY (k, c))");
     return cql;
   }

@@ -21,6 +21,7 @@ import io.quorate.coordinator.tracing.Tracing;
 import io.quorate.coordinator.write.BatchLog;
 import io.quorate.coordinator.write.HintDelivery;
 import io.quorate.cql.QueryProcessor;
+import io.quorate.cql.request.LargeData;
 import io.quorate.cql.request.Timeouts;
 import io.quorate.cql.roles.Passwords;
 import io.quorate.cql.system.SystemTables;
@@ -248,8 +249,10 @@ final class Assembly {
     Tracing tracing =
         new Tracing(
             self.hostId(), identity.generation(), environment.clock(), environment.random());
+    LargeData largeData =
+        new LargeData(config.requestLimits().guardrails().storedData(), engine.status()::outliers);
     QueryProcessor processor =
-        queryProcessor(coordinator, new TraceLookup(replicas, tracing), passwords);
+        queryProcessor(coordinator, new TraceLookup(replicas, tracing), passwords, largeData);
     processor.rehearse();
     ForwardedStatements.serve(replicas, requests, serial, processor::decode);
     Queries queries = new Queries(environment, ring, processor, authenticator, audit);
@@ -335,6 +338,7 @@ final class Assembly {
             repairs,
             rounds,
             canaries.report(),
+            largeData,
             clients,
             opened.tlsKeys(),
             opened.encryption(),
@@ -433,10 +437,15 @@ final class Assembly {
   }
 
   private QueryProcessor queryProcessor(
-      RingCoordinator coordinator, Traces traces, Passwords passwords) {
+      RingCoordinator coordinator, Traces traces, Passwords passwords, LargeData largeData) {
     return new QueryProcessor(
         coordinator,
-        new SystemTables(coordinator, traces, config.clusterName(), engine.status()::estimateSize),
+        new SystemTables(
+            coordinator,
+            traces,
+            config.clusterName(),
+            engine.status()::estimateSize,
+            engine.status()::outliers),
         environment.shards(),
         environment.background().serial("large-requests"),
         passwords,
@@ -449,7 +458,8 @@ final class Assembly {
             config.writeTimeoutMillis(),
             Timeouts.DEFAULT.truncateMillis(),
             config.metadataTimeoutMillis()),
-        config.requestLimits().guardrails());
+        config.requestLimits().guardrails(),
+        largeData);
   }
 
   private HintedHandoff hints(LocalReplica local) {

@@ -156,6 +156,7 @@ class MonitoringTest {
         .containsEntry("quorate_table_sstables_read_total" + labels, 1.0)
         .containsEntry("quorate_table_deleted_rows_read_total" + labels, 1.0);
     assertThat(samples.get("quorate_table_size_bytes" + labels)).isPositive();
+    assertThat(samples.keySet()).anyMatch(name -> name.startsWith("quorate_table_largest_bytes{"));
   }
 
   @Test

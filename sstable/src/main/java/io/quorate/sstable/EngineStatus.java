@@ -3,6 +3,7 @@ package io.quorate.sstable;
 import io.quorate.sstable.commitlog.CommitLog;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.maintenance.Compaction;
+import io.quorate.sstable.row.Outlier;
 import io.quorate.sstable.row.SizeEstimate;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.table.Table;
@@ -142,6 +143,15 @@ public final class EngineStatus {
   public @Nullable TableHistograms tableHistograms(UUID tableId) {
     Table table = files.tables().get(tableId);
     return table == null ? null : table.histograms();
+  }
+
+  /**
+   * Returns the largest partitions, rows and collections in the SSTables of a table, and those with
+   * most tombstones. May be called from any thread.
+   */
+  public List<Outlier> outliers(UUID tableId) {
+    Table table = files.tables().get(tableId);
+    return table == null ? List.of() : table.outliers();
   }
 
   /**

@@ -9,6 +9,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -27,7 +30,9 @@ class NodeToolTest {
 
   @BeforeAll
   void start() throws Exception {
-    node = new TestServer(directory, ADDRESS, "").awaitReady();
+    node =
+        new TestServer(directory, ADDRESS, "items_per_collection_warn_threshold: 2500\n")
+            .awaitReady();
     try (CqlSession session = node.connect()) {
       session.execute(
           "CREATE KEYSPACE shop WITH replication = {'class': 'SimpleStrategy',"
@@ -116,6 +121,56 @@ class NodeToolTest {
       fitsInto80Columns(top);
     }
     assertThat(tool("toppartitions shop items")).doesNotContain("orders");
+  }
+
+  @Test
+  void aCollectionThatGrowsIsShownAndItsWriterIsWarned() throws Exception {
+    try (CqlSession session = node.connect()) {
+      session.execute(
+          "CREATE KEYSPACE big WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}");
+      session.execute(
+          "CREATE TABLE big.carts (shop text, day int, id int, items set<int>,"
+              + " PRIMARY KEY ((shop, day), id)) WITH CLUSTERING ORDER BY (id DESC)");
+      String cart = " WHERE shop = 'lamps' AND day = 17 AND id = 5";
+      PreparedStatement add = session.prepare("UPDATE big.carts SET items = items + ?" + cart);
+      // Neither of the two SSTables is above the threshold.
+      for (int first : List.of(0, 1_500)) {
+        session.execute(
+            add.bind(IntStream.range(first, first + 1_500).boxed().collect(Collectors.toSet())));
+        tool("flush big");
+      }
+      for (int id = 0; id < 300; id += 2) {
+        session.execute(
+            "DELETE FROM big.carts WHERE shop = 'desks' AND day = 1 AND id > ? AND id <= ?",
+            id,
+            id + 1);
+      }
+      tool("flush big");
+
+      String largest = tool("largest big");
+      assertThat(largest)
+          .containsPattern(" 0 +150  shop = 'desks' AND day = 1\n")
+          .contains("collections of big.carts\n")
+          .containsPattern(" 3,000 +0  items where shop = 'lamps' AND day = 17 AND…\n");
+      fitsInto80Columns(largest);
+      assertThat(json("largest big.carts").elements().getLast().text("key"))
+          .isEqualTo("shop = 'lamps' AND day = 17 AND id = 5");
+      assertThat(
+              session.execute(
+                  "SELECT items FROM system.large_data WHERE keyspace_name = 'big' AND table_name = 'carts' AND kind = 'collection'"))
+          .extracting(row -> row.getLong(0))
+          .containsExactly(3_000L);
+
+      Awaitility.await()
+          .atMost(Duration.ofSeconds(60))
+          .untilAsserted(() ->
+              assertThat(session.execute(add.bind(Set.of(1))).getExecutionInfo().getWarnings())
+                  .anyMatch(
+                      warning -> warning.startsWith("Guardrail items_per_collection violated")));
+      assertThat(tool("-o json info"))
+          .contains("the collection items of big.carts where shop = 'lamps'");
+      session.execute("DROP KEYSPACE big");
+    }
   }
 
   /** Scripts read these tables, so they have the columns of Cassandra 5.0. */

@@ -4,15 +4,12 @@ import io.quorate.cql.expression.RowBuffer;
 import io.quorate.cql.request.Errors;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.PartitionKeyFormat;
-import io.quorate.cql.request.Permissions;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.system.VirtualTable;
 import io.quorate.cql.where.ClusteringSlices;
 import io.quorate.cql.where.RowFilter;
 import io.quorate.environment.Answer;
 import io.quorate.metadata.ColumnMetadata;
-import io.quorate.metadata.roles.Access;
-import io.quorate.metadata.roles.Permission;
 import io.quorate.protocol.Response;
 import io.quorate.protocol.types.ByteSink;
 import io.quorate.protocol.types.CqlType;
@@ -143,8 +140,7 @@ final class VirtualExecution {
 
   /** Returns the rows that the role may see and that the keys select, in the order of a table. */
   private List<List<Keyed>> partitions(List<VirtualTable.Row> virtualRows) {
-    Access access = context.access();
-    boolean seesAll = Permissions.has(access, Permission.SELECT, plan.table());
+
     List<Slice> slices = ClusteringSlices.of(plan.restrictions().clustering(), context);
     Map<ByteBuffer, List<Keyed>> byKey = new LinkedHashMap<>();
     for (VirtualTable.Row virtual : virtualRows) {
@@ -152,7 +148,7 @@ final class VirtualExecution {
       if (slices.size() > 1) {
         context.work().examined(slices.size());
       }
-      if ((seesAll || virtual.isOpenTo(access.name()))
+      if (virtual.isOpenTo(context.access())
           && slices.stream()
               .anyMatch(slice -> slice.contains(keyed.rowKey, 0, keyed.rowKey.length))) {
         byKey.computeIfAbsent(ByteBuffer.wrap(keyed.key), key -> new ArrayList<>()).add(keyed);

@@ -56,7 +56,8 @@ public final class ExecutionContext implements ScalarFunction.Context {
       Clock clock,
       Randomness random,
       TimeUuids timeUuids,
-      Guardrails guardrails) {}
+      Guardrails guardrails,
+      LargeData largeData) {}
 
   /**
    * Creates the context of a request.
@@ -270,6 +271,10 @@ public final class ExecutionContext implements ScalarFunction.Context {
 
   public Guardrails guardrails() {
     return node.guardrails();
+  }
+
+  public LargeData largeData() {
+    return node.largeData();
   }
 
   public Coordinator coordinator() {

@@ -22,6 +22,7 @@ import java.util.Set;
  * @param pageSize the rows of a page that a client asks for
  * @param unindexedScans the reaction to a filter over a whole table
  * @param wideAggregations the reaction to an aggregation without a partition key, or with several
+ * @param storedData the sizes of stored partitions, rows and collections
  */
 public record Guardrails(
     Threshold batchBytes,
@@ -29,7 +30,8 @@ public record Guardrails(
     Threshold tombstones,
     Threshold pageSize,
     Reaction unindexedScans,
-    Reaction wideAggregations) {
+    Reaction wideAggregations,
+    LargeData.Thresholds storedData) {
 
   /**
    * Cassandra's defaults, except that no read fails because of tombstones. A page ends early here
@@ -42,7 +44,8 @@ public record Guardrails(
           new Threshold(1_000, 0),
           new Threshold(0, 0),
           Reaction.ALLOW,
-          Reaction.WARN);
+          Reaction.WARN,
+          LargeData.Thresholds.DEFAULT);
 
   /** The treatment of a statement. */
   public enum Reaction {

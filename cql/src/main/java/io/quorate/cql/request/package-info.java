@@ -11,7 +11,8 @@
  *   <li>{@code ResponseReceiver}: gets the response. For statistics and logs, it also gets the
  *       {@code RequestKind} and the {@code ExecutedStatement}.
  *   <li>{@code RequestException}: a refusal. {@code Errors} converts exceptions to responses.
- *   <li>{@code Guardrails} and {@code Timeouts}: the configured limits.
+ *   <li>{@code Guardrails} and {@code Timeouts}: the configured limits. {@code LargeData} has the
+ *       guardrails for stored data.
  *   <li>{@code ValueSlot}: a value that is not copied. {@code PartitionKeyFormat}: the encoding of
  *       partition keys.
  * </ul>

@@ -2,14 +2,17 @@ package io.quorate.cql.system;
 
 import io.quorate.coordinator.request.ClusterView;
 import io.quorate.coordinator.request.Traces;
+import io.quorate.sstable.row.Outlier;
 import io.quorate.sstable.row.SizeEstimate;
 import io.quorate.sstable.row.TokenRange;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** All virtual tables, by name. Immutable, safe for concurrent use. */
@@ -33,7 +36,12 @@ public final class SystemTables {
     SizeEstimate estimate(UUID tableId, TokenRange tokens);
   }
 
-  public SystemTables(ClusterView cluster, Traces traces, String clusterName, Sizes sizes) {
+  public SystemTables(
+      ClusterView cluster,
+      Traces traces,
+      String clusterName,
+      Sizes sizes,
+      Function<UUID, List<Outlier>> outliers) {
     this.clusterName = clusterName;
     Map<String, VirtualTable> sorted = new TreeMap<>();
     for (VirtualTable table : new NodeTables(cluster, clusterName).all()) {
@@ -43,6 +51,8 @@ public final class SystemTables {
     for (VirtualTable table : new EstimateTables(cluster, sizes).all()) {
       sorted.put(table.metadata().toString(), table);
     }
+    VirtualTable large = LargeDataTable.of(cluster, outliers);
+    sorted.put(large.metadata().toString(), large);
     for (VirtualTable table : new TraceTables(cluster, traces).all()) {
       sorted.put(table.metadata().toString(), table);
     }

@@ -7,6 +7,8 @@ import io.quorate.metadata.ColumnMetadata;
 import io.quorate.metadata.ColumnMetadata.Kind;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.metadata.TableOptions;
+import io.quorate.metadata.roles.Access;
+import io.quorate.metadata.roles.Permission;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.JavaValues;
 import io.quorate.protocol.types.TypeParser;
@@ -45,6 +47,9 @@ public final class VirtualTable {
     /** The role that may read this row without a permission; null if all roles may. */
     private @Nullable String owner;
 
+    /** The table whose keys this row shows; null if it shows none. */
+    private @Nullable TableMetadata keysOf;
+
     private Row(TableMetadata table) {
       this.table = table;
       this.values = new byte[table.columns().size()][];
@@ -55,9 +60,25 @@ public final class VirtualTable {
       return values[position];
     }
 
-    /** Returns whether a role that has no permission on the table may read this row. */
-    public boolean isOpenTo(String role) {
-      return owner == null || owner.equals(role);
+    /** Returns whether a client may read this row. */
+    public boolean isOpenTo(Access access) {
+      if (keysOf != null) {
+        boolean isMasked =
+            keysOf.columns().stream().anyMatch(each -> each.isPrimaryKey() && each.mask() != null);
+        return has(access, Permission.SELECT, keysOf)
+            && (!isMasked || has(access, Permission.UNMASK, keysOf));
+      }
+      return owner == null || owner.equals(access.name()) || has(access, Permission.SELECT, table);
+    }
+
+    private static boolean has(Access access, Permission permission, TableMetadata on) {
+      return access.hasOnTable(permission, on.id(), on.keyspace(), on.name());
+    }
+
+    /** Hides this row from the clients that may not read the keys of a table. */
+    Row showingKeysOf(TableMetadata described) {
+      keysOf = described;
+      return this;
     }
 
     Row ownedBy(String role) {

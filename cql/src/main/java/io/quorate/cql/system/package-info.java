@@ -3,8 +3,8 @@
  * system_virtual_schema} and {@code system_traces}, with the columns that drivers and cqlsh expect
  * from Cassandra 5.0. {@link io.quorate.cql.system.SystemTables} contains all of them. A {@link
  * io.quorate.cql.system.VirtualTable} has metadata, and rows that are computed from the cluster
- * metadata for each query. The estimates of sizes come from the storage engine. Immutable, safe for
- * concurrent use.
+ * metadata for each query. The estimates of sizes and the largest partitions come from the storage
+ * engine. Immutable, safe for concurrent use.
  */
 @NullMarked
 package io.quorate.cql.system;

@@ -103,6 +103,9 @@ public final class Writes {
   private void send(List<TableMutation> mutations, boolean logged, ExecutionContext context) {
     ResponseReceiver answer = context.receiver();
     ConsistencyLevel level = context.parameters().consistency();
+    for (int i = 0; i < mutations.size(); i++) {
+      context.largeData().check(mutations.get(i).table(), mutations.get(i).mutation(), context);
+    }
     if (!mutations.isEmpty() && mutations.get(0).table().isCounter()) {
       sendCounters(mutations, context);
       return;

@@ -1,15 +1,19 @@
 package io.quorate.node.admin;
 
+import io.quorate.cql.system.OutlierText;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
+import io.quorate.node.api.TableAnswers.Largest;
 import io.quorate.node.api.TableAnswers.TopPartition;
 import io.quorate.node.api.TableAnswers.TopPartitions;
 import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.node.monitor.KeyText;
 import io.quorate.sstable.UsedPartitions;
 import io.quorate.sstable.UsedPartitions.Partition;
+import io.quorate.sstable.row.Outlier;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -20,10 +24,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The partitions that get most of the requests to this node.
+ * The partitions that get most of the requests to this node, and the largest ones.
  *
  * <pre>
  *   GET  /v1/toppartitions?keyspace=&amp;table=&amp;count=
+ *   GET  /v1/largest?keyspace=&amp;table=&amp;count=
  * </pre>
  */
 final class PartitionsApi {
@@ -40,6 +45,27 @@ final class PartitionsApi {
 
   void addTo(AdminServer server) {
     server.get("/v1/toppartitions", this::partitions);
+    server.get("/v1/largest", AdminServer.json(this::largest));
+  }
+
+  private List<Largest> largest(Request request) {
+    int count = count(request.parameter("count"));
+    List<Largest> answer = new ArrayList<>();
+    for (TableMetadata table : TablesApi.wanted(node.metadata(), request)) {
+      for (Outlier each : Outlier.top(node.engine().status().outliers(table.id()), count)) {
+        answer.add(
+            new Largest(
+                table.keyspace(),
+                table.name(),
+                each.place().kind().text(),
+                OutlierText.key(table, each.place()),
+                OutlierText.column(table, each.place()),
+                each.bytes(),
+                each.items(),
+                each.tombstones()));
+      }
+    }
+    return answer;
   }
 
   private void partitions(Request request, Consumer<Reply> reply) {

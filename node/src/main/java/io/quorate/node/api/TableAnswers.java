@@ -35,6 +35,24 @@ public interface TableAnswers {
   record TopPartition(
       String keyspace, String table, String key, double shareOfReads, double shareOfWrites) {}
 
+  /**
+   * An element of {@code /v1/largest}.
+   *
+   * @param kind {@code partition}, {@code row} or {@code collection}
+   * @param key as in a WHERE clause; long values are cut
+   * @param column the name of a collection
+   * @param items rows of a partition, cells of a row, or elements of a collection
+   */
+  record Largest(
+      String keyspace,
+      String table,
+      String kind,
+      String key,
+      @Nullable String column,
+      long bytes,
+      long items,
+      long tombstones) {}
+
   /** {@code /v1/proxyhistograms}. */
   record RequestDistributions(
       Distribution readMicros,

@@ -1,6 +1,7 @@
 package io.quorate.node.config;
 
 import io.quorate.cql.request.Guardrails;
+import io.quorate.cql.request.LargeData;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.FileSystem;
 import io.quorate.node.metadata.VoterPolicy;
@@ -80,6 +81,11 @@ public final class ConfigFile {
                   "page_size_fail_threshold",
                   "unindexed_scans",
                   "wide_aggregations",
+                  "partition_size_warn_threshold",
+                  "partition_tombstones_warn_threshold",
+                  "row_size_warn_threshold",
+                  "collection_size_warn_threshold",
+                  "items_per_collection_warn_threshold",
                   "canary_interval",
                   "repair_interval",
                   "max_hint_window_ms",
@@ -284,7 +290,19 @@ public final class ConfigFile {
         threshold("tombstone_warn_threshold", "tombstone_failure_threshold", usual.tombstones()),
         threshold("page_size_warn_threshold", "page_size_fail_threshold", usual.pageSize()),
         reaction("unindexed_scans", usual.unindexedScans()),
-        reaction("wide_aggregations", usual.wideAggregations()));
+        reaction("wide_aggregations", usual.wideAggregations()),
+        storedData(usual.storedData()));
+  }
+
+  private LargeData.Thresholds storedData(LargeData.Thresholds usual) {
+    return new LargeData.Thresholds(
+        values.size("collection_size_warn_threshold", usual.collectionBytes()),
+        values.number(
+            "items_per_collection_warn_threshold", usual.collectionItems(), 0, Long.MAX_VALUE),
+        values.size("row_size_warn_threshold", usual.rowBytes()),
+        values.size("partition_size_warn_threshold", usual.partitionBytes()),
+        values.number(
+            "partition_tombstones_warn_threshold", usual.partitionTombstones(), 0, Long.MAX_VALUE));
   }
 
   private Guardrails.Threshold threshold(

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConfigValues {
   private static final int MAX_NAME_BYTES = 255;
+  private static final Pattern SIZE = Pattern.compile("([0-9]{1,9})(B|KiB|MiB|GiB)");
   private static final Pattern DURATION = Pattern.compile("([0-9]{1,9})(ms|s|m)");
 
   private final String source;
@@ -189,5 +190,23 @@ final class ConfigValues {
       case "s" -> TimeUnit.SECONDS.toMillis(amount);
       default -> TimeUnit.MINUTES.toMillis(amount);
     };
+  }
+
+  /** Returns a size in bytes, written as in cassandra.yaml: {@code 100MiB}. */
+  long size(String key, long otherwise) {
+    @Nullable Object value = get(key);
+    if (value == null) {
+      return otherwise;
+    }
+    Matcher parts = SIZE.matcher(value.toString());
+    if (!parts.matches()) {
+      throw error(
+          key
+              + " is '"
+              + value
+              + "'; a size with its unit is expected, such as 512KiB or 100MiB; 0B is none");
+    }
+    return Long.parseLong(parts.group(1))
+        << (10 * List.of("B", "KiB", "MiB", "GiB").indexOf(parts.group(2)));
   }
 }

@@ -4,6 +4,7 @@ import io.quorate.coordinator.RingCoordinator;
 import io.quorate.coordinator.internode.ClusterClock;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.tracing.Tracing;
+import io.quorate.cql.request.LargeData;
 import io.quorate.gossip.Membership;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
@@ -66,6 +67,7 @@ public record AdministeredNode(
     TableRepairs repairs,
     RoundMember rounds,
     CanaryReport canaries,
+    LargeData largeData,
     Clients clients,
     KeyReloader tlsKeys,
     @Nullable Encryption encryption,

@@ -2,6 +2,7 @@ package io.quorate.node.monitor;
 
 import io.quorate.metadata.ColumnMetadata;
 import io.quorate.metadata.TableMetadata;
+import io.quorate.protocol.types.CompositeKey;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.InvalidValueException;
 import io.quorate.protocol.types.JavaValues;

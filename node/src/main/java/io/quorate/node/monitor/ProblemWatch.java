@@ -1,5 +1,6 @@
 package io.quorate.node.monitor;
 
+import io.quorate.cql.request.LargeData.Violation;
 import io.quorate.environment.Environment;
 import io.quorate.gossip.Member;
 import io.quorate.hintedhandoff.HintStats.Target;
@@ -13,6 +14,7 @@ import io.quorate.raft.PeerId;
 import io.quorate.sstable.UsedPartitions;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -39,6 +41,9 @@ public final class ProblemWatch {
   private static final long LONG_COMPACTION_NANOS = TimeUnit.HOURS.toNanos(1);
   private static final long OLD_HINT_MILLIS = TimeUnit.HOURS.toMillis(1);
   private static final double LITTLE_SPACE = 0.2;
+
+  /** More tables with large data would hide the other problems. */
+  private static final int MAX_LARGE_TABLES = 10;
 
   private final Environment environment;
   private final Executor thread;
@@ -92,6 +97,7 @@ public final class ProblemWatch {
     last = totals;
     addSchemaDisagreement(seen);
     addLongCompaction(seen, now);
+    addLargeData(seen, now);
     Map<String, List<Problem>> byName = new TreeMap<>();
     seen.forEach(each -> byName.computeIfAbsent(each.name(), n -> new ArrayList<>()).add(each));
     byName.forEach((name, problems) -> found.put(name, new Found(now + REPORTED_NANOS, problems)));
@@ -134,6 +140,16 @@ public final class ProblemWatch {
     } else if (now - noCompactionNanos >= LONG_COMPACTION_NANOS) {
       problems.add(
           Alert.COMPACTION_BEHIND.because("compactions have been waiting for more than an hour"));
+    }
+  }
+
+  /** Updates the guardrails for stored data, and reports the first violation of each table. */
+  private void addLargeData(List<Problem> problems, long now) {
+    Set<UUID> tables = new HashSet<>();
+    for (Violation each : node.largeData().update(node.metadata(), now)) {
+      if (tables.size() < MAX_LARGE_TABLES && tables.add(each.table().id())) {
+        problems.add(Alert.LARGE_DATA.because(each.problem()));
+      }
     }
   }
 

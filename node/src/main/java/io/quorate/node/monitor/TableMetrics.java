@@ -9,6 +9,7 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.TableMetadata;
+import io.quorate.sstable.row.Outlier;
 import io.quorate.sstable.table.TableUse;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -43,6 +44,16 @@ final class TableMetrics implements MultiCollector {
     }
     return MetricSnapshots.of(
         sizes.build(),
+        greatest(
+            tables,
+            "largest_bytes",
+            "Size of a table's largest partition, row and collection",
+            Outlier::bytes),
+        greatest(
+            tables,
+            "most_tombstones",
+            "Most tombstones in one partition, row and collection of a table",
+            Outlier::tombstones),
         counter(tables, "writes", "Writes to a table on this node", TableUse::writes),
         counter(tables, "reads", "Reads of one partition on this node", TableUse::reads),
         counter(
@@ -74,6 +85,28 @@ final class TableMetrics implements MultiCollector {
     }
     named.sort(Comparator.comparingLong((Named table) -> table.use().diskBytes()).reversed());
     return named.subList(0, Math.min(named.size(), MAX_TABLES));
+  }
+
+  private GaugeSnapshot greatest(
+      List<Named> tables, String name, String help, ToLongFunction<Outlier> amount) {
+    GaugeSnapshot.Builder gauge = GaugeSnapshot.builder().name("quorate_table_" + name).help(help);
+    for (Named table : tables) {
+      List<Outlier> outliers = node.engine().status().outliers(table.use().tableId());
+      for (Outlier.Kind kind : Outlier.Kind.values()) {
+        long greatest =
+            outliers.stream()
+                .filter(each -> each.place().kind() == kind)
+                .mapToLong(amount)
+                .max()
+                .orElse(0);
+        gauge.dataPoint(
+            GaugeDataPointSnapshot.builder()
+                .value((double) greatest)
+                .labels(table.labels().add("kind", kind.text()))
+                .build());
+      }
+    }
+    return gauge.build();
   }
 
   private static CounterSnapshot counter(

@@ -14,8 +14,7 @@
  *       asks the nodes. Each answers with its {@code ReportedMetrics}, which {@code OwnMetrics}
  *       collects.
  *   <li>{@code RepairStatus}: the state of the repair rounds.
- *   <li>{@code KeyText}: shows a partition key, whose components {@code CompositeKey} encodes and
- *       decodes.
+ *   <li>{@code KeyText}: shows a partition key.
  * </ul>
  *
  * <p>Three parts exist before the storage engine opens:

@@ -25,6 +25,10 @@ public enum Alert {
       false,
       "Read from the first row that still exists, or begin a new partition each hour or day, so"
           + " that reads do not pass the rows that were deleted."),
+  LARGE_DATA(
+      "QuorateLargeData",
+      false,
+      "Run 'nodetool largest' to see the keys. Add a column to the partition key, such as the day, and store the elements of a large collection as rows."),
   NODE_NOT_READY(
       "QuorateNodeNotReady",
       true,

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.cql.request.Guardrails;
+import io.quorate.cql.request.LargeData;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.TlsMode;
 import io.quorate.environment.encrypted.KeySource;
@@ -68,6 +69,11 @@ class ConfigFileTest {
       page_size_fail_threshold: 28
       unindexed_scans: warn
       wide_aggregations: fail
+      collection_size_warn_threshold: 2KiB
+      items_per_collection_warn_threshold: 29
+      row_size_warn_threshold: 0B
+      partition_size_warn_threshold: 3GiB
+      partition_tombstones_warn_threshold: 30
       canary_interval: 250ms
       max_hint_window_ms: 0
       repair_interval: 5m
@@ -197,7 +203,8 @@ class ConfigFileTest {
                         new Guardrails.Threshold(0, 26),
                         new Guardrails.Threshold(27, 28),
                         Guardrails.Reaction.WARN,
-                        Guardrails.Reaction.FAIL)),
+                        Guardrails.Reaction.FAIL,
+                        new LargeData.Thresholds(2 << 10, 29, 0, 3L << 30, 30))),
                 11,
                 12,
                 13,
@@ -339,6 +346,7 @@ class ConfigFileTest {
       delimiter = '|',
       value = {
         "shards: many | q.yaml: shards is 'many'; a whole number is expected",
+        "row_size_warn_threshold: 5 | q.yaml: row_size_warn_threshold is '5'; a size with its unit is expected, such as 512KiB or 100MiB; 0B is none",
         "shards: 1.5 | q.yaml: shards is '1.5'; a whole number is expected",
         "shards: [1] | q.yaml: shards is '[1]'; a whole number is expected",
         "shards: 0 | q.yaml: shards is 0; allowed are 1 to 256",

@@ -19,6 +19,7 @@
  *   <li>{@link io.quorate.protocol.types.Literals}: parses scalar values, with {@code TimeLiterals}
  *       and {@code Durations}. {@link io.quorate.protocol.types.ValueFormat}: formats values as CQL
  *       or JSON.
+ *   <li>{@link io.quorate.protocol.types.CompositeKey}: the encoding of partition keys.
  * </ul>
  *
  * <p>Bytes are passed as {@code (array, offset, length)}. All classes are stateless and safe for

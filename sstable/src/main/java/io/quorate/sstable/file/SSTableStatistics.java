@@ -2,9 +2,11 @@ package io.quorate.sstable.file;
 
 import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.ByteWriter;
+import io.quorate.sstable.row.Outlier;
 import io.quorate.sstable.row.RowKeys;
 import io.quorate.sstable.row.RowReader;
 import io.quorate.sstable.row.Slice;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
@@ -20,6 +22,7 @@ import java.util.List;
  *             | minRowLength uvarint | minRow | maxRowLength uvarint | maxRow
  *             | compression u8 (0 none, 1 LZ4, 2 Zstandard) | blockBytes u32 | filterChance f64
  *             | drop times, see {@link DropTimes} | sizes of partitions, see {@link PartitionSizes}
+ *             | outlierCount uvarint | {@link Outlier} * outlierCount
  *   contents: 1 heads, 2 static rows, 4 row deletions, 8 columns of many cells
  * </pre>
  *
@@ -38,6 +41,7 @@ import java.util.List;
  * @param maxRow upper bound of the regular rows' keys; {@link RowKeys#LOWEST} when there are none
  * @param written the settings with which the file was written
  * @param dropTimes when tombstones were made and values expire
+ * @param outliers the largest partitions, rows and collections, and those with most tombstones
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record SSTableStatistics(
@@ -60,7 +64,8 @@ public record SSTableStatistics(
     byte[] maxRow,
     SSTableSettings written,
     DropTimes dropTimes,
-    PartitionSizes partitionSizes) {
+    PartitionSizes partitionSizes,
+    List<Outlier> outliers) {
   private static final int HEADS = 1;
   private static final int STATICS = 2;
   private static final int ROW_DELETIONS = 4;
@@ -141,6 +146,8 @@ public record SSTableStatistics(
     written.write(out);
     dropTimes.write(out);
     partitionSizes.write(out);
+    out.putUvarint(outliers.size());
+    outliers.forEach(outlier -> outlier.write(out));
   }
 
   static SSTableStatistics read(byte[] content) {
@@ -181,7 +188,16 @@ public record SSTableStatistics(
         bytes(in),
         SSTableSettings.read(in),
         DropTimes.read(in),
-        PartitionSizes.read(in));
+        PartitionSizes.read(in),
+        readOutliers(in));
+  }
+
+  private static List<Outlier> readOutliers(ByteReader in) {
+    List<Outlier> outliers = new ArrayList<>();
+    for (int left = in.readLength(); left > 0; left--) {
+      outliers.add(Outlier.read(in));
+    }
+    return List.copyOf(outliers);
   }
 
   private static byte[] bytes(ByteReader in) {

@@ -18,6 +18,7 @@ final class StatisticsCollector {
   private final RowReader row = new RowReader();
   private final DropTimesCollector dropTimes = new DropTimesCollector();
   private final PartitionSizesCollector sizes = new PartitionSizesCollector();
+  private final OutlierCollector outliers = new OutlierCollector();
   private final BitSet columnIds = new BitSet();
 
   /** Bits of the column ids below 64 that {@link #addPlainRow} has found. */
@@ -56,6 +57,7 @@ final class StatisticsCollector {
   void add(KeyStep step, byte[] value, int valueOffset, int valueLength) {
     if (step.newPartition) {
       endPartition();
+      outliers.beginPartition();
       partitionCount++;
       atFirstRow = true;
       maxToken = StoreKey.token(step.key, 0);
@@ -63,15 +65,27 @@ final class StatisticsCollector {
     }
     entryCount++;
     dataBytes += step.keyLength + valueLength;
+    long cellsBefore = cellCount;
+    long tombstonesBefore = tombstoneCount;
+    addContent(step, value, valueOffset, valueLength);
+    outliers.addEntry(
+        step,
+        step.keyLength + valueLength,
+        cellCount - cellsBefore,
+        tombstoneCount - tombstonesBefore);
+  }
+
+  private void addContent(KeyStep step, byte[] value, int valueOffset, int valueLength) {
     if (step.partitionLength == step.keyLength) {
       addHead(PartitionHead.read(value, valueOffset, valueLength));
       return;
     }
+    outliers.beginRow(step.keyLength);
     if (!step.sameRow) { // otherwise the previous partition had the same row key
       addRowKey(step.key, step.partitionLength, step.keyLength - step.partitionLength);
     }
     if (!addPlainRow(value, valueOffset, valueLength)) {
-      addRow(value, valueOffset, valueLength);
+      addRow(step, value, valueOffset, valueLength);
     }
   }
 
@@ -168,7 +182,7 @@ final class StatisticsCollector {
     return true;
   }
 
-  private void addRow(byte[] body, int offset, int length) {
+  private void addRow(KeyStep step, byte[] body, int offset, int length) {
     row.reset(body, offset, length);
     if (row.hasLiveness()) {
       addTimestamp(row.livenessTimestampMicros());
@@ -185,7 +199,10 @@ final class StatisticsCollector {
     while (row.nextCell()) {
       cellCount++;
       columnIds.set(row.columnId());
-      hasComplexColumns |= row.hasPath() || row.isComplexDeletion();
+      if (row.hasPath() || row.isComplexDeletion()) {
+        hasComplexColumns = true;
+        outliers.addElement(step, row);
+      }
       if (row.isTombstone() || row.isComplexDeletion()) {
         addTombstone(row.timestampMicros(), row.localSeconds());
       } else {
@@ -244,7 +261,8 @@ final class StatisticsCollector {
         upperBound(),
         settings,
         dropTimes.dropTimes(nowSeconds, itemCount),
-        sizes.sizes());
+        sizes.sizes(),
+        outliers.outliers());
   }
 
   private byte[] lowerBound() {

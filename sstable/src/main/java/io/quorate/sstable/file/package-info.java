@@ -5,7 +5,8 @@
  *   <li>{@link io.quorate.sstable.file.SSTableWriter}: writes one SSTable from entries in order.
  *       {@code BlockPacker} packs the entries into data blocks, {@code StoredBlock} compresses a
  *       block and adds its checksum. {@code StatisticsCollector} gathers the {@link
- *       io.quorate.sstable.file.SSTableStatistics}.
+ *       io.quorate.sstable.file.SSTableStatistics}; {@code OutlierCollector} finds the largest
+ *       partitions, rows and collections for them.
  *   <li>{@link io.quorate.sstable.file.SSTable}: an open SSTable. {@code SSTableIndex}, {@code
  *       BloomFilter} and statistics are in memory; reads skip the SSTable by them.
  *   <li>{@code SSTableCursor}: searches for rows, through the {@link

@@ -18,6 +18,7 @@
  *   <li>{@link io.quorate.sstable.row.ByteReader} and {@link io.quorate.sstable.row.ByteWriter}:
  *       numbers and byte strings in arrays.
  *   <li>{@link io.quorate.sstable.row.SizeEstimate}: the amount of data in a range of tokens.
+ *   <li>{@link io.quorate.sstable.row.Outlier}: a very large partition, row or collection.
  * </ul>
  *
  * <p>Merging, from a single row to a whole table:

@@ -5,6 +5,7 @@ import io.quorate.environment.Histogram;
 import io.quorate.sstable.file.PartitionSizes;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.index.SecondaryIndex;
+import io.quorate.sstable.row.Outlier;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -48,6 +49,11 @@ public final class Table {
 
   /** The counters of each shard. */
   private final List<TableCounters> counters = new CopyOnWriteArrayList<>();
+
+  /** The outliers of a version, which are added up only once. */
+  private record Summed(Version version, List<Outlier> outliers) {}
+
+  private volatile Summed summed = new Summed(Version.EMPTY, List.of());
 
   public Table(FileSystem files, Path directory, TableManifest manifest, Version version) {
     this.files = files;
@@ -139,6 +145,21 @@ public final class Table {
       cells = cells.plus(sizes.cells());
     }
     return new TableHistograms(reads, writes, searched, bytes, cells);
+  }
+
+  /** Returns the outliers of all SSTables together. */
+  public List<Outlier> outliers() {
+    Version now = version;
+    Summed known = summed;
+    if (!known.version.equals(now)) {
+      known =
+          new Summed(
+              now,
+              Outlier.sum(
+                  now.tables().stream().flatMap(each -> each.statistics().outliers().stream())));
+      summed = known;
+    }
+    return known.outliers;
   }
 
   private long sum(ToLongFunction<TableCounters> count) {

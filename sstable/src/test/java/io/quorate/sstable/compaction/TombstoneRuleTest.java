@@ -59,6 +59,7 @@ class TombstoneRuleTest {
         RowKeys.highest(),
         null,
         new DropTimes(0, 100, 0, new long[] {7}, counts),
-        null);
+        null,
+        List.of());
   }
 }

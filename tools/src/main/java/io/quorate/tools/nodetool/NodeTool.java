@@ -21,6 +21,7 @@ import io.quorate.node.api.SnapshotAnswers.ListedSnapshot;
 import io.quorate.node.api.SnapshotAnswers.Verified;
 import io.quorate.node.api.TableAnswers.Endpoints;
 import io.quorate.node.api.TableAnswers.Flushed;
+import io.quorate.node.api.TableAnswers.Largest;
 import io.quorate.node.api.TableAnswers.RequestDistributions;
 import io.quorate.node.api.TableAnswers.TableDistributions;
 import io.quorate.node.api.TableAnswers.TableInfo;
@@ -497,6 +498,21 @@ public final class NodeTool implements Callable<Integer> {
     Map<String, String> parameters = tables(keyspace, table);
     parameters.put("count", Integer.toString(count));
     return show("/v1/toppartitions", parameters, TopPartitions.class, TopReport::partitions);
+  }
+
+  @Command(description = "Shows the largest partitions, rows and collections.")
+  int largest(
+      @Option(
+              names = "-k",
+              description =
+                  "their number by size, by items and by tombstones (default: ${DEFAULT-VALUE})",
+              defaultValue = "5")
+          int count,
+      @Parameters(arity = "0..1", index = "0", paramLabel = TABLES) @Nullable String keyspace,
+      @Parameters(arity = "0..1", index = "1", paramLabel = "TABLE") @Nullable String table) {
+    Map<String, String> parameters = tables(keyspace, table);
+    parameters.put("count", Integer.toString(count));
+    return show("/v1/largest", parameters, Largest[].class, LargestReport::of);
   }
 
   @Command(

@@ -1,6 +1,5 @@
-package io.quorate.node.monitor;
+package io.quorate.protocol.types;
 
-import io.quorate.protocol.types.ByteSink;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +28,7 @@ public final class CompositeKey {
    * Returns the components of a key. If the end of the key is missing, the last component is
    * incomplete, and those behind it are missing.
    */
-  static List<byte[]> decode(byte[] key, int count) {
+  public static List<byte[]> decode(byte[] key, int count) {
     if (count == 1) {
       return List.of(key);
     }
