@@ -206,10 +206,8 @@ SELECT v FROM o WHERE k = 2 AND a > ? LIMIT 1
 -- with empty
 -> v int
 -> 231
-=> INVALID Invalid value for clustering column a: A int of 0 bytes cannot be used in a key: expected 4
 INSERT INTO o (k, a, b) VALUES (3, ?, 1)
 -- with empty
-=> INVALID Invalid value for clustering column a: A int of 0 bytes cannot be used in a key: expected 4
 
 // Filters on counters.
 CREATE TABLE n (k int, c int, n counter, s counter static, PRIMARY KEY (k, c))

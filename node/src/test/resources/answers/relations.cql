@@ -412,7 +412,9 @@ SELECT a, b, c FROM t WHERE k = 0 AND (b, c) = ? ALLOW FILTERING
 SELECT a, b, c FROM t WHERE k = 0 AND (a, b, c) > ?
 -- with (1, 0)
 -> SERVER_ERROR java.lang.AssertionError
-=> INVALID Invalid null value in condition for column c
+=> a int | b int | c int
+=> 1 | 1 | 0
+=> 1 | 1 | 1
 
 // UPDATE and DELETE.
 UPDATE p SET v = 0 WHERE a = 1 AND c = 1

@@ -246,22 +246,18 @@ INSERT INTO big (a, b, c, d) VALUES (?, ?, ?, ?)
 INSERT INTO big (a, b, c, d) VALUES (?, ?, ?, ?)
 -- with '', '', 'x' * 40000, 'x' * 40000
 -> INVALID Key length of 80000 is longer than maximum of 65535
-=> INVALID Clustering key length of 80006 is longer than maximum of 65534
 INSERT INTO big (a, b, c, d) VALUES (?, ?, ?, ?)
 -- with '', '', 'x' * 65000, ''
 SELECT count(*) FROM big WHERE a = '' AND b = '' AND c = ?
 -- with 'x' * 65536
 -> count bigint
 -> 0
-=> INVALID Key length of 65536 is longer than maximum of 65535
 SELECT count(*) FROM big WHERE a = '' AND b = '' AND c < ?
 -- with 'x' * 65536
 -> count bigint
 -> 1
-=> INVALID Key length of 65536 is longer than maximum of 65535
 DELETE FROM big WHERE a = '' AND b = '' AND c > ?
 -- with 'x' * 65536
-=> INVALID Key length of 65536 is longer than maximum of 65535
 
 // Equal timestamps: a deletion wins, then the value that expires later, then the greater value.
 CREATE TABLE w (k int PRIMARY KEY, v int)

@@ -216,35 +216,48 @@ class BoundedWorkTest {
     assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(Duration.ofSeconds(4));
   }
 
-  /** Nodes could not send such a key to each other, so the whole partition would be unreadable. */
   @Test
-  void longClusteringKeysAreRefused() {
+  void longClusteringKeysAreNotStored() {
     cql.run("CREATE TABLE c (k int, a text, b text, v int, PRIMARY KEY (k, a, b))");
     String half = "x".repeat(33_000);
     for (String statement :
         List.of(
             "INSERT INTO c (k, a, b, v) VALUES (1, ?, ?, 1)",
-            "UPDATE c SET v = 1 WHERE k = 1 AND (a, b) IN ((?, ?))",
-            "SELECT * FROM c WHERE k = 1 AND a = ? AND b > ?")) {
+            "UPDATE c SET v = 1 WHERE k = 1 AND (a, b) IN ((?, ?))")) {
       assertThat(failure(cql.execute(statement, half, half)))
           .as(statement)
-          .contains("longer than maximum of 65534");
+          .contains("longer than maximum of 65535");
       assertThat(cql.execute(statement, half, "x".repeat(32_000)))
           .as(statement)
           .isNotInstanceOf(Response.Failure.class);
     }
   }
 
+  /** A bound is shortened when it is longer than every stored key. */
+  @Test
+  void aBoundMayHaveAnyLength() {
+    cql.run("CREATE TABLE c (k int, a text, v int, PRIMARY KEY (k, a))");
+    cql.execute("INSERT INTO c (k, a, v) VALUES (1, ?, 1)", "x".repeat(65_535));
+    cql.run("INSERT INTO c (k, a, v) VALUES (1, 'y', 2)");
+    String bound = "'" + "x".repeat(1 << 20) + "'";
+
+    assertThat(cql.rows("SELECT v FROM c WHERE k = 1 AND a <= " + bound)).containsExactly("1");
+    assertThat(cql.rows("SELECT v FROM c WHERE k = 1 AND a = " + bound)).isEmpty();
+    cql.run("DELETE FROM c WHERE k = 1 AND a > " + bound);
+    assertThat(cql.rows("SELECT v FROM c")).containsExactly("1");
+  }
+
   /** A key that can be encoded, but not decoded, would make its partition unreadable. */
   @Test
   void everyDecimalKeyThatIsAcceptedCanBeRead() {
-    cql.run("CREATE TABLE d (k int, c decimal, PRIMARY KEY (k, c))");
-    String insert = "INSERT INTO d (k, c) VALUES (1, ?)";
-    BigDecimal power = new BigDecimal(BigInteger.TEN.pow(10_000));
-    assertThat(failure(cql.execute(insert, power.add(BigDecimal.ONE))))
-        .contains("more than 10000 digits");
-    cql.execute(insert, power.subtract(BigDecimal.ONE));
-    assertThat(cql.rows("SELECT c FROM d")).containsExactly("9".repeat(10_000));
+    cql.run("CREATE TABLE d (k int, c decimal, s set<decimal>, PRIMARY KEY (k, c))");
+    String insert = "INSERT INTO d (k, c, s) VALUES (1, ?, {?})";
+    BigDecimal longest = new BigDecimal(BigInteger.ONE.shiftLeft(8 * 65_530));
+    assertThat(failure(cql.execute(insert, BigDecimal.ONE, longest.multiply(new BigDecimal(256)))))
+        .contains("A decimal of more than 65535 bytes");
+    cql.execute(insert, longest, longest);
+    assertThat(cql.rows("SELECT k FROM d WHERE c > 0 AND s CONTAINS 1 ALLOW FILTERING")).isEmpty();
+    assertThat(cql.rows("SELECT count(c), count(s) FROM d")).hasSize(1);
   }
 
   /** The name of a marker is made of other names, and may be longer than the protocol allows. */

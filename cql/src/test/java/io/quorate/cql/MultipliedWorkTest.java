@@ -122,8 +122,11 @@ class MultipliedWorkTest {
     cql.run("CREATE TABLE t (k int PRIMARY KEY, l list<frozen<wide>>)");
     byte[] emptyElements = ByteBuffer.allocate(4 + 4 * 100_000).putInt(100_000).array();
     Response.Prepared update = cql.prepare("UPDATE t SET l = ? WHERE k = 1");
-    assertThat(failure(cql.execute(update.statementId(), BoundValues.of(List.of(emptyElements)))))
-        .contains("may omit at most");
+    assertThat(cql.execute(update.statementId(), BoundValues.of(List.of(emptyElements))))
+        .isInstanceOf(Response.VoidResult.class);
+    assertThat(((Response.Rows) cql.execute("SELECT l FROM t")).rowsLength())
+        .isEqualTo(4 + emptyElements.length);
+    assertThat(cql.error("SELECT JSON l FROM t")).contains("characters");
     assertThat(cql.error("UPDATE t SET l = [" + repeated(50_000, "{f0: 1}") + "] WHERE k = 1"))
         .contains(TOO_MANY_TERMS);
   }

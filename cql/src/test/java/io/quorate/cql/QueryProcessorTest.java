@@ -555,7 +555,7 @@ class QueryProcessorTest {
     for (PagingState state :
         List.of(
             new PagingState(token, key, aboveAll, true, 10, 10),
-            new PagingState(token, key, new byte[70_000], true, 10, 10),
+            new PagingState(token, key, new byte[300_000], true, 10, 10),
             new PagingState(token, key, null, true, 0, 10),
             new PagingState(token, key, null, true, -1, 10),
             new PagingState(token, key, null, true, 10, -1))) {

@@ -22,6 +22,7 @@ import io.quorate.protocol.types.Parts;
 import io.quorate.protocol.types.ValueFormat;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -41,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  * -- as anna                         the role that logs in for this statement
  * -> k int | s set&lt;int&gt;              the columns
  * -> 1 | {2, 3}                      a row
+ * SELECT c AS hex FROM t             a column whose name begins with hex is shown as its bytes
  * -> WARNING Batch is of size N      a warning; sizes depend on the format of mutations
  * SELECT k FROM t WHERE k = ?
  * -- prepare                         the statement is prepared only
@@ -296,7 +298,8 @@ final class Transcript {
         at += 4;
         byte[] value = length < 0 ? null : Arrays.copyOfRange(rows.rows(), at, at + length);
         at += Math.max(0, length);
-        values.add(ValueFormat.toCql(column.type(), value));
+        boolean isHex = column.name().startsWith("hex");
+        values.add(ValueFormat.toCql(isHex ? Scalar.BLOB : column.type(), value));
       }
       lines.add(String.join(" | ", values));
     }
@@ -307,7 +310,7 @@ final class Transcript {
    * Encodes values as a client sends them. The elements of a set keep their written order and may
    * repeat. A tuple or user type is written {@code (a, b)}, with or without its last fields. Any
    * type has the values {@code null}, {@code unset} and {@code empty} (no bytes), and can be
-   * written as its bytes: {@code 0x01}. {@code 'x' * 9} repeats a text.
+   * written as its bytes: {@code 0x01}. {@code 'x' * 9} repeats a text, and {@code 0x01 * 9} bytes.
    */
   private static List<byte @Nullable []> values(String text, List<ColumnSpec> markers) {
     Sent sent = new Sent(text);
@@ -352,7 +355,9 @@ final class Transcript {
         return word().equals("unset") ? BoundValues.UNSET_VALUE : new byte[0];
       }
       if (text.startsWith("0x", at)) {
-        return Literals.parse(Scalar.BLOB, word());
+        String[] hex = word().substring(2).split(" \\* ", -1);
+        return HexFormat.of()
+            .parseHex(hex[0].repeat(hex.length == 1 ? 1 : Integer.parseInt(hex[1])));
       }
       ByteSink out = new ByteSink();
       switch (type) {

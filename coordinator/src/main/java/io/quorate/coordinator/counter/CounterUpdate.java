@@ -33,6 +33,10 @@ final class CounterUpdate {
   private final Mutation mutation;
   private final SortedMap<byte[], SortedMap<Integer, Long>> rows =
       new TreeMap<>(Arrays::compareUnsigned);
+
+  /** The original keys of the rows that have one, by row key. */
+  private final SortedMap<byte[], byte[]> originalKeys = new TreeMap<>(Arrays::compareUnsigned);
+
   private long newestMicros = Long.MIN_VALUE;
 
   /**
@@ -62,6 +66,12 @@ final class CounterUpdate {
         amounts.put(row.columnId(), value(row));
       }
       rows.put(rowKey(fragment), amounts);
+      if (row.hasOriginalKey()) {
+        int start = row.originalKeyOffset();
+        originalKeys.put(
+            rowKey(fragment),
+            Arrays.copyOfRange(row.bytes(), start, start + row.originalKeyLength()));
+      }
     }
   }
 
@@ -95,6 +105,7 @@ final class CounterUpdate {
 
   /** Adds the amounts of another update of the same partition. */
   void add(CounterUpdate other) {
+    originalKeys.putAll(other.originalKeys);
     other.rows.forEach((key, amounts) -> {
       SortedMap<Integer, Long> sums = rows.computeIfAbsent(key, added -> new TreeMap<>());
       amounts.forEach((column, amount) -> sums.merge(column, amount, Long::sum));
@@ -175,6 +186,10 @@ final class CounterUpdate {
     writer.begin(mutation.tableId(), mutation.token(), partitionKey());
     rows.forEach((key, totals) -> {
       writer.beginRow(key);
+      byte[] originalKey = originalKeys.get(key);
+      if (originalKey != null) {
+        writer.originalKey(timestampMicros, originalKey);
+      }
       totals.forEach((column, total) ->
           writer.cell(
               column,

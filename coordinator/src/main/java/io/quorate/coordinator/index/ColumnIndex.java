@@ -14,6 +14,7 @@ import io.quorate.protocol.types.CqlType.ListType;
 import io.quorate.protocol.types.CqlType.MapType;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.CqlType.SetType;
+import io.quorate.protocol.types.ElementCell;
 import io.quorate.protocol.types.InvalidValueException;
 import io.quorate.protocol.types.RowKey;
 import io.quorate.sstable.index.SecondaryIndex;
@@ -146,7 +147,7 @@ public final class ColumnIndex implements SecondaryIndex {
         case PARTITION_KEY -> addPartOfKey(key, keyOffset + StoreKey.KEY_OFFSET, rowOffset, out);
         case CLUSTERING -> {
           if (!RowKey.isStaticRow(key, rowOffset, rowLength) && row.isLive(ANY_TIME)) {
-            addClustering(key, rowOffset, rowLength, out);
+            addClustering(key, rowOffset, rowLength, row, out);
           }
         }
         case STATIC, REGULAR -> addCells(row, out);
@@ -171,10 +172,15 @@ public final class ColumnIndex implements SecondaryIndex {
     }
   }
 
-  private void addClustering(byte[] key, int offset, int length, Terms out) {
+  private void addClustering(byte[] key, int offset, int length, RowReader row, Terms out) {
     ByteSink values = new ByteSink(length);
     int[] ends = new int[clustering.size()];
-    RowKey.decode(clustering, key, offset, length, values, ends);
+    if (row.hasOriginalKey()) { // the same terms, but a long decimal is slow to decode
+      RowKey.decodeOriginal(
+          row.bytes(), row.originalKeyOffset(), row.originalKeyLength(), values, ends);
+    } else {
+      RowKey.decode(clustering, key, offset, length, values, ends);
+    }
     int start = column.position() == 0 ? 0 : ends[column.position() - 1];
     addValue(values.array(), start, ends[column.position()] - start, out);
   }
@@ -184,29 +190,35 @@ public final class ColumnIndex implements SecondaryIndex {
       if (row.columnId() != column.id() || !row.isLiveCell(ANY_TIME)) {
         continue;
       }
-      if (metadata.target() == Target.ENTRIES) {
-        byte[] term = entryTerm(path(row), value(row));
-        out.add(term, 0, term.length);
-      } else if (metadata.target() == Target.KEYS
-          || (column.type() instanceof SetType && row.hasPath())) {
-        byte[] element = path(row);
-        addValue(element, 0, element.length, out);
+      if (row.hasPath() && (column.type() instanceof SetType || column.type() instanceof MapType)) {
+        addElement(row, out);
       } else {
         addValue(row.bytes(), row.valueOffset(), row.valueLength(), out);
       }
     }
   }
 
-  private byte[] path(RowReader cell) {
-    ByteSink value = new ByteSink(cell.pathLength());
-    CqlType keyType = column.type() instanceof MapType map ? map.key() : type;
-    ByteComparable.decode(keyType, cell.bytes(), cell.pathOffset(), value);
-    return value.toByteArray();
-  }
-
-  private static byte[] value(RowReader cell) {
-    int offset = cell.valueOffset();
-    return Arrays.copyOfRange(cell.bytes(), offset, offset + cell.valueLength());
+  private void addElement(RowReader cell, Terms out) {
+    ByteSink key = new ByteSink(cell.pathLength());
+    byte[] bytes = cell.bytes();
+    int start =
+        ElementCell.key(
+            column.type(),
+            bytes,
+            cell.pathOffset(),
+            cell.pathLength(),
+            cell.valueOffset(),
+            cell.valueLength(),
+            key);
+    int end = cell.valueOffset() + cell.valueLength();
+    if (metadata.target() == Target.ENTRIES) {
+      byte[] term = entryTerm(key.toByteArray(), Arrays.copyOfRange(bytes, start, end));
+      out.add(term, 0, term.length);
+    } else if (metadata.target() == Target.KEYS || column.type() instanceof SetType) {
+      addValue(key.array(), 0, key.length(), out);
+    } else {
+      addValue(bytes, start, end - start, out);
+    }
   }
 
   private void addValue(byte[] bytes, int offset, int length, Terms out) {
@@ -247,7 +259,7 @@ public final class ColumnIndex implements SecondaryIndex {
     int start = out.length();
     int fixed = type.fixedLengthBytes();
     try {
-      if (length > 0 || fixed == CqlType.VARIABLE_LENGTH) {
+      if (length > 0 || (type instanceof Scalar scalar && scalar.isEmptyMeaningful())) {
         ByteComparable.encode(type, value, offset, length, out);
         return;
       }

@@ -28,12 +28,13 @@ import java.util.UUID;
  *   updates     := awaited u8 (0 none, 1 those of this data centre, 2 all) | timeout in ms u32
  *   limits      := flags u8 (1 static, 2 reversed) | live rows u32 | now i64
  *                | slice count u16 | slice*
- *   slice       := bytes start | bytes end
- *   position    := token i64 | bytes key | bytes after row
- *   result      := live rows u32 | truncated u8 | [bytes row reached, if truncated] | fragment to the end
+ *   slice       := row start | row end
+ *   position    := token i64 | bytes key | row after
+ *   result      := live rows u32 | truncated u8 | [row reached, if truncated] | fragment to the end
  *   range result:= next u8 | [position] | partition count u32 | partition*
  *   partition   := token i64 | bytes key | fragment length u32 | fragment
  *   bytes       := length u16 | bytes
+ *   row         := length u32 | row key, or a bound of row keys
  * </pre>
  */
 public final class ReadCodec {
@@ -142,14 +143,29 @@ public final class ReadCodec {
     return bytes;
   }
 
+  /** Writes a row key. It is longer than its values, which can have 65,535 bytes. */
+  static void writeRowKey(ByteBuf out, byte[] rowKey) {
+    out.writeInt(rowKey.length).writeBytes(rowKey);
+  }
+
+  static byte[] readRowKey(ByteBuf in) {
+    int length = in.readInt();
+    if (length < 0 || length > in.readableBytes()) {
+      throw new IllegalArgumentException("a row key of " + length + " bytes is truncated");
+    }
+    byte[] rowKey = new byte[length];
+    in.readBytes(rowKey);
+    return rowKey;
+  }
+
   public static void writeLimits(ByteBuf out, ReadLimits limits) {
     out.writeByte((limits.includeStatic() ? STATIC : 0) | (limits.reversed() ? REVERSED : 0));
     out.writeInt(limits.liveRows());
     out.writeLong(limits.nowSeconds());
     writeUnsignedShort(out, limits.slices().size());
     for (Slice slice : limits.slices()) {
-      writeBytes(out, slice.start());
-      writeBytes(out, slice.end());
+      writeRowKey(out, slice.start());
+      writeRowKey(out, slice.end());
     }
   }
 
@@ -185,7 +201,7 @@ public final class ReadCodec {
     int count = in.readUnsignedShort();
     List<Slice> slices = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      slices.add(new Slice(readBytes(in), readBytes(in)));
+      slices.add(new Slice(readRowKey(in), readRowKey(in)));
     }
     return new ReadLimits(
         slices, (flags & STATIC) != 0, (flags & REVERSED) != 0, liveRows, nowSeconds);
@@ -194,11 +210,11 @@ public final class ReadCodec {
   public static void writePosition(ByteBuf out, RangePosition position) {
     out.writeLong(position.token());
     writeBytes(out, position.key());
-    writeBytes(out, position.afterRow());
+    writeRowKey(out, position.afterRow());
   }
 
   static RangePosition readPosition(ByteBuf in) {
-    return new RangePosition(in.readLong(), readBytes(in), readBytes(in));
+    return new RangePosition(in.readLong(), readBytes(in), readRowKey(in));
   }
 
   public static void writeResult(ByteBuf out, ReadResult result) {
@@ -206,14 +222,14 @@ public final class ReadCodec {
     byte[] reached = result.reached();
     out.writeBoolean(reached != null);
     if (reached != null) {
-      writeBytes(out, reached);
+      writeRowKey(out, reached);
     }
     out.writeBytes(result.fragment());
   }
 
   public static ReadResult readResult(ByteBuf in) {
     int liveRows = in.readInt();
-    byte[] reached = in.readBoolean() ? readBytes(in) : null;
+    byte[] reached = in.readBoolean() ? readRowKey(in) : null;
     byte[] fragment = new byte[in.readableBytes()];
     in.readBytes(fragment);
     FragmentValidator.validate(fragment, 0, fragment.length);

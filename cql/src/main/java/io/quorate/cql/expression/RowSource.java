@@ -7,7 +7,6 @@ import io.quorate.metadata.ColumnMetadata;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.types.BigEndian;
-import io.quorate.protocol.types.ByteComparable;
 import io.quorate.protocol.types.ByteSink;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.CqlType.ListType;
@@ -15,6 +14,7 @@ import io.quorate.protocol.types.CqlType.MapType;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.CqlType.SetType;
 import io.quorate.protocol.types.CqlType.UserType;
+import io.quorate.protocol.types.ElementCell;
 import io.quorate.protocol.types.RowKey;
 import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.RowReader;
@@ -167,13 +167,22 @@ public final class RowSource {
 
   private void fillClustering() {
     clusteringValues.clear();
-    RowKey.decode(
-        slots.clustering(),
-        fragment.bytes(),
-        positions[current * 4],
-        positions[current * 4 + 1],
-        clusteringValues,
-        clusteringEnds);
+    if (body.hasOriginalKey()) {
+      RowKey.decodeOriginal(
+          body.bytes(),
+          body.originalKeyOffset(),
+          body.originalKeyLength(),
+          clusteringValues,
+          clusteringEnds);
+    } else {
+      RowKey.decode(
+          slots.clustering(),
+          fragment.bytes(),
+          positions[current * 4],
+          positions[current * 4 + 1],
+          clusteringValues,
+          clusteringEnds);
+    }
     int[] clusteringSlots = slots.clusteringSlots();
     for (int i = 0; i < clusteringSlots.length; i++) {
       if (clusteringSlots[i] != ColumnSlots.NO_SLOT) {
@@ -274,10 +283,11 @@ public final class RowSource {
     void add() {
       switch (type) {
         case ListType list -> value();
-        case SetType set -> path(set.element());
+        case SetType set -> key();
         case MapType map -> {
-          path(map.key());
-          value();
+          int start = key();
+          collections.writeValue(
+              body.bytes(), start, body.valueOffset() + body.valueLength() - start);
         }
         case UserType user -> {
           int field = BigEndian.readUnsignedShort(body.bytes(), body.pathOffset());
@@ -314,15 +324,21 @@ public final class RowSource {
       collections.writeValue(body.bytes(), body.valueOffset(), body.valueLength());
     }
 
-    private void path(CqlType keyType) {
+    /** Adds the key of a cell, and returns the offset of the value of a map's entry. */
+    private int key() {
       int lengthAt = collections.length();
       collections.writeInt(0);
-      ByteComparable.decode(keyType, body.bytes(), body.pathOffset(), collections);
-      int length = collections.length() - lengthAt - 4;
-      collections.overwriteInt(lengthAt, length);
-      if (!(keyType instanceof Scalar)) {
-        row.context().work().computed(length); // a path omits the null fields of user types
-      }
+      int valueStart =
+          ElementCell.key(
+              type,
+              body.bytes(),
+              body.pathOffset(),
+              body.pathLength(),
+              body.valueOffset(),
+              body.valueLength(),
+              collections);
+      collections.overwriteInt(lengthAt, collections.length() - lengthAt - 4);
+      return valueStart;
     }
 
     private void nulls(int until) {

@@ -43,7 +43,7 @@ public final class PartitionKeyFormat {
     return key;
   }
 
-  public static void checkLength(int length) {
+  public static void checkLength(long length) {
     if (length > MAX_LENGTH) {
       throw RequestException.invalid(
           "Key length of " + length + " is longer than maximum of " + MAX_LENGTH);

@@ -2,7 +2,6 @@ package io.quorate.cql.where;
 
 import io.quorate.cql.parser.Relation.Operator;
 import io.quorate.cql.request.ExecutionContext;
-import io.quorate.cql.request.PartitionKeyFormat;
 import io.quorate.cql.request.RequestException;
 import io.quorate.metadata.ColumnMetadata;
 import io.quorate.protocol.types.ByteSink;
@@ -29,8 +28,11 @@ public final class ClusteringSlices {
   /** The size of an array without its elements. */
   private static final int ARRAY_BYTES = 16;
 
-  /** Nodes send keys and bounds with a length of two bytes, and a bound is one byte longer. */
-  public static final int MAX_KEY_LENGTH = 0xFFFF - 1;
+  /**
+   * The limit of a stored row key. The client's values have at most 65,535 bytes, so only thousands
+   * of clustering columns can reach it.
+   */
+  public static final int MAX_KEY_LENGTH = 256 << 10;
 
   /** Nodes send the number of slices in two bytes. */
   private static final int MAX_SLICES = 0xFFFF;
@@ -99,14 +101,7 @@ public final class ClusteringSlices {
     List<byte[]> result = new ArrayList<>();
     long bytes = 0;
     for (byte[] value : values) {
-      List<byte[]> components = ClusteringRestriction.split(columns, value, operator);
-      if (components.size() != columns.size()) {
-        throw RequestException.invalid(
-            "Expected "
-                + columns.size()
-                + " elements in value tuple, but got "
-                + components.size());
-      }
+      List<byte[]> components = components(columns, value, operator);
       for (byte[] prefix : prefixes) {
         byte[] key = prefix;
         for (int i = 0; i < components.size(); i++) {
@@ -118,6 +113,16 @@ public final class ClusteringSlices {
       }
     }
     return result;
+  }
+
+  /** Splits a value into one component for each column. */
+  static List<byte[]> components(List<ColumnMetadata> columns, byte[] value, Operator operator) {
+    List<byte[]> components = ClusteringRestriction.split(columns, value, operator);
+    if (components.size() != columns.size()) {
+      throw RequestException.invalid(
+          "Expected " + columns.size() + " elements in value tuple, but got " + components.size());
+    }
+    return components;
   }
 
   /** Returns the sorted slices that {@code !=} and {@code NOT IN} take out of a range. */
@@ -150,36 +155,29 @@ public final class ClusteringSlices {
     return intersection(slices, gaps);
   }
 
-  private static byte[] append(
+  /**
+   * Returns a prefix with one more component. If it is longer than any stored key, it is shortened.
+   * That does not change how it compares with stored keys.
+   */
+  static byte[] append(
       byte[] prefix, ColumnMetadata column, byte[] value, ExecutionContext context) {
     ByteSink out = new ByteSink(prefix.length + value.length + 8);
     out.write(prefix);
     appendComponent(column, value, 0, value.length, out);
     context.work().computed(out.length() + ARRAY_BYTES);
-    return out.toByteArray();
+    return Arrays.copyOf(out.array(), Math.min(out.length(), MAX_KEY_LENGTH + 1));
   }
 
-  /**
-   * Appends one component of a row key, or refuses an invalid value.
-   *
-   * @param out contains the components before this one, and nothing else
-   */
+  /** Appends one component of a row key, or refuses an invalid value. */
   public static void appendComponent(
       ColumnMetadata column, byte[] value, int offset, int length, ByteSink out) {
-    PartitionKeyFormat.checkLength(length);
+
     try {
       RowKey.append(
           new RowKey.Column(column.type(), column.descending()), value, offset, length, out);
     } catch (InvalidValueException e) {
       throw RequestException.invalid(
           "Invalid value for clustering column " + column.name() + ": " + e.getMessage());
-    }
-    if (out.length() > MAX_KEY_LENGTH) {
-      throw RequestException.invalid(
-          "Clustering key length of "
-              + out.length()
-              + " is longer than maximum of "
-              + MAX_KEY_LENGTH);
     }
   }
 

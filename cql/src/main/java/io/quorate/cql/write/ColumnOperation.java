@@ -14,8 +14,8 @@ import io.quorate.protocol.types.CqlType.ListType;
 import io.quorate.protocol.types.CqlType.MapType;
 import io.quorate.protocol.types.CqlType.SetType;
 import io.quorate.protocol.types.CqlType.UserType;
+import io.quorate.protocol.types.ElementCell;
 import io.quorate.protocol.types.ElementCursor;
-import io.quorate.protocol.types.NormalForm;
 import io.quorate.protocol.types.Parts;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -125,12 +125,12 @@ sealed interface ColumnOperation {
       CqlType keyType = ((SetType) keys.type()).element();
       ElementCursor cursor = ElementCursor.ofCollection(slot.bytes, slot.offset, slot.length, 1);
       while (cursor.next()) {
-        changes.remove(ByteComparable.encode(keyType, element(cursor)));
+        changes.remove(ElementCell.path(keyType, element(cursor)));
       }
     }
   }
 
-  /** {@code l = l - values}: all elements that are equal to one of the values. */
+  /** {@code l = l - values}: all elements that have the same bytes as one of the values. */
   record RemoveValues(ColumnMetadata column, Expression values) implements ColumnOperation {
     @Override
     public void apply(ExecutionContext context, CellChanges changes) {
@@ -140,14 +140,11 @@ sealed interface ColumnOperation {
       }
       Set<byte[]> removed = new TreeSet<>(Arrays::compareUnsigned);
       Parts.split(column.type(), list).forEach(value -> removed.add(Objects.requireNonNull(value)));
-      CqlType type = column.type().parts().getFirst();
       changes
           .list(context.work())
           .forEach((path, value) -> {
-            // The type may have got new fields since the element was stored.
-            byte[] normal = NormalForm.of(type, value, 0, value.length);
-            context.work().examined(normal.length);
-            if (removed.contains(normal)) {
+            context.work().examined(value.length);
+            if (removed.contains(value)) {
               changes.remove(path);
             }
           });
@@ -186,11 +183,15 @@ sealed interface ColumnOperation {
       implements ColumnOperation {
     @Override
     public void apply(ExecutionContext context, CellChanges changes) {
-      byte[] path = keyPath(key, context);
+      byte[] keyBytes = Objects.requireNonNull(key.bytes(context));
+      byte[] path = ElementCell.path(key.type(), keyBytes);
       ValueSlot slot = changes.slot();
       value.evaluate(context, slot);
-      if (!slot.isUnset()) {
-        changes.set(path, slot);
+      byte[] bytes = slot.copy();
+      if (bytes != null) {
+        changes.put(path, ElementCell.value((MapType) column.type(), keyBytes, bytes));
+      } else if (!slot.isUnset()) {
+        changes.remove(path);
       }
     }
   }
@@ -223,7 +224,7 @@ sealed interface ColumnOperation {
   record DeleteEntry(ColumnMetadata column, Expression key) implements ColumnOperation {
     @Override
     public void apply(ExecutionContext context, CellChanges changes) {
-      changes.remove(keyPath(key, context));
+      changes.remove(ElementCell.path(key.type(), Objects.requireNonNull(key.bytes(context))));
     }
   }
 
@@ -233,10 +234,6 @@ sealed interface ColumnOperation {
     public void apply(ExecutionContext context, CellChanges changes) {
       changes.remove(fieldPath(field));
     }
-  }
-
-  private static byte[] keyPath(Expression key, ExecutionContext context) {
-    return ByteComparable.encode(key.type(), Objects.requireNonNull(key.bytes(context)));
   }
 
   /** Returns the path of the element of a list that has an index. */
@@ -288,15 +285,17 @@ sealed interface ColumnOperation {
       case SetType set -> {
         ElementCursor cursor = ElementCursor.ofCollection(bytes, offset, length, 1);
         while (cursor.next()) {
-          changes.put(ByteComparable.encode(set.element(), element(cursor)), new byte[0]);
+          byte[] element = element(cursor);
+          changes.put(ElementCell.path(set.element(), element), ElementCell.value(set, element));
         }
       }
       case MapType map -> {
         ElementCursor cursor = ElementCursor.ofCollection(bytes, offset, length, 2);
         while (cursor.next()) {
-          byte[] path = ByteComparable.encode(map.key(), element(cursor));
+          byte[] key = element(cursor);
           cursor.next();
-          changes.put(path, element(cursor));
+          changes.put(
+              ElementCell.path(map.key(), key), ElementCell.value(map, key, element(cursor)));
         }
       }
       case UserType user -> {

@@ -8,18 +8,19 @@ import io.quorate.cql.request.ValueSlot;
 import io.quorate.cql.where.AllowedValues;
 import io.quorate.cql.where.ClusteringRestriction;
 import io.quorate.cql.where.ClusteringSlices;
+import io.quorate.cql.where.NamedRow;
 import io.quorate.cql.where.Restrictions;
 import io.quorate.metadata.ColumnMetadata;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.types.BigEndian;
 import io.quorate.protocol.types.ByteSink;
 import io.quorate.protocol.types.CqlType.ListType;
+import io.quorate.protocol.types.KeyForms;
 import io.quorate.protocol.types.RowKey;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.Slice;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -290,20 +291,14 @@ public record ModificationPlan(
       writeRow(context, writer, changes, timestampMicros, ttlSeconds);
       return;
     }
-    List<byte[]> rowKeys =
-        new ArrayList<>(
-            table.clustering().isEmpty()
-                ? List.of(RowKey.onlyRow())
-                : ClusteringSlices.prefixes(restrictions.clustering(), context));
-    rowKeys.sort(Arrays::compareUnsigned);
-    byte[] before = null;
-    for (byte[] rowKey : rowKeys) {
-      if (!Arrays.equals(rowKey, before)) {
-        writer.beginRow(rowKey);
-        changes.beginRow(rowKey);
-        writeRow(context, writer, changes, timestampMicros, ttlSeconds);
+    for (NamedRow row : NamedRow.all(restrictions.clustering(), context)) {
+      writer.beginRow(row.key());
+      byte[] originalKey = row.originalKey(table.clustering());
+      if (originalKey != null) {
+        writer.originalKey(timestampMicros, originalKey);
       }
-      before = rowKey;
+      changes.beginRow(row.key());
+      writeRow(context, writer, changes, timestampMicros, ttlSeconds);
     }
   }
 
@@ -324,7 +319,7 @@ public record ModificationPlan(
     writer.endRow();
   }
 
-  /** Returns the key of the row if there is exactly one, as usual; otherwise null. */
+  /** Returns the key of the row in the usual case: one row, which needs no original key. */
   private @Nullable ByteSink singleRowKey(ExecutionContext context) {
     ByteSink key = new ByteSink(32);
     if (table.clustering().isEmpty()) {
@@ -332,6 +327,7 @@ public record ModificationPlan(
       return key;
     }
     ValueSlot slot = new ValueSlot();
+    long valueBytes = 0;
     for (ClusteringRestriction restriction : restrictions.clustering()) {
       if (!(restriction.equal() instanceof AllowedValues.One one)
           || restriction.columns().size() > 1) {
@@ -340,8 +336,13 @@ public record ModificationPlan(
       ColumnMetadata column = restriction.columns().get(0);
       one.expression().evaluate(context, slot);
       AllowedValues.One.present(slot, column.name());
+      valueBytes += slot.length;
+      if (!KeyForms.isRebuilt(column.type(), slot.bytes, slot.offset, slot.length)) {
+        return null;
+      }
       ClusteringSlices.appendComponent(column, slot.bytes, slot.offset, slot.length, key);
     }
+    NamedRow.checkLength(valueBytes, key.length());
     return key;
   }
 
@@ -385,15 +386,8 @@ public record ModificationPlan(
 
   private void deleteRows(ExecutionContext context, FragmentWriter writer, long timestampMicros) {
     if (restrictions.namesRows(table)) {
-      List<byte[]> rowKeys =
-          new ArrayList<>(ClusteringSlices.prefixes(restrictions.clustering(), context));
-      rowKeys.sort(Arrays::compareUnsigned);
-      byte[] before = null;
-      for (byte[] rowKey : rowKeys) {
-        if (!Arrays.equals(rowKey, before)) {
-          writer.beginRow(rowKey).rowDeletion(timestampMicros, context.nowSeconds()).endRow();
-        }
-        before = rowKey;
+      for (NamedRow row : NamedRow.all(restrictions.clustering(), context)) {
+        writer.beginRow(row.key()).rowDeletion(timestampMicros, context.nowSeconds()).endRow();
       }
       return;
     }

@@ -4,13 +4,12 @@ import io.quorate.protocol.types.CqlType.ListType;
 import io.quorate.protocol.types.CqlType.MapType;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.CqlType.SetType;
-import io.quorate.protocol.types.CqlType.TupleType;
-import io.quorate.protocol.types.CqlType.UserType;
 import io.quorate.protocol.types.CqlType.VectorType;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.List;
+import java.util.UUID;
 
 /**
  * The byte-comparable encoding of values. The unsigned lexicographic order of the bytes is the
@@ -33,8 +32,7 @@ import java.util.List;
  *                          byte, plus 1 | 00       | 40 and the same inverted if negative
  * list, set                (40 | element)* | 38         a null or empty element: 3C, 3E
  * map                      (40 | key | 40 | value)* | 38
- * tuple                    for each field of the type 40 | value, or 3C null, or 3E empty
- * user type                the same up to the last field that is not null | 38
+ * tuple, user type         up to the last field that is not null: 40 | value, or 3C, 3E; then 38
  * vector                   its elements; if their lengths vary, each after 40, or 3E for an empty one
  * </pre>
  *
@@ -42,18 +40,23 @@ import java.util.List;
  * encoding as the same value with nulls in the new fields. It sorts before all values that have
  * data there.
  *
- * <p>{@code decode} returns the original value, with two exceptions that the order requires. Equal
- * decimals with different scales are decoded alike (1.0 as 1), and so are all NaNs. An empty value
- * of a type with a fixed length has no encoding, and is refused outside collections and tuples.
+ * <p>Values that are equal have the same encoding, even if their bytes differ: the decimals 2.5 and
+ * 2.50, for example. So {@code decode} returns an equal value, but not always the same bytes.
+ * {@link KeyForms} tells these cases apart.
+ *
+ * <p>An empty value of a type other than text and blob has an encoding only as a part of another
+ * value. {@link #sortKey} and {@link RowKey} have their own way to put it first.
  */
 public final class ByteComparable {
   private ByteComparable() {}
 
   /**
-   * The limit for decoded values. The encoding omits the last fields of a user type if they are
-   * null, so three bytes can stand for 40,000.
+   * The digits of a decimal are expensive to compute: 50 ms for this number of bytes. No longer
+   * decimal fits into a clustering key.
    */
-  private static final int MAX_DECODED_BYTES = 64 << 20;
+  private static final int MAX_DECIMAL_BYTES = 0xFFFF;
+
+  private static final int MAX_DECIMAL_DIGITS = MAX_DECIMAL_BYTES * 5 / 2;
 
   private static final int END = 0x38;
   private static final int NULL = 0x3C;
@@ -83,8 +86,7 @@ public final class ByteComparable {
       case LIST -> elements(((ListType) type).element(), bytes, offset, length, out);
       case SET -> elements(((SetType) type).element(), bytes, offset, length, out);
       case MAP -> entries((MapType) type, bytes, offset, length, out);
-      case TUPLE -> fields(((TupleType) type).fieldTypes(), bytes, offset, length, out);
-      case USER -> userType((UserType) type, bytes, offset, length, out);
+      case TUPLE, USER -> fields(type.parts(), bytes, offset, length, out);
       case VECTOR -> vector((VectorType) type, bytes, offset, length, out);
     }
   }
@@ -157,7 +159,7 @@ public final class ByteComparable {
         out.writeLong(uuidHigh(BigEndian.readLong(bytes, offset)));
         out.writeLong(BigEndian.readLong(bytes, offset + 8) ^ TIMEUUID_LOW_FLIP);
       }
-      case VARINT -> varint(length == 0 ? BigInteger.ZERO : integer(bytes, offset, length), out);
+      case VARINT -> varint(integer(bytes, offset, length), out);
       case DECIMAL -> decimal(bytes, offset, length, out);
     }
   }
@@ -201,6 +203,9 @@ public final class ByteComparable {
   }
 
   private static BigInteger integer(byte[] bytes, int offset, int length) {
+    if (length == 0) {
+      throw new InvalidValueException("An empty varint has no byte-comparable form");
+    }
     return new BigInteger(bytes, offset, length);
   }
 
@@ -221,6 +226,12 @@ public final class ByteComparable {
     if (length < 5) {
       throw new InvalidValueException("Invalid length of a decimal: " + length);
     }
+    if (length > MAX_DECIMAL_BYTES) {
+      throw new InvalidValueException(
+          "A decimal of more than "
+              + MAX_DECIMAL_BYTES
+              + " bytes can be stored, but not compared or used as a key");
+    }
     BigInteger unscaled = integer(bytes, offset + 4, length - 4);
     if (unscaled.signum() == 0) {
       out.writeByte(DECIMAL_ZERO);
@@ -229,8 +240,7 @@ public final class ByteComparable {
     boolean negative = unscaled.signum() < 0;
     out.writeByte(negative ? DECIMAL_NEGATIVE : DECIMAL_POSITIVE);
     int from = out.length();
-    String digits = ExactNumbers.checked(unscaled).abs().toString();
-    ExactNumbers.checkDigits(digits.length()); // the limit of the decoder
+    String digits = unscaled.abs().toString();
     long exponent = digits.length() - (long) BigEndian.readInt(bytes, offset);
     varint(BigInteger.valueOf(exponent), out);
     int significant = digits.length();
@@ -285,19 +295,8 @@ public final class ByteComparable {
   private static void fields(
       List<CqlType> types, byte[] bytes, int offset, int length, ByteSink out) {
     ElementCursor cursor = ElementCursor.ofTuple(bytes, offset, length);
-    for (CqlType type : types) {
-      if (cursor.next()) {
-        marked(type, cursor, out);
-      } else {
-        out.writeByte(NULL);
-      }
-    }
-  }
-
-  private static void userType(UserType type, byte[] bytes, int offset, int length, ByteSink out) {
-    ElementCursor cursor = ElementCursor.ofTuple(bytes, offset, length);
     int endOfLast = out.length();
-    for (CqlType field : type.fieldTypes()) {
+    for (CqlType field : types) {
       if (!cursor.next()) {
         break;
       }
@@ -338,8 +337,7 @@ public final class ByteComparable {
         case LIST -> elements(((ListType) type).element(), at);
         case SET -> elements(((SetType) type).element(), at);
         case MAP -> entries((MapType) type, at);
-        case TUPLE -> fields(((TupleType) type).fieldTypes(), at);
-        case USER -> userType((UserType) type, at);
+        case TUPLE, USER -> fields(type, at);
         case VECTOR -> vector((VectorType) type, at);
       };
     }
@@ -488,7 +486,7 @@ public final class ByteComparable {
     private static int appendMissingZeros(StringBuilder digits, long exponent) {
       long scale = digits.length() - exponent;
       long missing = Math.max(0, Integer.MIN_VALUE - scale);
-      if (scale > Integer.MAX_VALUE || digits.length() + missing > ExactNumbers.MAX_DIGITS) {
+      if (scale > Integer.MAX_VALUE || digits.length() + missing > MAX_DECIMAL_DIGITS) {
         throw new InvalidValueException("Invalid exponent in a byte-comparable decimal");
       }
       digits.append("0".repeat((int) missing));
@@ -523,7 +521,6 @@ public final class ByteComparable {
         at = elements.marked(type.element(), at);
         Vints.write(element.length() - Integer.BYTES, out);
         out.write(element.array(), Integer.BYTES, element.length() - Integer.BYTES);
-        checkSize();
       }
       return at;
     }
@@ -541,37 +538,22 @@ public final class ByteComparable {
       return at + 1;
     }
 
-    private int fields(List<CqlType> types, int start) {
-      int at = start;
-      for (CqlType type : types) {
-        at = marked(type, at);
+    /** Decodes the fields up to the last one that is not null. */
+    private int fields(CqlType type, int start) {
+      if (bytes[start] == END) {
+        out.writeInt(-1); // without any field, it would be the empty value
       }
-      return at;
-    }
-
-    /** Decodes a user type. Missing fields are null. */
-    private int userType(UserType type, int start) {
+      List<CqlType> fields = type.parts();
       int at = start;
-      for (CqlType field : type.fieldTypes()) {
-        if (bytes[at] == END) {
-          out.writeInt(-1);
-        } else {
-          at = marked(field, at);
-        }
+      for (int i = 0; i < fields.size() && bytes[at] != END; i++) {
+        at = marked(fields.get(i), at);
       }
       if (bytes[at] != END) {
         throw new InvalidValueException(
             "The byte-comparable form of a " + type + " has no end marker");
       }
-      checkSize();
-      return at + 1;
-    }
 
-    private void checkSize() {
-      if (out.length() > MAX_DECODED_BYTES) {
-        throw new InvalidValueException(
-            "A stored value has more than " + MAX_DECODED_BYTES + " bytes with all its fields");
-      }
+      return at + 1;
     }
 
     private int marked(CqlType type, int at) {

@@ -7,7 +7,7 @@ import java.math.BigInteger;
  * Operations on varints and decimals with a limited cost. The decimal {@code 1E3000000} has five
  * bytes, but three million digits, and adding 1 to it produces all of them. Therefore numbers with
  * more than {@link #MAX_DIGITS} digits are refused wherever the digits are needed: in sums, casts,
- * text, JSON and keys. They can still be stored and read.
+ * text and JSON. They can still be stored and read.
  */
 public final class ExactNumbers {
   public static final int MAX_DIGITS = 10_000;

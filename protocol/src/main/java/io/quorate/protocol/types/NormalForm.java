@@ -12,25 +12,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The normal form of values, in which equal values have equal bytes. Drivers send the elements of a
- * hash set in any order, and may omit the last fields of a user type. Keys are compared as bytes,
- * so values from clients are normalized first, at every level:
- *
- * <ul>
- *   <li>The elements of a frozen set or map are sorted by their type and distinct. Of map entries
- *       with equal keys, the last value is kept, as in Cassandra.
- *   <li>A tuple or user type has all its fields. Missing fields are null.
- * </ul>
+ * The normal form of values, in which frozen sets and maps are sorted. Drivers send the elements of
+ * a hash set in any order. So values from clients are normalized first, at every level: the
+ * elements of a frozen set or map are sorted by their type and distinct. Of map entries with equal
+ * keys, the last value is kept, as in Cassandra. All other bytes stay as they are.
  *
  * <p>This does not apply to sets and maps that are not frozen. Each of their elements is a cell,
  * and cells are sorted when they are written.
  */
 public final class NormalForm {
-  /** A field that a client omits takes no space, but four bytes in the normal form. */
-  private static final int MAX_ADDED_FIELDS = 4 << 20;
-
-  private int addedFields;
-
   private NormalForm() {}
 
   /** Returns whether values of a type may need to be normalized. */
@@ -48,16 +38,8 @@ public final class NormalForm {
     };
   }
 
-  /**
-   * Returns the normal form of a value that {@link ValueCheck} has accepted.
-   *
-   * @throws InvalidValueException if the value omits too many fields
-   */
+  /** Returns the normal form of a value that {@link ValueCheck} has accepted. */
   public static byte[] of(CqlType type, byte[] bytes, int offset, int length) {
-    return new NormalForm().written(type, bytes, offset, length);
-  }
-
-  private byte[] written(CqlType type, byte[] bytes, int offset, int length) {
     ByteSink out = new ByteSink(length);
     write(type, bytes, offset, length, out);
     return out.toByteArray();
@@ -97,8 +79,8 @@ public final class NormalForm {
 
   private static boolean areNormal(List<CqlType> fields, byte[] bytes, int offset, int length) {
     ElementCursor cursor = ElementCursor.ofTuple(bytes, offset, length);
-    for (CqlType field : fields) {
-      if (!cursor.next() || !isNormal(field, cursor)) {
+    for (int i = 0; i < fields.size() && cursor.next(); i++) {
+      if (!isNormal(fields.get(i), cursor)) {
         return false;
       }
     }
@@ -146,14 +128,14 @@ public final class NormalForm {
     return cursor.isNull() || isNormal(type, cursor.bytes(), cursor.offset(), cursor.length());
   }
 
-  private void write(CqlType type, byte[] bytes, int offset, int length, ByteSink out) {
+  private static void write(CqlType type, byte[] bytes, int offset, int length, ByteSink out) {
     switch (type.kind()) {
       case SCALAR -> out.write(bytes, offset, length);
       case VECTOR -> {
         VectorType vector = (VectorType) type;
         ElementCursor cursor = ElementCursor.of(vector, bytes, offset, length);
         while (cursor.next()) {
-          byte[] element = written(vector.element(), bytes, cursor.offset(), cursor.length());
+          byte[] element = of(vector.element(), bytes, cursor.offset(), cursor.length());
           Parts.writeElement(vector, element, out);
         }
       }
@@ -178,23 +160,16 @@ public final class NormalForm {
     }
   }
 
-  private void writeFields(
+  private static void writeFields(
       List<CqlType> fields, byte[] bytes, int offset, int length, ByteSink out) {
     ElementCursor cursor = ElementCursor.ofTuple(bytes, offset, length);
-    for (CqlType field : fields) {
-      if (cursor.next()) {
-        write(field, cursor, out);
-      } else if (++addedFields <= MAX_ADDED_FIELDS) {
-        out.writeInt(-1);
-      } else {
-        throw new InvalidValueException(
-            "A value may omit at most " + MAX_ADDED_FIELDS + " fields of tuples and user types");
-      }
+    for (int i = 0; i < fields.size() && cursor.next(); i++) {
+      write(fields.get(i), cursor, out);
     }
   }
 
   /** Writes sorted elements. Of equal keys, the first key and the last value are kept. */
-  private void writeSorted(
+  private static void writeSorted(
       CqlType key,
       CqlType value,
       byte[] bytes,
@@ -225,15 +200,15 @@ public final class NormalForm {
   }
 
   /** Encodes an element with its length. */
-  private byte[] written(CqlType type, ElementCursor cursor) {
+  private static byte[] written(CqlType type, ElementCursor cursor) {
     ByteSink out = new ByteSink(Math.max(0, cursor.length()) + 4);
     write(type, cursor, out);
     return out.toByteArray();
   }
 
-  private void write(CqlType type, ElementCursor cursor, ByteSink out) {
+  private static void write(CqlType type, ElementCursor cursor, ByteSink out) {
     if (cursor.isNull()) {
-      out.writeInt(-1);
+      out.writeInt(cursor.length());
       return;
     }
     int lengthAt = out.length();

@@ -9,13 +9,21 @@ import java.util.List;
  * <pre>
  * static row             01
  * no clustering columns  40
- * others                 (40 | component)*    component: {@link ByteComparable}, all bits inverted
- *                                             if the column's order is descending
+ * others                 component*
+ * component              41 | {@link ByteComparable}, all bits inverted if the order is descending
+ *                        40 for an empty value, or 42 if the order is descending
  * </pre>
  *
  * <p>Rows are sorted by unsigned byte order. All keys that start with certain components lie
  * between their {@linkplain #append prefix} and the prefix followed by {@link #AFTER_PREFIX}, which
- * is greater than the marker 40.
+ * is greater than the first byte of a component. No key of a row is a prefix of another one.
+ *
+ * <p>Some values cannot be rebuilt from a row key ({@link KeyForms}). Then the row also has an
+ * <i>original key</i>, with all its clustering values as the client wrote them:
+ *
+ * <pre>
+ * original key           (length u16 | value)*
+ * </pre>
  */
 public final class RowKey {
   private RowKey() {}
@@ -23,13 +31,19 @@ public final class RowKey {
   /** A byte that, appended to a prefix, sorts after all keys with that prefix. */
   public static final int AFTER_PREFIX = 0xFF;
 
-  private static final int MARKER = 0x40;
+  private static final int EMPTY_FIRST = 0x40;
+  private static final int PRESENT = 0x41;
+  private static final int EMPTY_LAST = 0x42;
 
   private static final byte[] STATIC_ROW = {0x01};
-  private static final byte[] ONLY_ROW = {MARKER};
+  private static final byte[] ONLY_ROW = {0x40};
 
   /** A clustering column: its type and its sort order. */
-  public record Column(CqlType type, boolean descending) {}
+  public record Column(CqlType type, boolean descending) {
+    private int emptyMarker() {
+      return descending ? EMPTY_LAST : EMPTY_FIRST;
+    }
+  }
 
   /** The key of the static row. */
   public static byte[] staticRow() {
@@ -47,7 +61,11 @@ public final class RowKey {
 
   /** Appends one component. */
   public static void append(Column column, byte[] value, int offset, int length, ByteSink out) {
-    out.writeByte(MARKER);
+    if (length == 0) {
+      out.writeByte(column.emptyMarker());
+      return;
+    }
+    out.writeByte(PRESENT);
     int from = out.length();
     ByteComparable.encode(column.type(), value, offset, length, out);
     if (column.descending()) {
@@ -68,10 +86,14 @@ public final class RowKey {
     byte[] inverted = {};
     for (int i = 0; i < columns.size(); i++) {
       Column column = columns.get(i);
-      if (at >= end || key[at] != MARKER) {
+      int marker = at < end ? key[at++] : 0;
+      if (marker == column.emptyMarker()) {
+        ends[i] = out.length();
+        continue;
+      }
+      if (marker != PRESENT) {
         throw new InvalidValueException("A row key lacks component " + i);
       }
-      at++;
       if (column.descending()) {
         if (inverted.length == 0) {
           inverted = invert(key, offset, end);
@@ -84,6 +106,31 @@ public final class RowKey {
     }
     if (at != end && !(columns.isEmpty() && length == 1)) {
       throw new InvalidValueException("A row key has more than " + columns.size() + " components");
+    }
+  }
+
+  /** Returns the original key for clustering values, none of which has more than 65,535 bytes. */
+  public static byte[] original(List<byte[]> values) {
+    ByteSink out = new ByteSink();
+    for (byte[] value : values) {
+      out.writeShort(value.length);
+      out.write(value);
+    }
+    return out.toByteArray();
+  }
+
+  /** Does the same as {@link #decode}, but for an {@linkplain #original original key}. */
+  public static void decodeOriginal(byte[] key, int offset, int length, ByteSink out, int[] ends) {
+    int at = offset;
+    int end = offset + length;
+    for (int i = 0; i < ends.length; i++) {
+      int start = at + Short.BYTES;
+      at = start > end ? start : start + BigEndian.readUnsignedShort(key, at);
+      if (at > end) {
+        throw new InvalidValueException("An original key lacks component " + i);
+      }
+      out.write(key, start, at - start);
+      ends[i] = out.length();
     }
   }
 

@@ -7,9 +7,14 @@ package io.quorate.protocol.types;
 final class Vints {
   private Vints() {}
 
-  static void write(long value, ByteSink out) {
+  /** Returns the number of bytes that {@link #write} needs. */
+  static int size(long value) {
     int bits = 64 - Long.numberOfLeadingZeros(value | 1);
-    int extra = bits > 56 ? 8 : (bits - 1) / 7;
+    return bits > 56 ? 9 : 1 + (bits - 1) / 7;
+  }
+
+  static void write(long value, ByteSink out) {
+    int extra = size(value) - 1;
     if (extra == 8) {
       out.writeByte(0xFF);
       out.writeLong(value);

@@ -15,6 +15,9 @@
  *   <li>{@link io.quorate.protocol.types.ByteComparable}: an encoding whose unsigned byte order is
  *       the order of the type. Clustering keys and collection paths use it.
  *   <li>{@link io.quorate.protocol.types.RowKey}: the encoding of clustering columns as a row key.
+ *       {@link io.quorate.protocol.types.ElementCell}: that of an element of a set or map as a
+ *       cell. Both also store the bytes that {@link io.quorate.protocol.types.KeyForms} says would
+ *       be lost.
  *   <li>{@link io.quorate.protocol.types.JavaValues}: converts values to Java objects and back.
  *   <li>{@link io.quorate.protocol.types.Literals}: parses scalar values, with {@code TimeLiterals}
  *       and {@code Durations}. {@link io.quorate.protocol.types.ValueFormat}: formats values as CQL

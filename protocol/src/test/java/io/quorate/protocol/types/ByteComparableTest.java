@@ -39,12 +39,13 @@ class ByteComparableTest {
         narrow.withFields(
             Collections.nCopies(9_000, "a"), Collections.nCopies(9_000, CqlType.Scalar.INT));
     CqlType list = new CqlType.ListType(narrow, true);
-    byte[] key =
-        ByteComparable.encode(
-            list, JavaValues.encode(list, Collections.nCopies(100_000, Map.of("a", 1))));
-    assertThatThrownBy(
-            () -> ByteComparable.decode(new CqlType.ListType(wide, true), key, 0, new ByteSink()))
-        .hasMessageContaining("with all its fields");
+    byte[] value = JavaValues.encode(list, Collections.nCopies(100_000, Map.of("a", 1)));
+    ByteSink decoded = new ByteSink();
+
+    ByteComparable.decode(
+        new CqlType.ListType(wide, true), ByteComparable.encode(list, value), 0, decoded);
+
+    assertThat(decoded.toByteArray()).isEqualTo(value);
   }
 
   /** A key is decoded in place, among the other rows of its page. */
@@ -86,7 +87,7 @@ class ByteComparableTest {
   }
 
   /** The documented order of Cassandra, implemented for Java objects. */
-  private static int reference(Scalar type, Object left, Object right) {
+  static int reference(Scalar type, Object left, Object right) {
     return switch (type) {
       case TEXT, ASCII ->
           Arrays.compareUnsigned(

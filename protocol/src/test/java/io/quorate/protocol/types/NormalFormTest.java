@@ -130,7 +130,7 @@ class NormalFormTest {
   }
 
   @Test
-  void missingFieldsAreNull() {
+  void missingFieldsStayMissing() {
     UserType type =
         new UserType("ks", "t", List.of("a", "b"), List.of(Scalar.INT, Scalar.TEXT), true);
     Map<String, @Nullable Object> fields = new LinkedHashMap<>();
@@ -138,8 +138,8 @@ class NormalFormTest {
     fields.put("b", null);
     byte[] whole = JavaValues.encode(type, fields);
     byte[] cut = Arrays.copyOf(whole, 8);
-    assertThat(NormalForm.isNormal(type, cut, 0, cut.length)).isFalse();
-    assertThat(NormalForm.of(type, cut, 0, cut.length)).isEqualTo(whole);
+    assertThat(NormalForm.isNormal(type, cut, 0, cut.length)).isTrue();
+    assertThat(NormalForm.of(type, cut, 0, cut.length)).isEqualTo(cut);
     assertThat(NormalForm.isNormal(type, whole, 0, whole.length)).isTrue();
   }
 
