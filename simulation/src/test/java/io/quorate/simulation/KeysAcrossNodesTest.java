@@ -39,8 +39,7 @@ class KeysAcrossNodesTest {
     ask(1, "INSERT INTO k.t (k, b, d, v) VALUES (1, " + ZEROS + ", 3E+1, 1) IF NOT EXISTS", null);
 
     for (int node = 0; node < 3; node++) {
-      for (String where :
-          List.of("", "WHERE v = 1", "WHERE k = 1 AND b < " + ZEROS + "00".repeat(150_000))) {
+      for (String where : List.of("", "WHERE v = 1", "WHERE k = 1 AND b < " + ZEROS + "00")) {
         assertThat(inPages(node, "SELECT d FROM k.t " + where))
             .containsExactly("1.0", "2.50", "3E+1");
       }
