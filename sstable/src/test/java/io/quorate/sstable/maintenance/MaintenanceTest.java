@@ -246,7 +246,7 @@ class MaintenanceTest {
   /** Otherwise SSTables pile up without end, and each read searches all of them. */
   @Test
   void compactionKeepsUpWithMoreWritesThanItsThroughputAllows() throws IOException {
-    assertThat(tablesAfterManyFlushes(tiered(), 1)).isLessThan(40);
+    assertThat(mostTablesDuringManyFlushes(tiered(), 1)).isLessThan(130);
   }
 
   @ParameterizedTest
@@ -254,19 +254,25 @@ class MaintenanceTest {
   void leveledCompactionKeepsUpWithMoreWritesThanItsThroughputAllows(int threads)
       throws IOException {
     EngineFixture fixture = fixture(Map.of("class", "LeveledCompactionStrategy"));
-    assertThat(tablesAfterManyFlushes(fixture, threads)).isLessThan(80);
+    assertThat(mostTablesDuringManyFlushes(fixture, threads)).isLessThan(130);
   }
 
-  private static int tablesAfterManyFlushes(EngineFixture fixture, int threads) {
+  /**
+   * Returns the most SSTables at any time. Their number rises during each compaction and falls at
+   * its end, between about 30 and 100. If compaction kept its usual throughput, it would pass 200.
+   */
+  private static int mostTablesDuringManyFlushes(EngineFixture fixture, int threads) {
     flushTables(fixture, 1, 50);
     // To read an SSTable takes twice the time between two flushes.
     long bytesPerSecond = fixture.stats(TABLE).diskBytes() / 10;
     fixture.engine.maintenance().configure(new CompactionOptions(threads, bytesPerSecond, 0.8, 10));
-    for (int flush = 0; flush < 240; flush++) {
+    int most = 0;
+    for (int flush = 0; flush < 480; flush++) {
       flushTables(fixture, 1, 50);
       fixture.world.runFor(5 * SECOND);
+      most = Math.max(most, fixture.stats(TABLE).tableCount());
     }
-    return fixture.stats(TABLE).tableCount();
+    return most;
   }
 
   /** Otherwise a long compaction slows down requests although nothing waits for it. */
