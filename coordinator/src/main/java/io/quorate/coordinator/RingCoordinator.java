@@ -34,6 +34,7 @@ import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.WriteType;
+import io.quorate.sstable.row.Lifetime;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.ReadResult;
 import java.util.List;
@@ -95,7 +96,40 @@ public final class RingCoordinator implements Coordinator {
       byte[] mutation,
       RequestContext context,
       Answer<Done, RequestFailure> answer) {
-    write(table, mutation, WriteType.SIMPLE, context, answer);
+    long lifetime = excessLifetime(table, mutation);
+    if (lifetime > 0) {
+      raiseLimit(table, lifetime, context, answer, () -> write(table, mutation, context, answer));
+    } else {
+      write(table, mutation, WriteType.SIMPLE, context, answer);
+    }
+  }
+
+  /** Returns the longest lifetime in a mutation if it is above the limit of its table; else 0. */
+  private long excessLifetime(TableMetadata table, byte[] mutation) {
+    long limit = ring.metadata().lifetimeLimitSeconds(table);
+    long lifetime = limit == Lifetime.UNLIMITED ? 0 : Lifetime.longest(Mutation.of(mutation));
+    return lifetime > limit ? lifetime : 0;
+  }
+
+  /**
+   * Raises the lifetime limit of a table, and begins a request again. No replica, hint or batch log
+   * may get a value before the limit has room for it: other nodes drop expired values by the limit.
+   */
+  private void raiseLimit(
+      TableMetadata table,
+      long lifetimeSeconds,
+      RequestContext context,
+      Answer<?, RequestFailure> answer,
+      Runnable again) {
+    ring.change(
+        new MetadataChange.RaiseLifetimeLimit(table.id(), lifetimeSeconds),
+        context.deadlineNanos(),
+        Answer.of(
+            outcome -> again.run(),
+            failure ->
+                answer.failed(
+                    RequestFailure.outlivesLimit(
+                        context.level(), table.toString(), failure.message()))));
   }
 
   private void write(
@@ -168,6 +202,18 @@ public final class RingCoordinator implements Coordinator {
     if (mutations.isEmpty()) {
       answer.succeeded(Done.DONE);
       return;
+    }
+    for (TableMutation each : mutations) {
+      long lifetime = excessLifetime(each.table(), each.mutation());
+      if (lifetime > 0) {
+        raiseLimit(
+            each.table(),
+            lifetime,
+            context,
+            answer,
+            () -> writeBatch(mutations, logged, context, answer));
+        return;
+      }
     }
     if (mutations.size() == 1) {
       // The mutation of one partition is atomic anyway.
@@ -288,7 +334,14 @@ public final class RingCoordinator implements Coordinator {
       ConsistencyLevel serialLevel,
       RequestContext context,
       Answer<SerialStatement.Outcome, RequestFailure> answer) {
-    serial.decide(id, isRepeatable, statement, serialLevel, context, answer);
+    Runnable decide =
+        () -> serial.decide(id, isRepeatable, statement, serialLevel, context, answer);
+    long limit = ring.metadata().lifetimeLimitSeconds(statement.table());
+    if (limit != Lifetime.UNLIMITED && statement.longestLifetimeSeconds() > limit) {
+      raiseLimit(statement.table(), statement.longestLifetimeSeconds(), context, answer, decide);
+    } else {
+      decide.run();
+    }
   }
 
   @Override

@@ -179,6 +179,15 @@ final class ConditionalStatement implements SerialStatement {
   }
 
   @Override
+  public long longestLifetimeSeconds() {
+    long longest = 0;
+    for (Part part : parts) {
+      longest = Math.max(longest, part.plan().lifetimeSeconds(context.withValues(part.values())));
+    }
+    return longest;
+  }
+
+  @Override
   public byte[] encoded() {
     ByteSink out = new ByteSink(256);
     writeName(out, key);

@@ -3,6 +3,7 @@ package io.quorate.metadata;
 import io.quorate.metadata.roles.Resource;
 import io.quorate.metadata.roles.Role;
 import io.quorate.metadata.roles.Roles;
+import io.quorate.sstable.row.Lifetime;
 import io.quorate.sstable.row.TokenRange;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -176,6 +178,16 @@ public final class ClusterMetadata {
   public long truncatedAt(TableMetadata table) {
     KeyspaceMetadata keyspace = keyspaces.get(table.keyspace());
     return keyspace == null ? 0 : keyspace.truncations().getOrDefault(table.id(), 0L);
+  }
+
+  /**
+   * Returns the longest {@link Lifetime} that a value of a table may have, on any node; {@link
+   * Lifetime#UNLIMITED} for most tables. See {@link LifetimeLimits}.
+   */
+  public long lifetimeLimitSeconds(TableMetadata table) {
+    KeyspaceMetadata keyspace = keyspaces.get(table.keyspace());
+    Long limit = keyspace == null ? null : keyspace.lifetimeLimits().get(table.id());
+    return limit == null ? Lifetime.UNLIMITED : limit;
   }
 
   /** Returns the nodes that own ranges, by host ID. */
@@ -442,6 +454,7 @@ public final class ClusterMetadata {
       case MetadataChange.AlterTable alter -> schema.alterTable(alter);
       case MetadataChange.DropTable drop -> schema.dropTable(drop);
       case MetadataChange.TruncateTable truncate -> truncate(truncate.table());
+      case MetadataChange.RaiseLifetimeLimit raise -> raise(raise);
       case MetadataChange.CreateType create -> schema.createType(create);
       case MetadataChange.AlterType alter -> schema.alterType(alter);
       case MetadataChange.DropType drop -> schema.dropType(drop);
@@ -652,8 +665,21 @@ public final class ClusterMetadata {
     if (keyspace == null) {
       return new ChangeOutcome.Conflict();
     }
+    return withSameSchema(keyspace.truncated(id, epoch + 1));
+  }
+
+  private ChangeOutcome raise(MetadataChange.RaiseLifetimeLimit raise) {
+    TableMetadata table = table(raise.table());
+    if (table == null || raise.seconds() <= lifetimeLimitSeconds(table)) {
+      return new ChangeOutcome.Unchanged();
+    }
+    KeyspaceMetadata keyspace = Objects.requireNonNull(keyspaces.get(table.keyspace()));
+    return withSameSchema(LifetimeLimits.raised(keyspace, table, raise.seconds()));
+  }
+
+  private ChangeOutcome withSameSchema(KeyspaceMetadata keyspace) {
     SortedMap<String, KeyspaceMetadata> changed = new TreeMap<>(keyspaces);
-    changed.put(keyspace.name(), keyspace.truncated(id, epoch + 1));
+    changed.put(keyspace.name(), keyspace);
     return new ChangeOutcome.Applied(
         new ClusterMetadata(
             this, epoch + 1, schemaEpoch, changed, topology, features, repairRounds, roles));

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param truncations epoch of the last truncation by table ID
  * @param typeEpochs epoch of the creation by the name of a type. It tells a type that was altered
  *     from one that was created again
+ * @param lifetimeLimits the {@link LifetimeLimits} by table ID; tables without a limit are missing
  */
 public record KeyspaceMetadata(
     String name,
@@ -26,13 +27,15 @@ public record KeyspaceMetadata(
     SortedMap<String, TableMetadata> tables,
     SortedMap<String, UserType> types,
     SortedMap<UUID, Long> truncations,
-    SortedMap<String, Long> typeEpochs) {
+    SortedMap<String, Long> typeEpochs,
+    SortedMap<UUID, Long> lifetimeLimits) {
 
   public KeyspaceMetadata {
     tables = PersistentMap.copyOf(tables);
     types = PersistentMap.copyOf(types);
     truncations = PersistentMap.copyOf(truncations);
     typeEpochs = PersistentMap.copyOf(typeEpochs);
+    lifetimeLimits = PersistentMap.copyOf(lifetimeLimits);
   }
 
   public KeyspaceMetadata(String name, Replication replication, boolean durableWrites) {
@@ -46,6 +49,7 @@ public record KeyspaceMetadata(
         replication,
         durableWrites,
         commitLogSync,
+        new TreeMap<>(),
         new TreeMap<>(),
         new TreeMap<>(),
         new TreeMap<>(),
@@ -89,7 +93,15 @@ public record KeyspaceMetadata(
     SortedMap<UUID, Long> truncated =
         gone == null ? truncations : PersistentMap.copyOf(truncations).without(gone.id());
     return new KeyspaceMetadata(
-        name, replication, durableWrites, commitLogSync, changed, types, truncated, typeEpochs);
+        name,
+        replication,
+        durableWrites,
+        commitLogSync,
+        changed,
+        types,
+        truncated,
+        typeEpochs,
+        gone == null ? lifetimeLimits : PersistentMap.copyOf(lifetimeLimits).without(gone.id()));
   }
 
   KeyspaceMetadata withNewType(UserType type, long epoch) {
@@ -101,7 +113,8 @@ public record KeyspaceMetadata(
         tables,
         PersistentMap.copyOf(types).with(type.name(), type),
         truncations,
-        PersistentMap.copyOf(typeEpochs).with(type.name(), epoch));
+        PersistentMap.copyOf(typeEpochs).with(type.name(), epoch),
+        lifetimeLimits);
   }
 
   KeyspaceMetadata withoutType(String typeName) {
@@ -113,17 +126,47 @@ public record KeyspaceMetadata(
         tables,
         PersistentMap.copyOf(types).without(typeName),
         truncations,
-        PersistentMap.copyOf(typeEpochs).without(typeName));
+        PersistentMap.copyOf(typeEpochs).without(typeName),
+        lifetimeLimits);
   }
 
   KeyspaceMetadata withTruncations(SortedMap<UUID, Long> others) {
     return new KeyspaceMetadata(
-        name, replication, durableWrites, commitLogSync, tables, types, others, typeEpochs);
+        name,
+        replication,
+        durableWrites,
+        commitLogSync,
+        tables,
+        types,
+        others,
+        typeEpochs,
+        lifetimeLimits);
+  }
+
+  KeyspaceMetadata withLifetimeLimits(SortedMap<UUID, Long> others) {
+    return new KeyspaceMetadata(
+        name,
+        replication,
+        durableWrites,
+        commitLogSync,
+        tables,
+        types,
+        truncations,
+        typeEpochs,
+        others);
   }
 
   public KeyspaceMetadata withReplication(Replication other) {
     return new KeyspaceMetadata(
-        name, other, durableWrites, commitLogSync, tables, types, truncations, typeEpochs);
+        name,
+        other,
+        durableWrites,
+        commitLogSync,
+        tables,
+        types,
+        truncations,
+        typeEpochs,
+        lifetimeLimits);
   }
 
   KeyspaceMetadata truncated(UUID table, long epoch) {
@@ -141,6 +184,7 @@ public record KeyspaceMetadata(
         newTables,
         newTypes,
         truncations,
-        typeEpochs);
+        typeEpochs,
+        lifetimeLimits);
   }
 }

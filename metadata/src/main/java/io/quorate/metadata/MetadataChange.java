@@ -90,6 +90,9 @@ public sealed interface MetadataChange {
    */
   record TruncateTable(UUID table) implements MetadataChange {}
 
+  /** Raises the lifetime limit of a table, so that it may get values with this lifetime. */
+  record RaiseLifetimeLimit(UUID table, long seconds) implements MetadataChange {}
+
   /** Creates a user type. */
   record CreateType(UserType type, boolean ifNotExists) implements MetadataChange {
     @Override

@@ -15,6 +15,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  *   snapshot   := version u8 (1) | epoch i64 | schema epoch i64 | ownership epoch i64
  *               | [1] list of keyspace | [2] list of node | [3] list of removed host ids
  *               | [4] list of transition | [5] list of features | [6] map of table id to the epoch
- *                 of its truncation | [7] {@link RoundsCodec repair rounds} | [8] {@link RolesCodec roles} | 0 u8
+ *                 of its truncation | [7] {@link RoundsCodec repair rounds} | [8] {@link RolesCodec roles}
+ *               | [9] map of table id to its lifetime limit | 0 u8
  *   node       := components of {@link NodeInfo} in their order | 0 u8
  *   transition := number i64 | kind | step | awaited | receivers | others
  *               | [1] node | [2] replaced host id | [3] keyspace | its previous replication | 0 u8
@@ -53,6 +55,7 @@ public final class MetadataCodec {
   private static final int TRUNCATIONS = 6;
   private static final int ROUNDS = 7;
   private static final int ROLES = 8;
+  private static final int LIFETIME_LIMITS = 9;
 
   private static final int NODE = 1;
   private static final int REPLACED = 2;
@@ -87,6 +90,7 @@ public final class MetadataCodec {
       case MetadataChange.ResetRounds c -> 21;
       case MetadataChange.CreateAs c -> 22;
       case MetadataChange.ChangeRoles c -> 23;
+      case MetadataChange.RaiseLifetimeLimit c -> 24;
     };
   }
 
@@ -158,6 +162,10 @@ public final class MetadataCodec {
       case MetadataChange.CancelTransition c -> out.writeLong(c.transition());
       case MetadataChange.EnableFeature c -> out.writeUTF(c.name());
       case MetadataChange.TruncateTable c -> out.writeUuid(c.table());
+      case MetadataChange.RaiseLifetimeLimit c -> {
+        out.writeUuid(c.table());
+        out.writeLong(c.seconds());
+      }
       case MetadataChange.BeginRound c -> {
         out.writeLong(c.previousRound());
         out.writeLong(c.wallSeconds());
@@ -239,6 +247,7 @@ public final class MetadataCodec {
       case 23 ->
           new MetadataChange.ChangeRoles(
               in.readLong(), in.readList(RolesCodec::readRole), in.readTexts());
+      case 24 -> new MetadataChange.RaiseLifetimeLimit(in.readUuid(), in.readLong());
       default -> throw MetadataInput.unknown("kind " + code + " of change");
     };
   }
@@ -276,14 +285,7 @@ public final class MetadataCodec {
     out.writeSection(REMOVED, metadata.removed(), MetadataOutput::writeUuid);
     out.writeSection(TRANSITIONS, metadata.transitions(), MetadataCodec::writeTransition);
     out.writeSection(FEATURES, metadata.features(), MetadataOutput::writeUTF);
-    // Truncations are not in their keyspaces, because a backup must not take them to another
-    // cluster.
-    SortedMap<UUID, Long> truncations = new TreeMap<>();
-    metadata.keyspaces().forEach(keyspace -> truncations.putAll(keyspace.truncations()));
-    if (!truncations.isEmpty()) {
-      out.beginSection(TRUNCATIONS);
-      out.writeMap(truncations, MetadataOutput::writeUuid, MetadataOutput::writeLong);
-    }
+    writeByTable(out, TRUNCATIONS, metadata, KeyspaceMetadata::truncations);
     if (!metadata.repairRounds().equals(RepairRounds.NONE)) {
       out.beginSection(ROUNDS);
       RoundsCodec.write(out, metadata.repairRounds());
@@ -292,7 +294,26 @@ public final class MetadataCodec {
       out.beginSection(ROLES);
       RolesCodec.write(out, metadata.roles());
     }
+    writeByTable(out, LIFETIME_LIMITS, metadata, KeyspaceMetadata::lifetimeLimits);
     out.endRecord();
+  }
+
+  /**
+   * Writes state of tables that is not in their keyspaces, because a backup must not take it to
+   * another cluster.
+   */
+  private static void writeByTable(
+      MetadataOutput out,
+      int tag,
+      ClusterMetadata metadata,
+      Function<KeyspaceMetadata, Map<UUID, Long>> state)
+      throws IOException {
+    SortedMap<UUID, Long> all = new TreeMap<>();
+    metadata.keyspaces().forEach(keyspace -> all.putAll(state.apply(keyspace)));
+    if (!all.isEmpty()) {
+      out.beginSection(tag);
+      out.writeMap(all, MetadataOutput::writeUuid, MetadataOutput::writeLong);
+    }
   }
 
   /**
@@ -314,7 +335,14 @@ public final class MetadataCodec {
     SortedSet<String> features = new TreeSet<>(in.readSection(FEATURES, MetadataInput::readText));
     if (in.beginSection(TRUNCATIONS)) {
       Map<UUID, Long> all = in.readMap(MetadataInput::readUuid, MetadataInput::readLong);
-      keyspaces.replaceAll((name, keyspace) -> withTruncations(keyspace, all));
+      keyspaces.replaceAll((name, keyspace) -> keyspace.withTruncations(ofTables(keyspace, all)));
+    }
+    RepairRounds rounds = in.beginSection(ROUNDS) ? RoundsCodec.read(in) : RepairRounds.NONE;
+    Roles roles = in.beginSection(ROLES) ? RolesCodec.read(in) : Roles.NONE;
+    if (in.beginSection(LIFETIME_LIMITS)) {
+      Map<UUID, Long> all = in.readMap(MetadataInput::readUuid, MetadataInput::readLong);
+      keyspaces.replaceAll(
+          (name, keyspace) -> keyspace.withLifetimeLimits(ofTables(keyspace, all)));
     }
     return in.endRecord(
         new ClusterMetadata(
@@ -323,19 +351,19 @@ public final class MetadataCodec {
             keyspaces,
             new Topology(nodes, transitions, ownershipEpoch, removed),
             features,
-            in.beginSection(ROUNDS) ? RoundsCodec.read(in) : RepairRounds.NONE,
-            in.beginSection(ROLES) ? RolesCodec.read(in) : Roles.NONE));
+            rounds,
+            roles));
   }
 
-  private static KeyspaceMetadata withTruncations(KeyspaceMetadata keyspace, Map<UUID, Long> all) {
+  private static SortedMap<UUID, Long> ofTables(KeyspaceMetadata keyspace, Map<UUID, Long> all) {
     SortedMap<UUID, Long> own = new TreeMap<>();
     for (TableMetadata table : keyspace.tables().values()) {
-      Long epoch = all.get(table.id());
-      if (epoch != null) {
-        own.put(table.id(), epoch);
+      Long value = all.get(table.id());
+      if (value != null) {
+        own.put(table.id(), value);
       }
     }
-    return keyspace.withTruncations(own);
+    return own;
   }
 
   /** Encodes keyspaces with their types and tables, for a backup. */

@@ -38,6 +38,8 @@ import java.util.concurrent.TimeUnit;
  * 15:00  the next round           A, B and C purge the tombstone when all of them have closed it
  * </pre>
  *
+ * <p>Expired values need not wait for C in most cases; see {@link LifetimeLimits}.
+ *
  * <p>Immutable. All methods are deterministic, since they run on every member of the metadata ring.
  *
  * @param newest the round in progress, or the last one

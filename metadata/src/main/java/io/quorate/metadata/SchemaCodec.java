@@ -70,7 +70,15 @@ final class SchemaCodec {
         .forEach(table -> tables.put(table.name(), table));
     return in.endRecord(
         new KeyspaceMetadata(
-            name, replication, durableWrites, sync, tables, types, new TreeMap<>(), typeEpochs));
+            name,
+            replication,
+            durableWrites,
+            sync,
+            tables,
+            types,
+            new TreeMap<>(),
+            typeEpochs,
+            new TreeMap<>()));
   }
 
   static void writeReplication(MetadataOutput out, Replication replication) throws IOException {

@@ -55,7 +55,8 @@ final class SchemaRules {
             old.tables(),
             old.types(),
             old.truncations(),
-            old.typeEpochs()));
+            old.typeEpochs(),
+            old.lifetimeLimits()));
     if (old.replication().equals(alter.replication())) {
       return metadata.withSchema(changed, topology);
     }
@@ -157,7 +158,7 @@ final class SchemaRules {
       }
     }
     return acceptsIndexes(keyspace, table)
-        ? schemaWith(keyspace.with(table))
+        ? schemaWith(LifetimeLimits.created(keyspace.with(table), table))
         : new ChangeOutcome.Conflict();
   }
 
@@ -167,7 +168,7 @@ final class SchemaRules {
             || !alter.before().equals(keyspace.table(alter.before().name()))
             || !acceptsIndexes(keyspace, alter.after())
         ? new ChangeOutcome.Conflict()
-        : schemaWith(keyspace.with(alter.after()));
+        : schemaWith(LifetimeLimits.altered(keyspace.with(alter.after()), alter.after()));
   }
 
   /** Returns whether no other table has an index of the same name. */

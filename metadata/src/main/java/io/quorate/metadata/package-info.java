@@ -42,6 +42,7 @@
  *
  * <p>Repair: {@link io.quorate.metadata.RepairRounds} says until when the replicas are equal, and
  * which tombstones can be purged. {@link io.quorate.metadata.RepairRound} is the round in progress.
+ * {@code LifetimeLimits} lets expired values go while a replica is absent.
  *
  * <p>Invariants:
  *

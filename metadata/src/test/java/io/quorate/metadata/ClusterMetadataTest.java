@@ -10,6 +10,7 @@ import io.quorate.protocol.types.CqlType.ListType;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.CqlType.UserType;
 import io.quorate.sstable.commitlog.SyncMode;
+import io.quorate.sstable.row.Lifetime;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -387,6 +388,57 @@ class ClusterMetadataTest {
   }
 
   /** If this breaks, truncated rows return, or new rows are removed. */
+  @Test
+  void aLifetimeLimitOnlyRisesAndSurvivesSnapshots() {
+    TableOptions usual = TableOptions.DEFAULT;
+    TableMetadata series =
+        TABLE.withOptions(
+            new TableOptions(
+                "",
+                0.01,
+                usual.caching(),
+                false,
+                usual.compaction(),
+                usual.compression(),
+                1,
+                160,
+                0,
+                0,
+                128,
+                2048,
+                "",
+                "BLOCKING",
+                "99p",
+                "99p",
+                true,
+                true));
+    ClusterMetadata empty = ClusterMetadata.EMPTY;
+    empty = applied(empty, new MetadataChange.RegisterNode(node(1, "dc", "r", 10)));
+    empty = applied(empty, new MetadataChange.CreateKeyspace(KEYSPACE, false));
+    empty = applied(empty, new MetadataChange.CreateType(ADDRESS, false));
+    ClusterMetadata created = applied(empty, new MetadataChange.CreateTable(series, false));
+    MetadataChange raise = new MetadataChange.RaiseLifetimeLimit(TABLE.id(), 320);
+
+    ClusterMetadata raised =
+        applied(created, MetadataCodec.decodeChange(MetadataCodec.encode(raise)));
+    assertThat(raised.schemaVersion()).isEqualTo(created.schemaVersion());
+    assertThat(MetadataCodec.decode(MetadataCodec.encode(raised)).lifetimeLimitSeconds(TABLE))
+        .isEqualTo(342);
+    assertThat(raised.apply(new MetadataChange.RaiseLifetimeLimit(TABLE.id(), 200)))
+        .isInstanceOf(ChangeOutcome.Unchanged.class);
+    assertThat(
+            applied(raised, new MetadataChange.AlterTable(series, TABLE))
+                .lifetimeLimitSeconds(TABLE))
+        .isEqualTo(342);
+
+    ClusterMetadata plain = applied(empty, new MetadataChange.CreateTable(TABLE, false));
+    assertThat(
+            applied(plain, new MetadataChange.AlterTable(TABLE, series))
+                .lifetimeLimitSeconds(TABLE))
+        .as("it may have older values without a TTL")
+        .isEqualTo(Lifetime.UNLIMITED);
+  }
+
   @Test
   void truncationsAreRecordedWithTheirEpoch() {
     ClusterMetadata metadata = ClusterMetadata.EMPTY;

@@ -25,6 +25,7 @@ import io.quorate.protocol.RequestCodec;
 import io.quorate.protocol.types.ByteSink;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.sstable.row.FragmentWriter;
+import io.quorate.sstable.row.Lifetime;
 import io.quorate.sstable.row.ReadLimits;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -221,6 +222,11 @@ final class ConditionalRegisters {
   /** {@code UPDATE … SET v = next WHERE k = register IF v = expected}; no row counts as 0. */
   record Swap(int register, long expected, long next) implements SerialStatement {
     /** Encodes the statement as CQL, as the node of a client does. */
+    @Override
+    public long longestLifetimeSeconds() {
+      return Lifetime.UNLIMITED;
+    }
+
     @Override
     public byte[] encoded() {
       String text =

@@ -11,9 +11,12 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 
 /**
  * Rows that clients write and delete at QUORUM, one operation at a time for each row. Checks that a
@@ -29,7 +32,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>After a few operations a client turns to a new row. So no later write or read repair hides
  * what became of the old row. Some deletions have a timestamp in the future. They must also delete
- * the writes that follow them until then.
+ * the writes that follow them until then. A value that has expired counts as a deletion.
  */
 final class DeletedRows {
   static final UUID TABLE_ID = new UUID(0x64656C65746564L, 1);
@@ -39,6 +42,10 @@ final class DeletedRows {
   private final SimulatedCluster cluster;
   private final SimulatedWorld world;
   private final SmallRows table;
+  private final IntSupplier ttlSeconds;
+
+  /** The latest wall time that any node has had. */
+  private long latestSeconds;
 
   /**
    * If true, writes go to the commit log. Otherwise clients write at ALL, since a crash loses rows.
@@ -58,6 +65,9 @@ final class DeletedRows {
     /** For each operation, whether it is a delete. Before the first operation, there is no row. */
     final List<Boolean> deletes = new ArrayList<>(List.of(true));
 
+    /** The earliest wall time at which the value of an operation expires, by its number. */
+    final NavigableMap<Integer, Long> expiries = new TreeMap<>();
+
     long timestampMicros;
 
     /** True if the last operation is a deletion whose timestamp was in the future. */
@@ -74,8 +84,15 @@ final class DeletedRows {
   /**
    * @param options options of the table
    * @param isDurable whether writes go to the commit log
+   * @param ttlSeconds gives the time to live of each value; 0 for none
    */
-  DeletedRows(SimulatedCluster cluster, int count, TableOptions options, boolean isDurable) {
+  DeletedRows(
+      SimulatedCluster cluster,
+      int count,
+      TableOptions options,
+      boolean isDurable,
+      IntSupplier ttlSeconds) {
+    this.ttlSeconds = ttlSeconds;
     this.isDurable = isDurable;
     this.cluster = cluster;
     this.world = cluster.world();
@@ -160,7 +177,14 @@ final class DeletedRows {
     }
     if (row.isDeletedAhead && micros < row.timestampMicros) {
       if (row.known == row.deletes.size() - 1) {
-        table.write(host, row.key, row.known - 1, micros, writeLevel(), any -> then.run());
+        table.write(
+            host,
+            row.key,
+            row.known - 1,
+            micros,
+            ttlSeconds.getAsInt(),
+            writeLevel(),
+            any -> then.run());
       } else {
         then.run();
       }
@@ -173,11 +197,16 @@ final class DeletedRows {
     row.timestampMicros += row.isDeletedAhead ? AHEAD_MICROS : 0;
     row.deletes.add(isDelete);
     deletes += isDelete ? 1 : 0;
+    int ttl = isDelete ? 0 : ttlSeconds.getAsInt();
+    if (ttl > 0) {
+      row.expiries.put(number, cluster.wallSeconds(host) + ttl);
+    }
     table.write(
         host,
         row.key,
         isDelete ? 0 : number,
         row.timestampMicros,
+        ttl,
         writeLevel(),
         isAcknowledged -> {
           if (isAcknowledged) {
@@ -218,9 +247,20 @@ final class DeletedRows {
                 + before);
       }
       row.known = isDurable ? Math.max(row.known, found) : row.known;
-    } else if (!row.deletes.subList(before, row.deletes.size()).contains(true)) {
+    } else if (!row.deletes.subList(before, row.deletes.size()).contains(true)
+        && !mayHaveExpired(row, before)) {
       violations.add("row " + row.key + " is lost after operation " + before);
     }
+  }
+
+  /** Returns whether the value of an operation, or of a later one, has expired on some node. */
+  private boolean mayHaveExpired(Row row, int operation) {
+    for (SimulatedHost host : cluster.hosts()) {
+      latestSeconds = Math.max(latestSeconds, cluster.wallSeconds(host));
+    }
+    // A clock may have been a little further ahead before it jumped back.
+    return row.expiries.tailMap(operation).values().stream()
+        .anyMatch(expiry -> expiry <= latestSeconds + 1);
   }
 
   /** Checks that all replicas store the same value for each row, and that it is up to date. */

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A simulation that tests whether deleted rows come back. Clients write and delete rows. Meanwhile,
@@ -36,6 +37,8 @@ import java.util.function.BooleanSupplier;
  * <p>Each run has only some kinds of faults (Groce et al., Swarm Testing, 2012), and every third
  * seed has only one. With all kinds, the repair of one fault would often hide that another fault
  * was overlooked.
+ *
+ * <p>With every fourth seed, values expire ({@link TimesToLive}).
  *
  * <p>Checks that no acknowledged deletion is undone, and that all replicas are equal soon after the
  * last fault.
@@ -54,6 +57,10 @@ public final class DeletesSimulation {
   private final Story story;
   private final SimulatedCluster cluster;
   private final DeletedRows rows;
+
+  /** Null if no value expires. */
+  private final @Nullable TimesToLive timesToLive;
+
   private final Registers metadataClient;
   private final List<String> violations = new ArrayList<>();
   private final int nodes;
@@ -160,12 +167,18 @@ public final class DeletesSimulation {
     operator = new Operator(cluster, new MetadataChecker(cluster), 3, 1, story);
     conditional = new ConditionalRegisters(cluster);
     TableOptions usual = hasLazyNode ? SmallRows.compactedOnRequest() : TableOptions.DEFAULT;
+    TimesToLive ttls =
+        valuesExpire(seed) && control == Control.NONE ? new TimesToLive(world) : null;
+    timesToLive = ttls;
+    TableOptions options = control == Control.PURGES_BY_AGE ? SmallRows.purgedAfter(15) : usual;
     rows =
-        new DeletedRows(
-            cluster,
-            ROWS,
-            control == Control.PURGES_BY_AGE ? SmallRows.purgedAfter(15) : usual,
-            isDurable);
+        ttls == null
+            ? new DeletedRows(cluster, ROWS, options, isDurable, () -> 0)
+            : new DeletedRows(cluster, ROWS, ttls.options(!hasLazyNode), isDurable, ttls::next);
+  }
+
+  static boolean valuesExpire(long seed) {
+    return seed % 4 == 1;
   }
 
   private void chooseFaults() {
@@ -214,6 +227,9 @@ public final class DeletesSimulation {
       rows.creation(3).forEach(metadataClient::change);
       story.tell(nodes + " nodes; writes go to " + (isDurable ? "the commit log" : "memory"));
       story.tell("faults: " + faults);
+      if (timesToLive != null) {
+        story.tell(timesToLive.toString());
+      }
       if (faults.contains(Fault.IMPORT)) {
         metadataClient.change(imports.creation());
       }
@@ -242,6 +258,9 @@ public final class DeletesSimulation {
       long begin = world.nowNanos();
       if (await(this::isCalm, EQUAL_LIMIT_NANOS)) {
         equalAfterNanos = world.nowNanos() - begin;
+        if (timesToLive != null) { // no value may expire between the reads of two replicas
+          world.runFor(TimeUnit.SECONDS.toNanos(TimesToLive.LONG_SECONDS));
+        }
         rows.checkAll();
         imports.otherKeys().forEach(rows::checkEqual);
         cluster.dataHosts().forEach(this::checkEqual);

@@ -26,6 +26,11 @@ final class KeyedTables {
 
   /** Returns the default options, with another compaction and {@code gc_grace_seconds}. */
   static TableOptions options(Map<String, String> compaction, int graceSeconds) {
+    return options(compaction, graceSeconds, 0);
+  }
+
+  /** Returns the same with a {@code default_time_to_live}. */
+  static TableOptions options(Map<String, String> compaction, int graceSeconds, int ttlSeconds) {
     TableOptions usual = TableOptions.DEFAULT;
     return new TableOptions(
         usual.comment(),
@@ -35,7 +40,7 @@ final class KeyedTables {
         compaction,
         usual.compression(),
         usual.crcCheckChance(),
-        usual.defaultTimeToLiveSeconds(),
+        ttlSeconds,
         graceSeconds,
         usual.memtableFlushPeriodMillis(),
         usual.minIndexInterval(),

@@ -301,7 +301,7 @@ final class Registers {
           return 0;
         }
         case ROW -> {
-          if (entries.row(row).nextCell()) {
+          if (entries.row(row).nextCell() && !row.isTombstone()) {
             return ByteBuffer.wrap(row.bytes()).getLong(row.valueOffset());
           }
         }

@@ -1,5 +1,6 @@
 package io.quorate.simulation;
 
+import io.quorate.environment.Clock;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Messaging;
@@ -363,7 +364,11 @@ public final class SimulatedCluster {
 
   /** Returns the time on the wall clock of a host's process. */
   long wallSeconds(SimulatedHost host) {
-    return Objects.requireNonNull(environments.get(host.name())).clock().wallSeconds();
+    return clock(host).wallSeconds();
+  }
+
+  Clock clock(SimulatedHost host) {
+    return Objects.requireNonNull(environments.get(host.name())).clock();
   }
 
   /** The node on a host in any state; null when there is none, and while it reads its disk. */

@@ -97,16 +97,40 @@ final class SmallRows {
       long timestampMicros,
       ConsistencyLevel level,
       Consumer<Boolean> ended) {
+    write(host, key, value, timestampMicros, 0, level, ended);
+  }
+
+  /**
+   * The same with a time to live.
+   *
+   * @param ttlSeconds 0 if the row does not expire
+   */
+  void write(
+      SimulatedHost host,
+      int key,
+      long value,
+      long timestampMicros,
+      int ttlSeconds,
+      ConsistencyLevel level,
+      Consumer<Boolean> ended) {
     byte[] partition = key(key);
     FragmentWriter mutation =
         new FragmentWriter().begin(table.id(), Murmur3.token(partition), partition);
+    byte[] encoded = ByteBuffer.allocate(8).putLong(value).array();
     if (value == 0) {
       mutation.partitionDeletion(timestampMicros, cluster.wallSeconds(host));
-    } else {
+    } else if (ttlSeconds == 0) {
       mutation
           .beginRow(ROW_KEY)
           .rowLiveness(timestampMicros)
-          .cell(1, null, timestampMicros, ByteBuffer.allocate(8).putLong(value).array())
+          .cell(1, null, timestampMicros, encoded)
+          .endRow();
+    } else {
+      long expiry = cluster.wallSeconds(host) + ttlSeconds;
+      mutation
+          .beginRow(ROW_KEY)
+          .rowLiveness(timestampMicros, ttlSeconds, expiry)
+          .expiringCell(1, null, timestampMicros, ttlSeconds, expiry, encoded)
           .endRow();
     }
     byte[] bytes = mutation.finish();
@@ -136,7 +160,10 @@ final class SmallRows {
         .execute(() ->
             coordinator.read(
                 new PartitionRead(
-                    table, Murmur3.token(partition), partition, ReadLimits.all(1_900_000_000L)),
+                    table,
+                    Murmur3.token(partition),
+                    partition,
+                    ReadLimits.all(cluster.wallSeconds(host))),
                 new RequestContext(level, world.nowNanos() + TIMEOUT_NANOS),
                 Answer.of(
                     result -> once.accept(Registers.value(result.fragment())),
@@ -151,8 +178,7 @@ final class SmallRows {
   SortedMap<String, Long> stored(int key) {
     byte[] partition = key(key);
     long token = Murmur3.token(partition);
-    ReadCommand read =
-        new ReadCommand(table.id(), token, partition, ReadLimits.all(1_900_000_000L));
+
     SortedMap<String, Long> values = new TreeMap<>();
     for (SimulatedHost host : cluster.dataHosts()) {
       RunningNode node = cluster.node(host);
@@ -160,6 +186,9 @@ final class SmallRows {
       if (coordinator
           .metadata()
           .ownsAll(coordinator.localHostId(), table.keyspace(), token, token)) {
+        ReadCommand read =
+            new ReadCommand(
+                table.id(), token, partition, ReadLimits.all(cluster.wallSeconds(host)));
         Answer<ReadResult, ReadFailure> answer =
             Answer.of(
                 result -> values.put(host.name(), Registers.value(result.fragment())),

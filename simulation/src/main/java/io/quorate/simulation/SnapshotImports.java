@@ -11,6 +11,7 @@ import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.metadata.TableOptions;
 import io.quorate.node.RunningNode;
+import io.quorate.node.repair.ImportAdmission;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.maintenance.SnapshotImport;
 import io.quorate.sstable.maintenance.SnapshotManifest;
@@ -146,11 +147,15 @@ final class SnapshotImports {
           imports++;
           story.tell(host.name() + " has imported " + name + (merges ? " of another table" : ""));
         };
-    node.engine()
-        .snapshots()
-        .importFrom(
-            new SnapshotImport.Request(DIRECTORY, name, any -> true, (origin, any) -> target),
-            then(host, imported));
+    Snapshots store = node.engine().snapshots();
+    SnapshotImport.Request request =
+        new SnapshotImport.Request(DIRECTORY, name, any -> true, (origin, any) -> target);
+    ImportAdmission.start(
+        cluster.clock(host),
+        node.parts().ring(),
+        store,
+        request,
+        then(host, () -> store.importFrom(request, then(host, imported))));
   }
 
   private <T> Answer<T, IOException> then(SimulatedHost host, Runnable next) {

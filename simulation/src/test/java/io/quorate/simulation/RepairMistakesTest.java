@@ -81,7 +81,10 @@ class RepairMistakesTest {
             "")),
     KEEPS_ROWS_THAT_IT_GAVE_UP(
         Fault.MOVE,
-        new Edit("node.ownership.StreamingFactory", "!piece.ofRegisters() && !isOwner", "false"));
+        new Edit("node.ownership.StreamingFactory", "!piece.ofRegisters() && !isOwner", "false")),
+    DROPS_EXPIRED_VALUES_DURING_AN_ABSENCE(
+        Fault.ABSENCE,
+        new Edit("coordinator.replica.PurgeHorizon", "metadata.lifetimeLimitSeconds(table)", "0"));
 
     /** The fault that provokes the mistake. The search skips all seeds with other faults. */
     private final Fault fault;
@@ -91,6 +94,10 @@ class RepairMistakesTest {
     Mistake(Fault fault, Edit... edits) {
       this.fault = fault;
       this.edits = List.of(edits);
+    }
+
+    boolean needsExpiringValues() {
+      return this == DROPS_EXPIRED_VALUES_DURING_AN_ABSENCE;
     }
   }
 
@@ -120,7 +127,7 @@ class RepairMistakesTest {
       LongFunction<?> mutated = (LongFunction<?>) mutant.create(Run.class);
       long seed = 0;
       for (int run = 1; run <= RUNS; run++) {
-        seed = nextSeed(seed, mistake.fault);
+        seed = nextSeed(seed, mistake);
         if (WRONG_DATA.matcher(mutated.apply(seed).toString()).find()) {
           assertThat(new Run().apply(seed)).as("seed %d without the mistake", seed).isEmpty();
           System.out.printf("%s is detected by seed %d, in run %d%n", mistake, seed, run);
@@ -131,9 +138,10 @@ class RepairMistakesTest {
     throw new AssertionError(mistake + " was not detected");
   }
 
-  private static long nextSeed(long after, Fault only) {
+  private static long nextSeed(long after, Mistake mistake) {
     return LongStream.iterate(after + 1, seed -> seed + 1)
-        .filter(seed -> DeletesSimulation.faultsOf(seed).equals(List.of(only)))
+        .filter(seed -> DeletesSimulation.valuesExpire(seed) == mistake.needsExpiringValues())
+        .filter(seed -> DeletesSimulation.faultsOf(seed).equals(List.of(mistake.fault)))
         .findFirst()
         .orElseThrow();
   }

@@ -147,8 +147,8 @@ class StorageEngineModelTest {
   @Test
   void theModelDetectsAPurgeThatIgnoresOtherSSTables() {
     PurgeLimit wrong =
-        (token, memtablesMicros, others) ->
-            PurgeLimit.EVERYTHING.leastTimestampMicros(token, memtablesMicros, List.of());
+        (token, memtablesMicros, others, seconds) ->
+            PurgeLimit.EVERYTHING.leastTimestampMicros(token, memtablesMicros, List.of(), seconds);
     assertThat(foundOut(EngineModel.Setting.PURGING.with(e -> e.breakPurgeLimit(wrong)), 30))
         .isGreaterThan(2);
   }
@@ -157,8 +157,8 @@ class StorageEngineModelTest {
   @Test
   void theModelDetectsAPurgeThatIgnoresMemtables() {
     PurgeLimit wrong =
-        (token, memtablesMicros, others) ->
-            PurgeLimit.EVERYTHING.leastTimestampMicros(token, Long.MAX_VALUE, others);
+        (token, memtablesMicros, others, seconds) ->
+            PurgeLimit.EVERYTHING.leastTimestampMicros(token, Long.MAX_VALUE, others, seconds);
     assertThat(foundOut(EngineModel.Setting.PURGING.with(e -> e.breakPurgeLimit(wrong)), 30))
         .isGreaterThan(2);
   }

@@ -28,6 +28,11 @@ record SerialRead(PartitionRead read) implements SerialStatement {
    * value could come back in a later read by way of another node.
    */
   @Override
+  public long longestLifetimeSeconds() {
+    return 0;
+  }
+
+  @Override
   public ReadLimits rows(long nowSeconds) {
     ReadLimits asked = read.limits();
     return new ReadLimits(

@@ -348,7 +348,12 @@ public final class TableRepair {
     void sum() {
       long now = clock.wallSeconds();
       long since = comparesRecent() ? metadata.repairRounds().recentMicros() : sinceMicros;
-      Purge purged = PurgeHorizon.purged(metadata, table, replicas, now);
+      // A replica that is back may still have expired values that the others have dropped. They
+      // must
+      // not count as a difference in a complete comparison. That comparison has all live values, so
+      // it still finds each value that a tombstone should cover.
+      List<NodeInfo> catchingUp = scope.onlyLacking ? replicas : List.of();
+      Purge purged = PurgeHorizon.purged(metadata, table, catchingUp, now);
       Purge leftOut = new Purge(purged.beforeSeconds(), purged.belowTimestampMicros(), since);
       Request request = new Request(scope.table, tokens, now, leftOut, scope.bytesPerSecond);
       long deadline = clock.nanos() + TIMEOUT_NANOS;

@@ -8,11 +8,13 @@ import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.sstable.compaction.CompactionSettings;
 import io.quorate.sstable.maintenance.SnapshotManifest;
+import io.quorate.sstable.row.Lifetime;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.table.PurgeRule;
 import io.quorate.sstable.table.TableSettings;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,6 +27,15 @@ import java.util.concurrent.TimeUnit;
  * RepairRounds}. Both the time of the deletion and the timestamp of the tombstone must be old
  * enough. So a tombstone with a timestamp in the future is kept until older writes have reached all
  * replicas.
+ *
+ * <p>An absent replica may lack recent writes, and may have the older values that they cover. So a
+ * tombstone or an expired value is purged during an absence only in these cases ({@link
+ * Purge.Lag}):
+ *
+ * <ul>
+ *   <li>It was written before the absence. The replica has it, even if it has expired only since.
+ *   <li>The table has a lifetime limit, by which all values with lower timestamps have expired.
+ * </ul>
  *
  * <p>Internal tables, and tables with {@code only_purge_repaired_tombstones = false}, purge
  * tombstones by their age instead.
@@ -67,9 +78,10 @@ public final class PurgeHorizon implements PurgeRule {
   }
 
   /**
-   * Returns the tombstones of a row that one of its replicas may have purged.
+   * Returns the tombstones of a row that a comparison leaves out, because a replica may have purged
+   * them.
    *
-   * @param replicas the replicas of the row
+   * @param replicas the replicas that must get the tombstones which they lack
    */
   public static Purge purged(
       ClusterMetadata metadata, TableMetadata table, List<NodeInfo> replicas, long nowSeconds) {
@@ -174,11 +186,11 @@ public final class PurgeHorizon implements PurgeRule {
     Set<UUID> neighbours =
         current.neighbours.computeIfAbsent(
             table.keyspace(), keyspace -> now.sharingRowsWith(Set.of(hostId), keyspace));
-    Purge everywhere = before(rounds.purgeableBeforeSeconds(neighbours));
+    Purge everywhere = duringAbsence(now, table, neighbours);
     return new Horizon() {
       @Override
       public Purge at(long token) {
-        return before(rounds.purgeableBeforeSeconds(replicas(now, table.keyspace(), token)));
+        return duringAbsence(now, table, replicas(now, table.keyspace(), token));
       }
 
       @Override
@@ -186,6 +198,14 @@ public final class PurgeHorizon implements PurgeRule {
         return everywhere;
       }
     };
+  }
+
+  private static Purge duringAbsence(
+      ClusterMetadata metadata, TableMetadata table, Collection<UUID> replicas) {
+    long horizon = metadata.repairRounds().horizonSeconds();
+    long received = metadata.repairRounds().purgeableBeforeSeconds(replicas);
+    long expiredBelow = Lifetime.expiredBelowMicros(metadata.lifetimeLimitSeconds(table), horizon);
+    return before(horizon).with(new Purge.Lag(received, expiredBelow));
   }
 
   private static Purge before(long seconds) {

@@ -27,6 +27,18 @@ public record RequestFailure(
         true);
   }
 
+  /** The lifetime limit of a table could not be raised for a write. Nothing was sent. */
+  public static RequestFailure outlivesLimit(ConsistencyLevel level, String table, String why) {
+    return new RequestFailure(
+        ErrorCode.UNAVAILABLE,
+        "A value would live longer than all earlier values of "
+            + table
+            + ". The metadata ring must record this first, and has failed: "
+            + why,
+        new ErrorDetails.Unavailable(level, 1, 0),
+        true);
+  }
+
   /** Too few replicas have answered in time. The write may still take effect. */
   public static RequestFailure writeTimeout(
       ConsistencyLevel level, int received, int required, WriteType type) {

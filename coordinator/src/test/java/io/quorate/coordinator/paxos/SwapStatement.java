@@ -7,6 +7,7 @@ import io.quorate.environment.Answer;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.FragmentWriter;
+import io.quorate.sstable.row.Lifetime;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.RowReader;
 import io.quorate.sstable.row.Slice;
@@ -38,6 +39,11 @@ public record SwapStatement(int number, int row, long expected, long next, int p
   @Override
   public byte[] key() {
     return SimulatedReplicas.key(number);
+  }
+
+  @Override
+  public long longestLifetimeSeconds() {
+    return Lifetime.UNLIMITED;
   }
 
   @Override

@@ -28,6 +28,19 @@ import java.util.function.Supplier;
 
 /** The change of one column in each row that a statement writes. Immutable. */
 sealed interface ColumnOperation {
+  /** Returns whether the operation may write values, and not only tombstones. */
+  default boolean writesValues() {
+    return switch (this) {
+      case Assign _, Append _, Increment _, Prepend _, SetAtIndex _, PutEntry _, SetField _ -> true;
+      case Remove _,
+          RemoveValues _,
+          DeleteAtIndex _,
+          DeleteColumn _,
+          DeleteEntry _,
+          DeleteField _ ->
+          false;
+    };
+  }
 
   ColumnMetadata column();
 

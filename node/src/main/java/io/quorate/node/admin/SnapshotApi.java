@@ -20,6 +20,7 @@ import io.quorate.node.api.TaskAnswers.StartedTasks;
 import io.quorate.node.metadata.RaftMetadataRing;
 import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.node.monitor.Tasks;
+import io.quorate.node.repair.ImportAdmission;
 import io.quorate.sstable.maintenance.SnapshotExport;
 import io.quorate.sstable.maintenance.SnapshotImport;
 import io.quorate.sstable.maintenance.SnapshotManifest;
@@ -289,6 +290,25 @@ final class SnapshotApi {
                 request, reply, answer -> snapshots().export(name, directory, since, answer)));
   }
 
+  private void beginImport(SnapshotImport.Request wanted, Request request, Consumer<Reply> reply) {
+    this.<SnapshotImport.Imported>begin(
+        request,
+        reply,
+        answer ->
+            snapshots()
+                .importFrom(
+                    wanted,
+                    Answer.of(
+                        imported -> {
+                          node.rowsImported();
+                          answer.succeeded(imported);
+                        },
+                        failure -> {
+                          node.rowsImported(); // some tables may have got their rows
+                          answer.failed(failure);
+                        })));
+  }
+
   private void importFrom(Request request, Consumer<Reply> reply) {
     String name = name(request);
     Consumer<Path> begin =
@@ -301,22 +321,17 @@ final class SnapshotApi {
                   new ImportTargets(environment.clock(), node, request),
                   request.isTrue("only_verify"),
                   request.isTrue("skip_damaged"));
-          this.<SnapshotImport.Imported>begin(
-              request,
-              reply,
-              answer ->
-                  snapshots()
-                      .importFrom(
-                          wanted,
-                          Answer.of(
-                              imported -> {
-                                node.rowsImported();
-                                answer.succeeded(imported);
-                              },
-                              failure -> {
-                                node.rowsImported(); // some tables may have got their rows
-                                answer.failed(failure);
-                              })));
+          Shard shard = environment.shards().currentOrFirst();
+          ImportAdmission.start(
+              environment.clock(),
+              node.ring(),
+              snapshots(),
+              wanted,
+              Answer.of(
+                  done ->
+                      shard.execute(
+                          () -> attempt(reply, () -> beginImport(wanted, request, reply))),
+                  answering(reply, SnapshotApi::describeResult)::failed));
         };
     if (request.parameter("epoch") == null) {
       inDirectory(request, reply, begin);

@@ -17,6 +17,7 @@ import io.quorate.protocol.types.CompositeKey;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.InvalidValueException;
 import io.quorate.protocol.types.Literals;
+import io.quorate.sstable.row.Lifetime;
 import io.quorate.sstable.table.TableStats;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -58,13 +59,19 @@ final class TablesApi {
     for (int i = 0; i < infos.length; i++) {
       int index = i;
       TableMetadata table = wanted.get(i);
+      long limit = node.metadata().lifetimeLimitSeconds(table);
       node.engine()
           .status()
           .tableStats(
               table.id(),
               stats -> {
                 infos[index] =
-                    new TableInfo(table.keyspace(), table.name(), table.id(), size(stats));
+                    new TableInfo(
+                        table.keyspace(),
+                        table.name(),
+                        table.id(),
+                        limit == Lifetime.UNLIMITED ? null : limit,
+                        size(stats));
                 if (open.decrementAndGet() == 0) {
                   reply.accept(Reply.json(List.of(infos)));
                 }

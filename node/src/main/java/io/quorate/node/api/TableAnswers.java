@@ -10,8 +10,19 @@ import org.jspecify.annotations.Nullable;
 /** The answers about tables and their requests. */
 public interface TableAnswers {
 
-  /** An element of {@code /v1/tables}. The size is null while the table is being created. */
-  record TableInfo(String keyspace, String table, UUID id, @Inline @Nullable TableSize size) {}
+  /**
+   * An element of {@code /v1/tables}.
+   *
+   * @param lifetimeLimitSeconds all values expire within this time after their timestamps; null if
+   *     this is not known
+   * @param size null while the table is being created
+   */
+  record TableInfo(
+      String keyspace,
+      String table,
+      UUID id,
+      @Nullable Long lifetimeLimitSeconds,
+      @Inline @Nullable TableSize size) {}
 
   record TableSize(
       long memtableBytes,

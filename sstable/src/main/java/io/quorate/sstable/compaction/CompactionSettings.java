@@ -42,6 +42,11 @@ public record CompactionSettings(Map<String, String> options) {
     return "false".equalsIgnoreCase(options.get(ONLY_PURGE_REPAIRED));
   }
 
+  /** Returns whether the CQL option {@code compaction} chooses time windows. */
+  public static boolean hasTimeWindows(Map<String, String> options) {
+    return options.getOrDefault("class", "").endsWith("TimeWindowCompactionStrategy");
+  }
+
   public CompactionStrategy strategy() {
     return CompactionStrategy.of(options);
   }

@@ -2,6 +2,7 @@ package io.quorate.sstable.compaction;
 
 import io.quorate.sstable.file.DropTimes;
 import io.quorate.sstable.file.SSTableStatistics;
+import io.quorate.sstable.row.Purge;
 import java.util.Comparator;
 import java.util.List;
 
@@ -36,30 +37,55 @@ public record TombstoneRule(
    * The share of an SSTable that rewriting it would probably free; 0 when it is not worth it.
    *
    * @param others the SSTables of the table. {@code statistics} is skipped if it is among them
-   * @param purgeableBefore see {@code PurgeRule}
+   * @param purge the tombstones that can be purged in all partitions
    */
   public double gain(
-      SSTableStatistics statistics,
-      List<SSTableStatistics> others,
-      long purgeableBefore,
-      long nowSeconds) {
+      SSTableStatistics statistics, List<SSTableStatistics> others, Purge purge, long nowSeconds) {
+    return Math.max(
+        purgeableShare(statistics, others, purge, nowSeconds),
+        expiredShare(statistics, purge, nowSeconds));
+  }
+
+  private double purgeableShare(
+      SSTableStatistics statistics, List<SSTableStatistics> others, Purge purge, long nowSeconds) {
     DropTimes times = statistics.dropTimes();
     if (!enabled || nowSeconds - times.writtenSeconds() < intervalSeconds) {
       return 0;
     }
-    double share = times.shareBefore(purgeableBefore);
+    long before = purge.beforeSeconds();
+    if (purge
+        .lag()
+        .needs(statistics.maxTimestampMicros(), statistics.expiries().lastWriteSeconds())) {
+      before = Math.min(before, purge.lag().receivedSeconds());
+    }
+    double share = times.shareBefore(before);
     if (share > threshold && !unchecked) {
-      share *= 1 - coveredShare(statistics, others);
+      share *= 1 - coveredShare(statistics, others, purge.beforeSeconds());
     }
     return share > threshold ? share : 0;
   }
 
-  /** The share of an SSTable's tokens for which another SSTable may have older data. */
+  /**
+   * The share of the expired values, if they are kept only for an absent replica. A rewrite
+   * replaces them by tombstones, which have no value. It waits for the last expiry, and so happens
+   * only once.
+   */
+  private double expiredShare(SSTableStatistics statistics, Purge purge, long nowSeconds) {
+    long endSeconds = statistics.dropTimes().endSeconds();
+    boolean isKeptForAbsent =
+        endSeconds > purge.lag().receivedSeconds()
+            && endSeconds <= Math.min(purge.beforeSeconds(), nowSeconds);
+    double share = (double) statistics.expiries().expiringBytes() / statistics.dataBytes();
+    return isKeptForAbsent && share > threshold ? share : 0;
+  }
+
+  /** The share of an SSTable's tokens for which another SSTable may have older, live values. */
   @SuppressWarnings("ReferenceEquality")
-  private static double coveredShare(SSTableStatistics of, List<SSTableStatistics> others) {
+  private static double coveredShare(
+      SSTableStatistics of, List<SSTableStatistics> others, long expiredSeconds) {
     List<SSTableStatistics> older =
         others.stream()
-            .filter(other -> other != of && other.mayBeOlderThan(of))
+            .filter(other -> other != of && other.mayBeCoveredBy(of, expiredSeconds))
             .sorted(Comparator.comparingLong(SSTableStatistics::minToken))
             .toList();
     double from = (double) of.minToken();

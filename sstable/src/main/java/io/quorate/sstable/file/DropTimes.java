@@ -38,6 +38,11 @@ public record DropTimes(
     return itemCount == 0 ? 0 : (double) gone / itemCount;
   }
 
+  /** Returns a time after all deletions and expiries; 0 if there are none. */
+  public long endSeconds() {
+    return stretches.length == 0 ? 0 : (stretches[stretches.length - 1] + 1) << lengthBits;
+  }
+
   void write(ByteWriter out) {
     out.putLong(writtenSeconds);
     out.putLong(itemCount);

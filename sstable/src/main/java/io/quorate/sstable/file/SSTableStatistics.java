@@ -2,7 +2,9 @@ package io.quorate.sstable.file;
 
 import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.ByteWriter;
+import io.quorate.sstable.row.Lifetime;
 import io.quorate.sstable.row.Outlier;
+import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.RowKeys;
 import io.quorate.sstable.row.RowReader;
 import io.quorate.sstable.row.Slice;
@@ -21,7 +23,7 @@ import java.util.List;
  *             | contents u8 | columnCount uvarint | columnId uvarint * columnCount
  *             | minRowLength uvarint | minRow | maxRowLength uvarint | maxRow
  *             | compression u8 (0 none, 1 LZ4, 2 Zstandard) | blockBytes u32 | filterChance f64
- *             | drop times, see {@link DropTimes} | sizes of partitions, see {@link PartitionSizes}
+ *             | {@link DropTimes} | {@link Expiries} | {@link PartitionSizes}
  *             | outlierCount uvarint | {@link Outlier} * outlierCount
  *   contents: 1 heads, 2 static rows, 4 row deletions, 8 columns of many cells
  * </pre>
@@ -64,6 +66,7 @@ public record SSTableStatistics(
     byte[] maxRow,
     SSTableSettings written,
     DropTimes dropTimes,
+    Expiries expiries,
     PartitionSizes partitionSizes,
     List<Outlier> outliers) {
   private static final int HEADS = 1;
@@ -112,13 +115,30 @@ public record SSTableStatistics(
   }
 
   /**
-   * Returns whether this SSTable may have data that is older than data of the other one for the
-   * same tokens.
+   * Returns the least timestamp of the values that have not expired before a wall time; {@link
+   * Long#MAX_VALUE} if there are none. Only these values need a tombstone to cover them.
    */
-  public boolean mayBeOlderThan(SSTableStatistics other) {
+  public long minLiveMicros(long seconds) {
+    return maxLocalSeconds < seconds
+        ? Long.MAX_VALUE
+        : Math.max(
+            minTimestampMicros,
+            Lifetime.expiredBelowMicros(expiries.longestLifetimeSeconds(), seconds));
+  }
+
+  /**
+   * Returns whether this SSTable may have values that the data of another SSTable covers. Values
+   * that have expired before a wall time do not count.
+   */
+  public boolean mayBeCoveredBy(SSTableStatistics other, long seconds) {
     return minToken <= other.maxToken
         && maxToken >= other.minToken
-        && minTimestampMicros <= other.maxTimestampMicros;
+        && minLiveMicros(seconds) <= other.maxTimestampMicros;
+  }
+
+  /** Returns whether a purge leaves nothing of this SSTable. */
+  public boolean isDroppedBy(Purge purge) {
+    return purge.drops(maxTimestampMicros, expiries.lastWriteSeconds(), maxLocalSeconds);
   }
 
   void write(ByteWriter out) {
@@ -145,6 +165,7 @@ public record SSTableStatistics(
     out.putLengthPrefixed(maxRow, 0, maxRow.length);
     written.write(out);
     dropTimes.write(out);
+    expiries.write(out);
     partitionSizes.write(out);
     out.putUvarint(outliers.size());
     outliers.forEach(outlier -> outlier.write(out));
@@ -188,6 +209,7 @@ public record SSTableStatistics(
         bytes(in),
         SSTableSettings.read(in),
         DropTimes.read(in),
+        Expiries.read(in),
         PartitionSizes.read(in),
         readOutliers(in));
   }

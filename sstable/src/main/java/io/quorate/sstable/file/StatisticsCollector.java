@@ -2,6 +2,7 @@ package io.quorate.sstable.file;
 
 import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.ByteWriter;
+import io.quorate.sstable.row.Lifetime;
 import io.quorate.sstable.row.PartitionHead;
 import io.quorate.sstable.row.RangeTombstone;
 import io.quorate.sstable.row.RowKeys;
@@ -41,6 +42,9 @@ final class StatisticsCollector {
   private long maxTimestampMicros = Long.MIN_VALUE;
   private long minLocalSeconds = Long.MAX_VALUE;
   private long maxLocalSeconds = Long.MIN_VALUE;
+  private long lastWriteSeconds;
+  private long longestLifetimeSeconds;
+  private long expiringBytes;
   private long minToken;
   private long maxToken;
   private boolean atFirstRow;
@@ -185,8 +189,8 @@ final class StatisticsCollector {
   private void addRow(KeyStep step, byte[] body, int offset, int length) {
     row.reset(body, offset, length);
     if (row.hasLiveness()) {
-      addTimestamp(row.livenessTimestampMicros());
-      addLocal(row.livenessExpires() ? row.livenessExpiresAtSeconds() : Long.MAX_VALUE);
+      addValue(
+          row.livenessTimestampMicros(), row.livenessTtlSeconds(), row.livenessExpiresAtSeconds());
     }
     if (row.hasDeletion()) {
       hasRowDeletions = true;
@@ -206,14 +210,28 @@ final class StatisticsCollector {
       if (row.isTombstone() || row.isComplexDeletion()) {
         addTombstone(row.timestampMicros(), row.localSeconds());
       } else {
-        addTimestamp(row.timestampMicros());
-        addLocal(row.isExpiring() ? row.expiresAtSeconds() : Long.MAX_VALUE);
+        addValue(row.timestampMicros(), row.ttlSeconds(), row.expiresAtSeconds());
+        expiringBytes += row.isExpiring() ? row.valueLength() : 0;
       }
+    }
+  }
+
+  /**
+   * @param ttlSeconds 0 if the value does not expire
+   */
+  private void addValue(long timestampMicros, int ttlSeconds, long expiresAtSeconds) {
+    addTimestamp(timestampMicros);
+    addLocal(ttlSeconds == 0 ? Long.MAX_VALUE : expiresAtSeconds);
+    if (ttlSeconds > 0) {
+      lastWriteSeconds = Math.max(lastWriteSeconds, expiresAtSeconds - ttlSeconds);
+      longestLifetimeSeconds =
+          Math.max(longestLifetimeSeconds, Lifetime.of(timestampMicros, expiresAtSeconds));
     }
   }
 
   private void addTombstone(long timestampMicros, long localSeconds) {
     tombstoneCount++;
+    lastWriteSeconds = Math.max(lastWriteSeconds, localSeconds);
     addTimestamp(timestampMicros);
     addLocal(localSeconds);
   }
@@ -261,6 +279,10 @@ final class StatisticsCollector {
         upperBound(),
         settings,
         dropTimes.dropTimes(nowSeconds, itemCount),
+        new Expiries(
+            lastWriteSeconds,
+            maxLocalSeconds == Long.MAX_VALUE ? Lifetime.UNLIMITED : longestLifetimeSeconds,
+            expiringBytes),
         sizes.sizes(),
         outliers.outliers());
   }

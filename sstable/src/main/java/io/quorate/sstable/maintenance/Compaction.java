@@ -452,9 +452,7 @@ public final class Compaction {
   }
 
   private List<CompactionPlan> alone(Table table, List<SSTable> tables, TombstoneRule rule) {
-    return queue(table)
-        .worthAlone(tables, rule, received(table).beforeSeconds(), clock.wallSeconds())
-        .stream()
+    return queue(table).worthAlone(tables, rule, received(table), clock.wallSeconds()).stream()
         .map(sstable -> rewriting(table, List.of(sstable)))
         .toList();
   }

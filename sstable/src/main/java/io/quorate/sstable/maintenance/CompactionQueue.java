@@ -141,7 +141,7 @@ final class CompactionQueue {
   }
 
   /**
-   * SSTables that have only purgeable tombstones and expired data, and that cover no older data of
+   * SSTables that have only purgeable tombstones and expired data, and that cover no live data of
    * the table. Searched once after each check, because a memtable may keep them from being removed.
    *
    * @param received the tombstones that can be purged in all partitions
@@ -151,20 +151,17 @@ final class CompactionQueue {
       return List.of();
     }
     List<SSTable> expired = new ArrayList<>();
+    List<SSTableStatistics> others = new ArrayList<>();
     for (SSTable table : tables) {
-      if (table.statistics().maxLocalSeconds() < received.beforeSeconds()
-          && table.statistics().maxTimestampMicros() < received.belowTimestampMicros()
-          && !busy.contains(table)) {
+      if (table.statistics().isDroppedBy(received) && !busy.contains(table)) {
         expired.add(table);
+      } else {
+        others.add(table.statistics());
       }
     }
-    // An SSTable is kept while its tombstones may cover data in an SSTable that is kept.
-    Set<SSTable> candidates = new HashSet<>(expired); // only for lookups
-    ArrayDeque<SSTable> kept = new ArrayDeque<>(tables);
-    kept.removeIf(candidates::contains);
-    while (!kept.isEmpty() && !expired.isEmpty()) {
-      SSTableStatistics older = kept.remove().statistics();
-      expired.removeIf(table -> older.mayBeOlderThan(table.statistics()) && kept.add(table));
+    // An SSTable is kept while its tombstones may cover values that have not expired.
+    for (SSTableStatistics other : others) {
+      expired.removeIf(table -> other.mayBeCoveredBy(table.statistics(), received.beforeSeconds()));
     }
     expired.sort(Comparator.comparingLong(table -> table.statistics().maxTimestampMicros()));
     expiredDue = expired.size() > MOST_EXPIRED;
@@ -176,14 +173,12 @@ final class CompactionQueue {
    * first.
    */
   List<SSTable> worthAlone(
-      List<SSTable> tables, TombstoneRule rule, long purgeableBeforeSeconds, long nowSeconds) {
+      List<SSTable> tables, TombstoneRule rule, Purge received, long nowSeconds) {
     TreeMap<Double, SSTable> worth = new TreeMap<>(Comparator.reverseOrder());
     List<SSTableStatistics> all = tables.stream().map(SSTable::statistics).toList();
     for (SSTable table : tables) {
       double gain =
-          busy.contains(table)
-              ? 0
-              : rule.gain(table.statistics(), all, purgeableBeforeSeconds, nowSeconds);
+          busy.contains(table) ? 0 : rule.gain(table.statistics(), all, received, nowSeconds);
       if (gain > 0) {
         worth.putIfAbsent(gain, table);
       }

@@ -158,8 +158,9 @@ final class RewriteJob extends CompactionJob {
             long below =
                 version.isDamagedAt(token)
                     ? Long.MIN_VALUE
-                    : purgeLimit.leastTimestampMicros(token, leastTimestampMicros, others);
-            return new Purge(here.beforeSeconds(), Math.min(here.belowTimestampMicros(), below));
+                    : purgeLimit.leastTimestampMicros(
+                        token, leastTimestampMicros, others, here.beforeSeconds());
+            return here.below(below);
           };
     }
   }

@@ -5,9 +5,11 @@ import io.quorate.environment.FileSystem;
 import io.quorate.environment.MissingKeyException;
 import io.quorate.environment.OtherVersionException;
 import io.quorate.sstable.file.SSTable;
+import io.quorate.sstable.file.SSTableStatistics;
 import io.quorate.sstable.maintenance.SnapshotManifest.DataFile;
 import io.quorate.sstable.maintenance.SnapshotManifest.SavedTable;
 import io.quorate.sstable.row.ColumnMapping;
+import io.quorate.sstable.row.Lifetime;
 import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.RowMerger;
 import io.quorate.sstable.row.TokenRange;
@@ -19,6 +21,7 @@ import io.quorate.sstable.table.Table;
 import io.quorate.sstable.table.TableFiles;
 import io.quorate.sstable.table.Version;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -184,13 +187,36 @@ public final class SnapshotImport {
     this.request = request;
   }
 
-  Imported run(StorageTask task) throws IOException {
+  /** Returns the longest {@link Lifetime} of the values that each table would get. */
+  Map<UUID, Long> longestLifetimes() throws IOException {
+    Map<UUID, Long> longest = new TreeMap<>();
+    for (Piece piece : pieces(sources(), new TreeSet<>())) {
+      try {
+        longest.merge(
+            piece.table().id(), statistics(piece).expiries().longestLifetimeSeconds(), Math::max);
+      } catch (CorruptFileException | NoSuchFileException e) {
+        // The file is damaged or missing, so the import will refuse or skip it.
+      }
+    }
+    return longest;
+  }
+
+  private Map<Path, SnapshotManifest> sources() throws IOException {
     Map<Path, SnapshotManifest> sources = sources(files, request.directory(), request.name());
     if (sources.isEmpty()) {
       throw new IOException(
           "there is no whole export of snapshot " + request.name() + " in " + request.directory());
     }
-    TreeSet<String> names = new TreeSet<>();
+    return sources;
+  }
+
+  /**
+   * Returns the files to import.
+   *
+   * @param names receives the names of their tables
+   */
+  private List<Piece> pieces(Map<Path, SnapshotManifest> sources, Set<String> names)
+      throws IOException {
     List<Piece> pieces = new ArrayList<>();
     Map<UUID, List<TokenRange>> unowned = unownedTokens(sources);
     for (var source : sources.entrySet()) {
@@ -206,6 +232,13 @@ public final class SnapshotImport {
     if (names.isEmpty()) {
       throw new IOException("snapshot " + request.name() + " has no such table");
     }
+    return pieces;
+  }
+
+  Imported run(StorageTask task) throws IOException {
+    Map<Path, SnapshotManifest> sources = sources();
+    Set<String> names = new TreeSet<>();
+    List<Piece> pieces = pieces(sources, names);
     long bytes = pieces.stream().mapToLong(piece -> piece.file().bytes()).sum();
     task.begin(request.onlyVerify() ? bytes : 2 * bytes);
     CheckedCopy copy = new CheckedCopy(files, task);
@@ -273,9 +306,13 @@ public final class SnapshotImport {
   }
 
   private long oldestMicros(Piece piece) throws IOException {
+    return statistics(piece).minTimestampMicros();
+  }
+
+  private SSTableStatistics statistics(Piece piece) throws IOException {
     SSTable source = tableFiles.openElsewhere(piece.path(), piece.file().number());
     try {
-      return source.statistics().minTimestampMicros();
+      return source.statistics();
     } finally {
       source.release();
     }

@@ -612,6 +612,19 @@ public final class Snapshots {
     answer(answer, () -> SnapshotImport.allSources(files, directory));
   }
 
+  /**
+   * Gives the longest lifetime of the values that an import would add, by the id of their table.
+   */
+  public void lifetimesOf(
+      SnapshotImport.Request request, Answer<Map<UUID, Long>, IOException> answer) {
+    tableFiles.execute(() -> {
+      Map<UUID, Table> known = new TreeMap<>(tableFiles.tables());
+      answer(
+          answer,
+          new SnapshotImport(files, tableFiles, compaction, known, request)::longestLifetimes);
+    });
+  }
+
   /** Imports the rows of an exported snapshot that this node owns; see {@link SnapshotImport}. */
   public StorageTask importFrom(
       SnapshotImport.Request request, Answer<SnapshotImport.Imported, IOException> answer) {

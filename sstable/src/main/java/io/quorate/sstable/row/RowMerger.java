@@ -143,7 +143,10 @@ public final class RowMerger {
     if (!best.hasLiveness()
         || covering.covers(best.livenessTimestampMicros())
         || (best.livenessExpired(nowSeconds)
-            && purge.drops(best.livenessTimestampMicros(), best.livenessExpiresAtSeconds()))
+            && purge.dropsExpired(
+                best.livenessTimestampMicros(),
+                best.livenessTtlSeconds(),
+                best.livenessExpiresAtSeconds()))
         || purge.isOld(best.livenessTimestampMicros())) {
       return;
     }
@@ -206,7 +209,7 @@ public final class RowMerger {
       return;
     }
     if (cell.isExpiring() && cell.expiresAtSeconds() <= nowSeconds) {
-      if (!purge.drops(cell.timestampMicros(), cell.expiresAtSeconds())) {
+      if (!purge.dropsExpired(cell.timestampMicros(), cell.ttlSeconds(), cell.expiresAtSeconds())) {
         writer.copyExpired(cell);
       }
       return;

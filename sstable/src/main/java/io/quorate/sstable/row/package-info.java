@@ -19,6 +19,8 @@
  *       numbers and byte strings in arrays.
  *   <li>{@link io.quorate.sstable.row.SizeEstimate}: the amount of data in a range of tokens.
  *   <li>{@link io.quorate.sstable.row.Outlier}: a very large partition, row or collection.
+ *   <li>{@link io.quorate.sstable.row.Lifetime}: the time from the timestamp of a value to its
+ *       expiry.
  * </ul>
  *
  * <p>Merging, from a single row to a whole table:

@@ -12,11 +12,11 @@ public interface PurgeLimit {
 
   /** Considers the memtables, and all other SSTables whose filters may contain the token. */
   PurgeLimit EVERYTHING =
-      (token, memtablesMicros, others) -> {
+      (token, memtablesMicros, others, expiredSeconds) -> {
         long least = memtablesMicros;
         for (SSTable other : others) {
           if (other.mayContain(token)) {
-            least = Math.min(least, other.statistics().minTimestampMicros());
+            least = Math.min(least, other.statistics().minLiveMicros(expiredSeconds));
           }
         }
         return least;
@@ -27,6 +27,8 @@ public interface PurgeLimit {
    *
    * @param memtablesMicros the least timestamp in the memtables
    * @param others the SSTables of the table that are not part of the compaction
+   * @param expiredSeconds values that have expired before this wall time cannot reappear
    */
-  long leastTimestampMicros(long token, long memtablesMicros, List<SSTable> others);
+  long leastTimestampMicros(
+      long token, long memtablesMicros, List<SSTable> others, long expiredSeconds);
 }

@@ -3,7 +3,10 @@ package io.quorate.sstable.compaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sstable.file.DropTimes;
+import io.quorate.sstable.file.Expiries;
 import io.quorate.sstable.file.SSTableStatistics;
+import io.quorate.sstable.row.Lifetime;
+import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.RowKeys;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -17,19 +20,30 @@ class TombstoneRuleTest {
   void onlyTombstonesThatCoverNoOlderSSTableCount() {
     TombstoneRule rule = new TombstoneRule(true, 0.2, 100, false);
     SSTableStatistics half = statistics(0, 99, 50, 60, 0.5);
-    assertThat(rule.gain(half, List.of(), 1_000, 1_000)).isEqualTo(0.5);
-    assertThat(rule.gain(half, List.of(), 1_000, 99)).as("it is new").isZero();
-    assertThat(rule.gain(half, List.of(), 7, 1_000)).as("their grace").isZero();
+    assertThat(rule.gain(half, List.of(), new Purge(1_000, Long.MAX_VALUE), 1_000)).isEqualTo(0.5);
+    assertThat(rule.gain(half, List.of(), new Purge(1_000, Long.MAX_VALUE), 99))
+        .as("it is new")
+        .isZero();
+    assertThat(rule.gain(half, List.of(), new Purge(7, Long.MAX_VALUE), 1_000))
+        .as("their grace")
+        .isZero();
     SSTableStatistics newer = statistics(0, 99, 61, 70, 0);
-    assertThat(rule.gain(half, List.of(newer), 1_000, 1_000)).isEqualTo(0.5);
+    assertThat(rule.gain(half, List.of(newer), new Purge(1_000, Long.MAX_VALUE), 1_000))
+        .isEqualTo(0.5);
     SSTableStatistics beside = statistics(100, 199, 1, 2, 0);
-    assertThat(rule.gain(half, List.of(beside), 1_000, 1_000)).isEqualTo(0.5);
+    assertThat(rule.gain(half, List.of(beside), new Purge(1_000, Long.MAX_VALUE), 1_000))
+        .isEqualTo(0.5);
     SSTableStatistics first = statistics(-50, 29, 1, 2, 0);
     SSTableStatistics within = statistics(10, 19, 1, 2, 0);
     SSTableStatistics last = statistics(80, 199, 1, 2, 0);
-    assertThat(rule.gain(half, List.of(last, within, first), 1_000, 1_000)).isEqualTo(0.25);
+    assertThat(
+            rule.gain(half, List.of(last, within, first), new Purge(1_000, Long.MAX_VALUE), 1_000))
+        .isEqualTo(0.25);
     SSTableStatistics more = statistics(20, 39, 60, 70, 0);
-    assertThat(rule.gain(half, List.of(last, within, first, more), 1_000, 1_000)).isZero();
+    assertThat(
+            rule.gain(
+                half, List.of(last, within, first, more), new Purge(1_000, Long.MAX_VALUE), 1_000))
+        .isZero();
   }
 
   /**
@@ -59,6 +73,7 @@ class TombstoneRuleTest {
         RowKeys.highest(),
         null,
         new DropTimes(0, 100, 0, new long[] {7}, counts),
+        new Expiries(7, Lifetime.UNLIMITED, 0),
         null,
         List.of());
   }

@@ -243,6 +243,26 @@ class TombstoneCompactionTest {
     assertThat(fixture.value("kept")).isEqualTo("value");
   }
 
+  /**
+   * Hints and repairs bring old values into new SSTables. These must not keep all older SSTables.
+   */
+  @Test
+  void anExpiredSSTableWaitsOnlyForOlderValuesThatAreAlive() throws IOException {
+    for (int olderTtl : new int[] {20, 1_000}) {
+      EngineFixture fixture = fixture("Unified");
+      long micros = fixture.environment.clock().wallMicros();
+      putExpiring(fixture, "one", micros, 20);
+      flush(fixture);
+      putExpiring(fixture, "one", micros - 1, olderTtl);
+      fixture.world.runFor(50 * SECOND);
+      putExpiring(fixture, "recent", fixture.environment.clock().wallMicros(), 20);
+      flush(fixture);
+      fixture.world.runFor(15 * SECOND);
+
+      assertThat(fixture.stats(TABLE).tableCount()).isEqualTo(olderTtl == 20 ? 1 : 2);
+    }
+  }
+
   @Test
   void anExpiredSSTableKeptByAMemtableIsNotRewrittenRepeatedly() throws IOException {
     EngineFixture fixture = fixture("Unified");

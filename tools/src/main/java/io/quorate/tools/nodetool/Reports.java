@@ -220,7 +220,7 @@ final class Reports {
     TextTable text =
         new TextTable(
             "Table", "Memtable", "SSTables", "Disk", "Partitions", "Tombstones", "Compactions");
-    List<String> quarantined = new ArrayList<>();
+    List<String> remarks = new ArrayList<>();
     for (TableInfo table : tables) {
       String name = table.keyspace() + "." + table.table();
       TableSize size =
@@ -234,10 +234,14 @@ final class Reports {
           size.tombstones(),
           size.pendingCompactions());
       if (size.quarantined() > 0) {
-        quarantined.add(name + ": " + size.quarantined() + " damaged files in quarantine\n");
+        remarks.add(name + ": " + size.quarantined() + " damaged files in quarantine\n");
+      }
+      Long limit = table.lifetimeLimitSeconds();
+      if (limit != null) {
+        remarks.add(name + ": lifetime limit " + Amounts.duration(limit) + "\n");
       }
     }
-    return text + String.join("", quarantined);
+    return text + String.join("", remarks);
   }
 
   static String tasks(List<Task> tasks) {

@@ -1,0 +1,220 @@
+package io.quorate.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.coordinator.repair.TableRepair;
+import io.quorate.environment.Answer;
+import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.TableMetadata;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.ErrorCode;
+import io.quorate.protocol.QueryParameters;
+import io.quorate.protocol.Response;
+import io.quorate.sstable.row.Lifetime;
+import io.quorate.sstable.table.TableUse;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * If this breaks, a time series fills the disks while one node is down, or a value that was
+ * overwritten comes back with this node. {@link DeletesSimulation} tests the same under random
+ * faults.
+ */
+class ExpiryDuringAbsenceTest {
+  private static final String WINDOWS =
+      "compaction = {'class': 'TimeWindowCompactionStrategy', 'compaction_window_unit': 'MINUTES',"
+          + " 'expired_sstable_check_frequency_seconds': 5}";
+  private static final int VALUE_BYTES = 4_000;
+
+  private final SimulatedWorld world = new SimulatedWorld(1);
+  private final SimulatedCluster cluster = new SimulatedCluster(world, 3);
+  private final CqlClient client = new CqlClient(cluster);
+  private final SimulatedHost first = cluster.hosts().getFirst();
+  private final SimulatedHost absent = cluster.hosts().getLast();
+  private int rows;
+
+  ExpiryDuringAbsenceTest() {
+    cluster.setRepairInterval(6_000);
+    cluster.setHintWindow(0);
+    cluster.startAll();
+    run(
+        "CREATE KEYSPACE k WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}");
+  }
+
+  private Response ask(SimulatedHost host, ConsistencyLevel level, String cql) {
+    List<Response> answers = new ArrayList<>();
+    client.send(host, cql, QueryParameters.of(level), answers::add);
+    world.runUntil(() -> !answers.isEmpty(), TimeUnit.SECONDS.toNanos(10));
+    return answers.getFirst();
+  }
+
+  private void run(String cql) {
+    assertThat(ask(first, ConsistencyLevel.QUORUM, cql)).isNotInstanceOf(Response.Failure.class);
+  }
+
+  private void create(String options) {
+    run("CREATE TABLE k.t (k int, c int, v blob, PRIMARY KEY (k, c)) WITH " + options);
+    runFor(30); // the first rounds
+  }
+
+  private void runFor(int seconds) {
+    world.runFor(TimeUnit.SECONDS.toNanos(seconds));
+  }
+
+  /** Writes one row a second, which cannot be compressed. */
+  private void write(int seconds, String using) {
+    Random random = new Random(rows);
+    byte[] value = new byte[VALUE_BYTES];
+    for (int i = 0; i < seconds; i++, rows++) {
+      random.nextBytes(value);
+      run(
+          "INSERT INTO k.t (k, c, v) VALUES (%d, %d, 0x%s) %s"
+              .formatted(rows % 5, rows, HexFormat.of().formatHex(value), using));
+      runFor(1);
+    }
+  }
+
+  private ClusterMetadata metadata() {
+    return cluster.node(first).coordinator().metadata();
+  }
+
+  private TableMetadata table() {
+    return Objects.requireNonNull(metadata().table("k", "t"));
+  }
+
+  private long limitSeconds() {
+    return metadata().lifetimeLimitSeconds(table());
+  }
+
+  private long diskBytes() {
+    return cluster.node(first).engine().status().tableUse().stream()
+        .filter(use -> use.tableId().equals(table().id()))
+        .mapToLong(TableUse::diskBytes)
+        .sum();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"AND default_time_to_live = 20, ''", "'', USING TTL 20"})
+  void aTimeSeriesFreesItsSpaceWhileAReplicaIsDown(String option, String using) {
+    create(WINDOWS + " " + option);
+    write(20, using);
+    absent.kill();
+
+    write(240, using);
+    assertThat(diskBytes()).as("a window, the TTL and two rounds").isLessThan(110 * VALUE_BYTES);
+    runFor(60);
+    assertThat(diskBytes()).isZero();
+
+    // The replica has not compacted its expired values. They are no difference.
+    run(
+        "ALTER TABLE k.t WITH compaction = {'class': 'TimeWindowCompactionStrategy', 'enabled': false}");
+    cluster.start(absent);
+    world.runUntil(() -> cluster.serves(absent), TimeUnit.SECONDS.toNanos(30));
+    runFor(2);
+    assertThat(metadata().repairRounds().absences()).isNotEmpty();
+    List<TableRepair.Report> reports = new ArrayList<>();
+    cluster
+        .node(first)
+        .parts()
+        .repairs()
+        .add(
+            TableRepair.Scope.ofAll(table().id(), false, 0),
+            false,
+            () -> false,
+            token -> {},
+            reports::add);
+    runFor(40);
+    assertThat(reports.getFirst().problems()).isEmpty();
+    assertThat(reports.getFirst().differences()).isZero();
+    assertThat(metadata().repairRounds().absences()).isEmpty();
+  }
+
+  @Test
+  void withoutALimitOnlyValuesFromBeforeTheAbsenceGoCompletely() {
+    create(WINDOWS);
+    run("INSERT INTO k.t (k, c, v) VALUES (-1, 0, 0x01)");
+    run("TRUNCATE k.t");
+    assertThat(limitSeconds()).isEqualTo(Lifetime.UNLIMITED);
+    write(10, "USING TTL 60");
+    runFor(30);
+    absent.kill();
+    runFor(60);
+    assertThat(diskBytes()).as("they have expired during the absence").isZero();
+
+    write(30, "USING TTL 20");
+    runFor(60);
+    assertThat(diskBytes()).as("tombstones without their values").isBetween(1L, 2L * VALUE_BYTES);
+  }
+
+  @Test
+  void anExpiredValueKeepsCoveringAnOlderOneThatLivesLonger() {
+    create(WINDOWS + " AND default_time_to_live = 5");
+    run("INSERT INTO k.t (k, c, v) VALUES (1, 1, 0x01) USING TTL 1000");
+    runFor(30);
+    absent.kill();
+    run("INSERT INTO k.t (k, c, v) VALUES (1, 1, 0x02)");
+    for (int i = 0; i < 6; i++) {
+      runFor(10);
+      for (SimulatedHost host : cluster.hosts().subList(0, 2)) {
+        cluster.node(host).engine().maintenance().compact(table().id(), Answer.ended(() -> {}));
+      }
+    }
+    cluster.start(absent);
+    runFor(60);
+
+    Response.Rows found =
+        (Response.Rows) ask(absent, ConsistencyLevel.ONE, "SELECT * FROM k.t WHERE k = 1");
+    assertThat(found.rowCount()).isZero();
+  }
+
+  @Test
+  void eachKindOfWriteRaisesTheLimit() {
+    create("default_time_to_live = 160");
+    assertThat(limitSeconds()).isEqualTo(172);
+    run("DELETE v FROM k.t WHERE k = 1 AND c = 1 IF EXISTS");
+    run("DELETE FROM k.t USING TIMESTAMP 1 WHERE k = 1");
+    assertThat(limitSeconds()).as("deletions have no lifetime").isEqualTo(172);
+
+    run("INSERT INTO k.t (k, c) VALUES (1, 1) USING TTL 200");
+    assertThat(limitSeconds()).isBetween(200L, 220L);
+    run("UPDATE k.t USING TTL 300 SET v = 0x01 WHERE k = 2 AND c = 1 IF v = null");
+    assertThat(limitSeconds()).isBetween(300L, 330L);
+    run(
+        "BEGIN BATCH INSERT INTO k.t (k, c) VALUES (1, 1) INSERT INTO k.t (k, c) VALUES (2, 1) USING TTL 400 APPLY BATCH");
+    assertThat(limitSeconds()).isBetween(400L, 440L);
+    long past = TimeUnit.SECONDS.toMicros(cluster.wallSeconds(first) - 340);
+    run("INSERT INTO k.t (k, c) VALUES (1, 1) USING TIMESTAMP " + past);
+    assertThat(limitSeconds()).isBetween(500L, 550L);
+    run("ALTER TABLE k.t WITH default_time_to_live = 600");
+    assertThat(limitSeconds()).isBetween(600L, 660L);
+    run("INSERT INTO k.t (k, c) VALUES (1, 1) USING TTL 0");
+    assertThat(limitSeconds()).isEqualTo(Lifetime.UNLIMITED);
+  }
+
+  @Test
+  void aNodeThatIsCutOffAcceptsOnlyValuesWithinTheLimit() {
+    create("default_time_to_live = 60");
+    cluster.hosts().subList(0, 2).forEach(SimulatedHost::kill);
+    runFor(15);
+
+    String insert = "INSERT INTO k.t (k, c) VALUES (1, 1)";
+    assertThat(ask(absent, ConsistencyLevel.ONE, insert)).isEqualTo(Response.VoidResult.INSTANCE);
+    assertThat(ask(absent, ConsistencyLevel.ONE, insert + " USING TTL 0"))
+        .isInstanceOfSatisfying(
+            Response.Failure.class,
+            failure -> {
+              assertThat(failure.code()).isEqualTo(ErrorCode.UNAVAILABLE);
+              assertThat(failure.message())
+                  .startsWith("A value would live longer than all earlier values of k.t");
+            });
+  }
+}
