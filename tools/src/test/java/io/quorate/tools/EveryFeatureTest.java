@@ -230,6 +230,7 @@ class EveryFeatureTest {
           cluster.session(),
           List.of("TRUNCATE \"Other\".windows", "INSERT INTO \"Other\".windows (k) VALUES (-1)"),
           ALL);
+      Thread.sleep(100); // on a busy machine, the cluster clock gets some milliseconds ahead
       Instant time = Instant.now();
       Thread.sleep(100);
 
