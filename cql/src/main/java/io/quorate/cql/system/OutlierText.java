@@ -69,23 +69,25 @@ public final class OutlierText {
 
   private static void addClustering(
       List<ColumnMetadata> columns, byte[] rowKey, List<String> relations) {
-    if (rowKey.length == Outlier.MAX_KEY_BYTES) { // the sortable form is unreadable when it is cut
-      columns.forEach(column -> relations.add(relation(column, null)));
-      return;
-    }
     ByteSink values = new ByteSink();
     int[] ends = new int[columns.size()];
-    RowKey.decode(
-        columns.stream().map(each -> new RowKey.Column(each.type(), each.descending())).toList(),
-        rowKey,
-        0,
-        rowKey.length,
-        values,
-        ends);
+    Arrays.fill(ends, -1);
+    try {
+      RowKey.decode(
+          columns.stream().map(each -> new RowKey.Column(each.type(), each.descending())).toList(),
+          rowKey,
+          0,
+          rowKey.length,
+          values,
+          ends);
+    } catch (InvalidValueException e) {
+      // The end of a long key is missing. The values before the cut are shown.
+    }
     byte[] all = values.toByteArray();
     for (int i = 0; i < ends.length; i++) {
-      relations.add(
-          relation(columns.get(i), Arrays.copyOfRange(all, i == 0 ? 0 : ends[i - 1], ends[i])));
+      byte[] value =
+          ends[i] < 0 ? null : Arrays.copyOfRange(all, i == 0 ? 0 : ends[i - 1], ends[i]);
+      relations.add(relation(columns.get(i), value));
     }
   }
 
