@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param memtableBytes memory for all memtables. At one half the largest memtable is flushed. From
  *     three quarters on, answers to writes are delayed. When all is used, writes are refused
  * @param memtableMaxAgeMillis an older memtable is flushed, so that its commit log can be deleted
- * @param blockCacheBytes memory outside the heap for uncompressed data blocks
+ * @param blockCacheBytes memory outside the heap for uncompressed data blocks, and for the pages of
+ *     indexes and filters
  * @param reservedDiskBytes writes are refused when less than this is free on the disk
  * @param readEffort limits of one answer to a read
  * @param archiveDirectory directory to which old segments of the commit log are moved; null deletes

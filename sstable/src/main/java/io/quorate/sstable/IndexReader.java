@@ -91,15 +91,15 @@ final class IndexReader {
 
   /** Searches the SSTables on the shard. Returns false if that would take too long. */
   private boolean searchResident(CandidateSearch search, List<SSTable> tables) throws IOException {
-    long seeks = 0;
-    for (SSTable table : tables) {
-      seeks += table.seeks(search);
-    }
-    if (seeks > SHARD_SEGMENTS) {
-      return false;
-    }
     BlockBuffers buffers = owner.blockBuffers().reuse();
     try {
+      long seeks = 0;
+      for (SSTable table : tables) {
+        seeks += table.seeks(search, SHARD_SEGMENTS, buffers);
+        if (seeks > SHARD_SEGMENTS) {
+          return false;
+        }
+      }
       for (SSTable table : tables) {
         table.search(search, owner.readEffort().rows(), buffers, false);
       }

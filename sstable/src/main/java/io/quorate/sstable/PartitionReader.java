@@ -91,13 +91,14 @@ final class PartitionReader {
       answer.failed(memtables.table.refusal(damaged));
       return;
     }
-    List<SSTable> candidates = PartitionSources.candidates(version.tables(), token, limits);
+    List<SSTable> candidates = version.tables();
     try {
+      BlockBuffers buffers = owner.blockBuffers().reuse();
+      candidates = PartitionSources.candidates(candidates, token, limits, buffers, false);
       PartitionMerger merger = owner.merger();
       merger.begin(limits.nowSeconds(), Purge.NONE);
       PartitionSources sources = new PartitionSources(merger, partition, limits);
       addMemtables(sources);
-      BlockBuffers buffers = owner.blockBuffers().reuse();
       int searched = 0;
       for (int i = 0; i < candidates.size(); i++) {
         SSTable table = candidates.get(i);
@@ -108,7 +109,7 @@ final class PartitionReader {
       count(searched, merger);
       complete(result, result.reached());
     } catch (BlockNotResident e) {
-      continueOnPool(candidates);
+      continueOnPool(candidates.stream().filter(table -> table.coversToken(token)).toList());
     } catch (IOException e) {
       owner.readFailed(memtables.table, e, answer);
     }
@@ -183,8 +184,13 @@ final class PartitionReader {
   }
 
   /** Merges the collected rows with the SSTables. Runs on a pool thread. */
-  private ReadResult merge(List<SSTable> candidates, ReadResult collected, ReadLimits covered)
+  private ReadResult merge(List<SSTable> tables, ReadResult collected, ReadLimits covered)
       throws IOException {
+    BlockBuffers buffers = new BlockBuffers();
+    // The shard may have lacked a page of a filter.
+    List<SSTable> candidates =
+        PartitionSources.candidates(tables, command.token(), covered, buffers, true);
+    buffers.reuse();
     PartitionMerger merger = new PartitionMerger();
     merger.begin(covered.nowSeconds(), Purge.NONE);
     FragmentRows memory =
@@ -192,7 +198,6 @@ final class PartitionReader {
     PartitionSources sources = new PartitionSources(merger, partition, covered);
     sources.add(memory);
     List<@Nullable PartitionCursor> found = new ArrayList<>();
-    BlockBuffers buffers = new BlockBuffers();
     for (SSTable table : candidates) {
       found.add(sources.add(table, table.cursor(buffers)));
     }

@@ -1,5 +1,6 @@
 package io.quorate.sstable;
 
+import io.quorate.sstable.file.BlockBuffers;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableStatistics;
 import io.quorate.sstable.memtable.Memtable;
@@ -50,13 +51,19 @@ final class PartitionSources {
     this.versions = singleRow == null ? List.of() : new ArrayList<>(4);
   }
 
-  /** The SSTables that may have the partition, from the newest to the oldest. */
-  static List<SSTable> candidates(List<SSTable> tables, long token, ReadLimits limits) {
+  /**
+   * Returns the SSTables that may have the partition, from the newest to the oldest.
+   *
+   * @param waits whether pages of filters are read from the disk; see {@link SSTable#mayContain}
+   */
+  static List<SSTable> candidates(
+      List<SSTable> tables, long token, ReadLimits limits, BlockBuffers buffers, boolean waits)
+      throws IOException {
     List<SSTable> candidates = List.of();
     for (int start = 0; start < tables.size(); start += Long.SIZE) {
       for (long left = possible(tables, start, token); left != 0; left &= left - 1) {
         SSTable table = tables.get(start + Long.numberOfTrailingZeros(left));
-        if (!table.mayContain(token)
+        if (!table.mayContain(token, buffers, waits)
             || !(table.mayHaveHead(token)
                 || table.statistics().mayHaveRows(limits.slices(), limits.includeStatic()))) {
           continue;
@@ -75,7 +82,7 @@ final class PartitionSources {
   }
 
   /**
-   * Looks at the first bit of each filter, without branches in between. So the processor waits for
+   * Looks at the first bits of each filter, without branches in between. So the processor waits for
    * the memory of all filters at once, which takes most of the time of a lookup.
    *
    * @return a bit for each of up to 64 SSTables from {@code start} on; zero when the SSTable does
@@ -85,7 +92,7 @@ final class PartitionSources {
     int count = Math.min(tables.size() - start, Long.SIZE);
     long possible = 0;
     for (int i = 0; i < count; i++) {
-      possible |= tables.get(start + i).firstFilterBit(token) << i;
+      possible |= tables.get(start + i).glanceAtFilter(token) << i;
     }
     return possible;
   }

@@ -4,7 +4,8 @@ package io.quorate.sstable;
  * The metrics of all tables together.
  *
  * @param tableBytes size of all SSTables
- * @param indexBytes memory outside the heap for the indexes and filters of all SSTables
+ * @param indexBytes memory of the indexes and filters of all SSTables, without their pages in the
+ *     block cache
  * @param quarantined number of damaged SSTables whose readable rows can still be recovered
  * @param lost number of token ranges whose rows are lost, because blocks could not be recovered
  * @param segmentsToArchive number of commit-log segments that could not be archived yet

@@ -105,7 +105,7 @@ public class SSTableBenchmark {
     merger.begin(1, Purge.NONE);
     PartitionSources sources = new PartitionSources(merger, key, limits);
     buffers.reuse();
-    for (SSTable table : PartitionSources.candidates(tables, token, limits)) {
+    for (SSTable table : PartitionSources.candidates(tables, token, limits, buffers, true)) {
       sources.add(table, table.cursor(buffers));
     }
     merger.mergeDeletions();
@@ -128,9 +128,9 @@ public class SSTableBenchmark {
    * partition's.
    */
   @Benchmark
-  public List<SSTable> miss() {
+  public List<SSTable> miss() throws IOException {
     return PartitionSources.candidates(
-        cached, BenchmarkRows.token(ROWS + random.nextInt(ROWS)), one);
+        cached, BenchmarkRows.token(ROWS + random.nextInt(ROWS)), one, buffers.reuse(), true);
   }
 
   @Benchmark

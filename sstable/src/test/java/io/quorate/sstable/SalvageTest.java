@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -36,10 +37,20 @@ class SalvageTest {
   }
 
   private void write(BlockCompression compression) throws IOException {
+    write(compression, 4096);
+  }
+
+  private void write(BlockCompression compression, int blockBytes) throws IOException {
     fixture.createTable(
         TABLE,
         new TableSettings(
-            0.01, compression, 4096, 864_000, true, SyncMode.DEFAULT, CompactionSettings.DEFAULT));
+            0.01,
+            compression,
+            blockBytes,
+            864_000,
+            true,
+            SyncMode.DEFAULT,
+            CompactionSettings.DEFAULT));
     for (int row = 0; row < ROWS; row++) {
       fixture.put("key" + row, value(row));
     }
@@ -81,26 +92,31 @@ class SalvageTest {
     STATISTICS,
     INDEX,
     FOOTER,
-    FILTER_AND_FOOTER,
-    ALL
+    END_AND_FOOTER,
+    ALL,
+    FILTER_PAGE,
+    INDEX_PAGE
   }
 
   private void damage(Part part) throws IOException {
     SimulatedFileSystem disk = fixture.host.disk();
     long footer = SSTableParts.footer(disk, file);
     long filter = SSTableParts.section(disk, file, "filter");
+    long end = SSTableParts.section(disk, file, "end");
     long statistics = SSTableParts.section(disk, file, "statistics");
     long index = SSTableParts.section(disk, file, "index");
     switch (part) {
-      case FILTER -> disk.flipBit(file, 8 * (filter + 40));
+      case FILTER -> disk.flipBit(file, 8 * (filter + 10));
       case STATISTICS -> disk.flipBit(file, 8 * (statistics + 30));
       case INDEX -> disk.flipBit(file, 8 * (index + 20));
       case FOOTER -> disk.flipBit(file, 8 * (footer + 3L));
-      case FILTER_AND_FOOTER -> {
-        disk.flipBit(file, 8 * (filter + 40));
+      case END_AND_FOOTER -> {
+        disk.flipBit(file, 8 * (end + 2));
         disk.flipBit(file, 8 * (footer + 3L));
       }
       case ALL -> disk.cutOff(file, filter);
+      case FILTER_PAGE -> disk.flipBit(file, 8 * (SSTableParts.filterPage(disk, file) + 40));
+      case INDEX_PAGE -> disk.flipBit(file, 8 * (SSTableParts.indexPage(disk, file, 0, 70) + 40));
     }
   }
 
@@ -132,9 +148,45 @@ class SalvageTest {
     assertThat(refused()).isZero();
   }
 
+  /** A start does not read the pages. Their damage is found by the first who needs them. */
+  @ParameterizedTest
+  @CsvSource({
+    "FILTER_PAGE, read", "FILTER_PAGE, verify", "FILTER_PAGE, scrub",
+    "INDEX_PAGE, read", "INDEX_PAGE, verify", "INDEX_PAGE, scrub"
+  })
+  void aDamagedPageIsFoundLateAndLosesNoRows(Part part, String finder) throws IOException {
+    write(BlockCompression.LZ4, 256);
+    damage(part);
+    fixture.reopen();
+    assertThat(fixture.events.quarantined).isEmpty();
+    if (!finder.equals("scrub")) {
+      if (finder.equals("read")) {
+        assertThat(refused()).isPositive();
+      } else {
+        fixture.fail(done -> fixture.engine.maintenance().verify(TABLE, done));
+      }
+      fixture.world.runFor(1_000_000_000L);
+      assertThat(fixture.events.quarantined).hasSize(1);
+    }
+    fixture.succeed(done -> fixture.engine.maintenance().scrub(TABLE, done));
+    assertThat(fixture.events.begun.getLast().outcome()).contains("all was read");
+    assertThat(refused()).isZero();
+    fixture.succeed(done -> fixture.engine.maintenance().verify(TABLE, done));
+  }
+
+  /** A file that is cut between two blocks must not pass for a complete file. */
+  @Test
+  void aFileThatEndsBeforeTheEndOfDataKeepsItsLastTokensRefused() throws IOException {
+    write(BlockCompression.LZ4, 256);
+    fixture.host.disk().cutOff(file, SSTableParts.indexPage(fixture.host.disk(), file, 0, 0));
+    fixture.reopen();
+    fixture.succeed(done -> fixture.engine.maintenance().scrub(TABLE, done));
+    assertThat(refused()).isBetween(1, ROWS - 1);
+  }
+
   /** When the end of the data is unknown, all tokens that may have followed stay refused. */
   @ParameterizedTest
-  @EnumSource(names = "FILTER_AND_FOOTER")
+  @EnumSource(names = "END_AND_FOOTER")
   void withoutAFooterTokensAfterTheDataStayRefused(Part part) throws IOException {
     write(BlockCompression.LZ4);
     damage(part);

@@ -234,8 +234,8 @@ class SecondaryIndexTest {
   @Test
   void damagedPostingsAreNoticedAndCostNoRows() throws IOException {
     Path file = oneFileWithSeveralSegments();
-    long filter = SSTableParts.section(fixture.host.disk(), file, "filter");
-    fixture.host.disk().flipBit(file, 8 * (filter - 20)); // in the last block of postings
+    long end = SSTableParts.section(fixture.host.disk(), file, "end");
+    fixture.host.disk().flipBit(file, 8 * (end + 100)); // the last postings follow the data
     fixture.reopen();
     use(List.of(OF_ROWS));
 

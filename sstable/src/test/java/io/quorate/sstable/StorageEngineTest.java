@@ -363,7 +363,7 @@ class StorageEngineTest {
       fixture.put(String.format("%016d", i), "v".repeat(100));
     }
     fixture.succeed(done -> fixture.engine.flush(TABLE, done));
-    assertThat(fixture.metrics().indexBytes()).isBetween(2_000L, 2_500L);
+    assertThat(fixture.metrics().indexBytes()).isBetween(1_000L, 1_500L);
     fixture.truncate(TABLE);
     assertThat(fixture.metrics().indexBytes()).isZero();
   }

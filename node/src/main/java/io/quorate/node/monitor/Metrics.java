@@ -139,7 +139,7 @@ public final class Metrics {
         n -> n.engine().status().cachedBytes());
     gauge(
         "quorate.index.bytes",
-        "Memory of the indexes and filters of SSTables",
+        "Memory of the indexes and filters of SSTables, without their pages in the block cache",
         n -> n.watch().metrics().indexBytes());
     gauge(
         "quorate.commitlog.set.aside",

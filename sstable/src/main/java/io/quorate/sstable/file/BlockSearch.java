@@ -8,19 +8,18 @@ import io.quorate.sstable.row.MalformedException;
 import io.quorate.sstable.row.Partitioner;
 import io.quorate.sstable.row.RowKeys;
 import java.io.IOException;
-import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the data blocks of an SSTable whose index is lost. The blocks follow each other from the
- * start of the file, and each ends with a checksum of all its bytes. So a block ends where the
- * checksum of the bytes since its start is found. Blocks after a damaged block cannot be found.
- * Blocks with postings are skipped. Used once, by one thread.
+ * Finds data blocks without an index. Blocks follow each other without gaps, and each ends with a
+ * checksum of all its bytes. So a block ends where the checksum of the bytes since its start is
+ * found. Blocks after a damaged block cannot be found. Postings and pages are skipped. Used once,
+ * by one thread.
  */
 final class BlockSearch {
   /** Greater than every block that is written: a block ends with the entry that fills it. */
@@ -28,19 +27,22 @@ final class BlockSearch {
 
   private static final int READ_BYTES = 256 << 10;
 
+  /** The only byte of the block that follows the last data block. */
+  private static final int END_OF_DATA = 3;
+
   private final Path path;
   private final StoredFile file;
   private final long end;
   private final Partitioner partitioner;
   private final IntConsumer bytesRead;
-  private final ByteWriter index = new ByteWriter(4 << 10);
+
   private final BlockCursor cursor = new BlockCursor();
   private byte[] lastKey = RowKeys.LOWEST;
-  private int blockCount;
+
   private boolean complete;
 
-  /** True if the last found block has postings. */
-  private boolean isOfPostings;
+  /** True if the last found block is a data block. */
+  private boolean isData;
 
   /** Bytes read from the file, from the start of the current block on. */
   private byte[] bytes = new byte[READ_BYTES];
@@ -49,52 +51,49 @@ final class BlockSearch {
   private long position;
 
   /**
-   * @param end end of the data, or of the file when that is unknown
+   * @param start the position of a block
    */
   BlockSearch(
-      Path path, StoredFile file, long end, Partitioner partitioner, IntConsumer bytesRead) {
+      Path path, StoredFile file, long start, Partitioner partitioner, IntConsumer bytesRead)
+      throws IOException {
     this.path = path;
     this.file = file;
-    this.end = end;
+    this.position = start;
+    this.end = file.size();
     this.partitioner = partitioner;
     this.bytesRead = bytesRead;
-    index.putInt(0);
   }
 
-  /** Continues by at least one block; true at the end of the search. */
-  boolean run(BooleanSupplier pause) throws IOException {
-    do {
-      if (position == end) {
-        complete = true;
-        return true;
-      }
-      int block = blockLength();
-      if (block == 0 || complete) {
-        return true;
-      }
-      if (!isOfPostings) {
-        addToIndex(block);
-      }
+  /** Returns the content of the block that tells a search that it has found all data blocks. */
+  static ByteWriter endOfData() {
+    ByteWriter content = new ByteWriter(1);
+    content.putByte(END_OF_DATA);
+    return content;
+  }
+
+  /** Finds the next data block. Returns null after the last one, and at a damaged block. */
+  @Nullable Extent next() throws IOException {
+    for (int block = blockLength(); block > 0 && !complete; block = blockLength()) {
+      Extent found = new Extent(position, block);
       skip(block);
-    } while (!pause.getAsBoolean());
-    return false;
+      if (isData) {
+        return found;
+      }
+    }
+    return null;
   }
 
-  /** Returns whether all blocks up to the end of the data were found. */
+  /** Returns a divider for the block that was found last. */
+  byte[] divider() {
+    return RowKeys.after(lastKey, 0, lastKey.length);
+  }
+
+  /** Returns whether the search has reached the end of the data. */
   boolean isComplete() {
     return complete;
   }
 
-  int blockCount() {
-    return blockCount;
-  }
-
-  SSTableIndex index() throws IOException {
-    index.setInt(0, blockCount);
-    return SSTableIndex.read(path, index.toBytes(), Arena.ofAuto());
-  }
-
-  /** Length of the data block that begins here; 0 when there is none. */
+  /** Length of the block that begins here; 0 when there is none. */
   private int blockLength() throws IOException {
     CRC32C crc = new CRC32C();
     for (int at = 0; at + 4 <= MAX_BLOCK_BYTES; at++) {
@@ -126,10 +125,7 @@ final class BlockSearch {
     return true;
   }
 
-  /**
-   * Returns whether the bytes are the next data block. At the filter, which follows the last one,
-   * the search is complete.
-   */
+  /** Returns whether the bytes are the next block, and notes its kind. */
   private boolean isBlock(int blockBytes) {
     byte[] content;
     try {
@@ -137,19 +133,14 @@ final class BlockSearch {
     } catch (IOException e) {
       return false; // the checksum was right by chance
     }
-    if (content.length < 5) {
+    if (content.length == 0) {
       return false;
     }
-    if (content[0] > 0) {
-      // A filter begins with the number of probes, postings with 0, data with 80 or more.
-      complete = true;
+    complete = content[0] == END_OF_DATA;
+    isData = BlockUnpacker.isPacked(content);
+    if (!isData) {
       return true;
     }
-    isOfPostings = !BlockUnpacker.isPacked(content);
-    if (isOfPostings) {
-      return true;
-    }
-
     try {
       cursor.reset(BlockUnpacker.unpacked(path, content, content.length, partitioner));
       if (!cursor.next() || compareToLast() <= 0) {
@@ -167,14 +158,6 @@ final class BlockSearch {
 
   private int compareToLast() {
     return Arrays.compareUnsigned(cursor.key, 0, cursor.keyLength, lastKey, 0, lastKey.length);
-  }
-
-  private void addToIndex(int blockBytes) {
-    byte[] divider = RowKeys.after(lastKey, 0, lastKey.length);
-    index.putLong(position);
-    index.putInt(blockBytes);
-    index.putLengthPrefixed(divider, 0, divider.length);
-    blockCount++;
   }
 
   private void skip(int blockBytes) {

@@ -19,7 +19,7 @@ final class BlockStretch {
 
   private final Path path;
   private final StoredFile file;
-  private final SSTableIndex index;
+
   private final IntConsumer bytesRead;
   private byte[] stored = RowKeys.LOWEST;
   private long storedPosition;
@@ -31,10 +31,10 @@ final class BlockStretch {
   /**
    * @param bytesRead told the size of each read
    */
-  BlockStretch(Path path, StoredFile file, SSTableIndex index, IntConsumer bytesRead) {
+  BlockStretch(Path path, StoredFile file, IntConsumer bytesRead) {
     this.path = path;
     this.file = file;
-    this.index = index;
+
     this.bytesRead = bytesRead;
   }
 
@@ -43,22 +43,16 @@ final class BlockStretch {
   }
 
   /** The verified content of a block. The caller may change it; it is valid until the next call. */
-  ByteWriter content(int block) throws IOException {
-    long position = index.position(block);
-    int length = index.storedLength(block);
+  ByteWriter content(long position, int length) throws IOException {
     if (position < storedPosition || position + length > storedPosition + storedLength) {
-      read(block, position);
+      readAhead(position, length);
     }
     StoredBlock.content(path, position, stored, (int) (position - storedPosition), length, content);
     return content;
   }
 
-  private void read(int first, long position) throws IOException {
-    int least = index.storedLength(first);
-    int wanted = least;
-    for (int next = first + 1; next < index.blockCount() && wanted < READ_BYTES; next++) {
-      wanted += index.storedLength(next);
-    }
+  private void readAhead(long position, int least) throws IOException {
+    int wanted = Math.max(least, Math.clamp(file.size() - position, 0, READ_BYTES));
     try {
       read(position, wanted);
     } catch (IOException e) {

@@ -1,219 +1,219 @@
 package io.quorate.sstable.file;
 
-import static java.lang.foreign.ValueLayout.JAVA_BYTE;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
-
 import io.quorate.environment.CorruptFileException;
-import io.quorate.environment.FileSystem.StoredFile;
-import io.quorate.environment.Invariant;
-import io.quorate.sstable.row.ByteWriter;
+import io.quorate.sstable.row.ByteReader;
 import java.io.IOException;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.SegmentAllocator;
-import java.lang.foreign.ValueLayout;
-import java.nio.ByteOrder;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * Tells which partitions an SSTable does not have. The keys are 64-bit hashes: one of the
- * partition's token, and another one when the partition has a head.
+ * Tells which partitions an SSTable does not have. A partition is entered under a hash of its
+ * token. A partition with a head is entered a second time, under other bits on the same page. Safe
+ * for concurrent use.
  *
- * <p>All bits of a key are in one run of 512 bits, so that a lookup costs one cache miss (Putze,
- * Sanders, Singler: Cache-, Hash- and Space-Efficient Bloom Filters, 2007). This lowers the
- * precision, which a tenth more bits makes up for. The bits are outside the heap.
+ * <p>All bits of a key are in one run of 512 bits, so that a lookup reads one place in memory
+ * (Putze, Sanders, Singler: Cache-, Hash- and Space-Efficient Bloom Filters, 2007). This lowers the
+ * precision, which a tenth more bits makes up for.
+ *
+ * <p>The tokens are divided into ranges, and each range has a <em>group</em> of runs. The runs of a
+ * group are stored in consecutive pages. Only the list of groups is in memory, and a shortcut into
+ * the {@link BlockCache} for each page. A lookup finds the group by the token, computes the
+ * position of the page from the hash, and tests the bits where the page lies in the block cache.
  *
  * <pre>
- * Filter := probes u8 | word u64 * (8 * runCount)
+ * Section := probes u8 | (lastToken i64 | position i64 | runCount u32) * groupCount
+ * Page    := kind u8 (2) | run * 64                 the last page of a group may have fewer runs
  * </pre>
  */
 final class BloomFilter {
-  private static final int WORDS_PER_RUN = 8;
-  private static final int RUN_BYTES = WORDS_PER_RUN * Long.BYTES;
-  private static final int BATCH_KEYS = 64;
-  private static final ValueLayout.OfLong STORED_WORD = JAVA_LONG.withOrder(ByteOrder.BIG_ENDIAN);
-  private static final long HEAD_SALT = 0x9E37_79B9_7F4A_7C15L;
+  static final int PAGE_KIND = 2;
+  static final int RUN_BYTES = 64;
+  static final int PAGE_RUNS = 64;
 
-  /**
-   * Collects the keys of an SSTable until their number is known. Most of them are outside the heap,
-   * since there may be millions. Not thread-safe.
-   */
-  static final class Builder {
-    private static final int PIECE_KEYS = 8 << 10;
+  private static final int STORED_PAGE_BYTES = storedBytes(PAGE_RUNS);
+  private static final int GROUP_BYTES = 20;
+  private static final long SALT = 0x9E37_79B9_7F4A_7C15L;
 
-    private final NativeMemory memory = new NativeMemory();
-    private final List<MemorySegment> fullPieces = new ArrayList<>();
-    private final long[] piece = new long[PIECE_KEYS];
-    private int pieceKeys;
+  /** The number of bits that {@link #glance} tests. One in eight absent keys has them all. */
+  private static final int GLANCE_PROBES = 3;
 
-    /** Adds a partition. */
-    void addPartition(long token) {
-      add(partitionHash(token));
-    }
+  /** A lookup in the cache gives 0 for an absent key, 1 for a possible key, or this number. */
+  private static final int NOT_CACHED = -1;
 
-    /** Adds that a partition has a head. */
-    void addHead(long token) {
-      add(headHash(token));
-    }
-
-    private void add(long hash) {
-      if (pieceKeys == PIECE_KEYS) {
-        fullPieces.add(memory.allocateFrom(JAVA_LONG, piece));
-        pieceKeys = 0;
-      }
-      piece[pieceKeys++] = hash;
-    }
-
-    /** Makes the filter, which is valid until {@link #free}. Called once. */
-    BloomFilter build(double falsePositiveChance) {
-      int keyCount = fullPieces.size() * PIECE_KEYS + pieceKeys;
-      BloomFilter filter = forKeys(keyCount, falsePositiveChance, memory);
-      // The last piece comes first, since its array is then used to read the others.
-      filter.addAll(piece, pieceKeys);
-      for (MemorySegment full : fullPieces) {
-        MemorySegment.copy(full, JAVA_LONG, 0, piece, 0, PIECE_KEYS);
-        filter.addAll(piece, PIECE_KEYS);
-      }
-      return filter;
-    }
-
-    /** Frees the memory. May be called again. */
-    void free() {
-      memory.free();
-    }
-  }
-
+  private final BlockFile file;
+  private final BlockCache.OfTable cached;
   private final int probes;
-  private final MemorySegment words;
-  private final int runCount;
+  private final long[] lastTokens;
+  private final long[] positions;
+  private final int[] runCounts;
 
-  private BloomFilter(int probes, MemorySegment words) {
-    this.probes = probes;
-    this.words = words;
-    this.runCount = (int) (words.byteSize() / RUN_BYTES);
+  /** The index in {@link #shortcuts} of each group's first page. */
+  private final int[] firstPages;
+
+  private final AtomicLongArray shortcuts;
+
+  /** Reads the section of the filter. */
+  BloomFilter(BlockFile file, byte[] section) throws CorruptFileException {
+    if (section.length == 1 || section.length % GROUP_BYTES != 1) {
+      throw new CorruptFileException(file.path(), "filter of " + section.length + " bytes");
+    }
+    this.file = file;
+    this.cached = file.cached();
+    ByteReader in = new ByteReader();
+    in.over(section, 0, section.length);
+    probes = in.readByte();
+    int groupCount = section.length / GROUP_BYTES;
+    lastTokens = new long[groupCount];
+    positions = new long[groupCount];
+    runCounts = new int[groupCount];
+    firstPages = new int[groupCount];
+    int pageCount = 0;
+    for (int group = 0; group < groupCount; group++) {
+      lastTokens[group] = in.readLong();
+      positions[group] = in.readLong();
+      runCounts[group] = in.readInt();
+      firstPages[group] = pageCount;
+      pageCount += Math.ceilDiv(runCounts[group], PAGE_RUNS);
+    }
+    shortcuts = new AtomicLongArray(pageCount);
   }
 
-  private static BloomFilter forKeys(
-      int keyCount, double falsePositiveChance, SegmentAllocator memory) {
-    Invariant.check(
-        falsePositiveChance > 0 && falsePositiveChance <= 1, "a chance is within (0, 1]");
-    double bitsPerKey = -Math.log(falsePositiveChance) / (Math.log(2) * Math.log(2)) * 1.1;
-    int probes = Math.max(1, (int) Math.round(bitsPerKey * Math.log(2)));
-    long runs = Math.max(1, (long) Math.ceil(bitsPerKey * keyCount / 512));
-    return new BloomFilter(
-        Math.min(probes, 30), memory.allocate(Math.min(runs, 1 << 24) * RUN_BYTES, RUN_BYTES));
-  }
-
-  /**
-   * Reads a filter, a piece at a time.
-   *
-   * @param position of the stored block
-   * @param length of the stored block
-   * @param memory holds the filter
-   */
-  static BloomFilter read(
-      Path path, StoredFile file, long position, int length, SegmentAllocator memory)
-      throws IOException {
-    long wordBytes = length - StoredBlock.TRAILER_BYTES - 1L;
-    if (wordBytes < RUN_BYTES) {
-      throw new CorruptFileException(path, "filter of " + length + " bytes");
-    }
-    // The number of probes is the byte before the first run, which is aligned.
-    MemorySegment content = memory.allocate(RUN_BYTES + wordBytes, RUN_BYTES);
-    StoredBlock.read(path, file, position, content.asSlice(RUN_BYTES - 1));
-    MemorySegment words = content.asSlice(RUN_BYTES);
-    for (int i = 0; i < wordBytes / Long.BYTES; i++) {
-      words.setAtIndex(JAVA_LONG, i, words.getAtIndex(STORED_WORD, i));
-    }
-    return new BloomFilter(content.get(JAVA_BYTE, RUN_BYTES - 1), words);
-  }
-
-  int runCount() {
-    return runCount;
-  }
-
-  /** Writes a part of the content: the runs from {@code first} to before {@code end}. */
-  void write(ByteWriter out, int first, int end) {
-    if (first == 0) {
-      out.putByte(probes);
-    }
-    for (int i = first * WORDS_PER_RUN; i < end * WORDS_PER_RUN; i++) {
-      out.putLong(words.getAtIndex(JAVA_LONG, i));
-    }
+  long memoryBytes() {
+    return (long) lastTokens.length * (GROUP_BYTES + Integer.BYTES)
+        + (long) shortcuts.length() * Long.BYTES;
   }
 
   static long partitionHash(long token) {
     return mix(token);
   }
 
-  static long headHash(long token) {
-    return mix(token ^ HEAD_SALT);
+  /** Returns the state from which the bits of a head are drawn. */
+  static long headState(long token) {
+    return mix(token ^ SALT);
+  }
+
+  /** Returns the run of a head: another run on the page of its partition. */
+  static int headRun(int run, long state, int runCount) {
+    int first = run / PAGE_RUNS * PAGE_RUNS;
+    return first + run(state * SALT, Math.min(PAGE_RUNS, runCount - first));
   }
 
   /**
-   * Adds keys in batches: the first bit of each key, then the second bit of each. A change of a
-   * word waits for the previous change of the same word, so neighbouring changes should hit
-   * different words. The positions of the bits are computed before.
+   * Tests the first bits of a partition, without a branch that depends on them. Returns 0 if it is
+   * absent, and 1 if {@link #mayContain} must tell.
    */
-  private void addAll(long[] hashes, int count) {
-    long[] runs = new long[BATCH_KEYS];
-    long[] states = new long[BATCH_KEYS];
-    long[] bits = new long[BATCH_KEYS];
-    for (int from = 0; from < count; from += BATCH_KEYS) {
-      int batch = Math.min(BATCH_KEYS, count - from);
-      for (int i = 0; i < batch; i++) {
-        runs[i] = (long) run(hashes[from + i]) * Long.SIZE;
-        states[i] = hashes[from + i] * HEAD_SALT;
-      }
-      for (int probe = 0; probe < probes; probe++) {
-        for (int i = 0; i < batch; i++) {
-          long state = states[i];
-          bits[i] = runs[i] + bit(state);
-          states[i] = next(state, probe);
-        }
-        set(bits, batch);
-      }
+  long glance(long token) {
+    long hash = partitionHash(token);
+    int group = groupOf(token);
+    int run = run(hash, runCounts[group]);
+    return test(group, run, firstState(hash), Math.min(probes, GLANCE_PROBES)) & 1;
+  }
+
+  /** Looks the head of a partition up in the cache alone. Returns true if it cannot tell. */
+  boolean mayHaveHead(long token) {
+    int group = groupOf(token);
+    long state = headState(token);
+    int run = headRun(run(partitionHash(token), runCounts[group]), state, runCounts[group]);
+    return test(group, run, state, probes) != 0;
+  }
+
+  /** Tests bits of a run in the cache. Returns 1 if all are set, 0, or {@link #NOT_CACHED}. */
+  private int test(int group, int run, long firstState, int count) {
+    int page = firstPages[group] + run / PAGE_RUNS;
+    long shortcut = shortcuts.getAcquire(page);
+    if (shortcut == BlockCache.NO_SHORTCUT) {
+      return NOT_CACHED;
     }
-  }
-
-  private void set(long[] bits, int count) {
-    for (int i = 0; i < count; i++) {
-      long word = bits[i] >>> 6;
-      words.setAtIndex(JAVA_LONG, word, words.getAtIndex(JAVA_LONG, word) | 1L << bits[i]);
+    int all = 1;
+    long state = firstState;
+    for (int probe = 0; probe < count; probe++) {
+      int bit = bit(state);
+      all &= cached.byteAt(shortcut, offset(run, bit)) >> (bit & 7);
+      state = nextState(state, probe);
     }
+    return cached.isValid(shortcut) ? all : NOT_CACHED;
   }
 
-  /** The next bit of a run, from the state of a key's probes. */
-  private static long bit(long state) {
-    return state >>> 55;
+  /** Looks a partition up, and loads its page if necessary. */
+  boolean mayContain(long token, BlockBuffers buffers, boolean waits) throws IOException {
+    long hash = partitionHash(token);
+    int group = groupOf(token);
+    int run = run(hash, runCounts[group]);
+    int found = test(group, run, firstState(hash), probes);
+    return found == NOT_CACHED ? load(group, run, hash, buffers, waits) : found == 1;
   }
 
-  private static long next(long state, int probe) {
-    return (state << 9 | state >>> 55) * 5 + probe;
-  }
-
-  /** The first of the bits that {@link #mayContain} looks at. */
-  long firstBit(long hash) {
-    int bit = (int) bit(hash * HEAD_SALT);
-    return words.getAtIndex(JAVA_LONG, run(hash) + (bit >>> 6)) >>> bit & 1;
-  }
-
-  boolean mayContain(long hash) {
-    int run = run(hash);
-    long state = hash * HEAD_SALT;
-    for (int i = 0; i < probes; i++) {
-      int bit = (int) bit(state);
-      if ((words.getAtIndex(JAVA_LONG, run + (bit >>> 6)) & 1L << bit) == 0) {
+  /** Tests the bits of a partition in a copy of its page, and renews the shortcut to the page. */
+  private boolean load(int group, int run, long hash, BlockBuffers buffers, boolean waits)
+      throws IOException {
+    byte[] page =
+        new CachedBlocks(file, buffers, waits)
+            .page(pagePosition(group, run), storedLength(group, run));
+    shortcuts.setRelease(
+        firstPages[group] + run / PAGE_RUNS, cached.shortcut(pagePosition(group, run)));
+    long state = firstState(hash);
+    for (int probe = 0; probe < probes; probe++) {
+      int bit = bit(state);
+      if ((page[offset(run, bit)] >> (bit & 7) & 1) == 0) {
         return false;
       }
-      state = next(state, i);
+      state = nextState(state, probe);
     }
     return true;
   }
 
-  private int run(long hash) {
-    return (int) Math.unsignedMultiplyHigh(hash, runCount) * WORDS_PER_RUN;
+  /** Reads all pages from the file, and verifies them. */
+  void verify() throws IOException {
+    for (int group = 0; group < runCounts.length; group++) {
+      for (int run = 0; run < runCounts[group]; run += PAGE_RUNS) {
+        StoredBlock.read(
+            file.path(), file.file(), pagePosition(group, run), storedLength(group, run));
+      }
+    }
+  }
+
+  /** Returns the first group that does not end before a token, or else the last group. */
+  private int groupOf(long token) {
+    int low = 0;
+    for (int count = lastTokens.length; count > 1; count -= count / 2) {
+      low += lastTokens[low + count / 2 - 1] < token ? count / 2 : 0;
+    }
+    return low;
+  }
+
+  private long pagePosition(int group, int run) {
+    return positions[group] + (long) (run / PAGE_RUNS) * STORED_PAGE_BYTES;
+  }
+
+  private int storedLength(int group, int run) {
+    return storedBytes(Math.min(PAGE_RUNS, runCounts[group] - run / PAGE_RUNS * PAGE_RUNS));
+  }
+
+  private static int storedBytes(int runs) {
+    return 1 + runs * RUN_BYTES + StoredBlock.TRAILER_BYTES;
+  }
+
+  /** Returns the offset of a bit's byte in its page. */
+  private static int offset(int run, int bit) {
+    return 1 + run % PAGE_RUNS * RUN_BYTES + (bit >>> 3);
+  }
+
+  /** Returns the run of a key within its group. */
+  static int run(long hash, int runCount) {
+    return (int) Math.unsignedMultiplyHigh(hash, runCount);
+  }
+
+  /** Returns the state from which the bits of a key are drawn. */
+  static long firstState(long hash) {
+    return hash * SALT;
+  }
+
+  static long nextState(long state, int probe) {
+    return Long.rotateLeft(state, 9) * 5 + probe;
+  }
+
+  /** Returns the bit within the run that a state selects. */
+  static int bit(long state) {
+    return (int) (state >>> 55);
   }
 
   /** The finalizer of Murmur3. It spreads tokens that were chosen with equal high bits. */
@@ -222,9 +222,5 @@ final class BloomFilter {
     hash = (hash ^ hash >>> 33) * 0xFF51_AFD7_ED55_8CCDL;
     hash = (hash ^ hash >>> 33) * 0xC4CE_B9FE_1A85_EC53L;
     return hash ^ hash >>> 33;
-  }
-
-  long memoryBytes() {
-    return words.byteSize();
   }
 }

@@ -9,8 +9,17 @@ public final class LostTokens {
   private final List<TokenRange> ranges = new ArrayList<>();
   private int blocks;
 
-  /** Adds the tokens of one or more blocks. Blocks must come in order, or the last ones first. */
-  void add(TokenRange block) {
+  /** The least token that the SSTable may have. */
+  private long leastToken = Long.MIN_VALUE;
+
+  /** Tells that the SSTable has no token below this one. */
+  void beginAt(long token) {
+    leastToken = token;
+  }
+
+  /** Adds the tokens of one or more blocks. Blocks must come in order. */
+  void add(long first, long last) {
+    TokenRange block = new TokenRange(Math.clamp(leastToken, first, last), last);
     blocks++;
     if (!ranges.isEmpty() && ranges.getLast().last() >= block.first() - 1) {
       TokenRange before = ranges.removeLast();

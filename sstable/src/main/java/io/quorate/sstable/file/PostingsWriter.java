@@ -12,33 +12,27 @@ import java.util.Arrays;
  * and written as a <em>segment</em> each time that the memory is full. Each segment belongs to a
  * range of keys.
  *
- * <pre>
- * Directory := segment*
- * Segment   := lastLength uvarint | its last candidate | isComplete u8
- *            | indexLength uvarint | {@link SSTableIndex} of its blocks, empty without postings
- * </pre>
+ * <p>Each segment has a block index ({@link IndexPage}) of its posting blocks. The
+ * <em>directory</em> of the segments is a block index too: an entry points to the root of a
+ * segment's index, and its divider is the segment's last candidate. A segment that lacks postings
+ * of its rows has no index, and its entry has the stored length 0.
  *
  * <p>The blocks have the searchable form that {@link BlockUnpacker} draws. Not thread-safe.
  */
 final class PostingsWriter {
   private static final int BLOCK_BYTES = 4 << 10;
 
-  /** The file. */
-  interface Blocks {
-    /** Appends a block, and writes its position i64 and stored length u32 to {@code index}. */
-    void append(ByteWriter content, ByteWriter index) throws IOException;
-  }
+  private static final Extent INCOMPLETE = new Extent(0, 0);
 
-  private final Blocks file;
+  private final BlockOutput out;
+  private final BlockCompression compression;
   private final long segmentBytes;
-  private final ByteWriter segments = new ByteWriter(256);
+  private final IndexWriter directory;
 
   private PostingSorter postings;
 
-  /** The {@link SSTableIndex} of the segment that is being written. */
-  private final ByteWriter index = new ByteWriter(256);
-
-  private int blockCount;
+  /** The index of the segment that is being written. */
+  private IndexWriter index;
 
   private final ByteWriter block = new ByteWriter(2 * BLOCK_BYTES);
   private final ByteWriter restarts = new ByteWriter(64);
@@ -48,8 +42,12 @@ final class PostingsWriter {
   /**
    * @param segmentBytes the memory for sorting
    */
-  PostingsWriter(SecondaryIndex secondary, long segmentBytes, Blocks file) {
-    this.file = file;
+  PostingsWriter(
+      SecondaryIndex secondary, long segmentBytes, BlockOutput out, BlockCompression compression) {
+    this.out = out;
+    this.compression = compression;
+    this.directory = new IndexWriter(out::appendPage);
+    this.index = new IndexWriter(out::appendPage);
     this.segmentBytes = segmentBytes;
     this.postings = new PostingSorter(secondary);
   }
@@ -74,26 +72,21 @@ final class PostingsWriter {
     if (last.length == 0) {
       return;
     }
-    index.clear();
-    blockCount = 0;
-    if (postings.isComplete()) {
-      writeBlocks();
-    }
-    segments.putLengthPrefixed(last, 0, last.length);
-    segments.putByte(postings.isComplete() ? 1 : 0);
-    segments.putLengthPrefixed(index.bytes(), 0, index.length());
-
+    directory.add(postings.isComplete() ? writeBlocks() : INCOMPLETE, last);
     postings = new PostingSorter(postings.index());
   }
 
-  /** Writes the postings of a segment. */
-  private void writeBlocks() throws IOException {
+  /** Writes the postings of a segment, and returns the place of the root of their index. */
+  private Extent writeBlocks() throws IOException {
     postings.drain(this::addEntry);
     if (blockEntries > 0) {
       lastKey.putByte(0);
       endBlock(lastKey.bytes(), 0, lastKey.length());
       lastKey.clear();
     }
+    Extent root = out.appendPage(index.finish());
+    index = new IndexWriter(out::appendPage);
+    return root;
   }
 
   private void addEntry(byte[] key, int offset, int length, int termLength) throws IOException {
@@ -122,12 +115,7 @@ final class PostingsWriter {
   private void endBlock(byte[] divider, int offset, int length) throws IOException {
     block.put(restarts.bytes(), 0, restarts.length());
     block.putInt(restarts.length() / Integer.BYTES);
-    if (blockCount++ == 0) {
-      index.putInt(0);
-    }
-    index.setInt(0, blockCount);
-    file.append(block, index);
-    index.putLengthPrefixed(divider, offset, length);
+    index.add(out.append(block, compression), Arrays.copyOfRange(divider, offset, offset + length));
     block.clear();
     restarts.clear();
     blockEntries = 0;
@@ -137,9 +125,9 @@ final class PostingsWriter {
     return Sections.POSTINGS + postings.index().signature();
   }
 
-  /** Writes the last segment to the file, and returns the directory of all segments. */
+  /** Writes the last segment to the file, and returns the root of the directory. */
   ByteWriter finish() throws IOException {
     endSegment();
-    return segments;
+    return directory.finish();
   }
 }

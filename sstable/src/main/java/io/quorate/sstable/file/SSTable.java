@@ -5,7 +5,6 @@ import io.quorate.environment.FileSystem;
 import io.quorate.environment.FileSystem.StoredFile;
 import io.quorate.environment.Invariant;
 import io.quorate.sstable.index.CandidateSearch;
-import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.EntryCursor;
 import io.quorate.sstable.row.MalformedException;
 import io.quorate.sstable.row.Partitioner;
@@ -15,9 +14,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
@@ -25,36 +22,30 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An open SSTable. It is immutable; its index, filter and statistics are in memory, the first two
- * outside the heap. Safe for concurrent use.
+ * An open SSTable. It is immutable. Only its sections are in memory, which take a few kilobytes.
+ * The pages of its indexes and its filter are read through the block cache, like its data. Safe for
+ * concurrent use.
  *
  * <p>References are counted. The version that lists the SSTable holds one, and each read on a pool
  * thread holds another. A read on a shard holds none, so a removed SSTable is released only after
- * each shard has run another task. With the last reference the memory is freed, and the file is
- * closed and, when it is {@link #obsolete}, deleted.
+ * each shard has run another task. With the last reference the file is closed and, when it is
+ * {@link #obsolete}, deleted.
  */
 public final class SSTable {
   private final FileSystem files;
-  private final Path path;
   private final long number;
-  private final StoredFile file;
+  private final BlockFile blocks;
   private final long fileBytes;
   private final boolean lacksEncryption;
-
-  /** Holds the index and the filter. */
-  private final NativeMemory memory;
-
-  private final SSTableIndex index;
-  private final BloomFilter filter;
   private final SSTableStatistics statistics;
-  private final BlockCache cache;
-  private final BlockCache.OfTable cachedBlocks;
+  private final TokenSamples tokens;
+  private final BloomFilter filter;
 
-  /** The segments of each secondary index, by its signature. */
-  private final Map<String, List<PostingSegment>> postings;
+  /** The root of the index of the data blocks. */
+  private final byte[] index;
 
-  private final Map<SSTableIndex, BlockCache.OfTable> cachedPostings = new LinkedHashMap<>();
-  private final Partitioner partitioner;
+  /** The root of the directory of each secondary index, by its signature. */
+  private final Map<String, byte[]> postings = new LinkedHashMap<>();
 
   private final AtomicInteger references = new AtomicInteger(1);
   private final LongAdder falsePositives = new LongAdder();
@@ -63,46 +54,30 @@ public final class SSTable {
   /** See {@code CompactionCandidate}. Changed together with the manifest of the table. */
   private volatile int level;
 
-  private SSTable(
-      FileSystem files,
-      Path path,
-      long number,
-      StoredFile file,
-      NativeMemory memory,
-      SSTableIndex index,
-      BloomFilter filter,
-      SSTableStatistics statistics,
-      Map<String, List<PostingSegment>> postings,
-      int level,
-      BlockCache cache,
-      Partitioner partitioner)
-      throws IOException {
+  private SSTable(FileSystem files, long number, int level, BlockFile blocks) throws IOException {
+    Path path = blocks.path();
     this.files = files;
-    this.path = path;
     this.number = number;
-    this.file = file;
-    this.fileBytes = file.size();
-    this.lacksEncryption = files.lacksEncryption(path);
-    this.memory = memory;
-    this.index = index;
-    this.filter = filter;
-    this.statistics = statistics;
     this.level = level;
-    this.cache = cache;
-    this.cachedBlocks = cache.ofTable(index.blockCount());
-    this.partitioner = partitioner;
+    this.blocks = blocks;
+    this.fileBytes = blocks.file().size();
+    this.lacksEncryption = files.lacksEncryption(path);
 
-    this.postings = postings;
-    postings.values().stream()
-        .flatMap(List::stream)
-        .map(PostingSegment::blocks)
-        .filter(Objects::nonNull)
-        .forEach(blocks -> cachedPostings.put(blocks, cache.ofTable(blocks.blockCount())));
+    Sections sections = Sections.read(path, blocks.file());
+    this.statistics = SSTableStatistics.read(sections.content(Sections.STATISTICS));
+    this.tokens = new TokenSamples(sections.content(Sections.TOKENS), statistics.maxToken());
+    this.filter = new BloomFilter(blocks, sections.content(Sections.FILTER));
+    this.index = IndexPage.checked(path, sections.content(Sections.INDEX));
+    for (String name : sections.names()) {
+      if (name.startsWith(Sections.POSTINGS)) {
+        String signature = name.substring(Sections.POSTINGS.length());
+        postings.put(signature, IndexPage.checked(path, sections.content(name)));
+      }
+    }
   }
 
   /**
-   * Opens an SSTable and verifies all of it but the data blocks, which are verified when they are
-   * read.
+   * Opens an SSTable and verifies its sections. Blocks and pages are verified when they are read.
    *
    * @throws CorruptFileException when the file is damaged
    */
@@ -115,64 +90,42 @@ public final class SSTable {
       Partitioner partitioner)
       throws IOException {
     StoredFile file = files.open(path, FileSystem.Mode.READ);
-    NativeMemory memory = new NativeMemory();
+    BlockCache.OfTable cached = null;
     boolean isOpen = false;
     try {
-      Sections sections = Sections.read(path, file);
-      Sections.Extent filter = sections.extent(Sections.FILTER);
+      cached = cache.ofTable(file.size());
       SSTable table =
-          new SSTable(
-              files,
-              path,
-              number,
-              file,
-              memory,
-              SSTableIndex.read(path, sections.content(Sections.INDEX), memory),
-              BloomFilter.read(path, file, filter.position(), filter.storedLength(), memory),
-              SSTableStatistics.read(sections.content(Sections.STATISTICS)),
-              readPostings(path, sections, memory),
-              level,
-              cache,
-              partitioner);
+          new SSTable(files, number, level, new BlockFile(path, file, cached, partitioner));
       isOpen = true;
       return table;
     } catch (MalformedException e) {
       throw new CorruptFileException(path, String.valueOf(e.getMessage()));
     } finally {
       if (!isOpen) { // also when there is no memory
-        memory.free();
+        if (cached != null) {
+          cached.close();
+        }
         file.close();
       }
     }
   }
 
-  private static Map<String, List<PostingSegment>> readPostings(
-      Path path, Sections sections, NativeMemory memory) throws IOException {
-    Map<String, List<PostingSegment>> postings = new LinkedHashMap<>();
-    for (String name : sections.names()) {
-      if (name.startsWith(Sections.POSTINGS)) {
-        postings.put(
-            name.substring(Sections.POSTINGS.length()),
-            PostingSegment.read(path, sections.content(name), memory));
-      }
-    }
-    return postings;
-  }
-
-  /** Reads everything but the data blocks again, and verifies it. */
+  /** Reads everything but the data blocks from the file, and verifies it. */
   public void verifySections() throws IOException {
-    open(files, path, number, level, cache, partitioner).release();
-    Sections sections = Sections.read(path, file);
-    for (String name : sections.names()) {
-      if (!name.equals(Sections.FILTER)) {
+    try (StoredFile file = files.open(path(), FileSystem.Mode.READ)) {
+      Sections sections = Sections.read(path(), file);
+      for (String name : sections.names()) {
         sections.content(name); // also the sections that this version does not know
       }
     }
-    for (SSTableIndex blocks : cachedPostings.keySet()) {
-      BlockStretch stored = new BlockStretch(path, file, blocks, bytes -> {});
-      for (int block = 0; block < blocks.blockCount(); block++) {
-        stored.content(block);
-      }
+    filter.verify();
+    IndexCursor pages = uncachedIndex();
+    for (int block = 0; block < pages.blockCount(); block++) {
+      pages.moveTo(block);
+    }
+
+    for (byte[] directory : postings.values()) {
+      PostingSegments.verify(path(), blocks.file(), directory);
     }
   }
 
@@ -181,18 +134,19 @@ public final class SSTable {
   }
 
   public Path path() {
-    return path;
+    return blocks.path();
   }
 
   public long fileBytes() {
     return fileBytes;
   }
 
-  /** The memory of the index and the filter. */
+  /** Returns the memory that the indexes and the filter take outside the block cache. */
   public long indexBytes() {
-    return index.memoryBytes()
+    return index.length
         + filter.memoryBytes()
-        + cachedPostings.keySet().stream().mapToLong(SSTableIndex::memoryBytes).sum();
+        + tokens.memoryBytes()
+        + postings.values().stream().mapToLong(root -> root.length).sum();
   }
 
   public int level() {
@@ -208,18 +162,9 @@ public final class SSTable {
   }
 
   /** Estimates the share of the data that is in a range of tokens. Reads no block. */
-  public double shareOf(TokenRange tokens) {
-    double upToEnd = tokens.last() == Long.MAX_VALUE ? 1 : shareBelow(tokens.last() + 1);
-    return upToEnd - shareBelow(tokens.first());
-  }
-
-  private double shareBelow(long token) {
-    long min = statistics.minToken();
-    long max = statistics.maxToken();
-    if (token <= min) {
-      return 0;
-    }
-    return token > max ? 1 : index.blocksBelow(token, min, max) / index.blockCount();
+  public double shareOf(TokenRange range) {
+    double upToEnd = range.last() == Long.MAX_VALUE ? 1 : tokens.shareBelow(range.last() + 1);
+    return upToEnd - tokens.shareBelow(range.first());
   }
 
   /** Returns whether a new file would have the same settings. */
@@ -232,21 +177,31 @@ public final class SSTable {
     return lacksEncryption;
   }
 
-  boolean coversToken(long token) {
+  public boolean coversToken(long token) {
     return token >= statistics.minToken() && token <= statistics.maxToken();
   }
 
   /** Returns 0 if the SSTable does not have a partition, and 1 if {@link #mayContain} must tell. */
-  public long firstFilterBit(long token) {
-    return coversToken(token) ? filter.firstBit(BloomFilter.partitionHash(token)) : 0;
+  public long glanceAtFilter(long token) {
+    return coversToken(token) ? filter.glance(token) : 0;
   }
 
-  public boolean mayContain(long token) {
-    return coversToken(token) && filter.mayContain(BloomFilter.partitionHash(token));
+  /**
+   * Returns whether the SSTable may have a partition with a token.
+   *
+   * @param waits whether a page of the filter that is not in memory is read from the disk
+   * @throws BlockNotResident if the page is not in memory and {@code waits} is false
+   */
+  public boolean mayContain(long token, BlockBuffers buffers, boolean waits) throws IOException {
+    return coversToken(token) && filter.mayContain(token, buffers, waits);
   }
 
+  /**
+   * Returns whether a partition with a token may have a head. It reads no page: call {@link
+   * #mayContain} before, which brings the page into the cache.
+   */
   public boolean mayHaveHead(long token) {
-    return statistics.hasHeads() && filter.mayContain(BloomFilter.headHash(token));
+    return statistics.hasHeads() && filter.mayHaveHead(token);
   }
 
   public void countFalsePositive() {
@@ -287,36 +242,32 @@ public final class SSTable {
   }
 
   /**
-   * Like {@link #scanCursor}, but skips damaged blocks.
+   * Like {@link #scanCursor}, but skips damaged data blocks. A damaged page of the index is a
+   * failure; {@link SalvagedTable} can do without it.
    *
    * @param lost collects the tokens of the skipped blocks
    */
   public EntryCursor salvageCursor(IntConsumer bytesRead, LostTokens lost) {
-    return scan(
-        bytesRead,
-        block ->
-            lost.add(
-                new TokenRange(
-                    block == 0 ? statistics.minToken() : index.leastToken(block - 1),
-                    index.leastToken(block))));
+    lost.beginAt(statistics.minToken());
+    return scan(bytesRead, lost);
   }
 
-  private EntryCursor scan(IntConsumer bytesRead, @Nullable IntConsumer passOver) {
+  private EntryCursor scan(IntConsumer bytesRead, @Nullable LostTokens lost) {
     return new SSTableScan(
-        index,
-        new BlockStretch(path, file, index, bytesRead),
-        partitioner,
+        uncachedIndex(),
+        new BlockStretch(path(), blocks.file(), bytesRead),
+        blocks.partitioner(),
         statistics.maxTimestampMicros(),
-        passOver);
+        lost);
+  }
+
+  private IndexCursor uncachedIndex() {
+    return new IndexCursor(index, new UncachedPages(path(), blocks.file()));
   }
 
   private EntryCursor cursor(BlockBuffers buffers, boolean waits) {
     return new SSTableCursor(
-        index,
-        new Blocks(index, cachedBlocks, buffers, waits),
-        partitioner,
-        buffers.next(),
-        statistics.maxTimestampMicros());
+        index, new CachedBlocks(blocks, buffers, waits), statistics.maxTimestampMicros());
   }
 
   /** Returns the signatures of the secondary indexes that the file has. */
@@ -326,21 +277,18 @@ public final class SSTable {
 
   /**
    * Returns the work of a search for one term, as the number of seeks. Returns {@link
-   * Integer#MAX_VALUE} for all other searches, whose work is not known before.
+   * Integer#MAX_VALUE} for more than {@code most}, and for all other searches, whose work is not
+   * known before.
+   *
+   * @throws BlockNotResident if a page of the directory is not in memory
    */
-  public int seeks(CandidateSearch search) {
-    List<PostingSegment> segments = postings.get(search.index().signature());
-    if (segments == null || !search.terms().isOneTerm()) {
+  public int seeks(CandidateSearch search, int most, BlockBuffers buffers) throws IOException {
+    byte[] directory = postings.get(search.index().signature());
+    if (directory == null || !search.terms().isOneTerm()) {
       return Integer.MAX_VALUE;
     }
-    int seeks = 0;
-    for (PostingSegment segment : segments) {
-      if (!segment.isComplete()) {
-        return Integer.MAX_VALUE;
-      }
-      seeks += search.wants(segment.above(), segment.last()) ? 1 : 0;
-    }
-    return seeks;
+    return new PostingSegments(directory, new CachedBlocks(blocks, buffers, false), search)
+        .count(most);
   }
 
   /**
@@ -352,75 +300,13 @@ public final class SSTable {
    */
   public void search(CandidateSearch search, int effort, BlockBuffers buffers, boolean waits)
       throws IOException {
-    List<PostingSegment> segments = postings.get(search.index().signature());
-    if (segments == null) {
-      search.scan(cursor(buffers, waits), RowKeys.LOWEST, null, effort);
-      return;
-    }
-    ByteWriter buffer = buffers.next();
-    int left = effort;
-    for (PostingSegment segment : segments) {
-      if (!search.wants(segment.above(), segment.last())) {
-        continue;
-      }
-      SSTableIndex blocks = segment.blocks();
-      if (segment.needsScan(search.terms())) {
-        left -= search.scan(cursor(buffers, waits), segment.above(), segment.last(), left);
-      } else if (blocks != null) {
-        BlockCache.OfTable cached = Objects.requireNonNull(cachedPostings.get(blocks));
-        Blocks stored = new Blocks(blocks, cached, buffers, waits);
-        EntryCursor cursor = new SSTableCursor(blocks, stored, partitioner, buffer, Long.MAX_VALUE);
-        left -= search.search(cursor, Integer.MAX_VALUE);
-      }
-      if (left <= 0) {
-        search.endAt(segment.last());
-        return;
-      }
-    }
-  }
-
-  /** The blocks for a cursor: the data blocks, or those of a segment of postings. */
-  private final class Blocks implements SSTableCursor.Blocks {
-    private final SSTableIndex index;
-    private final BlockCache.OfTable cachedBlocks;
-    private final BlockBuffers buffers;
-    private final boolean waits;
-
-    /**
-     * @param waits whether blocks that are not in memory are read from the disk
-     */
-    Blocks(
-        SSTableIndex index, BlockCache.OfTable cachedBlocks, BlockBuffers buffers, boolean waits) {
-      this.index = index;
-      this.cachedBlocks = cachedBlocks;
-      this.buffers = buffers;
-      this.waits = waits;
-    }
-
-    @Override
-    public Path path() {
-      return path;
-    }
-
-    @Override
-    public void read(int block, ByteWriter buffer, boolean mayBePacked) throws IOException {
-      if (cachedBlocks.find(block, buffer)) {
-        return;
-      }
-      long position = index.position(block);
-      int length = index.storedLength(block);
-      boolean isAdmitted = cache.admits();
-      boolean unpacks = isAdmitted || !mayBePacked;
-      if (waits) {
-        BlockReader.read(path, file, position, length, partitioner, buffer, unpacks);
-      } else if (!buffers.mayUnpack()
-          || !BlockReader.readFromPageCache(
-              path, file, position, length, partitioner, buffer, unpacks)) {
-        throw new BlockNotResident();
-      }
-      if (isAdmitted) {
-        cachedBlocks.put(block, buffer.bytes(), buffer.length());
-      }
+    byte[] directory = postings.get(search.index().signature());
+    EntryCursor rows = cursor(buffers, waits);
+    if (directory == null) {
+      search.scan(rows, RowKeys.LOWEST, null, effort);
+    } else {
+      new PostingSegments(directory, new CachedBlocks(blocks, buffers, waits), search)
+          .search(rows, effort);
     }
   }
 
@@ -437,12 +323,10 @@ public final class SSTable {
     int left = references.decrementAndGet();
     Invariant.check(left >= 0, "references are given back once", left, 0);
     if (left == 0) {
-      cachedBlocks.close();
-      cachedPostings.values().forEach(BlockCache.OfTable::close);
-      memory.free();
-      file.close();
+      blocks.cached().close();
+      blocks.file().close();
       if (obsolete) {
-        files.delete(path);
+        files.delete(path());
       }
     }
   }
@@ -454,6 +338,6 @@ public final class SSTable {
 
   @Override
   public String toString() {
-    return String.valueOf(path.getFileName());
+    return String.valueOf(path().getFileName());
   }
 }

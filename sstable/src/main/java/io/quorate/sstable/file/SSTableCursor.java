@@ -4,9 +4,8 @@ import io.quorate.environment.CorruptFileException;
 import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.EntryCursor;
 import io.quorate.sstable.row.MalformedException;
-import io.quorate.sstable.row.Partitioner;
+import io.quorate.sstable.row.RowKeys;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Arrays;
 
 /**
@@ -18,21 +17,8 @@ import java.util.Arrays;
  */
 final class SSTableCursor extends EntryCursor {
 
-  /** The source of blocks: memory alone, or memory and the disk. */
-  interface Blocks {
-    /**
-     * Replaces the content of the buffer by a block.
-     *
-     * @param mayBePacked whether the block need not be searchable
-     */
-    void read(int block, ByteWriter buffer, boolean mayBePacked) throws IOException;
-
-    Path path();
-  }
-
-  private final SSTableIndex index;
-  private final Blocks blocks;
-  private final ByteWriter buffer;
+  private final IndexCursor index;
+  private final CachedBlocks blocks;
   private final long newestMicros;
   private final BlockCursor cursor = new BlockCursor();
   private final PackedEntries packed;
@@ -42,20 +28,17 @@ final class SSTableCursor extends EntryCursor {
   /** True if the current block is packed. Then {@link #packed} reads it, else {@link #cursor}. */
   private boolean isPacked;
 
+  /** The array that holds the current block. */
+  private byte[] content = RowKeys.LOWEST;
+
   /**
-   * @param buffer holds the current block
+   * @param root the root of the block index
    * @param newestMicros the greatest timestamp in the SSTable
    */
-  SSTableCursor(
-      SSTableIndex index,
-      Blocks blocks,
-      Partitioner partitioner,
-      ByteWriter buffer,
-      long newestMicros) {
-    this.index = index;
+  SSTableCursor(byte[] root, CachedBlocks blocks, long newestMicros) {
+    this.index = new IndexCursor(root, blocks);
     this.blocks = blocks;
-    this.packed = new PackedEntries(partitioner);
-    this.buffer = buffer;
+    this.packed = new PackedEntries(blocks.file().partitioner());
     this.newestMicros = newestMicros;
   }
 
@@ -70,12 +53,14 @@ final class SSTableCursor extends EntryCursor {
       return;
     }
     open = false;
-    blocks.read(wanted, buffer, mayBePacked);
-    isPacked = BlockUnpacker.isPacked(buffer.bytes());
+    index.moveTo(wanted);
+    ByteWriter buffer = blocks.block(index.position(), index.storedLength(), mayBePacked);
+    content = buffer.bytes();
+    isPacked = BlockUnpacker.isPacked(content);
     if (isPacked) {
-      packed.over(buffer.bytes(), buffer.length());
+      packed.over(content, buffer.length());
     } else {
-      cursor.reset(buffer.bytes(), buffer.length());
+      cursor.reset(content, buffer.length());
     }
     block = wanted;
     open = true;
@@ -83,7 +68,7 @@ final class SSTableCursor extends EntryCursor {
 
   @Override
   public boolean seekAtOrAfter(byte[] key, int length) throws IOException {
-    int wanted = index.blockOf(key, length);
+    int wanted = index.seek(key, length);
     if (wanted == index.blockCount()) {
       return false;
     }
@@ -127,12 +112,12 @@ final class SSTableCursor extends EntryCursor {
 
   private CorruptFileException malformed(RuntimeException e) {
     return new CorruptFileException(
-        blocks.path(), "block " + block + " is malformed: " + e.getMessage());
+        blocks.file().path(), "block " + block + " is malformed: " + e.getMessage());
   }
 
   @Override
   public boolean seekBefore(byte[] key, int length) throws IOException {
-    int wanted = index.blockOf(key, length);
+    int wanted = index.seek(key, length);
     if (wanted == index.blockCount()) {
       openBlock(wanted - 1, false);
       cursor.afterLast();
@@ -188,7 +173,7 @@ final class SSTableCursor extends EntryCursor {
 
   private boolean stand() {
     keyOffset = 0;
-    valueBytes = buffer.bytes();
+    valueBytes = content;
     if (isPacked) {
       keyBytes = packed.key;
       keyLength = packed.keyLength;

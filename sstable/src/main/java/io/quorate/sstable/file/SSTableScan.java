@@ -7,7 +7,6 @@ import io.quorate.sstable.row.MalformedException;
 import io.quorate.sstable.row.Partitioner;
 import java.io.IOException;
 import java.util.Arrays;
-import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  * make them searchable. Not thread-safe.
  */
 final class SSTableScan extends EntryCursor {
-  private final SSTableIndex index;
+  private final IndexCursor index;
   private final BlockStretch blocks;
   private final long newestMicros;
-  private final @Nullable IntConsumer passOver;
+  private final @Nullable LostTokens lost;
   private final PackedEntries packed;
 
   private int block = -1;
@@ -28,20 +27,20 @@ final class SSTableScan extends EntryCursor {
 
   /**
    * @param newestMicros the greatest timestamp in the SSTable
-   * @param passOver told the numbers of damaged blocks, which are skipped; null when damage is a
+   * @param lost collects the tokens of damaged blocks, which are skipped; null when damage is a
    *     failure
    */
   SSTableScan(
-      SSTableIndex index,
+      IndexCursor index,
       BlockStretch blocks,
       Partitioner partitioner,
       long newestMicros,
-      @Nullable IntConsumer passOver) {
+      @Nullable LostTokens lost) {
     this.index = index;
     this.blocks = blocks;
     this.packed = new PackedEntries(partitioner);
     this.newestMicros = newestMicros;
-    this.passOver = passOver;
+    this.lost = lost;
   }
 
   @Override
@@ -69,8 +68,9 @@ final class SSTableScan extends EntryCursor {
   private void open(int wanted) throws IOException {
     block = wanted;
     standing = false;
+    index.moveTo(wanted);
     try {
-      ByteWriter content = blocks.content(wanted);
+      ByteWriter content = blocks.content(index.position(), index.storedLength());
       packed.over(content.bytes(), content.length());
       valueBytes = content.bytes();
     } catch (CorruptFileException e) {
@@ -78,12 +78,19 @@ final class SSTableScan extends EntryCursor {
     }
   }
 
-  private void passOverOrFail(CorruptFileException damage) throws CorruptFileException {
-    if (passOver == null) {
+  private void passOverOrFail(CorruptFileException damage) throws IOException {
+    if (lost == null) {
       throw damage;
     }
-    passOver.accept(block);
+    lost.add(block == 0 ? Long.MIN_VALUE : tokenAfter(block - 1), tokenAfter(block));
     packed.end();
+  }
+
+  /** Returns the token of a block's divider. The block has no greater token, the next no less. */
+  private long tokenAfter(int wanted) throws IOException {
+    index.moveTo(wanted);
+    byte[] divider = index.divider();
+    return IndexPage.prefix(divider, 0, divider.length);
   }
 
   private boolean nextInBlock() throws IOException {
@@ -105,7 +112,7 @@ final class SSTableScan extends EntryCursor {
 
   @Override
   public boolean seekAtOrAfter(byte[] key, int length) throws IOException {
-    int wanted = index.blockOf(key, length);
+    int wanted = index.seek(key, length);
     if (wanted == index.blockCount()) {
       block = wanted;
       standing = false;

@@ -28,9 +28,13 @@ import java.util.zip.CRC32C;
  * </pre>
  */
 final class Sections {
+  /** Follows the last data block; see {@link BlockSearch}. */
+  static final String END_OF_DATA = "end";
+
   static final String FILTER = "filter";
   static final String STATISTICS = "statistics";
   static final String INDEX = "index";
+  static final String TOKENS = "tokens";
 
   /** The name of a secondary index's section is this prefix and the signature of the index. */
   static final String POSTINGS = "postings/";
@@ -43,9 +47,6 @@ final class Sections {
   private static final int VERSION = 5;
   private static final int VERSION_OFFSET = 12;
   private static final int CRC_OFFSET = 16;
-
-  /** The place of a section in the file. */
-  record Extent(long position, int storedLength) {}
 
   private final Path path;
   private final StoredFile file;

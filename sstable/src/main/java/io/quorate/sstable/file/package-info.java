@@ -7,17 +7,23 @@
  *       block and adds its checksum. {@code StatisticsCollector} gathers the {@link
  *       io.quorate.sstable.file.SSTableStatistics}; {@code OutlierCollector} finds the largest
  *       partitions, rows and collections for them.
- *   <li>{@link io.quorate.sstable.file.SSTable}: an open SSTable. {@code SSTableIndex}, {@code
- *       BloomFilter} and statistics are in memory; reads skip the SSTable by them.
- *   <li>{@code SSTableCursor}: searches for rows, through the {@link
- *       io.quorate.sstable.file.BlockCache}. {@code BlockUnpacker} makes a block searchable, {@code
- *       BlockCursor} searches in it.
+ *   <li>{@link io.quorate.sstable.file.SSTable}: an open SSTable. Only its named {@code Sections}
+ *       are in memory: the statistics, the {@code TokenSamples}, and the top levels of its indexes
+ *       and its filter.
+ *   <li>{@code IndexPage}: a page of a block index, which is a B+ tree. {@code IndexWriter} builds
+ *       the tree, {@code IndexCursor} searches it.
+ *   <li>{@code BloomFilter}: tells which partitions an SSTable lacks. {@code FilterWriter} writes
+ *       its pages.
+ *   <li>{@code CachedBlocks}: reads blocks and pages through the {@link
+ *       io.quorate.sstable.file.BlockCache}.
+ *   <li>{@code SSTableCursor}: searches for rows. {@code BlockUnpacker} makes a block searchable,
+ *       {@code BlockCursor} searches in it.
  *   <li>{@code SSTableScan}: reads a whole SSTable from its start, for compaction. It bypasses the
  *       cache and reads many blocks at once.
- *   <li>{@code PostingsWriter}: writes a secondary index into the same file, as {@code
- *       PostingSegment}s.
+ *   <li>{@code PostingsWriter}: writes a secondary index into the same file, in segments. {@code
+ *       PostingSegments} searches them.
  *   <li>{@link io.quorate.sstable.file.SalvagedTable}: the readable blocks of a damaged file.
- *       {@code BlockSearch} finds them when the index is lost.
+ *       {@code BlockSearch} finds them where the index is damaged.
  * </ul>
  *
  * <p>Invariants:
@@ -26,6 +32,8 @@
  *   <li>A file gets its name after all of it is synced. It never changes afterwards.
  *   <li>Every byte is covered by a checksum, which is verified before the byte is used. A mismatch
  *       is a {@link io.quorate.environment.CorruptFileException}.
+ *   <li>The memory of a writer does not grow with its file, except for 20 bytes per group of the
+ *       filter.
  *   <li>A file is closed and deleted after its last reader has given its reference back.
  * </ul>
  *

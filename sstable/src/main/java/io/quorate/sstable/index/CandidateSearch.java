@@ -65,6 +65,11 @@ public final class CandidateSearch {
     return terms;
   }
 
+  /** Returns the key after which the search begins. The caller must not change it. */
+  public byte[] after() {
+    return after;
+  }
+
   /** Returns whether candidates above one key and up to another one are still wanted. */
   public boolean wants(byte[] above, byte[] last) {
     return Arrays.compareUnsigned(last, after) > 0

@@ -14,6 +14,7 @@ import io.quorate.sstable.table.Table;
 import io.quorate.sstable.table.TableFiles;
 import io.quorate.sstable.table.Version;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -155,12 +156,16 @@ final class RewriteJob extends CompactionJob {
               // All data here is newer, so the filters of the other SSTables need not be searched.
               return Purge.NONE;
             }
-            long below =
-                version.isDamagedAt(token)
-                    ? Long.MIN_VALUE
-                    : purgeLimit.leastTimestampMicros(
-                        token, leastTimestampMicros, others, here.beforeSeconds());
-            return here.below(below);
+            try {
+              long below =
+                  version.isDamagedAt(token)
+                      ? Long.MIN_VALUE
+                      : purgeLimit.leastTimestampMicros(
+                          token, leastTimestampMicros, others, here.beforeSeconds());
+              return here.below(below);
+            } catch (IOException e) {
+              throw new UncheckedIOException(e); // a filter of another SSTable is unreadable
+            }
           };
     }
   }
@@ -182,7 +187,13 @@ final class RewriteJob extends CompactionJob {
               leftOut != null);
       copy = begun;
     }
-    if (begun.copy(pause)) {
+    boolean isCopied;
+    try {
+      isCopied = begun.copy(pause);
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+    if (isCopied) {
       written.addAll(part.out.finish());
       parts.remove();
       copy = null;

@@ -23,7 +23,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recovers the readable rows of one SSTable. An SSTable without losses that was not quarantined
+ * Recovers the readable rows of one SSTable. An SSTable without damage that was not quarantined
  * stays as it is. Otherwise its rows are written to a new one, and the tokens of the lost blocks
  * stay quarantined. Rows of these tokens are unsafe to read, because a lost block may have had a
  * deletion of their partition.
@@ -39,7 +39,7 @@ final class ScrubJob extends CompactionJob {
   private final LostTokens lost = new LostTokens();
   private @Nullable SSTable opened;
 
-  /** Used when the SSTable is too damaged to be opened. */
+  /** Used instead of {@link #opened} when the damage is outside of the data blocks. */
   private @Nullable SalvagedTable salvaged;
 
   private @Nullable PartitionCopy copy;
@@ -101,6 +101,9 @@ final class ScrubJob extends CompactionJob {
       }
       EntryCursor source = source();
       if (source == null) {
+        if (!quarantined) {
+          throw new CorruptFileException(path, "nothing can be read");
+        }
         finding = path.getFileName() + ": nothing can be read";
         return true;
       }
@@ -122,7 +125,9 @@ final class ScrubJob extends CompactionJob {
     }
     try {
       opened = quarantined ? files.quarantined().open(path, number) : inputs.getFirst();
+      opened.verifySections();
     } catch (CorruptFileException e) {
+      releaseOpened();
       salvaged = files.quarantined().openDamaged(path, span(), this::read);
     }
   }
@@ -138,7 +143,7 @@ final class ScrubJob extends CompactionJob {
     return new TokenRange(first, last);
   }
 
-  private @Nullable EntryCursor source() {
+  private @Nullable EntryCursor source() throws IOException {
     if (opened != null) {
       return opened.salvageCursor(this::read, lost);
     }
@@ -150,7 +155,7 @@ final class ScrubJob extends CompactionJob {
     if (copy == null) {
       return;
     }
-    if (!quarantined && lost.blocks() == 0) {
+    if (!quarantined && salvaged == null && lost.blocks() == 0) {
       out.abandon();
       return;
     }
@@ -162,7 +167,7 @@ final class ScrubJob extends CompactionJob {
     if (!quarantined) {
       files.quarantined().link(path);
     }
-    if (table.salvage(generation, quarantined ? null : opened, number, added, aside)) {
+    if (table.salvage(generation, quarantined ? null : inputs.getFirst(), number, added, aside)) {
       writtenBytes = added.stream().mapToLong(SSTable::fileBytes).sum();
       finding =
           path.getFileName()
@@ -183,13 +188,17 @@ final class ScrubJob extends CompactionJob {
   @Override
   void abandon() throws IOException {
     out.abandon();
-    SSTable open = opened;
-    if (quarantined && open != null) {
-      open.release();
-      opened = null;
-    }
+    releaseOpened();
     if (salvaged != null) {
       salvaged.close();
+    }
+  }
+
+  private void releaseOpened() throws IOException {
+    SSTable open = opened;
+    opened = null;
+    if (quarantined && open != null) {
+      open.release();
     }
   }
 

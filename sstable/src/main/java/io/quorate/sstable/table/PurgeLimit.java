@@ -1,6 +1,8 @@
 package io.quorate.sstable.table;
 
+import io.quorate.sstable.file.BlockBuffers;
 import io.quorate.sstable.file.SSTable;
+import java.io.IOException;
 import java.util.List;
 
 /**
@@ -14,8 +16,9 @@ public interface PurgeLimit {
   PurgeLimit EVERYTHING =
       (token, memtablesMicros, others, expiredSeconds) -> {
         long least = memtablesMicros;
+        BlockBuffers buffers = new BlockBuffers();
         for (SSTable other : others) {
-          if (other.mayContain(token)) {
+          if (other.mayContain(token, buffers.reuse(), true)) {
             least = Math.min(least, other.statistics().minLiveMicros(expiredSeconds));
           }
         }
@@ -30,5 +33,6 @@ public interface PurgeLimit {
    * @param expiredSeconds values that have expired before this wall time cannot reappear
    */
   long leastTimestampMicros(
-      long token, long memtablesMicros, List<SSTable> others, long expiredSeconds);
+      long token, long memtablesMicros, List<SSTable> others, long expiredSeconds)
+      throws IOException;
 }

@@ -103,6 +103,35 @@ class BlockCacheTest {
     }
   }
 
+  /** A scan adds many blocks, while nobody reads the pages of other SSTables. */
+  @Test
+  void aScanDoesNotPushPagesOut() {
+    BlockCache cache = new BlockCache(40 * BLOCK_BYTES);
+    BlockCache.OfTable pages = cache.ofTable(BLOCKS);
+    BlockCache.OfTable scanned = cache.ofTable(BLOCKS);
+    for (int page = 0; page < 15; page++) {
+      pages.putPage(page, block(page, BLOCK_BYTES), BLOCK_BYTES);
+    }
+    putAll(scanned);
+    assertThat(foundIn(pages)).isEqualTo(15);
+
+    for (int page = 15; page < BLOCKS; page++) {
+      pages.putPage(page, block(page, BLOCK_BYTES), BLOCK_BYTES);
+    }
+    putAll(scanned);
+    assertThat(foundIn(pages)).as("unread pages keep half of the cache").isBetween(19, 20);
+
+    pages.close();
+    putAll(scanned);
+    assertThat(foundIn(scanned)).as("after the SSTable was closed").isGreaterThan(30);
+  }
+
+  private static void putAll(BlockCache.OfTable table) {
+    for (int block = 0; block < BLOCKS; block++) {
+      put(table, block);
+    }
+  }
+
   @Test
   void withoutCapacityNothingIsCached() {
     BlockCache.OfTable table = new BlockCache(0).ofTable(BLOCKS);
@@ -194,10 +223,20 @@ class BlockCacheTest {
       SplittableRandom random = new SplittableRandom(i);
       readers.add(() -> {
         ByteWriter target = new ByteWriter(16);
+        long[] shortcuts = new long[BLOCKS];
         int found = 0;
         for (int turn = 0; turn < 300_000; turn++) {
           int block = random.nextInt(random.nextInt(BLOCKS) + 1);
           int length = BLOCK_BYTES - block;
+          if (shortcuts[block] == BlockCache.NO_SHORTCUT) {
+            shortcuts[block] = table.shortcut(block);
+          } else if (table.byteAt(shortcuts[block], length - 1) != (byte) block) {
+            boolean isValid = table.isValid(shortcuts[block]);
+            shortcuts[block] = BlockCache.NO_SHORTCUT;
+            if (isValid) {
+              throw new AssertionError("block " + block + " has a byte of another one");
+            }
+          }
           if (!table.find(block, target)) {
             table.put(block, block(block, length), length);
           } else if (target.length() != length

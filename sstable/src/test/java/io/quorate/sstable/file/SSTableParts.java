@@ -2,8 +2,12 @@ package io.quorate.sstable.file;
 
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.FileSystem.StoredFile;
+import io.quorate.sstable.row.ByteReader;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
 
 /** Finds the parts of an SSTable, for tests that damage them. */
 public final class SSTableParts {
@@ -13,6 +17,28 @@ public final class SSTableParts {
   public static long section(FileSystem files, Path path, String name) throws IOException {
     try (StoredFile file = files.open(path, FileSystem.Mode.READ)) {
       return Sections.read(path, file).extent(name).position();
+    }
+  }
+
+  /** Returns the position of the first page of the filter. */
+  public static long filterPage(FileSystem files, Path path) throws IOException {
+    try (StoredFile file = files.open(path, FileSystem.Mode.READ)) {
+      return ByteReader.longAt(Sections.read(path, file).content(Sections.FILTER), 1 + Long.BYTES);
+    }
+  }
+
+  /** Returns the position of the page on a level of the index under which a block is. */
+  public static long indexPage(FileSystem files, Path path, int level, int block)
+      throws IOException {
+    try (StoredFile file = files.open(path, FileSystem.Mode.READ)) {
+      Map<Integer, Long> positions = new HashMap<>();
+      IndexCursor.Pages pages =
+          (at, position, length) -> {
+            positions.put(at, position);
+            return StoredBlock.read(path, file, position, length);
+          };
+      new IndexCursor(Sections.read(path, file).content(Sections.INDEX), pages).moveTo(block);
+      return Objects.requireNonNull(positions.get(level), "the index has pages on this level");
     }
   }
 

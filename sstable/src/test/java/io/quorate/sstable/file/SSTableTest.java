@@ -16,18 +16,23 @@ import io.quorate.sstable.row.Partitioner;
 import io.quorate.sstable.row.RandomFragments;
 import io.quorate.sstable.row.RowKeys;
 import io.quorate.sstable.row.StoreKey;
+import io.quorate.sstable.row.TokenRange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** If this breaks, flushed rows are not found, or damaged data is returned. */
 class SSTableTest {
@@ -103,41 +108,108 @@ class SSTableTest {
       EntryCursorChecks.checkWalks(seed, table.cursor(new BlockBuffers()), entries, random);
       EntryCursorChecks.checkScans(seed, table.scanCursor(bytes -> {}), entries, random);
       for (byte[] key : entries.keySet()) {
-        assertThat(table.mayContain(StoreKey.token(key, 0))).isTrue();
+        assertThat(table.mayContain(StoreKey.token(key, 0), new BlockBuffers(), true)).isTrue();
       }
       assertThat(table.statistics().entryCount()).isEqualTo(entries.size());
       table.release();
     }
   }
 
-  /** The filter of 100 million rows takes more than 100 MB, which the heap may not have. */
+  private static byte[] keyOf(long token) {
+    return StoreKey.partition(token, new byte[] {1});
+  }
+
+  /** Writes partitions with the tokens 0, 2, 4 and so on. One in ten has a head, not a row. */
+  private void writeEvenTokens(int count) throws IOException {
+    byte[] body = write(new Random(1), 1, settings(new Random(1))).firstEntry().getValue();
+    files.delete(FILE);
+    SSTableSettings settings = new SSTableSettings(BlockCompression.NONE, 256, 0.01);
+    SSTableWriter writer = new SSTableWriter(files, FILE, settings, PARTITIONER, 5);
+    ByteWriter key = new ByteWriter(16);
+    for (long token = 0; token < 2L * count; token += 2) {
+      key.clear();
+      key.put(keyOf(token));
+      byte[] value = token % 20 == 0 ? new byte[12] : body;
+      if (value == body) {
+        key.putByte(0x40);
+      }
+      writer.add(key.bytes(), 0, key.length(), false, value, 0, value.length);
+    }
+    writer.finish();
+  }
+
   @Test
-  void aLargeFilterIsWrittenAndReadInPieces() throws IOException {
-    AtomicInteger longest = new AtomicInteger();
+  void aLargeSSTableIsOpenedWithFewBytes() throws IOException {
+    int count = 2 * FilterWriter.GROUP_TOKENS + 5_000;
+    writeEvenTokens(count);
+    AtomicInteger readBytes = new AtomicInteger();
     FileSystem observed =
         new ForwardingFileSystem(files) {
           @Override
           protected int read(StoredFile file, ByteBuffer target, long position) throws IOException {
-            longest.accumulateAndGet(target.remaining(), Math::max);
+            readBytes.addAndGet(target.remaining());
             return super.read(file, target, position);
           }
-
-          @Override
-          protected void write(StoredFile file, ByteBuffer source, long position)
-              throws IOException {
-            longest.accumulateAndGet(source.remaining(), Math::max);
-            super.write(file, source, position);
-          }
         };
-    SSTableSettings precise = new SSTableSettings(BlockCompression.LZ4, 4 << 10, Double.MIN_NORMAL);
-    NavigableMap<byte[], byte[]> entries = write(observed, new Random(1), 15_000, precise);
     SSTable table = SSTable.open(observed, FILE, 1, 0, cache, PARTITIONER);
-    assertThat(table.indexBytes()).isGreaterThan(1 << 20);
-    for (byte[] key : entries.keySet()) {
-      assertThat(table.mayContain(StoreKey.token(key, 0))).isTrue();
+    assertThat(readBytes.get()).isLessThan(8 << 10);
+    assertThat(table.indexBytes()).isLessThan(8 << 10);
+    assertThat(table.shareOf(new TokenRange(count / 2, count))).isBetween(0.24, 0.26);
+
+    BlockBuffers buffers = new BlockBuffers();
+    int missed = 0;
+    int wrongPartitions = 0;
+    int wrongHeads = 0;
+    for (long token = 0; token < 2L * count; token += 2) {
+      missed += table.mayContain(token, buffers.reuse(), true) ? 0 : 1;
+      missed += 1 - (int) table.glanceAtFilter(token);
+      if (token % 20 == 0) {
+        missed += table.mayHaveHead(token) ? 0 : 1;
+      } else {
+        wrongHeads += table.mayHaveHead(token) ? 1 : 0;
+      }
+      wrongPartitions += table.mayContain(token + 1, buffers.reuse(), true) ? 1 : 0;
+    }
+    assertThat(missed).isZero();
+    assertThat(wrongPartitions).isBetween(1, count / 80);
+    assertThat(wrongHeads).isBetween(1, count / 80);
+    for (long token = 0; token < 2L * count; token += 998) {
+      EntryCursor cursor = table.cursor(buffers.reuse());
+      assertThat(cursor.seekAtOrAfter(keyOf(token - 1), keyOf(token).length)).isTrue();
+      assertThat(StoreKey.token(cursor.keyBytes(), 0)).isEqualTo(token);
     }
     table.release();
-    assertThat(longest.get()).isLessThan(512 << 10);
+  }
+
+  /** A bad sector often hits a page of the index and the data blocks beside it. */
+  @ParameterizedTest
+  @CsvSource({"0, 0, false", "0, 500, false", "0, 500, true", "1, 0, false", "1, 4000, true"})
+  void theBlocksUnderADamagedPageAreSalvaged(int level, int block, boolean hitsData)
+      throws IOException {
+    int count = 60_000;
+    writeEvenTokens(count);
+    long page = SSTableParts.indexPage(files, FILE, level, block);
+    files.flipBit(FILE, 8 * (page + 20));
+    if (hitsData) {
+      files.flipBit(FILE, 8 * (page - 3_000));
+    }
+    LostTokens lost = new LostTokens();
+    BitSet found = new BitSet();
+    try (SalvagedTable salvaged =
+        SalvagedTable.open(files, FILE, PARTITIONER, new TokenRange(0, 2L * count), bytes -> {})) {
+      while (!salvaged.findBlocks(() -> true)) {
+        // pauses after each step
+      }
+      EntryCursor rows = Objects.requireNonNull(salvaged.cursor(lost));
+      for (boolean more = rows.seekAtOrAfter(RowKeys.LOWEST, 0); more; more = rows.next()) {
+        found.set((int) StoreKey.token(rows.keyBytes(), 0) / 2);
+      }
+    }
+    assertThat(lost.ranges()).hasSize(hitsData ? 1 : 0);
+    assertThat(found.cardinality()).isGreaterThan(count - 200);
+    for (int row = found.nextClearBit(0); row < count; row = found.nextClearBit(row + 1)) {
+      assertThat(TokenRange.anyContains(lost.ranges(), 2L * row)).as("row %d", row).isTrue();
+    }
   }
 
   /** A query for many rows that do not exist finds the row behind them each time. */
@@ -227,13 +299,13 @@ class SSTableTest {
     long position = files.size(FILE);
     try (FileSystem.StoredFile file = files.open(FILE, FileSystem.Mode.READ_WRITE)) {
       Sections known = Sections.read(FILE, file);
-      Map<String, Sections.Extent> all = new LinkedHashMap<>();
+      Map<String, Extent> all = new LinkedHashMap<>();
       for (String name : known.names()) {
         all.put(name, known.extent(name));
       }
       ByteWriter end = new ByteWriter(64);
       int length = StoredBlock.append(end, new byte[50], 50, BlockCompression.NONE);
-      all.put("vectors", new Sections.Extent(position, length));
+      all.put("vectors", new Extent(position, length));
       Sections.writeEnd(all, position + length, end);
       file.write(end.buffer(), position);
     }
@@ -261,6 +333,7 @@ class SSTableTest {
 
   private void readAll(NavigableMap<byte[], byte[]> entries) throws IOException {
     SSTable table = SSTable.open(files, FILE, 5, 0, new BlockCache(1 << 20), PARTITIONER);
+    table.verifySections();
     EntryCursor cursor = table.scanCursor(bytes -> {});
     int count = 0;
     for (boolean found = cursor.seekAtOrAfter(new byte[0], 0); found; found = cursor.next()) {
@@ -268,38 +341,5 @@ class SSTableTest {
     }
     table.release();
     assertThat(count).isEqualTo(entries.size());
-  }
-
-  @Test
-  void theFilterHasItsFalsePositiveRate() {
-    Random random = new Random(1);
-    BloomFilter.Builder keys = new BloomFilter.Builder();
-    for (int i = 0; i < 20_000; i++) {
-      keys.addPartition(random.nextLong());
-    }
-    BloomFilter filter = keys.build(0.01);
-    random.setSeed(1);
-    for (int i = 0; i < 20_000; i++) {
-      assertThat(filter.mayContain(BloomFilter.partitionHash(random.nextLong()))).isTrue();
-    }
-    int wrong = 0;
-    for (int i = 0; i < 100_000; i++) {
-      wrong += filter.mayContain(BloomFilter.partitionHash(random.nextLong())) ? 1 : 0;
-    }
-    assertThat(wrong).isLessThan(1_500);
-    keys.free();
-  }
-
-  @Test
-  void indexAndFilterAreFreedWithTheLastReference() throws IOException {
-    NavigableMap<byte[], byte[]> entries =
-        write(new Random(1), 500, new SSTableSettings(BlockCompression.LZ4, 4 << 10, 0.01));
-    SSTable table = SSTable.open(files, FILE, 77, 0, cache, PARTITIONER);
-    long token = StoreKey.token(entries.firstKey(), 0);
-    table.retain();
-    table.release();
-    assertThat(table.mayContain(token)).isTrue();
-    table.release();
-    assertThatThrownBy(() -> table.mayContain(token)).isInstanceOf(IllegalStateException.class);
   }
 }

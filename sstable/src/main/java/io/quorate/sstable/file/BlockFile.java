@@ -1,0 +1,10 @@
+package io.quorate.sstable.file;
+
+import io.quorate.environment.FileSystem.StoredFile;
+import io.quorate.sstable.row.Partitioner;
+import java.nio.file.Path;
+
+/**
+ * The open file of an SSTable, together with its part of the block cache. Safe for concurrent use.
+ */
+record BlockFile(Path path, StoredFile file, BlockCache.OfTable cached, Partitioner partitioner) {}

@@ -1,0 +1,86 @@
+package io.quorate.sstable.file;
+
+import io.quorate.sstable.row.ByteWriter;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the blocks and pages of an SSTable through the block cache. It holds one block and one page
+ * at a time, so it serves one cursor. Not thread-safe.
+ */
+final class CachedBlocks implements IndexCursor.Pages {
+  private final BlockFile file;
+  private final BlockBuffers buffers;
+  private final boolean waits;
+  private @Nullable ByteWriter block;
+  private @Nullable ByteWriter page;
+
+  /**
+   * @param waits whether blocks that are not in memory are read from the disk. If not, reading them
+   *     throws {@link BlockNotResident}
+   */
+  CachedBlocks(BlockFile file, BlockBuffers buffers, boolean waits) {
+    this.file = file;
+    this.buffers = buffers;
+    this.waits = waits;
+  }
+
+  BlockFile file() {
+    return file;
+  }
+
+  /** Returns a reader of the same file for another cursor. */
+  CachedBlocks another() {
+    return new CachedBlocks(file, buffers, waits);
+  }
+
+  /**
+   * Returns a block of rows or postings. It is valid until the next call.
+   *
+   * @param mayBePacked whether the block need not be searchable
+   */
+  ByteWriter block(long position, int storedLength, boolean mayBePacked) throws IOException {
+    if (block == null) {
+      block = buffers.next();
+    }
+    ByteWriter buffer = block;
+    if (!file.cached().find(position, buffer)) {
+      boolean isAdmitted = file.cached().admits();
+      load(position, storedLength, buffer, isAdmitted || !mayBePacked);
+      if (isAdmitted) {
+        file.cached().put(position, buffer.bytes(), buffer.length());
+      }
+    }
+    return buffer;
+  }
+
+  @Override
+  public byte[] page(int level, long position, int storedLength) throws IOException {
+    return page(position, storedLength);
+  }
+
+  /** Returns an array that begins with a page of an index or a filter, until the next call. */
+  byte[] page(long position, int storedLength) throws IOException {
+    if (page == null) {
+      page = buffers.next();
+    }
+    ByteWriter buffer = page;
+    if (!file.cached().find(position, buffer)) {
+      load(position, storedLength, buffer, false);
+      file.cached().putPage(position, buffer.bytes(), buffer.length());
+    }
+    return buffer.bytes();
+  }
+
+  private void load(long position, int length, ByteWriter buffer, boolean unpacks)
+      throws IOException {
+    if (waits) {
+      BlockReader.read(
+          file.path(), file.file(), position, length, file.partitioner(), buffer, unpacks);
+    } else if (!buffers.mayUnpack()
+        || !BlockReader.readFromPageCache(
+            file.path(), file.file(), position, length, file.partitioner(), buffer, unpacks)) {
+      throw new BlockNotResident();
+    }
+  }
+}
