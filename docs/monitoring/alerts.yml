@@ -252,6 +252,15 @@ groups:
           description: >-
             Check the disk. The node fetches the damaged rows from the other replicas;
             'nodetool tasks list' shows whether it succeeds.
+      - alert: QuorateWorkSetAside
+        expr: quorate_problems{problem="QuorateWorkSetAside"} > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "Background work on {{ $labels.instance }} fails on a partition or a file"
+          description: >-
+            Read the exception in the log of the node, and report it as a bug. If the node has run
+            out of memory, give it a larger heap. Then run 'nodetool scrub' to try the work again.
       - alert: QuorateCompactionBehind
         expr: quorate_compactions_pending > 0
         for: 1h

@@ -32,6 +32,7 @@ tests:
       - {series: 'quorate_problems{instance="a", problem="QuorateCanaryLate"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateTombstones"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateLargeData"}', values: '0x10 1x120'}
+      - {series: 'quorate_problems{instance="a", problem="QuorateWorkSetAside"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateSchemaDisagreement"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateCertificateExpires"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateCertificateNotLoaded"}', values: '0x10 1x120'}
@@ -89,6 +90,7 @@ tests:
           - {labels: '{alertname="QuorateSnapshotOld"}', value: 1}
           - {labels: '{alertname="QuorateTombstones"}', value: 1}
           - {labels: '{alertname="QuorateLargeData"}', value: 1}
+          - {labels: '{alertname="QuorateWorkSetAside"}', value: 1}
           - {labels: '{alertname="QuorateWritesRefused"}', value: 1}
       - expr: count by (alertname) (ALERTS{alertstate="firing", alertname=~"QuorateHintsWaiting|QuorateCompactionBehind"})
         eval_time: 2h

@@ -2,7 +2,8 @@ package io.quorate.environment;
 
 /**
  * Checks of conditions that must hold in every run, in production too. A broken invariant is a bug.
- * It throws an exception and stops the node, because its state cannot be trusted any more.
+ * It throws an exception and stops the node, because its state cannot be trusted any more. Work on
+ * one partition or file that changes no shared state catches the exception, and is set aside.
  */
 public final class Invariant {
   private Invariant() {}

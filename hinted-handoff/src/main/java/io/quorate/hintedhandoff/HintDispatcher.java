@@ -4,12 +4,15 @@ import io.quorate.environment.Shard;
 import io.quorate.environment.Throttle;
 import io.quorate.environment.Timer;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,7 +22,8 @@ import org.slf4j.LoggerFactory;
  * another, with a limited number of hints in flight. After each batch there is a pause for the
  * throttle. The next batch is read when all hints of the current one are acknowledged, so the
  * delivered position is always known. If a hint fails, the delivery is aborted at that position and
- * repeated later.
+ * repeated later. Hints that fail many times move to the end of the queue, so that they do not hold
+ * up the others.
  *
  * <p>All work happens on one shard. The public methods may be called from any thread.
  */
@@ -27,6 +31,9 @@ public final class HintDispatcher {
   private static final Logger log = LoggerFactory.getLogger(HintDispatcher.class);
 
   private static final long HAND_OVER_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /** The number of deliveries in a row whose first hint may fail before it is postponed. */
+  private static final int MAX_FAILURES = 6;
 
   private enum Answer {
     NONE,
@@ -41,6 +48,10 @@ public final class HintDispatcher {
 
   private final Set<UUID> alive = new TreeSet<>();
   private final Map<UUID, Delivery> deliveries = new LinkedHashMap<>();
+
+  /** For each target, the number of deliveries in a row that have failed at their first hint. */
+  private final Map<UUID, Integer> failures = new HashMap<>();
+
   private @Nullable Timer timer;
   private boolean isRunning;
 
@@ -117,6 +128,7 @@ public final class HintDispatcher {
   public void targetDown(UUID target) {
     store.targetDown(target);
     onShard(() -> {
+      failures.remove(target);
       alive.remove(target);
       Delivery delivery = deliveries.get(target);
       if (delivery != null) {
@@ -261,6 +273,12 @@ public final class HintDispatcher {
         long offset = current.hints().get(prefix - 1).endOffset();
         store.done(target, current.fileNumber(), offset, prefix, 0);
       }
+      if (prefix > 0 || answers.length == 0) {
+        failures.remove(target);
+      } else if (answers[0] == Answer.FAILED
+          && failures.merge(target, 1, Integer::sum) >= MAX_FAILURES) {
+        postponeFailed(current);
+      }
       if (isAborted) {
         finish();
         return;
@@ -270,6 +288,24 @@ public final class HintDispatcher {
         readNext();
       } else {
         Timer _ = shard.schedule(pauseNanos, this::readNext);
+      }
+    }
+
+    private void postponeFailed(TargetHints.Batch current) {
+      failures.remove(target);
+      List<Hint> failed =
+          IntStream.range(0, next)
+              .filter(i -> answers[i] != Answer.APPLIED)
+              .mapToObj(current.hints()::get)
+              .toList();
+      if (failed.size() < store.waitingHints(target)) {
+        log.warn(
+            "{} hints for node {} have failed {} times; they are sent after the others",
+            failed.size(),
+            target,
+            MAX_FAILURES);
+        long offset = current.hints().get(next - 1).endOffset();
+        store.postpone(target, current.fileNumber(), offset, failed, next - failed.size());
       }
     }
 

@@ -364,6 +364,47 @@ public final class HintStore {
         nothing -> publish());
   }
 
+  /**
+   * Moves hints that have failed to the end of their queue, and then removes all hints up to an
+   * offset. The moved hints keep their expiry.
+   *
+   * @param arrived the number of the other hints up to the offset, which were delivered
+   */
+  void postpone(UUID target, long fileNumber, long upToOffset, List<Hint> failing, long arrived) {
+    delivered.addAndGet(arrived);
+    lost.accept(target); // a repair round may be waiting for the file that has the hints now
+    onThread(
+        target,
+        () -> {
+          TargetHints hints = hintsOf(target);
+          try {
+            for (Hint hint : failing) {
+              hints.append(
+                  List.of(hint.mutation()),
+                  hint.createdMillis(),
+                  hint.expirySeconds(),
+                  config.fileBytes());
+              quotas.add(target, HintFile.sizeBytes(hint.mutation()));
+            }
+            hints.sync();
+          } catch (IOException e) {
+            abandon(target, hints, e);
+            return null;
+          }
+          hints.deliveredTo(fileNumber, upToOffset, failing.size() + arrived);
+          return null;
+        },
+        nothing -> publish());
+  }
+
+  /** Returns the number of hints on disk for a target. */
+  long waitingHints(UUID target) {
+    return pending.stream()
+        .filter(each -> each.target().equals(target))
+        .mapToLong(HintStats.Target::hints)
+        .sum();
+  }
+
   /** Saves the delivered position after a delivery was aborted. */
   void checkpoint(UUID target) {
     onThread(

@@ -89,6 +89,9 @@ class HintedHandoffTest {
     /** If true, each hint counts as delivered at once, as after a TRUNCATE. */
     boolean areObsolete;
 
+    /** The hints that their target refuses. */
+    final Set<String> refused = new LinkedHashSet<>();
+
     @Override
     public void send(UUID target, byte[] mutation, Consumer<Boolean> acknowledged) {
       if (areObsolete) {
@@ -101,7 +104,10 @@ class HintedHandoffTest {
           MILLI + world.random().nextLong(MILLI),
           () -> {
             inflight--;
-            boolean arrives = reachable.contains(target) && answersLeft-- > 0;
+            boolean arrives =
+                reachable.contains(target)
+                    && !refused.contains(new String(mutation, StandardCharsets.UTF_8))
+                    && answersLeft-- > 0;
             if (arrives) {
               received.add(new String(mutation, StandardCharsets.UTF_8));
             }
@@ -147,6 +153,30 @@ class HintedHandoffTest {
     node.world.runFor(60 * SECOND);
     assertThat(node.pendingHints()).isZero();
     assertThat(node.received).isEmpty();
+  }
+
+  @Test
+  void hintsThatAlwaysFailAreKeptAndDoNotHoldUpTheOthers() {
+    Node node = new Node(1, HintConfig.DEFAULT.withRoom(1 << 20, 1 << 20, 4_096));
+    node.refused.addAll(List.of(word(3), word(500)));
+    writeAll(node, A, 1_000);
+
+    node.reachable.add(A);
+    node.dispatcher.targetAlive(A);
+    node.world.runFor(600 * SECOND);
+
+    assertThat(Set.copyOf(node.received)).hasSize(998);
+    assertThat(node.pendingHints()).isEqualTo(2);
+    assertThat(node.lost).as("a repair round must not rely on these hints").containsExactly(A);
+
+    node.host.crash();
+    node.reboot();
+    node.refused.clear();
+    node.dispatcher.targetAlive(A);
+    node.world.runFor(60 * SECOND);
+
+    assertThat(Set.copyOf(node.received)).hasSize(1_000);
+    assertThat(node.files()).isZero();
   }
 
   @Test

@@ -23,6 +23,7 @@ import io.quorate.sstable.row.PartitionMerger;
 import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.table.ReadFailure;
 import io.quorate.sstable.table.RequestSamples;
+import io.quorate.sstable.table.SetAsideWork;
 import io.quorate.sstable.table.Table;
 import io.quorate.sstable.table.TableFiles;
 import io.quorate.sstable.table.TableSettings;
@@ -213,6 +214,7 @@ final class EngineShard {
     TableShard table = known(tableId);
     activeBytes += replayed.memoryBytes() - table.active.memoryBytes();
     table.active = replayed;
+    replayed.rejected().forEach(table::rejected);
     table.activeSinceNanos = clock.nanos();
     log.need(Math.min(replayed.firstSegmentId(), log.neededSegmentId()));
   }
@@ -302,7 +304,9 @@ final class EngineShard {
       planAging();
     }
     long before = table.active.memoryBytes();
-    table.active.put(mutation);
+    if (!GuardedFlush.put(table.active, mutation, files.bugs())) {
+      table.rejected(mutation);
+    }
     activeBytes += table.active.memoryBytes() - before;
     table.counters.write();
     if (weight > 0) {
@@ -553,6 +557,12 @@ final class EngineShard {
                   + " are flushed to "
                   + table.table.directory()));
       return null;
+    } else if (table.hasRejected(firstToken, lastToken)) {
+      answer.failed(
+          new ReadFailure(
+              ReadFailure.Reason.DAMAGED,
+              "a write of these rows cannot be applied; 'nodetool info' names it"));
+      return null;
     }
     return table;
   }
@@ -613,5 +623,25 @@ final class EngineShard {
     } else {
       answer.failed(new ReadFailure(ReadFailure.Reason.DISK, String.valueOf(failure.getMessage())));
     }
+  }
+
+  /**
+   * Answers a read that has met a bug. A read changes nothing, so the node goes on. Otherwise a
+   * repair would end it again after each start. May be called on any thread.
+   *
+   * @param key null for a read of several partitions
+   * @param token the token at which the read has begun
+   */
+  void readFailed(
+      Table table,
+      byte @Nullable [] key,
+      long token,
+      RuntimeException bug,
+      Answer<?, ReadFailure> answer) {
+    String what = "a read has failed" + (key == null ? " at or after token " + token : "");
+    files.bugs().report(new SetAsideWork(table.id(), key, what), bug);
+    shard.execute(() ->
+        answer.failed(
+            new ReadFailure(ReadFailure.Reason.DISK, "the read has met a bug; see the log")));
   }
 }

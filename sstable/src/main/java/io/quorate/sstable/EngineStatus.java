@@ -6,6 +6,8 @@ import io.quorate.sstable.maintenance.Compaction;
 import io.quorate.sstable.row.Outlier;
 import io.quorate.sstable.row.SizeEstimate;
 import io.quorate.sstable.row.TokenRange;
+import io.quorate.sstable.table.Attempts;
+import io.quorate.sstable.table.SetAsideWork;
 import io.quorate.sstable.table.Table;
 import io.quorate.sstable.table.TableFiles;
 import io.quorate.sstable.table.TableHistograms;
@@ -82,6 +84,54 @@ public final class EngineStatus {
   /** The reason why the last flush failed; null when it succeeded. */
   public @Nullable String flushFailure() {
     return flush.failure();
+  }
+
+  /** Returns the work that is set aside, and the recent bugs. May be called from any thread. */
+  public List<SetAsideWork> setAsideWork() {
+    List<SetAsideWork> all = new ArrayList<>();
+    for (Table table : files.tables().values()) {
+      if (files.attempts().isAnySetAside() || !table.version().quarantined().isEmpty()) {
+        setAsideOf(table).forEach(what -> all.add(new SetAsideWork(table.id(), null, what)));
+      }
+    }
+    all.addAll(files.bugs().recent());
+    return all;
+  }
+
+  private List<String> setAsideOf(Table table) {
+    List<String> found = new ArrayList<>();
+    List<TableManifest.Listed> writes = files.quarantined().writesOf(table);
+    if (!writes.isEmpty()) {
+      TableManifest.Listed first = writes.getFirst();
+      found.add(
+          "reads of the tokens %d to %d are refused, because their writes are set aside in %s%s"
+              .formatted(
+                  first.minToken(),
+                  first.maxToken(),
+                  files.quarantined().pathOfWrites(table, first.number()),
+                  more(writes)));
+    }
+    Attempts attempts = files.attempts();
+    List<SSTable> sstables =
+        table.version().tables().stream()
+            .filter(sstable -> attempts.isSetAside(Attempts.ofFile(sstable.number())))
+            .toList();
+    if (!sstables.isEmpty()) {
+      found.add(
+          "compaction is paused after failures for " + sstables.getFirst().path() + more(sstables));
+    }
+    if (attempts.isSetAside(Attempts.ofFlush(table.id()))) {
+      found.add(
+          "flushes omit secondary indexes, because the node has ended during several of them");
+    }
+    if (attempts.isSetAside(Attempts.ofComparison(table.id()))) {
+      found.add("repair rounds are paused, because the node has ended during several comparisons");
+    }
+    return found;
+  }
+
+  private static String more(List<?> all) {
+    return all.size() == 1 ? "" : " (and " + (all.size() - 1) + " more files)";
   }
 
   /** Gives the metrics of a table, or null when the table does not exist. */
@@ -175,7 +225,8 @@ public final class EngineStatus {
       int lost = 0;
       for (Table table : files.tables().values()) {
         Version version = table.version();
-        for (TableManifest.Listed damaged : version.quarantined()) {
+        for (TableManifest.Listed damaged :
+            files.quarantined().withoutWrites(version).quarantined()) {
           if (files.quarantined().has(table.pathOf(damaged.number()))) {
             quarantined++;
           } else {

@@ -12,6 +12,7 @@ import io.quorate.sstable.table.SSTableSeries;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,21 +28,21 @@ final class MemtableCopy {
 
   private boolean begun;
 
-  MemtableCopy(Memtable memtable, SSTableSeries out) {
+  /**
+   * @param keeps selects the tokens that are copied; null for all
+   */
+  MemtableCopy(Memtable memtable, SSTableSeries out, @Nullable LongPredicate keeps) {
     this.out = out;
     this.source = memtable.scanCursor();
     this.merging =
-        memtable.hasHeads()
+        keeps != null || memtable.hasHeads()
             ? new PartitionCopy(
-                List.of(source), out, RowMerger.NEVER_SECONDS, token -> Purge.NONE, token -> true)
+                List.of(source),
+                out,
+                RowMerger.NEVER_SECONDS,
+                token -> Purge.NONE,
+                keeps == null ? token -> true : keeps)
             : null;
-  }
-
-  /** Writes a memtable in one go. */
-  static List<SSTable> copyAll(Memtable memtable, SSTableSeries out) throws IOException {
-    MemtableCopy copy = new MemtableCopy(memtable, out);
-    copy.step(() -> false);
-    return copy.finish();
   }
 
   /**

@@ -4,7 +4,6 @@ import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
-import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.maintenance.Compaction;
 import io.quorate.sstable.memtable.Memtable;
 import io.quorate.sstable.table.StorageEvents;
@@ -58,7 +57,7 @@ final class MemtableFlush {
   private final List<Flush> postponed = new ArrayList<>();
 
   /** The flush that is under way; null if there is none. Used by the flush thread only. */
-  private @Nullable MemtableCopy current;
+  private @Nullable GuardedFlush current;
 
   private boolean isStopped;
 
@@ -101,7 +100,7 @@ final class MemtableFlush {
     }
 
     /** Writes the next rows. Returns whether all were written. */
-    boolean step(MemtableCopy copy, int rows) throws IOException {
+    boolean step(GuardedFlush copy, int rows) throws IOException {
       rowsLeft = rows;
       long end = copy.writtenBytes() + STEP_BYTES;
       return copy.step(() -> --rowsLeft == 0 || copy.writtenBytes() >= end);
@@ -228,22 +227,18 @@ final class MemtableFlush {
         failed(flush, e);
         return;
       }
-      MemtableCopy copy = new MemtableCopy(flush.memtable, files.newTables(flush.table));
+      GuardedFlush copy = new GuardedFlush(files, flush.table, flush.generation, flush.memtable);
       current = copy;
       step(flush, copy);
     }
   }
 
-  private void step(Flush flush, MemtableCopy copy) {
+  private void step(Flush flush, GuardedFlush copy) {
     long begin = clock.nanos();
     try {
       if (!flush.step(copy, stepRows)) {
         pause(flush, copy, clock.nanos() - begin);
         return;
-      }
-      List<SSTable> flushed = copy.finish();
-      if (!flush.table.replace(flush.generation, List.of(), flushed)) {
-        files.discard(flushed);
       }
       current = null;
       succeeded(flush);
@@ -266,7 +261,7 @@ final class MemtableFlush {
   }
 
   /** Pauses a flush, unless other work or a shard with full memory waits for its end. */
-  private void pause(Flush flush, MemtableCopy copy, long tookNanos) {
+  private void pause(Flush flush, GuardedFlush copy, long tookNanos) {
     List<EngineShard> flushing = new ArrayList<>(List.of(flush.shard));
     for (Work work : waiting) {
       EngineShard shard = work.shard();
@@ -291,7 +286,7 @@ final class MemtableFlush {
                 }));
   }
 
-  private void proceed(Flush flush, MemtableCopy copy) {
+  private void proceed(Flush flush, GuardedFlush copy) {
     if (copy == current) { // not stopped
       step(flush, copy);
       runWaiting();
@@ -324,7 +319,7 @@ final class MemtableFlush {
   void stop(Runnable done) {
     thread.execute(() -> {
       isStopped = true;
-      MemtableCopy last = current;
+      GuardedFlush last = current;
       current = null;
       if (last != null) {
         abandon(last);
@@ -333,7 +328,7 @@ final class MemtableFlush {
     });
   }
 
-  private void abandon(MemtableCopy copy) {
+  private void abandon(GuardedFlush copy) {
     try {
       copy.abandon();
     } catch (IOException e) {

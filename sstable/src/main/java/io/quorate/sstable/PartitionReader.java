@@ -159,12 +159,7 @@ final class PartitionReader {
           } catch (IOException e) {
             shard.execute(() -> owner.readFailed(memtables.table, e, answer));
           } catch (RuntimeException bug) {
-            // Conditional updates of the partition wait for the answer without a time limit.
-            shard.execute(() ->
-                answer.failed(
-                    new ReadFailure(
-                        ReadFailure.Reason.DISK, "the read has met a bug; see the log")));
-            throw bug;
+            owner.readFailed(memtables.table, command.key(), command.token(), bug, answer);
           }
         });
   }

@@ -85,16 +85,22 @@ final class RangeReader {
     }
     List<EntryCursor> sources = new ArrayList<>();
     memtables.frozen.forEach(memtable -> sources.add(memtable.cursor()));
+    RangePage page;
     try {
-      if (tables.isEmpty()) {
-        sources.add(memtables.active.cursor());
-        complete(read(sources, null));
-      } else {
+      if (!tables.isEmpty()) {
         readOnPool(tables, sources);
+        return;
       }
+      sources.add(memtables.active.cursor());
+      page = read(sources, null);
     } catch (IOException e) {
       owner.readFailed(memtables.table, e, answer);
+      return;
+    } catch (RuntimeException bug) {
+      owner.readFailed(memtables.table, null, fromToken, bug, answer);
+      return;
     }
+    complete(page);
   }
 
   private void readOnPool(List<SSTable> tables, List<EntryCursor> sources) throws IOException {
@@ -114,6 +120,8 @@ final class RangeReader {
             shard.execute(() -> complete(page));
           } catch (IOException e) {
             shard.execute(() -> owner.readFailed(memtables.table, e, answer));
+          } catch (RuntimeException bug) {
+            owner.readFailed(memtables.table, null, command.from().token(), bug, answer);
           }
         });
   }

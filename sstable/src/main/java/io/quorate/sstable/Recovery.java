@@ -11,6 +11,7 @@ import io.quorate.sstable.commitlog.EarlierSegments;
 import io.quorate.sstable.commitlog.Timelines;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.memtable.Memtable;
+import io.quorate.sstable.table.Attempts;
 import io.quorate.sstable.table.Quarantine;
 import io.quorate.sstable.table.StorageEvents;
 import io.quorate.sstable.table.Table;
@@ -132,6 +133,7 @@ final class Recovery {
     }
     removeOrphans(path, known);
     Table table = new Table(files, path, manifest, new Version(open, aside));
+    aside.forEach(listed -> tables.quarantined().findWrites(table, listed.number()));
     tables.add(table);
   }
 
@@ -168,10 +170,22 @@ final class Recovery {
       writes.flush();
       replay.delete(archive);
     }
+    forgetOldAttempts(writes);
     return new Outcome(
         new Replayed(replay.recordCount(), writes.skippedRecords(), replay.setAsideCount()),
         writes,
         new CommitLog.Beginning(logDirectory, archive, nextSegmentId, earlier));
+  }
+
+  /** Forgets the attempts on tables, files and writes that do not exist any more. */
+  private void forgetOldAttempts(ReplayedWrites writes) {
+    Set<String> subjects = new HashSet<>(writes.suspects());
+    for (Table table : tables.tables().values()) {
+      subjects.add(Attempts.ofFlush(table.id()));
+      subjects.add(Attempts.ofComparison(table.id()));
+      table.version().listed().forEach(listed -> subjects.add(Attempts.ofFile(listed.number())));
+    }
+    tables.attempts().retain(subjects);
   }
 
   /** Returns the segments that the new log keeps. Returns none if all writes must be flushed. */
@@ -236,16 +250,17 @@ final class Recovery {
         environment.shards().count(),
         options.memtableBytes(),
         () -> files.usableBytes(tablesDirectory),
-        tables.tables(),
+        tables,
         choice,
-        this::flush,
-        tables.arrivals());
+        this::flush);
   }
 
   /** Flushes a memtable that the replay has filled. Blocks until the SSTables are durable. */
   private void flush(Table table, Memtable memtable) throws IOException {
     tables.arrivals().add(table.id(), memtable.minTimestampMicros());
-    table.replace(
-        table.generation(), List.of(), MemtableCopy.copyAll(memtable, tables.newTables(table)));
+    GuardedFlush flush = new GuardedFlush(tables, table, table.generation(), memtable);
+    while (!flush.step(() -> false)) {
+      // It begins again after a bug.
+    }
   }
 }

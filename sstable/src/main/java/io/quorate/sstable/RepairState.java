@@ -5,6 +5,7 @@ import io.quorate.environment.Done;
 import io.quorate.environment.FileSystem;
 import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.TokenRange;
+import io.quorate.sstable.table.Attempts;
 import io.quorate.sstable.table.PurgeRule;
 import io.quorate.sstable.table.Table;
 import io.quorate.sstable.table.TableFiles;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Consumer;
 
 /**
  * The state of the local data that anti-entropy repair needs: the tokens with damage, the age of
@@ -38,7 +40,7 @@ public final class RepairState {
 
   /** Returns the numbers of the quarantined SSTables of a table. */
   public Set<Long> quarantinedFiles(UUID tableId) {
-    return files.version(tableId).quarantinedNumbers();
+    return files.quarantined().withoutWrites(files.version(tableId)).quarantinedNumbers();
   }
 
   /** Returns whether reads of a token are refused because of damage. Called on any shard. */
@@ -47,11 +49,14 @@ public final class RepairState {
     return table != null && table.table.version().damagedBetween(token, token) != null;
   }
 
-  /** Returns the tokens of each table whose reads are refused because of damage. */
+  /**
+   * Returns the tokens of each table whose reads are refused because of damaged SSTables. Writes
+   * that were set aside do not count: they are not lost, and other replicas may lack them.
+   */
   public Map<UUID, List<TokenRange>> damagedTokens() {
     Map<UUID, List<TokenRange>> damaged = new TreeMap<>();
     for (Table table : files.tables().values()) {
-      List<TokenRange> ranges = table.version().damagedTokens();
+      List<TokenRange> ranges = files.quarantined().withoutWrites(table.version()).damagedTokens();
       if (!ranges.isEmpty()) {
         damaged.put(table.id(), ranges);
       }
@@ -87,6 +92,26 @@ public final class RepairState {
         answer.failed(e);
       }
     });
+  }
+
+  /**
+   * Records an {@linkplain Attempts attempt} to compare the replicas of a table.
+   *
+   * @param mayBegin gets false if the comparison is set aside; called on a background thread
+   */
+  public void beginComparison(UUID tableId, Consumer<Boolean> mayBegin) {
+    String subject = Attempts.ofComparison(tableId);
+    files.execute(() -> {
+      boolean isSetAside = files.attempts().isSetAside(subject);
+      if (!isSetAside) {
+        files.attempts().begin(subject);
+      }
+      mayBegin.accept(!isSetAside);
+    });
+  }
+
+  public void endComparison(UUID tableId) {
+    files.execute(() -> files.attempts().end(Attempts.ofComparison(tableId)));
   }
 
   /** Acknowledges the last report of {@link #reportArrivals}. */

@@ -5,8 +5,9 @@ import io.quorate.environment.Shards;
 import io.quorate.sstable.commitlog.CommitLogReplay;
 import io.quorate.sstable.memtable.Memtable;
 import io.quorate.sstable.row.Mutation;
-import io.quorate.sstable.table.Arrivals;
+import io.quorate.sstable.table.Attempts;
 import io.quorate.sstable.table.Table;
+import io.quorate.sstable.table.TableFiles;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -17,6 +18,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Brings the writes of commit logs into memtables, and these to the shards or to SSTables. The
@@ -54,37 +56,38 @@ final class ReplayedWrites {
   /** Space for the manifests, indexes and filters of a flush. */
   private static final long FLUSH_OVERHEAD_BYTES = 1 << 20;
 
+  /** Shorter writes cannot exhaust the memory, so their replay is not recorded as an attempt. */
+  private static final int LARGE_WRITE_BYTES = 1 << 20;
+
   private final Background background;
   private final long memoryBytes;
   private final Disk disk;
-  private final Map<UUID, Table> tables;
+  private final TableFiles files;
   private final Choice choice;
   private final Flush flush;
-  private final Arrivals arrivals;
+  private final Set<String> suspects = ConcurrentHashMap.newKeySet();
   private final List<OfShard> shards = new ArrayList<>();
 
   /**
    * @param memoryBytes memory for all memtables. When those of a shard take three quarters of its
    *     share, all are flushed. With more, the shards would begin with delayed answers to writes.
    *     On a full disk they may take twice as much as their share
-   * @param tables all tables of the engine
    */
   ReplayedWrites(
       Background background,
       int shardCount,
       long memoryBytes,
       Disk disk,
-      Map<UUID, Table> tables,
+      TableFiles files,
       Choice choice,
-      Flush flush,
-      Arrivals arrivals) {
+      Flush flush) {
     this.background = background;
     this.memoryBytes = memoryBytes;
     this.disk = disk;
-    this.tables = tables;
+    this.files = files;
     this.choice = choice;
     this.flush = flush;
-    this.arrivals = arrivals;
+
     for (int i = 0; i < shardCount; i++) {
       shards.add(new OfShard(i));
     }
@@ -102,6 +105,11 @@ final class ReplayedWrites {
 
   long unwantedRecords() {
     return shards.stream().mapToLong(shard -> shard.unwanted).sum();
+  }
+
+  /** Returns the writes that were set aside because of their {@link Attempts}. */
+  Set<String> suspects() {
+    return suspects;
   }
 
   /** Replays a log to its end. Its replay must have begun. */
@@ -159,7 +167,8 @@ final class ReplayedWrites {
   void flush() throws IOException {
     List<Background.Part> parts = new ArrayList<>();
     for (OfShard shard : shards) {
-      shard.memtables.forEach((id, memtable) -> arrivals.expect(id, memtable.minTimestampMicros()));
+      shard.memtables.forEach(
+          (id, memtable) -> files.arrivals().expect(id, memtable.minTimestampMicros()));
       parts.add(shard::flush);
     }
     background.inParallel(parts);
@@ -197,7 +206,7 @@ final class ReplayedWrites {
         return;
       }
       UUID tableId = mutation.tableId();
-      Table table = tables.get(tableId);
+      Table table = files.tables().get(tableId);
       if (table == null || generation < table.generation()) {
         skipped++;
         return;
@@ -208,7 +217,24 @@ final class ReplayedWrites {
       }
       Memtable memtable = memtables.computeIfAbsent(tableId, id -> new Memtable());
       memtable.noteSegment(segmentId);
-      memtable.put(mutation);
+      if (mutation.bytes().length < LARGE_WRITE_BYTES) {
+        GuardedFlush.put(memtable, mutation, files.bugs());
+      } else {
+        putLarge(memtable, mutation);
+      }
+    }
+
+    /** Sets a write aside if several starts have ended while they applied it. */
+    private void putLarge(Memtable memtable, Mutation mutation) {
+      String subject = Attempts.ofWrite(mutation);
+      if (files.attempts().isSetAside(subject)) {
+        suspects.add(subject);
+        memtable.reject(mutation);
+      } else {
+        files.attempts().begin(subject);
+        GuardedFlush.put(memtable, mutation, files.bugs());
+        files.attempts().end(subject);
+      }
     }
 
     long usedBytes() {
@@ -219,7 +245,8 @@ final class ReplayedWrites {
 
     void flush() throws IOException {
       for (Map.Entry<UUID, Memtable> entry : memtables.entrySet()) {
-        Table table = Objects.requireNonNull(tables.get(entry.getKey()), "a table that is known");
+        Table table =
+            Objects.requireNonNull(files.tables().get(entry.getKey()), "a table that is known");
         Memtable memtable = entry.getValue();
         memtable.freeze();
         flush.run(table, memtable);

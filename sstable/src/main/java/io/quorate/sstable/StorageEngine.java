@@ -25,6 +25,7 @@ import io.quorate.sstable.table.Arrivals;
 import io.quorate.sstable.table.PurgeLimit;
 import io.quorate.sstable.table.PurgeRule;
 import io.quorate.sstable.table.ReadFailure;
+import io.quorate.sstable.table.SetAsideWork;
 import io.quorate.sstable.table.StorageEvents;
 import io.quorate.sstable.table.Table;
 import io.quorate.sstable.table.TableDirectory;
@@ -176,6 +177,16 @@ public final class StorageEngine {
   /** See {@link CommitLog#prepareFirstSegment}. */
   public void prepareFirstWrite() {
     commitLog.prepareFirstSegment();
+  }
+
+  /**
+   * Reports that background work has met a bug, and goes on without the item that caused it. May be
+   * called on any thread.
+   *
+   * @param what one sentence for {@link EngineStatus#setAsideWork}
+   */
+  public void reportBug(String what, RuntimeException bug) {
+    files.bugs().report(new SetAsideWork(null, null, what), bug);
   }
 
   // ---- writes and reads ----
@@ -346,8 +357,12 @@ public final class StorageEngine {
         tableId,
         answer,
         table -> {
-          boolean areSame = indexes.equals(table.indexes());
-          table.changeIndexes(indexes);
+          List<SecondaryIndex> guarded =
+              indexes.stream()
+                  .<SecondaryIndex>map(index -> new GuardedIndex(index, tableId, files.bugs()))
+                  .toList();
+          boolean areSame = guarded.equals(table.indexes());
+          table.changeIndexes(guarded);
           compaction.consider(table);
           if (areSame) {
             answer.succeeded(Done.DONE);

@@ -2,6 +2,7 @@ package io.quorate.sstable;
 
 import io.quorate.sstable.commitlog.LogAppender;
 import io.quorate.sstable.memtable.Memtable;
+import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.table.Table;
 import io.quorate.sstable.table.TableCounters;
 import java.util.ArrayList;
@@ -31,6 +32,9 @@ final class TableShard {
 
   /** The frozen memtables that may have these writes. */
   private final List<Memtable> holders = new ArrayList<>();
+
+  /** The tokens of the writes that the memtables have {@linkplain Memtable#reject rejected}. */
+  private final NavigableSet<Long> rejectedTokens = new TreeSet<>();
 
   /** Generation of the table to which the memtables belong; see {@link Table#generation}. */
   int generation;
@@ -93,8 +97,22 @@ final class TableShard {
     return next != null && next <= last;
   }
 
+  void rejected(Mutation mutation) {
+    rejectedTokens.add(mutation.token());
+  }
+
+  boolean hasRejected(long first, long last) {
+    Long next = rejectedTokens.isEmpty() ? null : rejectedTokens.ceiling(first);
+    return next != null && next <= last;
+  }
+
   /** Notes that a memtable was flushed. */
   void flushed(Memtable memtable, LogAppender log) {
+    if (!memtable.rejected().isEmpty()) { // the manifest has their tokens now
+      rejectedTokens.clear();
+      active.rejected().forEach(this::rejected);
+      frozen.forEach(other -> other.rejected().forEach(this::rejected));
+    }
     if (holders.remove(memtable) && holders.isEmpty()) {
       refusedTokens.clear();
     }
@@ -116,6 +134,7 @@ final class TableShard {
   void forgetLogged() {
     holders.clear();
     refusedTokens.clear();
+    rejectedTokens.clear();
     logged.clear();
   }
 

@@ -26,6 +26,8 @@
  *       {@link io.quorate.sstable.ReadObserver} receives the work of a read that is traced.
  *   <li>{@code IndexReader}: a search in a secondary index.
  *   <li>{@code MemtableFlush}: writes frozen memtables to SSTables, with {@code MemtableCopy}.
+ *   <li>{@code GuardedFlush} and {@code GuardedIndex}: keep a bug on one partition from failing a
+ *       flush or a write.
  * </ul>
  *
  * <p>State for others:

@@ -28,7 +28,9 @@ final class BenchmarkTables {
 
   /** Writes an SSTable as a flush does. */
   static void flush(FileSystem files, Path path, Memtable memtable) throws IOException {
-    takePlace(files, path, MemtableCopy.copyAll(memtable, series(files, path)));
+    MemtableCopy copy = new MemtableCopy(memtable, series(files, path), null);
+    copy.step(() -> false);
+    takePlace(files, path, copy.finish());
   }
 
   /** Writes an SSTable as compaction does. */

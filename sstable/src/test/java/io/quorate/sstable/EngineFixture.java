@@ -63,6 +63,9 @@ public final class EngineFixture {
   /** The rule by which the engine purges tombstones. A test may replace it at any time. */
   public PurgeRule purgeRule = PurgeRule.AFTER_GRACE;
 
+  /** Gets each key whose token the engine computes. A test may replace it to inject a bug. */
+  public Consumer<String> onToken = key -> {};
+
   public Environment environment;
   public StorageEngine engine;
   private EngineOptions options;
@@ -75,13 +78,18 @@ public final class EngineFixture {
     this.host = world.addHost("node", shardCount);
     this.environment = host.boot();
     this.engine =
-        StorageEngine.open(
-            environment, DIRECTORY, EngineFixture.PARTITIONER, options, this::horizon, events);
+        StorageEngine.open(environment, DIRECTORY, this::tokenOf, options, this::horizon, events);
   }
 
   public EngineFixture() throws IOException {
     this(SMALL, 2);
     createTable(TABLE, TableSettings.DEFAULT);
+  }
+
+  private long tokenOf(byte[] bytes, int offset, int length) {
+    String key = new String(bytes, offset, length, StandardCharsets.UTF_8);
+    onToken.accept(key);
+    return token(key);
   }
 
   private PurgeRule.Horizon horizon(UUID table, TableSettings settings, long nowSeconds) {
@@ -100,8 +108,7 @@ public final class EngineFixture {
   public void reopen() throws IOException {
     environment = host.boot();
     engine =
-        StorageEngine.open(
-            environment, DIRECTORY, EngineFixture.PARTITIONER, options, this::horizon, events);
+        StorageEngine.open(environment, DIRECTORY, this::tokenOf, options, this::horizon, events);
   }
 
   public void reopenWith(EngineOptions next) throws IOException {

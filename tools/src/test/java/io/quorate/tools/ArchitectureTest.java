@@ -145,6 +145,7 @@ class ArchitectureTest {
           "io.quorate.sstable.table.CompressionSettings",
           "io.quorate.sstable.table.PurgeRule",
           "io.quorate.sstable.table.ReadFailure",
+          "io.quorate.sstable.table.SetAsideWork",
           "io.quorate.sstable.table.StorageEvents",
           "io.quorate.sstable.table.StorageTask",
           "io.quorate.sstable.table.TableHistograms",

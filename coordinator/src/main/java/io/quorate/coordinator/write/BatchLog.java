@@ -306,9 +306,7 @@ public final class BatchLog {
             rows -> {
               RangePosition next = rows.next();
               boolean isFound =
-                  rows.partitions().stream()
-                      .map(BatchEntry::of)
-                      .anyMatch(entry -> entry != null && entry.epoch() < epoch);
+                  rows.partitions().stream().anyMatch(each -> mayBeBefore(epoch, each));
               if (isFound || next == null) {
                 answer.accept(isFound);
               } else {
@@ -316,6 +314,21 @@ public final class BatchLog {
               }
             },
             refusal -> answer.accept(true)));
+  }
+
+  private boolean mayBeBefore(long epoch, PartitionRows partition) {
+    try {
+      BatchEntry entry = BatchEntry.of(partition);
+      return entry != null && entry.epoch() < epoch;
+    } catch (RuntimeException bug) {
+      report(bug);
+      return true;
+    }
+  }
+
+  /** Reports a bug on one batch. The batch stays in the log, and the others are replayed. */
+  private void report(RuntimeException bug) {
+    local.engine().reportBug("a logged batch cannot be replayed, and is kept", bug);
   }
 
   private void readEntries(RangePosition from, Answer<RangeRows, ReplicaRefusal> answer) {
@@ -400,11 +413,14 @@ public final class BatchLog {
       next = rows.next();
       open = 1;
       for (PartitionRows partition : rows.partitions()) {
-        BatchEntry entry = BatchEntry.of(partition);
-        if (entry != null && isDue.test(entry)) {
-          found++;
-          open++;
-          replay(entry);
+        try {
+          BatchEntry entry = BatchEntry.of(partition);
+          if (entry != null && isDue.test(entry)) {
+            found++;
+            replay(entry);
+          }
+        } catch (RuntimeException bug) {
+          report(bug);
         }
       }
       batchEnded();
@@ -418,19 +434,28 @@ public final class BatchLog {
 
     private void replay(BatchEntry entry) {
       List<byte[]> mutations = entry.decoded();
+      open++;
       Replayed replayed = new Replayed(this, entry, mutations.size());
       for (byte[] mutation : mutations) {
-        if (mayUndoDeletions(mutation, entry)) {
-          if (logLimit.permits()) {
-            log.warn(
-                "a part of an incomplete batch is not replayed: its rows may have been deleted"
-                    + " since");
-          }
-          replayed.succeeded(Done.DONE);
-        } else {
-          resend(mutation, entry.epoch(), replayed);
+        try {
+          replay(mutation, entry, replayed);
+        } catch (RuntimeException bug) {
+          report(bug);
+          replayed.failed(RequestFailure.invalid(bug.toString()));
         }
       }
+    }
+
+    private void replay(byte[] mutation, BatchEntry entry, Replayed replayed) {
+      if (!mayUndoDeletions(mutation, entry)) {
+        resend(mutation, entry.epoch(), replayed);
+        return;
+      }
+      if (logLimit.permits()) {
+        log.warn(
+            "a part of an incomplete batch is not replayed: its rows may have been deleted since");
+      }
+      replayed.succeeded(Done.DONE);
     }
 
     void completed(BatchEntry entry) {

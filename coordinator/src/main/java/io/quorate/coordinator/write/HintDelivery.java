@@ -117,6 +117,15 @@ public final class HintDelivery {
    * @param acknowledged receives true when the hint can be deleted
    */
   public void send(UUID target, byte[] bytes, Consumer<Boolean> acknowledged) {
+    try {
+      deliver(target, bytes, acknowledged);
+    } catch (RuntimeException bug) {
+      local.engine().reportBug("a hint for node " + target + " cannot be sent, and is kept", bug);
+      acknowledged.accept(false);
+    }
+  }
+
+  private void deliver(UUID target, byte[] bytes, Consumer<Boolean> acknowledged) {
     ClusterMetadata metadata = ring.metadata();
     HintedMutation hint = HintedMutation.decode(bytes);
     Mutation mutation = hint.mutation();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.coordinator.SimulatedReplicas;
 import io.quorate.coordinator.SimulatedReplicas.Peer;
 import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
 import io.quorate.environment.simulated.RecordedAnswer;
 import io.quorate.metadata.MetadataChange;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -77,6 +79,26 @@ public class BatchLogTest {
     nodes.run(3 * SimulatedReplicas.BATCH_AGE_NANOS);
     assertThat(nodes.peer(2).has(second)).isTrue();
     assertThat(nodes.peer(3).has(third)).isTrue();
+  }
+
+  @Test
+  void anUnreadableBatchIsKeptAndTheOthersAreCompleted() throws IOException {
+    nodes.world.links().cutOneWay("n1", "n3");
+    write(nodes.peer(1));
+    nodes.run(MOMENT_NANOS);
+    Peer restarted = nodes.peer(1).crashAndStart();
+    nodes.world.links().heal();
+    List<Throwable> logged = new ArrayList<>();
+    restarted.host.onTaskFailure(logged::add);
+    BatchEntry unreadable = new BatchEntry(new UUID(1, 1), 1, 1, new byte[1], false, null, 1);
+    restarted.onShard(() -> restarted.batchLog.store(unreadable, Answer.ended(() -> {})));
+
+    startReplay(restarted);
+    nodes.run(3 * SimulatedReplicas.BATCH_AGE_NANOS);
+
+    assertThat(nodes.peer(3).has(third)).isTrue();
+    assertThat(restarted.loggedBatches()).isOne();
+    assertThat(logged).singleElement().asString().contains("a logged batch cannot be replayed");
   }
 
   @Test

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public record DataFiles(FileSystem disk, Path data, @Nullable Path archive) {
   /** Names in these directories that are never encrypted. */
   private static final Set<String> IGNORED =
-      Set.of("lock", "schema.cql", "TIMELINES", "lost+found");
+      Set.of("lock", "attempts", "schema.cql", "TIMELINES", "lost+found");
 
   /** The limit of a search, which symbolic links may lead in a circle. */
   private static final int MAX_DEPTH = 16;

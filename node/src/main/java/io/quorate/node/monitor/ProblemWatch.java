@@ -6,12 +6,14 @@ import io.quorate.gossip.Member;
 import io.quorate.hintedhandoff.HintStats.Target;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.node.canary.CanaryReport;
 import io.quorate.node.state.Alert;
 import io.quorate.node.state.NodeState;
 import io.quorate.node.state.Problem;
 import io.quorate.raft.PeerId;
 import io.quorate.sstable.UsedPartitions;
+import io.quorate.sstable.table.SetAsideWork;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -44,6 +46,8 @@ public final class ProblemWatch {
 
   /** More tables with large data would hide the other problems. */
   private static final int MAX_LARGE_TABLES = 10;
+
+  private static final int MAX_SET_ASIDE = 10;
 
   private final Environment environment;
   private final Executor thread;
@@ -98,6 +102,7 @@ public final class ProblemWatch {
     addSchemaDisagreement(seen);
     addLongCompaction(seen, now);
     addLargeData(seen, now);
+
     Map<String, List<Problem>> byName = new TreeMap<>();
     seen.forEach(each -> byName.computeIfAbsent(each.name(), n -> new ArrayList<>()).add(each));
     byName.forEach((name, problems) -> found.put(name, new Found(now + REPORTED_NANOS, problems)));
@@ -153,6 +158,23 @@ public final class ProblemWatch {
     }
   }
 
+  private void addSetAsideWork(List<Problem> problems) {
+    List<SetAsideWork> all = node.engine().status().setAsideWork();
+    for (SetAsideWork work : all.subList(0, Math.min(all.size(), MAX_SET_ASIDE))) {
+      problems.add(Alert.WORK_SET_ASIDE.because(place(work) + work.what()));
+    }
+  }
+
+  private String place(SetAsideWork work) {
+    UUID id = work.tableId();
+    TableMetadata table = id == null ? null : node.metadata().table(id);
+    if (table == null) {
+      return id == null ? "" : "table " + id + ": ";
+    }
+    byte[] key = work.partitionKey();
+    return table + (key == null ? "" : ", partition " + KeyText.of(table, key)) + ": ";
+  }
+
   /** Reports an error of the disk for an hour, because such errors may be rare. */
   private void addDiskErrors(long now) {
     long errors = node.watch().files().errors();
@@ -193,6 +215,7 @@ public final class ProblemWatch {
       problems.add(Alert.CLOCK_WRONG.because(wrongClock));
     }
     problems.addAll(node.tlsKeys().problems());
+    addSetAsideWork(problems);
     return problems;
   }
 

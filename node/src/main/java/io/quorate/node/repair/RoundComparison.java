@@ -9,6 +9,7 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.KeyspaceMetadata;
 import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.TableMetadata;
+import io.quorate.sstable.RepairState;
 import io.quorate.sstable.row.TokenRange;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -29,7 +30,8 @@ import java.util.function.BooleanSupplier;
  *
  * <p>Ranges that could not be compared are tried again. If a replica stays down, it is left out of
  * the round after a while. Then the comparison begins again without it. After a restart of this
- * node, the first part continues where it had stopped ({@link ComparisonLog}).
+ * node, the first part continues where it had stopped ({@link ComparisonLog}). If the process has
+ * ended during several comparisons of a table, the next one waits ({@code Attempts}).
  *
  * <p>Owned by one shard.
  */
@@ -39,6 +41,7 @@ final class RoundComparison {
   private static final long CHECK_BYTES_PER_SECOND = 4 << 20;
 
   private final Shard shard;
+  private final RepairState storage;
   private final TableRepairs repairs;
   private final RepairCounters counters;
   private final ComparisonLog progress;
@@ -58,6 +61,7 @@ final class RoundComparison {
       Shard shard,
       Randomness random,
       ClusterMetadata metadata,
+      RepairState storage,
       TableRepairs repairs,
       RepairCounters counters,
       ComparisonLog progress,
@@ -65,6 +69,7 @@ final class RoundComparison {
       BooleanSupplier isObsolete,
       Runnable done) {
     this.shard = shard;
+    this.storage = storage;
     this.repairs = repairs;
     this.counters = counters;
     this.progress = progress;
@@ -98,12 +103,21 @@ final class RoundComparison {
     if (scope == null) {
       done.run();
     } else {
+      storage.beginComparison(
+          scope.table(), mayBegin -> shard.execute(() -> begin(scope, mayBegin)));
+    }
+  }
+
+  private void begin(Scope scope, boolean mayBegin) {
+    if (mayBegin) {
       repairs.add(
           scope,
           scope.onlyLacking(),
           isObsolete,
           token -> reached(scope, token),
           report -> ended(scope, report));
+    } else {
+      retryLater(scope, scope.tokens());
     }
   }
 
@@ -114,17 +128,22 @@ final class RoundComparison {
   }
 
   private void ended(Scope scope, Report report) {
+    storage.endComparison(scope.table());
     counters.compared(report);
     if (report.skipped().isEmpty()) {
       backoff.reset();
       next();
-      return;
+    } else {
+      retryLater(scope, report.skipped());
     }
+  }
+
+  private void retryLater(Scope scope, List<TokenRange> tokens) {
     ArrayDeque<Scope> waiting = scope.onlyLacking() ? lacking : checks;
     waiting.addLast(
         new Scope(
             scope.table(),
-            report.skipped(),
+            tokens,
             true,
             scope.onlyLacking(),
             scope.absent(),

@@ -338,6 +338,7 @@ public final class RoundMember implements NodeService {
             node.shard(),
             node.environment().random(),
             metadata,
+            node.engine().repairState(),
             repairs,
             counters,
             progress,

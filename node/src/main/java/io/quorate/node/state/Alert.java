@@ -113,6 +113,11 @@ public enum Alert {
       true,
       "Check the disk. The node fetches the damaged rows from the other replicas;"
           + " 'nodetool tasks list' shows whether it succeeds."),
+  WORK_SET_ASIDE(
+      "QuorateWorkSetAside",
+      true,
+      "Read the exception in the log of the node, and report it as a bug. If the node has run out of"
+          + " memory, give it a larger heap. Then run 'nodetool scrub' to try the work again."),
   COMPACTION_BEHIND(
       "QuorateCompactionBehind",
       false,

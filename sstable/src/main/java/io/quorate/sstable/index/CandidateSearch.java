@@ -185,6 +185,11 @@ public final class CandidateSearch {
     }
 
     @Override
+    public void unknown() {
+      isFound = true;
+    }
+
+    @Override
     public boolean wantsMore(int bytes) {
       return !isFound;
     }

@@ -19,8 +19,7 @@ public interface SecondaryIndex {
   boolean isOfPartitions();
 
   /**
-   * Computes the terms of one version of a row. Deleted values have none. Does not throw, whatever
-   * the values are.
+   * Computes the terms of one version of a row. Deleted values have none.
    *
    * @param key holds the {@link StoreKey} of the row
    * @param row positioned before its first cell
@@ -31,6 +30,11 @@ public interface SecondaryIndex {
   interface Terms {
     /** Adds a term. No term of an index may be a prefix of another one. */
     void add(byte[] bytes, int offset, int length);
+
+    /** Says that the terms of the row cannot be computed. It may have any term. */
+    default void unknown() {
+      throw new IllegalStateException("the terms of a row are unknown");
+    }
 
     /**
      * Returns whether further terms are wanted. An index asks before expensive work.

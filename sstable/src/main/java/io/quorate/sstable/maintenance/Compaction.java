@@ -3,7 +3,9 @@ package io.quorate.sstable.maintenance;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
 import io.quorate.environment.CorruptFileException;
+import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
+import io.quorate.environment.Invariant;
 import io.quorate.environment.Shard;
 import io.quorate.sstable.compaction.CompactionCandidate;
 import io.quorate.sstable.compaction.CompactionPlan;
@@ -11,14 +13,16 @@ import io.quorate.sstable.compaction.CompactionSettings;
 import io.quorate.sstable.compaction.CompactionStrategy;
 import io.quorate.sstable.compaction.TombstoneRule;
 import io.quorate.sstable.file.SSTable;
-import io.quorate.sstable.row.MalformedException;
 import io.quorate.sstable.row.Purge;
+import io.quorate.sstable.table.Attempts;
 import io.quorate.sstable.table.PurgeLimit;
 import io.quorate.sstable.table.PurgeRule;
+import io.quorate.sstable.table.SetAsideWork;
 import io.quorate.sstable.table.StorageEvents;
 import io.quorate.sstable.table.StorageTask;
 import io.quorate.sstable.table.Table;
 import io.quorate.sstable.table.TableFiles;
+import io.quorate.sstable.table.TableManifest;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -33,6 +37,7 @@ import java.util.WeakHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +48,9 @@ import org.jspecify.annotations.Nullable;
  * Between two steps a job can be cancelled. It also waits when it has read faster than the {@link
  * Throughput} allows, and it passes through the queue of a shard, so that it slows down when the
  * shards are busy. A failed job changes nothing. Its table is then left alone for a time that
- * doubles with each failure.
+ * doubles with each failure. If a job meets a bug, or the process ends during it several times, its
+ * files are set aside ({@link Attempts}). They are still read, and compactions of the other files
+ * keep the tombstones that may cover their data.
  *
  * <p>All methods run on the deciding thread, except {@link #consider}, {@link #request} and {@link
  * #stop}, and those that say otherwise.
@@ -170,7 +177,30 @@ public final class Compaction {
     return purgeRule.horizon(table.id(), table.settings(), clock.wallSeconds());
   }
 
+  boolean isSetAside(long fileNumber) {
+    return files.attempts().isSetAside(Attempts.ofFile(fileNumber));
+  }
+
+  boolean needsIndexBuild(Table table, SSTable sstable) {
+    return table.lacksIndex(sstable)
+        && !isSetAside(sstable.number())
+        && !files.attempts().isSetAside(Attempts.ofFlush(table.id()));
+  }
+
+  /** Returns the numbers of the files of writes that may be restored now. */
+  List<Long> restorableWrites(Table table) {
+    return files.quarantined().writesOf(table).stream()
+        .map(TableManifest.Listed::number)
+        .filter(number -> !isSetAside(number))
+        .toList();
+  }
+
   // ---- decisions ----
+
+  /** Returns the SSTables of a table that are not set aside. */
+  private List<SSTable> compactable(Table table) {
+    return table.version().tables().stream().filter(each -> !isSetAside(each.number())).toList();
+  }
 
   CompactionQueue queue(Table table) {
     return queues.computeIfAbsent(table, unknown -> new CompactionQueue(environment.random()));
@@ -228,32 +258,46 @@ public final class Compaction {
   private void considerNow(Table table) {
     if (!stopped && !queue(table).isClosed()) {
       planCheck(table);
-      planIndexBuild(table);
+      planOwnRequests(table);
       considered.add(table);
       schedule();
       planCount(table);
     }
   }
 
-  /** Requests that SSTables without a secondary index are rewritten, unless that is under way. */
-  private void planIndexBuild(Table table) {
+  /** Requests the restoration of writes that were set aside, and the build of missing indexes. */
+  private void planOwnRequests(Table table) {
+    if (!restorableWrites(table).isEmpty()) {
+      requestOnce(
+          table, StorageTask.Kind.SCRUB, "restoring writes of ", maintenance::restoreWrites);
+    }
+    if (table.version().tables().stream().anyMatch(sstable -> needsIndexBuild(table, sstable))) {
+      requestOnce(table, StorageTask.Kind.INDEX_BUILD, "indexing ", maintenance::buildIndexes);
+    }
+  }
+
+  /** Makes a request, unless one of its kind is under way or has just failed. */
+  private void requestOnce(
+      Table table,
+      StorageTask.Kind kind,
+      String what,
+      BiConsumer<UUID, Answer<Done, IOException>> request) {
     CompactionQueue queue = queue(table);
-    if (queue.buildsIndexes || table.version().tables().stream().noneMatch(table::lacksIndex)) {
+    if (!queue.requested.add(kind)) {
       return;
     }
-    queue.buildsIndexes = true;
     Runnable again =
         () -> {
-          queue.buildsIndexes = false;
+          queue.requested.remove(kind);
           considerNow(table);
         };
-    maintenance.buildIndexes(
+    request.accept(
         table.id(),
         Answer.of(
-            built -> thread.execute(again),
+            done -> thread.execute(again),
             failure -> {
               if (files.tables().containsKey(table.id())) {
-                events.backgroundWorkFailed("indexing " + table.directory(), failure);
+                events.backgroundWorkFailed(what + table.directory(), failure);
                 later(REST_NANOS, again);
               }
             }));
@@ -292,7 +336,7 @@ public final class Compaction {
     if (!settings.enabled() || queue(table).isClosed()) {
       return List.of();
     }
-    List<CompactionCandidate> candidates = queue(table).candidates(table.version().tables());
+    List<CompactionCandidate> candidates = queue(table).candidates(compactable(table));
     return settings.strategy().due(candidates.stream().filter(c -> !c.busy()).toList());
   }
 
@@ -410,7 +454,7 @@ public final class Compaction {
     boolean moved = true;
     while (moved && settings.enabled() && queue(table).isOpen()) {
       moved = false;
-      List<SSTable> tables = table.version().tables();
+      List<SSTable> tables = compactable(table);
       List<SSTable> expired = queue(table).expired(tables, received(table));
       if (!expired.isEmpty()) {
         return new Due("everything has expired", rewriting(table, expired));
@@ -536,6 +580,13 @@ public final class Compaction {
       ended(work, worker, false);
       return;
     }
+    if (job.fileNumbers().stream().anyMatch(this::isSetAside)) {
+      job.fail(
+          new IOException(
+              describe(job, job.fileNumbers()) + " are set aside; 'nodetool info' says why"));
+      ended(work, worker, false);
+      return;
+    }
     job.prepare();
     // The memtables first: data that is flushed in between is then seen twice, and never missed.
     AtomicLong leastMicros = new AtomicLong(Long.MAX_VALUE);
@@ -547,6 +598,8 @@ public final class Compaction {
                     memtables.minTimestampMicros(shard.index(), job.table.id()), Math::min),
             () ->
                 worker.execute(() -> {
+                  job.fileNumbers()
+                      .forEach(number -> files.attempts().begin(Attempts.ofFile(number)));
                   List<SSTable> retained = job.table.retainAll();
                   if (new HashSet<>(retained).containsAll(job.inputs)) {
                     job.begin(leastMicros.get(), retained);
@@ -563,7 +616,7 @@ public final class Compaction {
     CompactionJob job = work.job;
     boolean over;
     try {
-      over = job.isCancelled() || job.step(options.stepEntries());
+      over = job.isCancelled() || stepOrSetAside(job);
       if (over && !job.isCancelled()) {
         job.complete();
         completed.incrementAndGet();
@@ -573,9 +626,8 @@ public final class Compaction {
     } catch (IOException e) {
       over = true;
       job.fail(e);
-    } catch (MalformedException e) {
-      over = true;
-      job.fail(new IOException("an SSTable of " + job.table.directory() + " is malformed", e));
+    } catch (RuntimeException bug) {
+      throw new Invariant.Broken("the end of a compaction has failed", bug);
     }
     long bytes = job.takeUnpaidBytes();
     readBytes.addAndGet(bytes);
@@ -585,6 +637,23 @@ public final class Compaction {
       pauseBetweenSteps(
           job.isUrgent() ? 0 : bytes, () -> worker.execute(() -> step(work, worker, retained)));
     }
+  }
+
+  /** A step changes nothing but its job, so a bug in it need not end the node. */
+  private boolean stepOrSetAside(CompactionJob job) throws IOException {
+    try {
+      return job.step(options.stepEntries());
+    } catch (RuntimeException bug) {
+      List<Long> suspects = job.currentFileNumbers();
+      suspects.forEach(number -> files.attempts().fail(Attempts.ofFile(number)));
+      String what = describe(job, suspects) + " cannot be processed: " + bug;
+      files.bugs().report(new SetAsideWork(job.table.id(), null, what), bug);
+      throw new IOException(what, bug);
+    }
+  }
+
+  private static String describe(CompactionJob job, List<Long> fileNumbers) {
+    return "the files " + fileNumbers + " of " + job.table.directory();
   }
 
   /** Waits so that requests go first and the throughput is kept. Runs on the job's thread. */
@@ -616,6 +685,9 @@ public final class Compaction {
       events.backgroundWorkFailed("removing what a compaction left behind", e);
     }
     files.release(retained);
+    job.fileNumbers().stream()
+        .filter(number -> !isSetAside(number))
+        .forEach(number -> files.attempts().end(Attempts.ofFile(number)));
     if (job.failure() instanceof CorruptFileException corrupt) {
       files.quarantine(job.table, corrupt);
     }

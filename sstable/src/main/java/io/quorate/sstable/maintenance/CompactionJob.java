@@ -30,6 +30,16 @@ abstract class CompactionJob {
     this.task = task;
   }
 
+  /** Returns the numbers of the files that the job reads. */
+  List<Long> fileNumbers() {
+    return inputs.stream().map(SSTable::number).toList();
+  }
+
+  /** Returns the numbers of the files that the present step reads. */
+  List<Long> currentFileNumbers() {
+    return fileNumbers();
+  }
+
   /** Prepares the job. Called before the memtables are searched for older data. */
   void prepare() {
     // Only jobs that purge tombstones need this.

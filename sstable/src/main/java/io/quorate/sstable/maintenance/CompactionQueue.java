@@ -7,9 +7,11 @@ import io.quorate.sstable.compaction.TombstoneRule;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableStatistics;
 import io.quorate.sstable.row.Purge;
+import io.quorate.sstable.table.StorageTask;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -48,8 +50,8 @@ final class CompactionQueue {
 
   long dueBytes;
 
-  /** True from the request to build secondary indexes until another one may be made. */
-  boolean buildsIndexes;
+  /** The kinds of work that the node has requested by itself, until it may request them again. */
+  final Set<StorageTask.Kind> requested = EnumSet.noneOf(StorageTask.Kind.class);
 
   private boolean isCountPlanned;
   private long countNanos;

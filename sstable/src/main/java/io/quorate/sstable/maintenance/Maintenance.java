@@ -8,6 +8,7 @@ import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableStatistics;
 import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.TokenRange;
+import io.quorate.sstable.table.Attempts;
 import io.quorate.sstable.table.Quarantine;
 import io.quorate.sstable.table.StorageEvents;
 import io.quorate.sstable.table.StorageTask;
@@ -61,18 +62,31 @@ public final class Maintenance {
     return compaction.history();
   }
 
-  /** Merges the SSTables of a table into as few as its strategy allows. */
+  /**
+   * Merges the SSTables of a table into as few as its strategy allows, also those that are set
+   * aside.
+   */
   public StorageTask compact(UUID tableId, Answer<Done, IOException> answer) {
     return request(
         StorageTask.Kind.MAJOR_COMPACTION,
         tableId,
         answer,
         (table, task) -> {
+          resumeAttempts(table);
           List<SSTable> tables = table.version().tables();
           CompactionStrategy strategy = table.settings().compaction().strategy();
           return merges(
               table, tables, strategy.all(compaction.queue(table).candidates(tables)), task);
         });
+  }
+
+  private void resumeAttempts(Table table) {
+    files.attempts().resume(Attempts.ofFlush(table.id()));
+    files.attempts().resume(Attempts.ofComparison(table.id()));
+    table
+        .version()
+        .listed()
+        .forEach(file -> files.attempts().resume(Attempts.ofFile(file.number())));
   }
 
   /** Returns a job for each plan. */
@@ -129,7 +143,22 @@ public final class Maintenance {
   /** Rewrites SSTables that lack a secondary index. */
   void buildIndexes(UUID tableId, Answer<Done, IOException> answer) {
     rewriteEach(
-        StorageTask.Kind.INDEX_BUILD, tableId, answer, Table::lacksIndex, List.of(TokenRange.ALL));
+        StorageTask.Kind.INDEX_BUILD,
+        tableId,
+        answer,
+        compaction::needsIndexBuild,
+        List.of(TokenRange.ALL));
+  }
+
+  /** Restores the writes that flushes have put into the quarantine. */
+  void restoreWrites(UUID tableId, Answer<Done, IOException> answer) {
+    request(StorageTask.Kind.SCRUB, tableId, answer, this::restoreWrites);
+  }
+
+  private List<CompactionJob> restoreWrites(Table table, StorageTask task) {
+    return compaction.restorableWrites(table).stream()
+        .<CompactionJob>map(number -> new RestoreWritesJob(files, table, number, task))
+        .toList();
   }
 
   /** Rewrites SSTables from the time before encryption was switched on. */
@@ -251,8 +280,9 @@ public final class Maintenance {
         tableId,
         answer,
         (table, task) -> {
+          resumeAttempts(table);
           Version version = table.version();
-          List<CompactionJob> jobs = new ArrayList<>();
+          List<CompactionJob> jobs = new ArrayList<>(restoreWrites(table, task));
           for (SSTable sstable : version.tables()) {
             jobs.add(ScrubJob.of(files, table, sstable, task));
           }

@@ -99,6 +99,8 @@ final class RewriteJob extends CompactionJob {
         parts.add(new Part(List.of(input), out));
       } while (next < inputs.size()
           && parts.size() < mostParts
+          && !compaction.isSetAside(inputs.get(next - 1).number())
+          && !compaction.isSetAside(inputs.get(next).number())
           && bytes + inputs.get(next).fileBytes() <= SMALL_BYTES);
       jobs.add(new RewriteJob(compaction, table, parts, false, keeps, leftOut, task));
     }
@@ -124,6 +126,11 @@ final class RewriteJob extends CompactionJob {
     this.purging = purging;
     this.keeps = keeps;
     this.leftOut = leftOut;
+  }
+
+  @Override
+  List<Long> currentFileNumbers() {
+    return parts.element().inputs.stream().map(SSTable::number).toList();
   }
 
   @Override

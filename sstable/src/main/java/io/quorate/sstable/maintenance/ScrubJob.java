@@ -92,6 +92,11 @@ final class ScrubJob extends CompactionJob {
   }
 
   @Override
+  List<Long> fileNumbers() {
+    return List.of(number);
+  }
+
+  @Override
   boolean step(BooleanSupplier pause) throws IOException {
     PartitionCopy begun = copy;
     if (begun == null) {

@@ -8,6 +8,7 @@ import io.quorate.sstable.row.Deletion;
 import io.quorate.sstable.row.EntryCursor;
 import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.FragmentReader.Entry;
+import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.PartitionCursor;
 import io.quorate.sstable.row.PartitionHead;
@@ -19,9 +20,13 @@ import io.quorate.sstable.row.RowKeys;
 import io.quorate.sstable.row.RowMerger;
 import io.quorate.sstable.row.RowReader;
 import io.quorate.sstable.row.StoreKey;
+import io.quorate.sstable.row.TokenRange;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +52,8 @@ public final class Memtable {
   private boolean hasHeads;
   private long minTimestampMicros = Long.MAX_VALUE;
   private boolean frozen;
+  private final List<Mutation> rejected = new ArrayList<>();
+  private long rejectedBytes;
 
   private final Postings[] postings;
 
@@ -244,11 +251,11 @@ public final class Memtable {
   }
 
   public boolean isEmpty() {
-    return tree.entryCount() == 0;
+    return tree.entryCount() == 0 && rejected.isEmpty();
   }
 
   public long memoryBytes() {
-    long bytes = entries.memoryBytes() + tree.memoryBytes();
+    long bytes = rejectedBytes + entries.memoryBytes() + tree.memoryBytes();
     for (Postings ofIndex : postings) {
       bytes += ofIndex.memoryBytes();
     }
@@ -268,5 +275,64 @@ public final class Memtable {
   /** The least timestamp of all updates; {@link Long#MAX_VALUE} when empty. */
   public long minTimestampMicros() {
     return minTimestampMicros;
+  }
+
+  // ---- updates that are set aside ----
+
+  /**
+   * Keeps an update that {@link #put} cannot apply. A part of it may have been applied, so its
+   * partition must not be read.
+   */
+  public void reject(Mutation mutation) {
+    rejected.add(mutation);
+    rejectedBytes += mutation.bytes().length;
+    minTimestampMicros = -Long.MAX_VALUE; // its timestamps may be unreadable
+  }
+
+  public List<Mutation> rejected() {
+    return Collections.unmodifiableList(rejected);
+  }
+
+  /** Returns the content of some tokens as updates. Rows are copied without decoding them. */
+  public List<Mutation> toMutations(UUID tableId, TokenRange tokens) throws IOException {
+    List<Mutation> mutations = new ArrayList<>(rejected);
+    mutations.removeIf(mutation -> !tokens.contains(mutation.token()));
+    FragmentWriter out = new FragmentWriter();
+    EntryCursor at = cursor();
+    byte[] start = StoreKey.firstOf(tokens.first());
+    for (boolean found = at.seekAtOrAfter(start, start.length); found; found = at.next()) {
+      byte[] entryKey =
+          Arrays.copyOfRange(at.keyBytes(), at.keyOffset(), at.keyOffset() + at.keyLength());
+      long token = StoreKey.token(entryKey, 0);
+      if (token > tokens.last()) {
+        break;
+      }
+      int rowStart = StoreKey.partitionLength(entryKey, 0);
+      out.begin(tableId, token, Arrays.copyOfRange(entryKey, StoreKey.KEY_OFFSET, rowStart));
+      if (rowStart == entryKey.length) {
+        PartitionHead head =
+            PartitionHead.read(at.valueBytes(), at.valueOffset(), at.valueLength()).canonical();
+        if (!head.deletion().isNone()) {
+          out.partitionDeletion(head.deletion().timestampMicros(), head.deletion().localSeconds());
+        }
+        head.ranges()
+            .forEach(each ->
+                out.rangeTombstone(
+                    each.start(),
+                    each.end(),
+                    each.deletion().timestampMicros(),
+                    each.deletion().localSeconds()));
+      } else {
+        out.row(
+            entryKey,
+            rowStart,
+            entryKey.length - rowStart,
+            at.valueBytes(),
+            at.valueOffset(),
+            at.valueLength());
+      }
+      mutations.add(Mutation.of(out.finish()));
+    }
+    return mutations;
   }
 }

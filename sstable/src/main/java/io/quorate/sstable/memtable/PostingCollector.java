@@ -65,6 +65,11 @@ public abstract sealed class PostingCollector permits Postings, PostingSorter {
     }
 
     @Override
+    public void unknown() {
+      isComplete = false;
+    }
+
+    @Override
     public void add(byte[] term, int offset, int length) {
       int stored = Math.min(length, PostingKeys.MAX_TERM_BYTES);
       if (wantsMore(stored + candidate.length() + POSTING_BYTES)) {
@@ -80,7 +85,7 @@ public abstract sealed class PostingCollector permits Postings, PostingSorter {
   /** Stores a posting, which has the form of {@link PostingKeys}. It may have been added before. */
   abstract void store(byte[] key, int keyLength, byte[] value);
 
-  /** Returns false if postings were left out, because an update had too many. */
+  /** Returns false if postings were left out, because an update had too many or unknown terms. */
   public final boolean isComplete() {
     return isComplete;
   }

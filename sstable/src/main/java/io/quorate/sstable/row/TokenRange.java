@@ -83,4 +83,8 @@ public record TokenRange(long first, long last) {
     gaps.add(new TokenRange(next, Long.MAX_VALUE));
     return gaps;
   }
+
+  public boolean contains(long token) {
+    return first <= token && token <= last;
+  }
 }

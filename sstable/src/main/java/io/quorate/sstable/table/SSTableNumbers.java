@@ -14,10 +14,11 @@ import java.util.regex.Pattern;
  */
 public final class SSTableNumbers {
   /**
-   * Names of SSTables: {@code 12.sst} in a table's directory, {@code <table id>-12.sst} and {@code
-   * <table id>-12.sst.scrubbed} in the quarantine.
+   * Names of SSTables: {@code 12.sst} in a table's directory, {@code <table id>-12.sst} and the
+   * same with {@code .scrubbed} or {@code .writes} in the quarantine.
    */
-  private static final Pattern FILE = Pattern.compile("(?:.*-)?(\\d{1,18})\\.sst(?:\\.scrubbed)?");
+  private static final Pattern FILE =
+      Pattern.compile("(?:.*-)?(\\d{1,18})\\.sst(?:\\.scrubbed|\\.writes)?");
 
   private final AtomicLong next = new AtomicLong(1);
 

@@ -39,6 +39,7 @@ public final class SSTableSeries {
   private long number;
   private @Nullable SSTableWriter writer;
   private @Nullable ColumnMapping columns;
+  private boolean writesIndexes = true;
 
   public SSTableSeries(
       FileSystem files,
@@ -66,6 +67,11 @@ public final class SSTableSeries {
   /** Converts the rows that are added from now on; null for no conversion. */
   public void convertRows(@Nullable ColumnMapping mapping) {
     columns = mapping;
+  }
+
+  /** Leaves out the secondary indexes. Searches then scan the SSTables. */
+  public void omitIndexes() {
+    writesIndexes = false;
   }
 
   /** Begins a partition. Called before its first entry is added. */
@@ -114,7 +120,7 @@ public final class SSTableSeries {
               partitioner,
               nowSeconds.getAsLong());
       writer = open;
-      List<SecondaryIndex> indexes = table.indexes();
+      List<SecondaryIndex> indexes = writesIndexes ? table.indexes() : List.of();
       for (SecondaryIndex index : indexes) {
         open.addIndex(index, sortBytes / indexes.size());
       }

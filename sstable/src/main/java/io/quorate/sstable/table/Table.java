@@ -200,6 +200,27 @@ public final class Table {
   }
 
   /**
+   * Adds the result of a flush: durably first, then for all readers.
+   *
+   * @param setAside the tokens whose writes are in the quarantine
+   * @return false when the table was truncated or dropped in the meantime; nothing was changed
+   */
+  public boolean addFlushed(
+      int expectedGeneration, List<SSTable> added, List<TableManifest.Listed> setAside)
+      throws IOException {
+    editing.lock();
+    try {
+      if (dropped || generation != expectedGeneration) {
+        return false;
+      }
+      publishNew(version.with(List.of(), added).quarantining(setAside), added);
+      return true;
+    } finally {
+      editing.unlock();
+    }
+  }
+
+  /**
    * Moves an SSTable to another level without rewriting it; false when the table does not have it
    * any more.
    */

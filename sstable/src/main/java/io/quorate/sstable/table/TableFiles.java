@@ -40,6 +40,8 @@ public final class TableFiles {
   private final Truncations truncations;
   private final Arrivals arrivals;
   private final Executor adminThread;
+  private final Attempts attempts;
+  private final BugReports bugs;
   private final Map<UUID, Table> tables = new ConcurrentSkipListMap<>();
 
   /**
@@ -78,6 +80,8 @@ public final class TableFiles {
     this.cache = new BlockCache(limits.blockCacheBytes());
     this.quarantine = new Quarantine(files, directory.resolve("quarantine"), cache, partitioner);
     this.adminThread = environment.background().serial("storage-admin");
+    this.attempts = new Attempts(environment, directory, events);
+    this.bugs = new BugReports(environment.clock(), adminThread);
   }
 
   // ---- tables ----
@@ -132,6 +136,14 @@ public final class TableFiles {
 
   public Arrivals arrivals() {
     return arrivals;
+  }
+
+  public Attempts attempts() {
+    return attempts;
+  }
+
+  public BugReports bugs() {
+    return bugs;
   }
 
   // ---- new SSTables ----
@@ -267,5 +279,6 @@ public final class TableFiles {
   public void close() {
     tables.values().forEach(table -> release(table.version().tables()));
     cache.close();
+    attempts.close();
   }
 }

@@ -37,11 +37,13 @@ public record Version(List<SSTable> tables, List<TableManifest.Listed> quarantin
   }
 
   Version quarantining(SSTable table) {
-    List<SSTable> left = new ArrayList<>(tables);
-    left.remove(table);
+    return with(List.of(table), List.of()).quarantining(List.of(listed(table, true)));
+  }
+
+  Version quarantining(List<TableManifest.Listed> more) {
     List<TableManifest.Listed> aside = new ArrayList<>(quarantined);
-    aside.add(listed(table, true));
-    return new Version(left, aside);
+    aside.addAll(more);
+    return new Version(tables, aside);
   }
 
   /** Replaces a damaged SSTable, quarantined or not, by its readable rows. */

@@ -10,8 +10,10 @@
  *   <li>{@code PartitionCopy}: merges memtables or SSTables into an {@code SSTableSeries}. {@link
  *       io.quorate.sstable.table.PurgeRule} and {@code PurgeLimit} decide which tombstones it may
  *       leave out.
- *   <li>{@code Quarantine}: keeps damaged SSTables. A read that needs one ends with a {@link
- *       io.quorate.sstable.table.ReadFailure}.
+ *   <li>{@code Quarantine}: keeps damaged SSTables, and writes that cannot be flushed. A read that
+ *       needs them ends with a {@link io.quorate.sstable.table.ReadFailure}.
+ *   <li>{@code Attempts}: pauses work that has failed several times. {@code BugReports}: the
+ *       exceptions that have ended such work. An operator sees both as {@code SetAsideWork}.
  *   <li>{@code Truncations}: the epoch of each table's last truncation. {@code Arrivals}: the least
  *       timestamp of recent data, so that repairs can skip older data.
  *   <li>{@code TableCounters} and {@code RequestSamples}: the requests of one shard for a table.
