@@ -38,6 +38,9 @@ import org.jspecify.annotations.Nullable;
 public final class ColumnIndex implements SecondaryIndex {
   private static final long ANY_TIME = Long.MIN_VALUE;
 
+  /** No encoding with a variable length begins with this number of zeros. */
+  private static final int LEAST_TERM_BYTES = 5;
+
   private final IndexMetadata metadata;
   private final ColumnMetadata column;
   private final int partitionKeyColumns;
@@ -252,8 +255,8 @@ public final class ColumnIndex implements SecondaryIndex {
   }
 
   /**
-   * Encodes a value. An empty number has no encoding, and neither has a damaged value. They get
-   * zeros, which sort first.
+   * Encodes a value. An empty value, except of text or a blob, has no encoding, and neither has a
+   * damaged value. They get zeros, which sort first.
    */
   private static void encode(CqlType type, byte[] value, int offset, int length, ByteSink out) {
     int start = out.length();
@@ -266,7 +269,7 @@ public final class ColumnIndex implements SecondaryIndex {
     } catch (InvalidValueException e) {
       out.truncate(start);
     }
-    out.write(new byte[fixed == CqlType.VARIABLE_LENGTH ? 1 : fixed]);
+    out.write(new byte[fixed == CqlType.VARIABLE_LENGTH ? LEAST_TERM_BYTES : fixed]);
   }
 
   private static byte[] hash(ByteSink encoded) {

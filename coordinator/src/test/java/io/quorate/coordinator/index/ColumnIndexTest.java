@@ -16,6 +16,7 @@ import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.RowReader;
 import io.quorate.sstable.row.StoreKey;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -64,6 +65,30 @@ class ColumnIndexTest {
     assertThat(terms(text, "Łódź".getBytes(UTF_8)))
         .isEqualTo(terms(sai(4, Target.SIMPLE, Map.of()), "lodz".getBytes(UTF_8)))
         .containsExactly("733dcd9cbb4546fb");
+  }
+
+  /** Otherwise a search for a range could miss the empty value. */
+  @Test
+  void theTermOfAnEmptyValueIsTheLeastAndNoPrefixOfAnother() {
+    byte[] hugeNegative = BigInteger.ONE.shiftLeft(2_000).negate().toByteArray();
+    Map.of(Scalar.INET, new byte[4], Scalar.VARINT, hugeNegative, Scalar.DECIMAL, hugeNegative)
+        .forEach((type, value) -> {
+          List<ColumnMetadata> columns =
+              List.of(
+                  new ColumnMetadata("k", Scalar.INT, Kind.PARTITION_KEY, 0, false, 0),
+                  new ColumnMetadata("v", type, Kind.REGULAR, -1, false, 1));
+          TableMetadata table =
+              new TableMetadata(
+                  new UUID(1, 1), "ks", "t", columns, List.of(), 2, TableOptions.DEFAULT);
+          ColumnIndex index =
+              new ColumnIndex(table, new IndexMetadata("i", 1, Target.SIMPLE, "sai", Map.of()));
+          String empty = terms(index, new byte[0]).getFirst();
+
+          assertThat(terms(index, value).getFirst())
+              .as("%s", type)
+              .isGreaterThan(empty)
+              .doesNotStartWith(empty);
+        });
   }
 
   @Test
