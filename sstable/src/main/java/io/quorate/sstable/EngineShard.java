@@ -9,6 +9,7 @@ import io.quorate.environment.Invariant;
 import io.quorate.environment.Shard;
 import io.quorate.sstable.commitlog.CommitLog;
 import io.quorate.sstable.commitlog.LogAppender;
+import io.quorate.sstable.commitlog.LoggedMutation;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.commitlog.SyncStart;
 import io.quorate.sstable.file.BlockBuffers;
@@ -234,7 +235,7 @@ final class EngineShard {
   }
 
   private TableShard known(UUID tableId) {
-    return Objects.requireNonNull(tables.get(tableId), "a table that was replayed is there");
+    return Objects.requireNonNull(tables.get(tableId), "the table exists");
   }
 
   @Nullable TableShard table(UUID tableId) {
@@ -250,55 +251,103 @@ final class EngineShard {
     return new ArrayList<>(tables.values());
   }
 
-  /**
-   * @param isSecond see {@link StorageEngine#applySecond}
-   */
   void apply(
-      Mutation mutation,
+      Mutation mutation, long epoch, SyncStart start, Shard waiting, ApplyCallback callback) {
+    long usedBytes = usedBytes();
+    TableShard table = table(mutation.tableId());
+    ApplyOutcome outcome = admit(table, mutation, epoch, usedBytes);
+    if (table != null && outcome instanceof ApplyOutcome.Applied) {
+      TableSettings settings = table.table.settings();
+      if (settings.durableWrites()) {
+        outcome = log.append(table.generation, mutation);
+      }
+      if (outcome instanceof ApplyOutcome.Applied) {
+        put(table, mutation, settings.durableWrites());
+        SyncMode mode = settings.durableWrites() ? settings.syncMode().or(syncMode) : null;
+        acknowledge(mode, start, waiting, heldBack(waiting, callback, usedBytes));
+        return;
+      }
+    }
+    ApplyCallback.call(waiting, callback, outcome);
+  }
+
+  /** See {@link StorageEngine#applyAtomically}. */
+  void applyAtomically(
+      List<Mutation> mutations,
       long epoch,
       SyncStart start,
-      boolean isSecond,
       Shard waiting,
       ApplyCallback callback) {
-    Invariant.check(shard.isCurrent(), "a write runs on the shard that owns its token");
-    TableShard table = table(mutation.tableId());
-    if (table == null) {
-      ApplyCallback.call(waiting, callback, new ApplyOutcome.UnknownTable(mutation.tableId()));
+    long usedBytes = usedBytes();
+    List<LoggedMutation> record = new ArrayList<>();
+    List<Mutation> unlogged = new ArrayList<>();
+    SyncMode mode = null;
+    for (Mutation mutation : mutations) {
+      TableShard table = table(mutation.tableId());
+      ApplyOutcome admitted = admit(table, mutation, epoch, usedBytes);
+      if (table == null || !(admitted instanceof ApplyOutcome.Applied)) {
+        ApplyCallback.call(waiting, callback, admitted);
+        return;
+      }
+      TableSettings settings = table.table.settings();
+      if (!settings.durableWrites()) {
+        unlogged.add(mutation);
+        continue;
+      }
+      record.add(new LoggedMutation(table.generation, mutation));
+      if (mode == null || mode == SyncMode.PERIODIC) {
+        mode = settings.syncMode().or(syncMode);
+      }
+    }
+    ApplyOutcome appended = record.isEmpty() ? ApplyOutcome.APPLIED : log.append(record);
+    if (!(appended instanceof ApplyOutcome.Applied)) {
+      ApplyCallback.call(waiting, callback, appended);
       return;
+    }
+    for (LoggedMutation logged : record) {
+      TableShard table = known(logged.mutation().tableId());
+      table.sharesRecord |= record.size() > 1;
+      put(table, logged.mutation(), true);
+    }
+    unlogged.forEach(mutation -> put(known(mutation.tableId()), mutation, false));
+    acknowledge(mode, start, waiting, heldBack(waiting, callback, usedBytes));
+  }
+
+  /**
+   * Returns {@link ApplyOutcome#APPLIED} if a table takes a mutation now, otherwise the refusal.
+   */
+  private ApplyOutcome admit(
+      @Nullable TableShard table, Mutation mutation, long epoch, long usedBytes) {
+    Invariant.check(shard.isCurrent(), "a write runs on the shard that owns its token");
+    if (table == null) {
+      return new ApplyOutcome.UnknownTable(mutation.tableId());
     }
     if (epoch < table.truncatedAt) {
-      ApplyCallback.call(
-          waiting, callback, new ApplyOutcome.Truncated(mutation.tableId(), table.truncatedAt));
-      return;
+      return new ApplyOutcome.Truncated(mutation.tableId(), table.truncatedAt);
     }
-    long usedBytes = usedBytes();
-    if (usedBytes > memoryLimitBytes && !isSecond) {
+    if (usedBytes > memoryLimitBytes) {
       if (frozenBytes == 0) {
         flushLargest();
       }
       String failure = flush.failure();
-      ApplyCallback.call(
-          waiting,
-          callback,
-          new ApplyOutcome.Overloaded(
-              "the memtables are full and wait to be flushed"
-                  + (failure == null ? "" : ": " + failure)));
-      return;
+      return new ApplyOutcome.Overloaded(
+          "the memtables are full and wait to be flushed"
+              + (failure == null ? "" : ": " + failure));
     }
+    return ApplyOutcome.APPLIED;
+  }
+
+  /**
+   * Adds a mutation to the active memtable.
+   *
+   * @param isLogged whether it was just appended to the commit log
+   */
+  private void put(TableShard table, Mutation mutation, boolean isLogged) {
     int weight = sampleWeight(table.counters.writes());
     if (sampler.isDue()) {
       sampler.countWrite(mutation);
     }
     long begunNanos = weight == 0 ? 0 : clock.nanos();
-    TableSettings settings = table.table.settings();
-    boolean durable = settings.durableWrites();
-    if (durable) {
-      ApplyOutcome appended = log.append(table.generation, mutation, isSecond);
-      if (!(appended instanceof ApplyOutcome.Applied)) {
-        ApplyCallback.call(waiting, callback, appended);
-        return;
-      }
-    }
     if (table.active.isEmpty()) {
       table.activeSinceNanos = clock.nanos();
       planAging();
@@ -312,16 +361,26 @@ final class EngineShard {
     if (weight > 0) {
       table.counters.samples().write(clock.nanos() - begunNanos, weight);
     }
-    if (durable) {
+    if (isLogged) {
       // Read before the record is handed over: the record is written to this segment or a later
       // one.
       long segmentId = log.currentSegmentId();
       table.active.noteSegment(segmentId);
       log.need(Math.min(segmentId, log.neededSegmentId()));
-      log.whenDurable(
-          settings.syncMode().or(syncMode), start, waiting, heldBack(waiting, callback, usedBytes));
+    }
+  }
+
+  /**
+   * Answers a write when it is as durable as a mode promises.
+   *
+   * @param mode null if the write is not in the commit log
+   */
+  private void acknowledge(
+      @Nullable SyncMode mode, SyncStart start, Shard waiting, ApplyCallback callback) {
+    if (mode == null) {
+      ApplyCallback.call(waiting, callback, ApplyOutcome.APPLIED);
     } else {
-      ApplyCallback.call(waiting, heldBack(waiting, callback, usedBytes), ApplyOutcome.APPLIED);
+      log.whenDurable(mode, start, waiting, callback);
     }
     flushIfHalfFull();
   }
@@ -431,7 +490,14 @@ final class EngineShard {
     table.active = new Memtable(table.table.indexes());
     activeBytes += table.active.memoryBytes() - frozen.memoryBytes();
     frozenBytes += frozen.memoryBytes();
-    flush(table, frozen, table.generation);
+    int generation = table.generation;
+    if (table.sharesRecord) {
+      // An SSTable must not make one mutation of a record durable before the others are.
+      table.sharesRecord = false;
+      log.drain(() -> flushIfKept(table, frozen, generation));
+    } else {
+      flush(table, frozen, generation);
+    }
   }
 
   private void flush(TableShard table, Memtable frozen, int generation) {
@@ -444,7 +510,8 @@ final class EngineShard {
             done -> shard.execute(() -> flushed(table, frozen)),
             failure ->
                 shard.execute(() ->
-                    shard.schedule(backoff.nextNanos(), () -> retry(table, frozen, generation)))));
+                    shard.schedule(
+                        backoff.nextNanos(), () -> flushIfKept(table, frozen, generation)))));
   }
 
   /**
@@ -477,7 +544,8 @@ final class EngineShard {
     return used < 0.5 ? 0 : 3 * Math.max(0, (0.7 - used) / 0.2);
   }
 
-  private void retry(TableShard table, Memtable frozen, int generation) {
+  /** Flushes a memtable, unless its table was truncated or dropped meanwhile. */
+  private void flushIfKept(TableShard table, Memtable frozen, int generation) {
     if (table.frozen.contains(frozen)) {
       flush(table, frozen, generation);
     }

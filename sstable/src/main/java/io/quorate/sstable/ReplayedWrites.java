@@ -43,7 +43,10 @@ final class ReplayedWrites {
     void run(Table table, Memtable memtable) throws IOException;
   }
 
-  /** Selects the mutations that are applied. Called by several threads at a time. */
+  /**
+   * Selects the records that are applied, by their first mutations. Called by several threads at a
+   * time.
+   */
   interface Choice {
     boolean isWanted(long segmentId, Mutation mutation);
   }
@@ -199,9 +202,9 @@ final class ReplayedWrites {
     }
 
     @Override
-    public void replayed(long fromSegmentId, int generation, Mutation mutation) {
+    public void replayed(long fromSegmentId, int generation, Mutation mutation, Mutation first) {
       segmentId = fromSegmentId;
-      if (!choice.isWanted(segmentId, mutation)) {
+      if (!choice.isWanted(segmentId, first)) {
         unwanted++;
         return;
       }

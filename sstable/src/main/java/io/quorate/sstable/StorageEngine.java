@@ -4,6 +4,7 @@ import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileSystem;
+import io.quorate.environment.Invariant;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
 import io.quorate.sstable.commitlog.CommitLog;
@@ -214,17 +215,29 @@ public final class StorageEngine {
   /** Like the method above, but says how soon the write is synced. */
   public void apply(
       Mutation mutation, long epoch, SyncStart start, Shard waiting, ApplyCallback callback) {
-    shards.owner(mutation.token()).apply(mutation, epoch, start, false, waiting, callback);
+    shards.owner(mutation.token()).apply(mutation, epoch, start, waiting, callback);
   }
 
   /**
-   * Applies the second of two mutations that belong together. It is never refused as overload: the
-   * caller would repeat both, and the first one would take the room again. Must be called on the
-   * shard that owns its token.
+   * Applies several mutations, of any tables, as one record of the commit log. Either all are
+   * applied or all are refused, and a crash keeps all or none. Mutations of tables without durable
+   * writes are not in the record. A restore to a point in time goes by the timestamps of the first
+   * mutation. Must be called on the shard that owns all of their tokens.
+   *
+   * @param epoch as for {@link #apply}
    */
-  public void applySecond(
-      Mutation mutation, SyncStart start, Shard waiting, ApplyCallback callback) {
-    shards.owner(mutation.token()).apply(mutation, Long.MAX_VALUE, start, true, waiting, callback);
+  public void applyAtomically(
+      List<Mutation> mutations,
+      long epoch,
+      SyncStart start,
+      Shard waiting,
+      ApplyCallback callback) {
+    EngineShard owner = shards.owner(mutations.getFirst().token());
+    for (Mutation mutation : mutations) {
+      Invariant.check(
+          shards.owner(mutation.token()).shard().isCurrent(), "one shard owns a record");
+    }
+    owner.applyAtomically(mutations, epoch, start, waiting, callback);
   }
 
   /**

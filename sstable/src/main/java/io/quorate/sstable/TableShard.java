@@ -54,6 +54,9 @@ final class TableShard {
     }
   }
 
+  /** True if {@link #active} has a mutation whose record in the commit log has other mutations. */
+  boolean sharesRecord;
+
   TableShard(Table table, long truncatedAt) {
     this.table = table;
     this.active = new Memtable(table.indexes());

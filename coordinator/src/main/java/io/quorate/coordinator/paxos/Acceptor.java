@@ -4,7 +4,6 @@ import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.paxos.PaxosRequest.Evidence;
 import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.replica.LocalReplica;
-import io.quorate.coordinator.replica.LocalReplica.Append;
 import io.quorate.coordinator.request.Coordinator.PartitionRows;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
@@ -462,7 +461,7 @@ public final class Acceptor {
               partition.registerKey(),
               register.latestBallot().micros(),
               clock.wallSeconds());
-      if (write(deletion, Long.MAX_VALUE, Append.DEFERRED, answer)) {
+      if (write(List.of(deletion), Long.MAX_VALUE, answer)) {
         registers.forget(partition);
         open.note(partition, PaxosRegister.EMPTY, settler);
         answer.succeeded(new PaxosReply.Accepted());
@@ -529,19 +528,15 @@ public final class Acceptor {
       return true;
     }
 
-    /** Writes a chosen proposal to the rows, and notes it in the register behind them. */
+    /** Writes a chosen proposal to the rows, and notes it in the register, in one atomic record. */
     private boolean write(
         PaxosRegister register,
         Partition partition,
         Proposal chosen,
         Answer<PaxosReply, ReplicaRefusal> answer) {
-      boolean changesRows = !chosen.isEmpty();
-      if (changesRows
-          && !write(Mutation.of(chosen.mutation()), chosen.epoch(), Append.DEFERRED, answer)) {
-        return false;
-      }
       if (!register.isNew(chosen)) {
-        return true;
+        return chosen.isEmpty()
+            || write(List.of(Mutation.of(chosen.mutation())), chosen.epoch(), answer);
       }
       PaxosRegister after = register.withCommitted(chosen);
       List<StatementOutcome> outcomes = chosen.outcomes();
@@ -551,9 +546,11 @@ public final class Acceptor {
         open.skipped(partition);
       }
       Mutation change = change(partition, register, after, outcomes);
-      if (!write(
-          change, Long.MAX_VALUE, changesRows ? Append.CONTINUED : Append.DEFERRED, answer)) {
-        registers.forget(partition); // it is unknown how much of it was written
+      boolean isWritten =
+          chosen.isEmpty()
+              ? write(List.of(change), Long.MAX_VALUE, answer)
+              : write(List.of(Mutation.of(chosen.mutation()), change), chosen.epoch(), answer);
+      if (!isWritten) {
         return false;
       }
       registers.replace(partition, after);
@@ -566,10 +563,14 @@ public final class Acceptor {
      * StorageEngine#whenSynced}.
      */
     private boolean write(
-        Mutation mutation, long epoch, Append append, Answer<PaxosReply, ReplicaRefusal> answer) {
+        List<Mutation> mutations, long epoch, Answer<PaxosReply, ReplicaRefusal> answer) {
       Written written = new Written();
-      local.applyOnOwner(mutation, epoch, append, shard, written);
+      local.applyOnOwner(mutations, epoch, SyncStart.SHARED, shard, written);
       written.returned = true;
+      if (written.isTruncated && mutations.size() > 1) {
+        // The rows are obsolete, but the register must still note their commit.
+        return write(List.of(mutations.getLast()), Long.MAX_VALUE, answer);
+      }
       String refusal = written.refusal;
       if (refusal != null) {
         answer.failed(new ReplicaRefusal(refusal));
@@ -584,8 +585,7 @@ public final class Acceptor {
         PaxosRegister after,
         Answer<PaxosReply, ReplicaRefusal> answer,
         PaxosReply reply) {
-      if (write(
-          change(partition, before, after, List.of()), Long.MAX_VALUE, Append.DEFERRED, answer)) {
+      if (write(List.of(change(partition, before, after, List.of())), Long.MAX_VALUE, answer)) {
         registers.replace(partition, after);
         open.note(partition, after, settler);
         engine.whenSynced(partition.token(), SyncStart.AT_ONCE, synced(answer, reply));
@@ -729,10 +729,12 @@ public final class Acceptor {
      */
     private final class Written implements ApplyCallback {
       private boolean returned;
+      private boolean isTruncated;
       private @Nullable String refusal;
 
       @Override
       public void applied(ApplyOutcome outcome) {
+        isTruncated = outcome instanceof ApplyOutcome.Truncated;
         refusal =
             switch (outcome) {
               case ApplyOutcome.Applied applied -> null;

@@ -11,6 +11,7 @@ import io.quorate.environment.Shards;
 import io.quorate.metadata.InternalTable;
 import io.quorate.protocol.Murmur3;
 import io.quorate.sstable.ReadCommand;
+import io.quorate.sstable.commitlog.SyncStart;
 import io.quorate.sstable.row.ApplyOutcome;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.Slice;
@@ -149,7 +150,7 @@ public final class RegisterFloor {
             List.of(),
             clock.wallSeconds()),
         Long.MAX_VALUE,
-        LocalReplica.Append.SYNCED,
+        SyncStart.AT_ONCE,
         owner,
         outcome -> {
           if (outcome instanceof ApplyOutcome.Applied) {

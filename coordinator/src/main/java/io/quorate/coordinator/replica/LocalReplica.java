@@ -48,20 +48,6 @@ public final class LocalReplica {
 
   private final ReadBarrier barrier;
 
-  /** The ways in which a mutation goes to the commit log. */
-  public enum Append {
-    /** The log is synced at once. */
-    SYNCED,
-    /** The record is synced with the next write of its shard, or when the writer asks for it. */
-    DEFERRED,
-    /**
-     * Like {@link #DEFERRED}, for a mutation that belongs to the one before it in the same task. It
-     * is not refused as overload: the writer would repeat both, and the second would never have
-     * room.
-     */
-    CONTINUED
-  }
-
   /**
    * @param memory accounts for rows that are in transit from the owning shard to the calling one
    */
@@ -96,7 +82,8 @@ public final class LocalReplica {
     Shard owner = shards.owner(mutation.token());
     Shard caller = shards.currentOrFirst();
     owner.execute(() ->
-        applyOnOwner(mutation, epoch, Append.SYNCED, caller, outcome -> applied(outcome, answer)));
+        applyOnOwner(
+            mutation, epoch, SyncStart.AT_ONCE, caller, outcome -> applied(outcome, answer)));
   }
 
   /**
@@ -107,12 +94,14 @@ public final class LocalReplica {
    * @param caller the shard on which the callback runs, possibly before this method returns
    */
   public void applyOnOwner(
-      Mutation mutation, long epoch, Append append, Shard caller, ApplyCallback callback) {
-    switch (append) {
-      case SYNCED -> engine.apply(mutation, epoch, SyncStart.AT_ONCE, caller, callback);
-      case DEFERRED -> engine.apply(mutation, epoch, SyncStart.SHARED, caller, callback);
-      case CONTINUED -> engine.applySecond(mutation, SyncStart.SHARED, caller, callback);
-    }
+      Mutation mutation, long epoch, SyncStart start, Shard caller, ApplyCallback callback) {
+    engine.apply(mutation, epoch, start, caller, callback);
+  }
+
+  /** Like the method above, for several mutations of which all or none are applied. */
+  public void applyOnOwner(
+      List<Mutation> mutations, long epoch, SyncStart start, Shard caller, ApplyCallback callback) {
+    engine.applyAtomically(mutations, epoch, start, caller, callback);
   }
 
   private static void applied(ApplyOutcome outcome, Answer<Done, ReplicaRefusal> answer) {

@@ -18,12 +18,14 @@ import org.jspecify.annotations.Nullable;
  * Header  := magic u32 | version u16 | zero u16 | segmentId i64 | crc32c u32 over these
  * Begin   := FF FF FF FF | headCrc u32 | payloadCrc u32 | previousSegmentId i64 | previousEnd u32
  * Record  := length u32 | headCrc u32 | payloadCrc u32 | payload of so many bytes
- * Payload := generation u32 | mutation
+ * Payload := (generation u32 | mutationLength u32 | mutation)+
  * </pre>
  *
  * <p>{@code previousEnd} is the end of the valid part of the previous segment. That part was synced
  * before this segment was begun, or written again after a crash. The id is 0 when there was no
  * previous segment.
+ *
+ * <p>A record is atomic: a replay applies all of its mutations or none.
  *
  * <p>The generation is that of the table at the time of the write. A truncation begins a new one,
  * so that replay can skip truncated writes ({@code TableManifest}).
@@ -34,10 +36,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class CommitLogFormat {
   static final int MAGIC = 0x5143_4C47;
-  static final int VERSION = 3;
+  static final int VERSION = 4;
   static final int HEADER_BYTES = 20;
   static final int RECORD_HEAD_BYTES = 12;
-  static final int GENERATION_BYTES = 4;
+
+  /** The generation and the length in front of each mutation. */
+  static final int MUTATION_HEAD_BYTES = 8;
 
   /** The length of the first record of each segment, which has no mutation. */
   static final int BEGIN = -1;

@@ -20,4 +20,9 @@ public record CommitLogOptions(
   public int maxMutationBytes() {
     return segmentBytes / 2;
   }
+
+  /** Size in bytes of the largest payload of a record. It fits into an empty segment. */
+  int maxRecordBytes() {
+    return segmentBytes - CommitLogFormat.FIRST_RECORD - 2 * CommitLogFormat.RECORD_HEAD_BYTES;
+  }
 }

@@ -61,7 +61,12 @@ public final class CommitLogReplay {
       return true;
     }
 
-    void replayed(long segmentId, int generation, Mutation mutation);
+    /**
+     * Receives a mutation.
+     *
+     * @param first the first mutation of its record, which may belong to another sink
+     */
+    void replayed(long segmentId, int generation, Mutation mutation, Mutation first);
   }
 
   /** A search for the next valid record of a segment, and its result. */
@@ -285,8 +290,8 @@ public final class CommitLogReplay {
       } else if (segment.headIsValid(at)) {
         if (segment.isBegin(at)) {
           isDamaged.compareAndSet(false, !segment.payloadIsValid(at));
-        } else if (sink.isFor(segment.token(at)) && deliver(segment, at, sink)) {
-          delivered++;
+        } else if (sink.isFor(segment.token(at)) || segment.hasSeveralMutations(at)) {
+          delivered += deliver(segment, at, sink);
         }
         at = segment.endOf(at);
         good = at;
@@ -317,22 +322,28 @@ public final class CommitLogReplay {
     return search.found();
   }
 
-  private boolean deliver(SegmentBytes segment, int at, Sink sink) {
-    Mutation mutation = segment.payloadIsValid(at) ? readable(segment, at) : null;
-    if (mutation == null) {
+  /** Delivers the sink's mutations of a record, if all are readable. Returns their number. */
+  private int deliver(SegmentBytes segment, int at, Sink sink) {
+    List<LoggedMutation> record = segment.payloadIsValid(at) ? readable(segment, at) : null;
+    if (record == null) {
       isDamaged.set(true);
-      return false;
+      return 0;
     }
-    sink.replayed(segment.segment().id(), segment.generation(at), mutation);
-    return true;
+    int delivered = 0;
+    Mutation first = record.getFirst().mutation();
+    for (LoggedMutation logged : record) {
+      if (sink.isFor(logged.mutation().token())) {
+        sink.replayed(segment.segment().id(), logged.generation(), logged.mutation(), first);
+        delivered++;
+      }
+    }
+    return delivered;
   }
 
-  /**
-   * The mutation of a record; null when it cannot be read. {@link #settle} reports such a record.
-   */
-  private static @Nullable Mutation readable(SegmentBytes segment, int at) {
+  /** The mutations of a record; null when it cannot be read. {@link #settle} reports it. */
+  private static @Nullable List<LoggedMutation> readable(SegmentBytes segment, int at) {
     try {
-      return segment.mutation(at);
+      return segment.mutations(at);
     } catch (MalformedException e) {
       return null;
     }
@@ -404,7 +415,7 @@ public final class CommitLogReplay {
   /** Copies a record to the quarantine that cannot be read although its checksum is right. */
   private void setAsideUnreadable(SegmentBytes segment, int at) throws IOException {
     try {
-      segment.mutation(at);
+      segment.mutations(at);
     } catch (MalformedException e) {
       Path target = setAside(segment, at, segment.endOf(at), ".unreadable");
       events.commitLogRecordUnreadable(

@@ -5,6 +5,7 @@ import io.quorate.environment.Timer;
 import io.quorate.sstable.row.ApplyCallback;
 import io.quorate.sstable.row.ApplyOutcome;
 import io.quorate.sstable.row.Mutation;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.UUID;
@@ -91,25 +92,58 @@ public final class LogAppender {
   /**
    * Appends a mutation, with the generation of its table. Returns {@link ApplyOutcome#APPLIED} when
    * it was accepted, otherwise the refusal.
-   *
-   * @param isSecond whether it belongs to the mutation before it, and is accepted with it
    */
-  public ApplyOutcome append(int generation, Mutation mutation, boolean isSecond) {
+  public ApplyOutcome append(int generation, Mutation mutation) {
+    ApplyOutcome outcome = admit(mutation.sizeBytes());
+    if (outcome instanceof ApplyOutcome.Applied) {
+      LogBatch batch = filling();
+      int start = batch.beginRecord(CommitLogFormat.MUTATION_HEAD_BYTES + mutation.sizeBytes());
+      batch.add(generation, mutation);
+      batch.endRecord(start);
+    }
+    return outcome;
+  }
+
+  /** Appends several mutations as one record, or refuses all of them. */
+  public ApplyOutcome append(List<LoggedMutation> mutations) {
+    long payloadBytes = 0;
+    int largestBytes = 0;
+    for (LoggedMutation logged : mutations) {
+      payloadBytes += CommitLogFormat.MUTATION_HEAD_BYTES + logged.mutation().sizeBytes();
+      largestBytes = Math.max(largestBytes, logged.mutation().sizeBytes());
+    }
+    if (payloadBytes > options.maxRecordBytes()) {
+      return new ApplyOutcome.TooLarge(
+          Math.clamp(payloadBytes, 0, Integer.MAX_VALUE), options.maxRecordBytes());
+    }
+    // By its whole size, a record of two large mutations would never find room under load.
+    ApplyOutcome outcome = admit(largestBytes);
+    if (outcome instanceof ApplyOutcome.Applied) {
+      LogBatch batch = filling();
+      int start = batch.beginRecord((int) payloadBytes);
+      mutations.forEach(logged -> batch.add(logged.generation(), logged.mutation()));
+      batch.endRecord(start);
+    }
+    return outcome;
+  }
+
+  /**
+   * Returns {@link ApplyOutcome#APPLIED} if the log takes a mutation now, otherwise the refusal.
+   */
+  private ApplyOutcome admit(int size) {
     CommitLog.Refusal refusal = log.refusal();
     if (refusal != null) {
       return new ApplyOutcome.Unavailable(refusal.reason());
     }
-    int size = mutation.sizeBytes();
     if (size > options.maxMutationBytes()) {
       return new ApplyOutcome.TooLarge(size, options.maxMutationBytes());
     }
-    LogBatch batch = filling();
-    int waitingBytes = batch.bytes.length();
-    if (waitingBytes > 0 && waitingBytes + size > maxWaitingBytes && !isSecond) {
+    int waitingBytes = filling().bytes.length();
+    if (waitingBytes > 0 && waitingBytes + size > maxWaitingBytes) {
       planHandOver();
       return new ApplyOutcome.Overloaded("the commit log is behind by " + waitingBytes + " bytes");
     }
-    batch.add(generation, mutation.bytes());
+
     return ApplyOutcome.APPLIED;
   }
 

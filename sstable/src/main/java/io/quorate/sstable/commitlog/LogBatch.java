@@ -47,15 +47,24 @@ final class LogBatch {
     }
   }
 
-  void add(int generation, byte[] mutation) {
-    int length = CommitLogFormat.GENERATION_BYTES + mutation.length;
-    bytes.reserve(HEAD_BYTES + length);
+  /** Begins a record, and returns its offset for {@link #endRecord}. */
+  int beginRecord(int payloadBytes) {
+    bytes.reserve(HEAD_BYTES + payloadBytes);
     int start = bytes.length();
-    bytes.putInt(length);
+    bytes.putInt(payloadBytes);
     bytes.putInt(0);
+    return start;
+  }
+
+  void add(int generation, Mutation mutation) {
     bytes.putInt(generation);
-    bytes.put(mutation);
-    bytes.setInt(start + 4, CommitLogFormat.crc(bytes.bytes(), start + HEAD_BYTES, length));
+    bytes.putInt(mutation.sizeBytes());
+    bytes.put(mutation.bytes());
+  }
+
+  void endRecord(int start) {
+    int payload = start + HEAD_BYTES;
+    bytes.setInt(start + 4, CommitLogFormat.crc(bytes.bytes(), payload, bytes.length() - payload));
   }
 
   void await(Shard shard, ApplyCallback callback) {
@@ -90,8 +99,14 @@ final class LogBatch {
   void reportRefused() {
     Map<UUID, NavigableSet<Long>> tokens = new TreeMap<>();
     byte[] records = bytes.bytes();
-    for (int at = 0; at < bytes.length(); at += HEAD_BYTES + ByteReader.intAt(records, at)) {
-      int mutation = at + HEAD_BYTES + CommitLogFormat.GENERATION_BYTES;
+    int recordEnd = 0;
+    for (int at = 0; at < bytes.length(); ) {
+      if (at == recordEnd) {
+        recordEnd = at + HEAD_BYTES + ByteReader.intAt(records, at);
+        at += HEAD_BYTES;
+      }
+      int mutation = at + CommitLogFormat.MUTATION_HEAD_BYTES;
+      at = mutation + ByteReader.intAt(records, mutation - Integer.BYTES);
       int table = mutation + Mutation.TABLE_OFFSET;
       tokens
           .computeIfAbsent(

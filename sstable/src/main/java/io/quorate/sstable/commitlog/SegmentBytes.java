@@ -8,7 +8,9 @@ import io.quorate.sstable.row.MalformedException;
 import io.quorate.sstable.row.Mutation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * A segment of the commit log in memory. Its bytes may be damaged, so only checksums tell where a
@@ -20,8 +22,8 @@ final class SegmentBytes {
   /** A larger read would need as much memory outside the heap, for each thread that reads. */
   private static final int READ_BYTES = 256 << 10;
 
-  private static final int GENERATION = CommitLogFormat.RECORD_HEAD_BYTES;
-  private static final int MUTATION = GENERATION + CommitLogFormat.GENERATION_BYTES;
+  private static final int MUTATION =
+      CommitLogFormat.RECORD_HEAD_BYTES + CommitLogFormat.MUTATION_HEAD_BYTES;
 
   private final Segment segment;
   private final byte[] bytes;
@@ -146,27 +148,37 @@ final class SegmentBytes {
    * The token of a record; 0 when its payload is too short. Only right when the payload is valid.
    */
   long token(int position) {
-    int needed = CommitLogFormat.GENERATION_BYTES + Mutation.TOKEN_OFFSET + Long.BYTES;
+    int needed = CommitLogFormat.MUTATION_HEAD_BYTES + Mutation.TOKEN_OFFSET + Long.BYTES;
     return payloadBytes(position) < needed
         ? 0
         : ByteReader.longAt(bytes, position + MUTATION + Mutation.TOKEN_OFFSET);
   }
 
-  int generation(int position) {
-    return ByteReader.intAt(bytes, position + GENERATION);
+  /** Returns whether a record has more than one mutation. Its payload need not be valid. */
+  boolean hasSeveralMutations(int position) {
+    int restBytes = endOf(position) - position - MUTATION;
+    return restBytes > 0
+        && ByteReader.intAt(bytes, position + MUTATION - Integer.BYTES) < restBytes;
   }
 
   /**
-   * The mutation of a valid record.
+   * Returns the mutations of a valid record.
    *
-   * @throws MalformedException when the payload is not a mutation
+   * @throws MalformedException when any part of the payload is not a mutation
    */
-  Mutation mutation(int position) {
-    int end = endOf(position);
-    if (position + MUTATION >= end) {
-      throw new MalformedException("the record is too short");
-    }
-    return Mutation.parse(Arrays.copyOfRange(bytes, position + MUTATION, end));
+  List<LoggedMutation> mutations(int position) {
+    ByteReader in = new ByteReader();
+    in.over(bytes, position + CommitLogFormat.RECORD_HEAD_BYTES, payloadBytes(position));
+    List<LoggedMutation> mutations = new ArrayList<>(1);
+    do {
+      int generation = in.readInt();
+      int length = in.readInt();
+      if (length < 0 || length > endOf(position) - in.position()) {
+        throw new MalformedException("the record is too short");
+      }
+      mutations.add(new LoggedMutation(generation, Mutation.parse(in.readBytes(length))));
+    } while (in.hasRemaining());
+    return mutations;
   }
 
   /** The position of the next valid record before {@code end}; -1 when there is none. */

@@ -226,8 +226,7 @@ class CommitLogInterleavingsTest {
       int number = shard * SHARD + writtenBy[shard]++;
       LogAppender appender = log.appender(shard);
       require(
-          appender.append(number, MUTATION, false) instanceof ApplyOutcome.Applied,
-          "a write is taken");
+          appender.append(number, MUTATION) instanceof ApplyOutcome.Applied, "a write is taken");
       appender.whenDurable(
           mode,
           SyncStart.AT_ONCE,
@@ -246,7 +245,8 @@ class CommitLogInterleavingsTest {
       CommitLogReplay replay = new CommitLogReplay(environment, LOG, LOG, new CommitLogEvents() {});
       replay.begin();
       while (replay.next()) {
-        replay.deliver((segmentId, number, mutation) -> stored.get(number / SHARD).add(number));
+        replay.deliver(
+            (segmentId, number, mutation, first) -> stored.get(number / SHARD).add(number));
       }
       List<Integer> answers = new ArrayList<>(answered);
       answers.sort(null);

@@ -124,6 +124,7 @@ class CommitLogReplayTest {
                   .finish());
       ByteWriter payload = new ByteWriter(4 + mutation.sizeBytes());
       payload.putInt(number);
+      payload.putInt(mutation.sizeBytes());
       payload.put(mutation.bytes());
       byte[] bytes = payload.toBytes();
       if (random.nextInt(40) == 0) {
@@ -159,7 +160,10 @@ class CommitLogReplayTest {
       int where =
           switch (random.nextInt(3)) {
             case 0 -> random.nextInt(CommitLogFormat.RECORD_HEAD_BYTES);
-            case 1 -> CommitLogFormat.RECORD_HEAD_BYTES + 4 + Mutation.TOKEN_OFFSET;
+            case 1 ->
+                CommitLogFormat.RECORD_HEAD_BYTES
+                    + 4
+                    + random.nextInt(4 + Mutation.TOKEN_OFFSET + 8);
             default -> 100 + random.nextInt(10_000);
           };
       segment.bytes[start + where] ^= (byte) (1 << random.nextInt(8));
@@ -194,7 +198,7 @@ class CommitLogReplayTest {
             }
 
             @Override
-            public void replayed(long segmentId, int number, Mutation mutation) {
+            public void replayed(long segmentId, int number, Mutation mutation, Mutation first) {
               assertThat(segmentId).isEqualTo(number < 1_000 ? 1 : 2);
               assertThat(isFor(mutation.token())).isTrue();
               delivered.add(number);

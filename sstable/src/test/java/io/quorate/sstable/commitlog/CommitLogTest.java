@@ -461,7 +461,7 @@ class CommitLogTest {
     // Records of another version with valid checksums: one in the middle, and one at the end, where
     // a torn write would be // ignored.
     Path log = fixture.files("commitlog-").getFirst();
-    rewrite(fixture, log, 2, payload -> payload[CommitLogFormat.GENERATION_BYTES] = 77);
+    rewrite(fixture, log, 2, payload -> payload[CommitLogFormat.MUTATION_HEAD_BYTES] = 77);
     rewrite(fixture, log, 4, payload -> payload[KEY_LENGTH_AT] = 77);
     fixture.reopen();
     assertThat(fixture.events.unreadable).hasSize(2);
@@ -477,7 +477,7 @@ class CommitLogTest {
   }
 
   /** Offset of the partition key's length in a payload; see {@link Mutation}. */
-  private static final int KEY_LENGTH_AT = CommitLogFormat.GENERATION_BYTES + 25;
+  private static final int KEY_LENGTH_AT = CommitLogFormat.MUTATION_HEAD_BYTES + 25;
 
   /** Changes the payload of a record, and its checksum. */
   private static void rewrite(

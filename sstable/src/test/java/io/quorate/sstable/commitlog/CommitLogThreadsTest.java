@@ -62,7 +62,7 @@ class CommitLogThreadsTest {
     }
 
     void write() {
-      ApplyOutcome appended = log.append(number, mutation(number * WRITES + written), false);
+      ApplyOutcome appended = log.append(number, mutation(number * WRITES + written));
       if (!(appended instanceof ApplyOutcome.Applied)) {
         wrong.add(appended.toString());
         done.countDown();
@@ -126,7 +126,7 @@ class CommitLogThreadsTest {
       CommitLogReplay replay =
           new CommitLogReplay(real.environment(), directory, directory, events);
       CommitLogReplay.Sink sink =
-          (segmentId, generation, mutation) -> {
+          (segmentId, generation, mutation, first) -> {
             int number = Math.toIntExact(mutation.token());
             assertThat(generation).isEqualTo(number / WRITES);
             assertThat(found.get(number)).as("written once").isFalse();
