@@ -178,7 +178,8 @@ public final class Compaction {
   }
 
   boolean isSetAside(long fileNumber) {
-    return files.attempts().isSetAside(Attempts.ofFile(fileNumber));
+    return files.attempts().isAnySetAside()
+        && files.attempts().isSetAside(Attempts.ofFile(fileNumber));
   }
 
   boolean needsIndexBuild(Table table, SSTable sstable) {
