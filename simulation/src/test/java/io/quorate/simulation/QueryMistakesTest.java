@@ -69,9 +69,7 @@ class QueryMistakesTest {
         "!filter.accepts(row)",
         "searches.isEmpty() && !filter.accepts(row)"),
     SKIPS_SSTABLES_OLDER_THAN_THE_INDEX(
-        "sstable.file.SSTable",
-        "search.scan(cursor(buffers, waits), RowKeys.LOWEST, null, effort);",
-        "{}"),
+        "sstable.file.SSTable", "search.scan(rows, RowKeys.LOWEST, null, effort);", "{}"),
     SKIPS_MEMTABLES_THAT_ARE_FLUSHED("sstable.IndexReader", "frozen.search(search, effort);", "{}"),
     ENDS_A_PAGE_WITHIN_A_GROUP("cql.read.SelectCursor", "return group == null && (", "return (");
 
