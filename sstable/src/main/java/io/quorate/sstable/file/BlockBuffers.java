@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Arrays for the blocks that a read looks at, one for each SSTable. They are reused by the next
- * read. Not thread-safe.
+ * Arrays for the blocks that a read looks at, one for a block and one for a page of each SSTable.
+ * They are reused by the next read. Not thread-safe.
  */
 public final class BlockBuffers {
   /** Longer arrays, for large rows, are not kept. */
@@ -38,5 +38,12 @@ public final class BlockBuffers {
       buffers.set(used, new ByteWriter(8 << 10));
     }
     return buffers.get(used++);
+  }
+
+  /** Returns an array for a short use. It is valid until another array is asked for. */
+  ByteWriter scratch() {
+    ByteWriter buffer = next();
+    used--;
+    return buffer;
   }
 }

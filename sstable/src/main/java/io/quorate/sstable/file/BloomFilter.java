@@ -145,11 +145,11 @@ final class BloomFilter {
   /** Tests the bits of a partition in a copy of its page, and renews the shortcut to the page. */
   private boolean load(int group, int run, long hash, BlockBuffers buffers, boolean waits)
       throws IOException {
+    long position = pagePosition(group, run);
     byte[] page =
         new CachedBlocks(file, buffers, waits)
-            .page(pagePosition(group, run), storedLength(group, run));
-    shortcuts.setRelease(
-        firstPages[group] + run / PAGE_RUNS, cached.shortcut(pagePosition(group, run)));
+            .page(position, storedLength(group, run), buffers.scratch());
+    shortcuts.setRelease(firstPages[group] + run / PAGE_RUNS, cached.shortcut(position));
     long state = firstState(hash);
     for (int probe = 0; probe < probes; probe++) {
       int bit = bit(state);

@@ -64,7 +64,11 @@ final class CachedBlocks implements IndexCursor.Pages {
     if (page == null) {
       page = buffers.next();
     }
-    ByteWriter buffer = page;
+    return page(position, storedLength, page);
+  }
+
+  /** Reads a page into a buffer, and returns the array of the buffer. */
+  byte[] page(long position, int storedLength, ByteWriter buffer) throws IOException {
     if (!file.cached().find(position, buffer)) {
       load(position, storedLength, buffer, false);
       file.cached().putPage(position, buffer.bytes(), buffer.length());

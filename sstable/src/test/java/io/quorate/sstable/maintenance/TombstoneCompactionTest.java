@@ -9,12 +9,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.sstable.EngineFixture;
 import io.quorate.sstable.compaction.CompactionSettings;
 import io.quorate.sstable.compaction.TombstoneRule;
+import io.quorate.sstable.file.SSTableParts;
 import io.quorate.sstable.row.ApplyOutcome;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.RandomFragments;
 import io.quorate.sstable.table.TableSettings;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -120,6 +122,32 @@ class TombstoneCompactionTest {
       assertThat(fixture.stats(TABLE).tableCount()).isEqualTo(1);
       checkRows(fixture);
     }
+  }
+
+  /** A compaction asks the filters of the SSTables that it does not read. */
+  @Test
+  void aDamagedFilterOfAnotherSSTableKeepsTheTombstones() throws IOException {
+    EngineFixture fixture =
+        fixture(
+            "Unified",
+            "tombstone_compaction_interval",
+            "300",
+            "unchecked_tombstone_compaction",
+            "true");
+    flushTwoTables(fixture);
+    fixture.host.crash();
+    Path values = fixture.files(".sst").getFirst();
+    fixture
+        .host
+        .disk()
+        .flipBit(values, 8 * (SSTableParts.filterPage(fixture.host.disk(), values) + 9));
+    fixture.reopen();
+    assertThat(fixture.events.quarantined).isEmpty();
+    fixture.world.runFor(1_000 * SECOND);
+    assertThat(fixture.events.quarantined).singleElement().asString().contains(values.toString());
+
+    fixture.succeed(done -> fixture.engine.maintenance().scrub(TABLE, done));
+    checkRows(fixture);
   }
 
   @Test
