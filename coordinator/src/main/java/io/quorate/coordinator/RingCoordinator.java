@@ -355,6 +355,11 @@ public final class RingCoordinator implements Coordinator {
   }
 
   @Override
+  public int mostRowBytes() {
+    return local.engine().rowSizes().mostBytes();
+  }
+
+  @Override
   public void readRange(
       RangeRead read, RequestContext context, Answer<RangeRows, RequestFailure> answer) {
     RangeCoordination.start(replicas, read, context, answer);

@@ -7,6 +7,7 @@ import io.quorate.cql.expression.Masks;
 import io.quorate.cql.expression.ResultRows;
 import io.quorate.cql.expression.RowBuffer;
 import io.quorate.cql.expression.RowSource;
+import io.quorate.cql.expression.WantedCells;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.write.ModificationPlan;
@@ -16,6 +17,7 @@ import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.Response;
 import io.quorate.protocol.ResultMetadata;
 import io.quorate.protocol.types.CqlType.Scalar;
+import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.row.Slice;
@@ -125,7 +127,14 @@ final class ConditionalResult {
         || (shown.stream().allMatch(ConditionalResult::isStatic) && hasStaticValue(found))) {
       return null;
     }
-    ReadLimits limits = new ReadLimits(List.of(Slice.ALL), false, false, 1, context.nowSeconds());
+    ReadLimits limits =
+        new ReadLimits(
+            List.of(Slice.ALL),
+            false,
+            false,
+            1,
+            context.nowSeconds(),
+            WantedCells.ofColumns(table, shown));
     return new PartitionRead(table, context.coordinator().token(key), key, limits);
   }
 
@@ -137,6 +146,10 @@ final class ConditionalResult {
   Response response(@Nullable ReadResult firstRow) {
     List<ColumnSpec> specs = new ArrayList<>();
     specs.add(new ColumnSpec(table.keyspace(), table.name(), "[applied]", Scalar.BOOLEAN));
+    if (found != null && FragmentReader.hasPartialRows(found)) {
+      context.warn(
+          "The row is large, so the result may lack values that the conditions do not compare. Read them with SELECT");
+    }
     ResultRows rows = found == null ? new ResultRows() : rows(found, firstRow);
     if (rows.count() == 0) {
       rows.add(List.of(new byte[] {(byte) (found == null ? 1 : 0)}));

@@ -3,6 +3,7 @@ package io.quorate.cql;
 import io.quorate.coordinator.request.Coordinator.TableMutation;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
+import io.quorate.cql.expression.WantedCells;
 import io.quorate.cql.parser.ParsedStatement.Conditions.Kind;
 import io.quorate.cql.request.ChangeSize;
 import io.quorate.cql.request.ElementIds;
@@ -27,6 +28,7 @@ import io.quorate.protocol.RequestCodec;
 import io.quorate.protocol.types.ByteSink;
 import io.quorate.protocol.types.InvalidValueException;
 import io.quorate.protocol.types.RowKey;
+import io.quorate.sstable.row.CellSelection;
 import io.quorate.sstable.row.FragmentMerger;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.ReadLimits;
@@ -66,6 +68,9 @@ final class ConditionalStatement implements SerialStatement {
   private final List<Part> parts = new ArrayList<>();
 
   private final TableMetadata table;
+
+  /** The cells that are read of large rows; null until they are needed. */
+  private @Nullable CellSelection cells;
 
   /**
    * One modification.
@@ -265,7 +270,29 @@ final class ConditionalStatement implements SerialStatement {
 
   @Override
   public ReadLimits rows(long nowSeconds) {
-    return rowsOf(parts, nowSeconds);
+    if (cells == null) {
+      cells = cells();
+    }
+    return rowsOf(parts, nowSeconds).withCells(cells);
+  }
+
+  /** Returns the cells of the conditions, and the cells whose timestamps the change must exceed. */
+  private CellSelection cells() {
+    WantedCells wanted = new WantedCells();
+    ElementIds ids = ElementIds.of(1);
+    ChangeSize size = new ChangeSize();
+    Work work = new Work(context.clock());
+    try {
+      for (Part part : parts) {
+        ExecutionContext at =
+            context.withValues(part.values()).at(1, context.nowSeconds(), ids, size, work);
+        part.plan().conditions().addCellsTo(wanted, at);
+        part.plan().addCellsTo(wanted, key, at);
+      }
+    } catch (RequestException | InvalidValueException e) {
+      return CellSelection.ALL; // the evaluation reports this, unless a condition fails before
+    }
+    return wanted.selection();
   }
 
   private static ReadLimits rowsOf(List<Part> parts, long nowSeconds) {
@@ -318,7 +345,7 @@ final class ConditionalStatement implements SerialStatement {
     StoredLists stored = null;
     if (parts.stream().anyMatch(part -> part.plan().readsLists())) {
       stored = new StoredLists(table, nowSeconds);
-      stored.add(fragment);
+      stored.add(key, fragment);
     }
     List<TableMutation> changes = new ArrayList<>();
     FragmentWriter writer = new FragmentWriter();

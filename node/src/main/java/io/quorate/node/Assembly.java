@@ -200,6 +200,9 @@ final class Assembly {
         config.blockCacheBytes(),
         RESERVED_DISK_BYTES,
         ReadEffort.DEFAULT,
+        config
+            .rowSizes()
+            .within(config.commitLogSegmentBytes() / 2, config.requestLimits().memoryBytes() / 4),
         config.commitLogArchiveDirectory());
   }
 

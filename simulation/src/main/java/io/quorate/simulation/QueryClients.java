@@ -310,7 +310,7 @@ final class QueryClients {
       }
       count(
           switch (query.shape()) {
-            case ROWS, KEYS -> "row_reads";
+            case ROWS, KEYS, ELEMENTS -> "row_reads";
             case JSON -> "json_reads";
             case GROUPS_BY_PARTITION, GROUPS_BY_CLUSTERING -> "group_reads";
           });

@@ -60,6 +60,7 @@ final class RandomQuery {
     ROWS("k, c, d, s, v, w, tags, m", ""),
     /** The columns of the conditions are not selected. */
     KEYS("k, c", ""),
+    ELEMENTS("k, c, m[1], tags[1..]", ""),
     JSON("JSON k, c, d, s, v, w, tags, m", ""),
     GROUPS_BY_PARTITION("k, c, count(*), sum(v), max(w)", " GROUP BY k"),
     GROUPS_BY_CLUSTERING("k, c, count(*), sum(v), max(w)", " GROUP BY k, c");
@@ -213,7 +214,7 @@ final class RandomQuery {
   /** Returns the key of a row's group. Without GROUP BY, each row is a group. */
   private String group(Row row) {
     return switch (shape) {
-      case ROWS, KEYS, JSON -> join(row.k(), row.c(), row.d());
+      case ROWS, KEYS, ELEMENTS, JSON -> join(row.k(), row.c(), row.d());
       case GROUPS_BY_PARTITION -> join(row.k());
       case GROUPS_BY_CLUSTERING -> join(row.k(), row.c());
     };
@@ -233,6 +234,12 @@ final class RandomQuery {
               row.tags().isEmpty() ? null : row.tags(),
               row.m().isEmpty() ? null : row.m());
       case KEYS -> join(row.k(), row.c());
+      case ELEMENTS ->
+          join(
+              row.k(),
+              row.c(),
+              row.m().get(1),
+              row.tags().tailSet(1).isEmpty() ? null : row.tags().tailSet(1));
       case JSON -> json(row);
       case GROUPS_BY_PARTITION, GROUPS_BY_CLUSTERING ->
           join(

@@ -19,6 +19,7 @@ import io.quorate.node.state.Lifecycle;
 import io.quorate.node.state.NodeState;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.maintenance.CompactionOptions;
+import io.quorate.sstable.row.RowSizes;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -42,6 +43,8 @@ public final class SimulatedCluster {
 
   /** Small, because a start reads whole segments. */
   private static final int COMMIT_LOG_SEGMENT_BYTES = 256 << 10;
+
+  private RowSizes rowSizes;
 
   private final SimulatedWorld world;
   private final List<SimulatedHost> hosts = new ArrayList<>();
@@ -79,6 +82,8 @@ public final class SimulatedCluster {
 
   /** Creates hosts for a new cluster. The first three or five nodes vote in its metadata ring. */
   public SimulatedCluster(SimulatedWorld world, int nodeCount) {
+    // With odd seeds, a row of a few cells is stored in pieces and read in parts.
+    this.rowSizes = world.seed() % 2 == 0 ? RowSizes.DEFAULT : new RowSizes(48, 24, 64, 1 << 20);
     this.world = world;
     int voterCount = nodeCount >= 5 ? 5 : Math.min(3, nodeCount);
     for (int i = 1; i <= nodeCount; i++) {
@@ -173,6 +178,11 @@ public final class SimulatedCluster {
   /** Sets the memory for memtables. Call this before a node starts. */
   public void setMemtableBytes(long bytes) {
     memtableBytes = bytes;
+  }
+
+  /** Sets the sizes at which nodes that start from now on split rows. */
+  public void setRowSizes(RowSizes sizes) {
+    rowSizes = sizes;
   }
 
   /** Sets the age at which memtables are flushed. Call this before a node starts. */
@@ -305,6 +315,7 @@ public final class SimulatedCluster {
         memtableBytes,
         memtableMaxAgeMillis,
         BYTES,
+        rowSizes,
         CompactionOptions.DEFAULT,
         RequestLimits.ofHeap(4 * BYTES),
         2_000,

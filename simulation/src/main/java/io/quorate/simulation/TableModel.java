@@ -11,6 +11,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -78,8 +79,16 @@ final class TableModel {
     final SortedSet<Integer> tags = new TreeSet<>();
     final SortedMap<Integer, Integer> m = new TreeMap<>();
 
+    /** Makes a row large. No query selects it, but it keeps the row alive. */
+    final TreeSet<Integer> bulk = new TreeSet<>();
+
     boolean isAlive() {
-      return isInserted || v != null || w != null || !tags.isEmpty() || !m.isEmpty();
+      return isInserted
+          || !bulk.isEmpty()
+          || v != null
+          || w != null
+          || !tags.isEmpty()
+          || !m.isEmpty();
     }
 
     Row toRow(Partition partition, int position) {
@@ -103,7 +112,8 @@ final class TableModel {
   String creation() {
     return format(
         "CREATE TABLE $ (k int, c int, d int, s int STATIC, v int, w text, tags set<int>,"
-            + " m map<int, int>, PRIMARY KEY (k, c, d)) WITH CLUSTERING ORDER BY (c %1$s, d %1$s)",
+            + " m map<int, int>, bulk set<int>, PRIMARY KEY (k, c, d))"
+            + " WITH CLUSTERING ORDER BY (c %1$s, d %1$s)",
         isDescending ? "DESC" : "ASC");
   }
 
@@ -148,7 +158,7 @@ final class TableModel {
     boolean lasts = ttl == 0 || ttl > READ_AHEAD_SECONDS;
     Cells cells = partition.rows.computeIfAbsent(c * VALUES + d, position -> new Cells());
     String row = format("k = %d AND c = %d AND d = %d", key, c, d);
-    return switch (random.nextInt(32)) {
+    return switch (random.nextInt(38)) {
       case 0 -> {
         partition.rows.clear();
         partition.s = null;
@@ -174,6 +184,9 @@ final class TableModel {
         partition.s = lasts ? c : null;
         yield format("UPDATE $ USING TTL %d SET s = %d WHERE k = %d", ttl, c, key);
       }
+      case 20 -> manyRanges(key, c);
+      case 21, 22, 23, 24, 25 ->
+          format("UPDATE $ USING TTL %d SET %s WHERE %s", ttl, changeBulk(cells, lasts), row);
       case 9, 10, 11, 12 -> format("DELETE %s FROM $ WHERE %s", deleteValue(cells), row);
       case 13, 14, 15, 16, 17, 18, 19 ->
           format(
@@ -181,6 +194,28 @@ final class TableModel {
               key, c, d, insert(cells, lasts), ttl);
       default -> format("UPDATE $ USING TTL %d SET %s WHERE %s", ttl, update(cells, lasts), row);
     };
+  }
+
+  /** Deletes many ranges between the rows. */
+  private String manyRanges(int key, int c) {
+    int first = VALUES + random.nextInt(100);
+    return IntStream.range(0, 20 + random.nextInt(30))
+        .map(i -> first + 3 * i)
+        .mapToObj(d ->
+            format(
+                "DELETE FROM $ WHERE k = %d AND c = %d AND d >= %d AND d <= %d;", key, c, d, d + 1))
+        .collect(Collectors.joining(" ", "BEGIN UNLOGGED BATCH ", " APPLY BATCH"));
+  }
+
+  /** Adds or removes many elements, and returns the assignment. */
+  private String changeBulk(Cells cells, boolean lasts) {
+    int first = 20 * random.nextInt(VALUES);
+    List<Integer> elements = IntStream.range(first, first + 40).boxed().toList();
+    boolean adds = random.nextInt(2) == 0;
+    elements.forEach(adds && lasts ? cells.bulk::add : cells.bulk::remove);
+    return elements.stream()
+        .map(String::valueOf)
+        .collect(Collectors.joining(", ", "bulk = bulk " + (adds ? "+" : "-") + " {", "}"));
   }
 
   /** Deletes a column or an element, and returns its name. */

@@ -3,6 +3,7 @@ package io.quorate.sstable;
 import io.quorate.environment.FileSystem;
 import io.quorate.sstable.commitlog.CommitLogOptions;
 import io.quorate.sstable.commitlog.SyncMode;
+import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.table.TableFiles;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  *     indexes and filters
  * @param reservedDiskBytes writes are refused when less than this is free on the disk
  * @param readEffort limits of one answer to a read
+ * @param rowSizes the sizes at which a row is stored in pieces, and read in parts
  * @param archiveDirectory directory to which old segments of the commit log are moved; null deletes
  *     them
  */
@@ -34,6 +36,7 @@ public record EngineOptions(
     long blockCacheBytes,
     long reservedDiskBytes,
     ReadEffort readEffort,
+    RowSizes rowSizes,
     @Nullable Path archiveDirectory) {
 
   public static final EngineOptions DEFAULT =
@@ -47,6 +50,7 @@ public record EngineOptions(
           256L << 20,
           64L << 20,
           ReadEffort.DEFAULT,
+          RowSizes.DEFAULT,
           null);
 
   public EngineOptions {
@@ -70,6 +74,7 @@ public record EngineOptions(
         blockCacheBytes,
         reservedDiskBytes,
         readEffort,
+        rowSizes,
         archiveDirectory);
   }
 
@@ -84,6 +89,7 @@ public record EngineOptions(
         blockCacheBytes,
         reservedDiskBytes,
         readEffort,
+        rowSizes,
         archive);
   }
 
@@ -93,6 +99,6 @@ public record EngineOptions(
   }
 
   TableFiles.Limits tableLimits() {
-    return new TableFiles.Limits(blockCacheBytes, memtableBytes, reservedDiskBytes);
+    return new TableFiles.Limits(blockCacheBytes, memtableBytes, reservedDiskBytes, rowSizes);
   }
 }

@@ -22,6 +22,7 @@ import io.quorate.sstable.row.FragmentAssembler;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.PartitionMerger;
 import io.quorate.sstable.row.ReadResult;
+import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.table.ReadFailure;
 import io.quorate.sstable.table.RequestSamples;
 import io.quorate.sstable.table.SetAsideWork;
@@ -78,6 +79,7 @@ final class EngineShard {
   private final Runnable releaseSegments;
   private final SyncMode syncMode;
   private final ReadEffort readEffort;
+  private final RowSizes rowSizes;
   private final long memoryLimitBytes;
   private final long memtableMaxAgeNanos;
   private final Clock clock;
@@ -116,6 +118,7 @@ final class EngineShard {
     this.releaseSegments = log::release;
     this.syncMode = o.syncMode();
     this.readEffort = o.readEffort();
+    this.rowSizes = o.rowSizes();
     this.memoryLimitBytes = o.memtableBytes() / shards;
     this.memtableMaxAgeNanos = TimeUnit.MILLISECONDS.toNanos(o.memtableMaxAgeMillis());
     this.clock = environment.clock();
@@ -170,6 +173,10 @@ final class EngineShard {
     return blockBuffers;
   }
 
+  RowSizes rowSizes() {
+    return rowSizes;
+  }
+
   ReadEffort readEffort() {
     return readEffort;
   }
@@ -184,7 +191,7 @@ final class EngineShard {
   }
 
   void addTable(Table table) {
-    TableShard added = new TableShard(table, files.truncations().epochOf(table.id()));
+    TableShard added = new TableShard(table, files.truncations().epochOf(table.id()), rowSizes);
     TableShard before = tables.putIfAbsent(table.id(), added);
     if (before == null) {
       activeBytes += added.active.memoryBytes();
@@ -487,7 +494,7 @@ final class EngineShard {
     Memtable frozen = table.active;
     frozen.freeze();
     table.frozen.add(frozen);
-    table.active = new Memtable(table.table.indexes());
+    table.active = new Memtable(table.table.indexes(), rowSizes);
     activeBytes += table.active.memoryBytes() - frozen.memoryBytes();
     frozenBytes += frozen.memoryBytes();
     int generation = table.generation;
@@ -589,7 +596,7 @@ final class EngineShard {
     table.frozen.forEach(memtable -> frozenBytes -= memtable.memoryBytes());
     table.frozen.clear();
     table.forgetLogged();
-    table.active = new Memtable(table.table.indexes());
+    table.active = new Memtable(table.table.indexes(), rowSizes);
     table.generation++;
     table.truncatedAt = epoch;
     activeBytes += table.active.memoryBytes();
@@ -672,7 +679,7 @@ final class EngineShard {
   void useIndexes(UUID tableId) {
     TableShard table = table(tableId);
     if (table != null && table.active.isEmpty()) {
-      table.active = new Memtable(table.table.indexes());
+      table.active = new Memtable(table.table.indexes(), rowSizes);
     } else if (table != null) {
       freeze(table);
     }

@@ -23,7 +23,7 @@ final class MemtableCopy {
   private final SSTableSeries out;
   private final EntryCursor source;
 
-  /** Null if no partition has a deletion that applies to its rows: then entries are just copied. */
+  /** Null if no deletion applies to other entries: then entries are just copied. */
   private final @Nullable PartitionCopy merging;
 
   private boolean begun;
@@ -35,7 +35,7 @@ final class MemtableCopy {
     this.out = out;
     this.source = memtable.scanCursor();
     this.merging =
-        keeps != null || memtable.hasHeads()
+        keeps != null || memtable.needsMerging()
             ? new PartitionCopy(
                 List.of(source),
                 out,

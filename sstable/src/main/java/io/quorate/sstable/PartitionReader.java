@@ -13,7 +13,6 @@ import io.quorate.sstable.row.PartitionMerger;
 import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
-import io.quorate.sstable.row.RowKeys;
 import io.quorate.sstable.row.RowMerger;
 import io.quorate.sstable.row.Slice;
 import io.quorate.sstable.row.StoreKey;
@@ -22,7 +21,6 @@ import io.quorate.sstable.table.TableManifest;
 import io.quorate.sstable.table.Version;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -118,7 +116,7 @@ final class PartitionReader {
   private ReadResult assemble(
       FragmentAssembler assembler, PartitionMerger merger, ReadLimits wanted) throws IOException {
     ReadEffort effort = owner.readEffort();
-    return assembler.assemble(merger, wanted, effort.bytes(), effort.rows());
+    return assembler.assemble(merger, wanted, effort.bytes(), effort.rows(), owner.rowSizes());
   }
 
   /** Adds the work of one round. Rounds take place one after the other. */
@@ -153,7 +151,7 @@ final class PartitionReader {
         () -> {
           try {
             byte[] reached = collected.reached();
-            ReadLimits covered = reached == null ? wanted : within(wanted, reached, true);
+            ReadLimits covered = reached == null ? wanted : wanted.upTo(reached);
             ReadResult result = merge(candidates, collected, covered);
             shard.execute(() -> continueOnShard(collected, result));
           } catch (IOException e) {
@@ -225,15 +223,12 @@ final class PartitionReader {
     }
     parts.add(result.fragment());
     earlierLiveRows += result.liveRows();
-    ReadLimits rest = within(limits, reached, false);
     int wanted = limits.liveRows();
     limits =
-        new ReadLimits(
-            rest.slices(),
-            false,
-            rest.reversed(),
-            wanted == Integer.MAX_VALUE ? wanted : wanted - result.liveRows(),
-            rest.nowSeconds());
+        limits
+            .after(reached)
+            .withoutStatic()
+            .withLiveRows(wanted == Integer.MAX_VALUE ? wanted : wanted - result.liveRows());
     if (owner.table(command.tableId()) == memtables) {
       start();
     } else {
@@ -260,22 +255,5 @@ final class PartitionReader {
       observer.read(searchedTables, deletedRows);
     }
     answer.succeeded(new ReadResult(fragment, liveRows, reached));
-  }
-
-  /** The part of the slices up to the last collected row, or the part after it. */
-  private static ReadLimits within(ReadLimits limits, byte[] row, boolean collected) {
-    boolean below = collected != limits.reversed();
-    byte[] bound = limits.reversed() ? row : RowKeys.after(row, 0, row.length);
-    List<Slice> kept = new ArrayList<>();
-    for (Slice slice : limits.slices()) {
-      byte[] start =
-          !below && Arrays.compareUnsigned(slice.start(), bound) < 0 ? bound : slice.start();
-      byte[] end = below && Arrays.compareUnsigned(slice.end(), bound) > 0 ? bound : slice.end();
-      if (Arrays.compareUnsigned(start, end) < 0) {
-        kept.add(new Slice(start, end));
-      }
-    }
-    return new ReadLimits(
-        kept, limits.includeStatic(), limits.reversed(), limits.liveRows(), limits.nowSeconds());
   }
 }

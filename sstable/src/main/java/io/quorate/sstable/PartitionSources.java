@@ -7,7 +7,6 @@ import io.quorate.sstable.memtable.Memtable;
 import io.quorate.sstable.row.EntryCursor;
 import io.quorate.sstable.row.FragmentRows;
 import io.quorate.sstable.row.PartitionCursor;
-import io.quorate.sstable.row.PartitionHead;
 import io.quorate.sstable.row.PartitionMerger;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.RowCursor;
@@ -110,8 +109,7 @@ final class PartitionSources {
 
   /** Adds the rows that were collected from memtables. */
   void add(FragmentRows memory) throws IOException {
-    merger.addDeletion(memory.partitionDeletion());
-    merger.addRanges(memory.ranges());
+    memory.addDeletionsTo(merger);
     addRows(memory, memory::seekAtOrAfter);
   }
 
@@ -123,7 +121,7 @@ final class PartitionSources {
   @Nullable PartitionCursor add(SSTable table, EntryCursor entries) throws IOException {
     PartitionCursor rows = new PartitionCursor(entries).reset(partition, 0, partition.length);
     if (table.mayHaveHead(StoreKey.token(partition, 0))) {
-      addHead(rows.head());
+      rows.addDeletionsTo(merger);
     }
     SSTableStatistics statistics = table.statistics();
     if (!statistics.mayHaveRows(limits.slices(), limits.includeStatic())
@@ -133,11 +131,6 @@ final class PartitionSources {
     }
     addRows(rows, rows::probe);
     return rows;
-  }
-
-  private void addHead(PartitionHead head) {
-    merger.addDeletion(head.deletion());
-    merger.addRanges(head.ranges());
   }
 
   private interface Seek {

@@ -5,17 +5,18 @@ import io.quorate.environment.Shard;
 import io.quorate.sstable.file.BlockBuffers;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableStatistics;
-import io.quorate.sstable.memtable.CopiedEntries;
+import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.EntryCursor;
 import io.quorate.sstable.row.FragmentAssembler;
+import io.quorate.sstable.row.FragmentRows;
 import io.quorate.sstable.row.PartitionMerger;
 import io.quorate.sstable.row.PartitionWalk;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.row.RowKeys;
-import io.quorate.sstable.row.Slice;
+import io.quorate.sstable.row.RowMerger;
 import io.quorate.sstable.row.StoreKey;
 import io.quorate.sstable.table.ReadFailure;
 import io.quorate.sstable.table.TableManifest;
@@ -24,33 +25,26 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads one page of a range of tokens. Without SSTables it runs on the shard. Otherwise the shard
- * copies a part of the active memtable, and a pool thread reads the page. The page ends at the
- * latest where the copy ends.
+ * reads a page of the active memtable alone, and a pool thread merges that with the other sources.
+ * The page ends at the latest where that of the memtable ends.
  */
 final class RangeReader {
   private static final byte[] HIGHEST = RowKeys.highest();
 
-  /** More entries are copied only if more rows are wanted. */
-  private static final int LEAST_COPIED_ENTRIES = 128;
+  /** More rows of the active memtable are collected only if more rows are wanted. */
+  private static final int LEAST_COLLECTED_ROWS = 128;
+
+  private static final RangePage NOTHING_COLLECTED = new RangePage(new byte[0], 0, null);
 
   private final EngineShard owner;
   private final TableShard memtables;
   private final RangeCommand command;
   private final Answer<RangePage, ReadFailure> answer;
-  private int deletedRows;
-  private long copiedBytes;
-
-  /**
-   * The end of the copied part of the active memtable.
-   *
-   * @param partition the partition in which, or before which, the copy ends
-   * @param lastRow the last copied row of it; empty when the copy ends before the partition
-   */
-  private record Bound(byte[] partition, byte[] lastRow) {}
 
   RangeReader(
       EngineShard owner,
@@ -85,14 +79,16 @@ final class RangeReader {
     }
     List<EntryCursor> sources = new ArrayList<>();
     memtables.frozen.forEach(memtable -> sources.add(memtable.cursor()));
-    RangePage page;
+    Page page;
+    RangePage result;
     try {
       if (!tables.isEmpty()) {
         readOnPool(tables, sources);
         return;
       }
       sources.add(memtables.active.cursor());
-      page = read(sources, null);
+      page = new Page(command, sources, NOTHING_COLLECTED);
+      result = page.read();
     } catch (IOException e) {
       owner.readFailed(memtables.table, e, answer);
       return;
@@ -100,24 +96,23 @@ final class RangeReader {
       owner.readFailed(memtables.table, null, fromToken, bug, answer);
       return;
     }
-    complete(page);
+    complete(result, page);
   }
 
   private void readOnPool(List<SSTable> tables, List<EntryCursor> sources) throws IOException {
-    CopiedEntries copy = new CopiedEntries();
-    Bound bound = copyActive(copy);
-    sources.add(copy.cursor());
+    RangePage collected = collect();
     Shard shard = owner.shard();
     owner.readOnPool(
         tables,
-        copiedBytes,
+        collected.partitions().length,
         answer,
         () -> {
           try {
             BlockBuffers buffers = new BlockBuffers();
             tables.forEach(table -> sources.add(table.cursor(buffers)));
-            RangePage page = read(sources, bound);
-            shard.execute(() -> complete(page));
+            Page page = new Page(command, sources, collected);
+            RangePage result = page.read();
+            shard.execute(() -> complete(result, page));
           } catch (IOException e) {
             shard.execute(() -> owner.readFailed(memtables.table, e, answer));
           } catch (RuntimeException bug) {
@@ -126,9 +121,9 @@ final class RangeReader {
         });
   }
 
-  private void complete(RangePage page) {
-    memtables.counters.scan(deletedRows, page.liveRows());
-    answer.succeeded(page);
+  private void complete(RangePage result, Page page) {
+    memtables.counters.scan(page.deletedRows, result.liveRows());
+    answer.succeeded(result);
   }
 
   private byte[] startKey() {
@@ -139,193 +134,157 @@ final class RangeReader {
   }
 
   /**
-   * Copies from the start of the page on; returns null when everything up to the end was copied.
+   * Reads about two pages of the active memtable. Nothing expires or is purged yet, since other
+   * sources may have data of the same rows.
    */
-  private @Nullable Bound copyActive(CopiedEntries copy) throws IOException {
-    EntryCursor cursor = memtables.active.cursor();
-    byte[] afterRow = command.from().afterRow();
-    byte[] start = startKey();
-    if (afterRow.length > 0) {
-      // Inside a partition: its head and static row first, then the rows after the last one read.
-      byte[] regular = joined(start, RowKeys.lowestRegular());
-      for (boolean found = cursor.seekAtOrAfter(start, start.length);
-          found && isBelow(cursor, regular);
-          found = cursor.next()) {
-        copy(cursor, copy);
-      }
-      start = joined(start, RowKeys.after(afterRow, 0, afterRow.length));
-    }
-    long mostBytes = 2L * command.pageBytes();
-    long mostEntries = Math.max(LEAST_COPIED_ENTRIES, 2L * command.limits().liveRows());
-    long copiedEntries = 0;
-    byte[] last = RowKeys.LOWEST;
-    for (boolean found = cursor.seekAtOrAfter(start, start.length);
-        found && StoreKey.token(cursor.keyBytes(), cursor.keyOffset()) <= command.endToken();
-        found = cursor.next()) {
-      // The copy does not end between a head and its first row: the page would end where it began.
-      boolean behindHead = last.length > 0 && StoreKey.isHead(last, 0, last.length);
-      if ((copiedBytes > mostBytes || copiedEntries >= mostEntries) && !behindHead) {
-        return bound(
-            Arrays.copyOfRange(
-                cursor.keyBytes(), cursor.keyOffset(), cursor.keyOffset() + cursor.keyLength()),
-            last);
-      }
-      last = copy(cursor, copy);
-      copiedBytes += cursor.keyLength() + cursor.valueLength();
-      copiedEntries++;
-    }
-    return null;
-  }
-
-  private static byte[] copy(EntryCursor cursor, CopiedEntries copy) {
-    byte[] key =
-        Arrays.copyOfRange(
-            cursor.keyBytes(), cursor.keyOffset(), cursor.keyOffset() + cursor.keyLength());
-    copy.add(key, cursor.valueBytes(), cursor.valueOffset(), cursor.valueLength());
-    return key;
-  }
-
-  private static byte[] joined(byte[] partition, byte[] row) {
-    byte[] key = Arrays.copyOf(partition, partition.length + row.length);
-    System.arraycopy(row, 0, key, partition.length, row.length);
-    return key;
-  }
-
-  private static boolean isBelow(EntryCursor cursor, byte[] bound) {
-    return RowKeys.compare(bound, cursor.keyBytes(), cursor.keyOffset(), cursor.keyLength()) > 0;
-  }
-
-  /**
-   * @param next the first key that was not copied
-   * @param last the last key that was copied
-   */
-  private static Bound bound(byte[] next, byte[] last) {
-    int length = StoreKey.partitionLength(next, 0);
-    byte[] partition = Arrays.copyOf(next, length);
-    boolean inside = StoreKey.hasPrefix(last, 0, last.length, partition, length);
-    byte[] lastRow = inside ? Arrays.copyOfRange(last, length, last.length) : RowKeys.LOWEST;
-    return new Bound(partition, lastRow);
-  }
-
-  private RangePage read(List<EntryCursor> sources, @Nullable Bound bound) throws IOException {
-    return new Page(sources, bound).read();
+  private RangePage collect() throws IOException {
+    ReadLimits wanted = command.limits();
+    int rows = Math.clamp(2L * wanted.liveRows(), LEAST_COLLECTED_ROWS, Integer.MAX_VALUE);
+    RangeCommand alone =
+        new RangeCommand(
+            command.tableId(),
+            command.from(),
+            command.endToken(),
+            wanted.withLiveRows(rows).at(RowMerger.NEVER_SECONDS),
+            Integer.MAX_VALUE,
+            (int) Math.min(2L * command.pageBytes(), Integer.MAX_VALUE));
+    return new Page(alone, List.of(memtables.active.cursor()), NOTHING_COLLECTED).read();
   }
 
   /** The page while it is being read. */
   private final class Page {
+    private final RangeCommand command;
     private final PartitionWalk walk;
-    private final @Nullable Bound bound;
+    private final ByteReader collected = new ByteReader();
+
+    /** The position up to which the active memtable was collected; null for the end. */
+    private final @Nullable RangePosition collectedEnd;
+
+    private final FragmentRows collectedRows = new FragmentRows();
     private final PartitionMerger merger = new PartitionMerger();
     private final FragmentAssembler assembler = new FragmentAssembler();
     private final ByteWriter out = new ByteWriter(4 << 10);
     private int liveRows;
+    private int deletedRows;
     private int rowsLeftToVisit = owner.readEffort().rows();
     private @Nullable RangePosition resume;
 
-    Page(List<EntryCursor> sources, @Nullable Bound bound) {
+    Page(RangeCommand command, List<EntryCursor> sources, RangePage ofMemtable) {
+      this.command = command;
       this.walk = new PartitionWalk(sources);
-      this.bound = bound;
+      this.collectedEnd = ofMemtable.resume();
+      collected.over(ofMemtable.partitions(), 0, ofMemtable.partitions().length);
     }
 
     RangePage read() throws IOException {
       walk.seek(startKey());
-      while (resume == null && walk.next() && walk.token() <= command.endToken()) {
-        readPartition();
+      RangePosition walked = nextWalked();
+      RangePosition ofMemtable = nextCollected();
+      while (resume == null && (walked != null || ofMemtable != null)) {
+        int order = walked == null ? 1 : ofMemtable == null ? -1 : walked.compareTo(ofMemtable);
+        readPartition(
+            Objects.requireNonNull(order <= 0 ? walked : ofMemtable), order <= 0, order >= 0);
+        walked = order <= 0 && resume == null ? nextWalked() : walked;
+        ofMemtable = order >= 0 ? nextCollected() : ofMemtable;
       }
-      if (resume == null && bound != null) {
-        // The SSTables have nothing more, but the memtable may have.
-        resume = startOf(bound);
-      }
-      return new RangePage(out.toBytes(), liveRows, resume);
+      return new RangePage(out.toBytes(), liveRows, resume == null ? collectedEnd : resume);
     }
 
-    private void readPartition() throws IOException {
-      byte[] key = walk.key();
-      byte[] from = RowKeys.LOWEST;
-      RangePosition begin = command.from();
-      if (walk.token() == begin.token() && Arrays.equals(key, begin.key())) {
-        from = begin.afterRow();
-        if (Arrays.equals(from, HIGHEST)) {
-          return;
-        }
+    private @Nullable RangePosition nextWalked() throws IOException {
+      return walk.next() && walk.token() <= command.endToken()
+          ? new RangePosition(walk.token(), walk.key(), RowKeys.LOWEST)
+          : null;
+    }
+
+    private @Nullable RangePosition nextCollected() {
+      if (!collected.hasRemaining()) {
+        return null;
       }
-      byte[] to = HIGHEST;
-      boolean ends = false;
-      if (bound != null) {
-        int order =
-            Arrays.compareUnsigned(
-                walk.partition().bytes(),
-                0,
-                walk.partition().length(),
-                bound.partition,
-                0,
-                bound.partition.length);
-        if (order > 0 || (order == 0 && bound.lastRow.length == 0)) {
-          resume = startOf(bound);
-          return;
-        }
-        ends = order == 0;
-        to = ends ? RowKeys.after(bound.lastRow, 0, bound.lastRow.length) : to;
+      long token = collected.readLong();
+      byte[] key = collected.readBytes(collected.readUnsignedShort());
+      int length = collected.readInt();
+      collectedRows.reset(collected.bytes(), collected.position(), length);
+      collected.skip(length);
+      return new RangePosition(token, key, RowKeys.LOWEST);
+    }
+
+    /**
+     * @param start the start of the partition
+     * @param isWalked whether the walk has the partition
+     * @param isCollected whether the active memtable has it
+     */
+    private void readPartition(RangePosition start, boolean isWalked, boolean isCollected)
+        throws IOException {
+      RangePosition from = start.isInPartitionOf(command.from()) ? command.from() : start;
+      if (Arrays.equals(from.afterRow(), HIGHEST)) {
+        return;
       }
-      int rowsLeft = command.limits().liveRows() - liveRows;
-      int rowsHere = Math.min(rowsLeft, command.rowsPerPartition());
+      if (collectedEnd != null && collectedEnd.compareTo(start) < 0) {
+        resume = collectedEnd;
+        return;
+      }
+      RangePosition end =
+          collectedEnd != null && start.isInPartitionOf(collectedEnd) ? collectedEnd : null;
       merger.begin(command.limits().nowSeconds(), command.purge());
-      walk.load(merger);
+      if (isCollected) {
+        collectedRows.addDeletionsTo(merger);
+        merger.addRows(collectedRows);
+      }
+      if (isWalked) {
+        walk.load(merger);
+      }
       ReadResult result =
           assembler.assemble(
-              merger, limits(from, to, rowsHere), command.pageBytes(), rowsLeftToVisit);
+              merger, limits(from, end), command.pageBytes(), rowsLeftToVisit, owner.rowSizes());
       // Each further slice takes about as long as a row, even if it is empty.
-      rowsLeftToVisit -= merger.visitedRows() + Math.max(0, command.limits().slices().size() - 1);
+      rowsLeftToVisit -= merger.visits() + Math.max(0, command.limits().slices().size() - 1);
       deletedRows += merger.deletedRows();
-      append(key, result.fragment());
+      append(start, result.fragment());
       liveRows += result.liveRows();
+      resume = resumeAfter(from, end, result);
+    }
+
+    private ReadLimits limits(RangePosition from, @Nullable RangePosition end) {
+      ReadLimits limits = command.limits();
+      if (from.isInsideRow()) {
+        return ReadLimits.part(from.afterRow(), from.fromCell(), limits.nowSeconds());
+      }
+      limits =
+          limits.withLiveRows(Math.min(limits.liveRows() - liveRows, command.rowsPerPartition()));
+      if (from.isInsidePartition()) {
+        limits = limits.after(from.afterRow());
+        // The static row was read in parts before. Otherwise each page repeats it.
+        limits = limits.cells().isInParts() ? limits.withoutStatic() : limits;
+      }
+      return end == null ? limits : limits.upTo(end.afterRow());
+    }
+
+    /** Returns the start of the next page; null if this page goes on. */
+    private @Nullable RangePosition resumeAfter(
+        RangePosition from, @Nullable RangePosition end, ReadResult result) {
       byte[] reached = result.reached();
-      if (reached != null && result.liveRows() < command.rowsPerPartition()) {
-        resume = new RangePosition(walk.token(), key, reached);
-      } else if (ends && reached == null) {
-        resume = new RangePosition(walk.token(), key, to(from));
-      } else if (ends || liveRows == command.limits().liveRows() || pageIsFull()) {
-        resume = RangePosition.afterPartition(walk.token(), key);
+      byte[] nextCell = assembler.nextCell();
+      if (reached != null
+          && (nextCell.length > 0 || result.liveRows() < command.rowsPerPartition())) {
+        return new RangePosition(from.token(), from.key(), reached, nextCell);
       }
-    }
-
-    private boolean pageIsFull() {
-      return out.length() >= command.pageBytes() || rowsLeftToVisit <= 1;
-    }
-
-    /** The start of the partition in which, or before which, the copy ends. */
-    private RangePosition startOf(Bound copied) {
-      return new RangePosition(
-          StoreKey.token(copied.partition, 0),
-          Arrays.copyOfRange(copied.partition, 10, copied.partition.length),
-          RowKeys.LOWEST);
-    }
-
-    /** The end of the copy, or the start of the read when that is later. */
-    private byte[] to(byte[] from) {
-      byte[] last = bound == null ? HIGHEST : bound.lastRow;
-      return Arrays.compareUnsigned(from, last) > 0 ? from : last;
-    }
-
-    private ReadLimits limits(byte[] from, byte[] to, int rows) {
-      ReadLimits wanted = command.limits();
-      byte[] start = from.length == 0 ? from : RowKeys.after(from, 0, from.length);
-      List<Slice> slices = new ArrayList<>();
-      for (Slice slice : wanted.slices()) {
-        byte[] low = Arrays.compareUnsigned(slice.start(), start) < 0 ? start : slice.start();
-        byte[] high = Arrays.compareUnsigned(slice.end(), to) > 0 ? to : slice.end();
-        if (Arrays.compareUnsigned(low, high) < 0) {
-          slices.add(new Slice(low, high));
-        }
+      if (from.isInsideRow()) {
+        return new RangePosition(from.token(), from.key(), from.afterRow());
       }
-      return new ReadLimits(slices, wanted.includeStatic(), false, rows, wanted.nowSeconds());
+      if (end != null && reached == null) {
+        return end;
+      }
+      boolean isFull = out.length() >= command.pageBytes() || rowsLeftToVisit <= 1;
+      return end != null || liveRows == command.limits().liveRows() || isFull
+          ? RangePosition.afterPartition(from.token(), from.key())
+          : null;
     }
 
-    private void append(byte[] key, byte[] fragment) {
+    private void append(RangePosition partition, byte[] fragment) {
       if (fragment.length > 1) {
-        out.putLong(walk.token());
-        out.putShort(key.length);
-        out.put(key);
+        out.putLong(partition.token());
+        out.putShort(partition.key().length);
+        out.put(partition.key());
         out.putInt(fragment.length);
         out.put(fragment);
       }

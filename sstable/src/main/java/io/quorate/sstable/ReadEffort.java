@@ -7,7 +7,7 @@ import io.quorate.environment.Invariant;
  * partition, or one with many tombstones, is read in parts of bounded size and time.
  *
  * @param bytes the answer ends with the row that reaches this size
- * @param rows the answer ends after this number of rows, visible or not
+ * @param rows the answer ends after this number of rows, visible or not, and range tombstones
  */
 public record ReadEffort(int bytes, int rows) {
   public static final ReadEffort DEFAULT = new ReadEffort(4 << 20, 100_000);

@@ -22,6 +22,7 @@ import io.quorate.sstable.row.ApplyCallback;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.Partitioner;
 import io.quorate.sstable.row.ReadResult;
+import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.table.Arrivals;
 import io.quorate.sstable.table.PurgeLimit;
 import io.quorate.sstable.table.PurgeRule;
@@ -73,6 +74,7 @@ public final class StorageEngine {
   private final StorageEvents events;
   private final Closeable lock;
   private final int maxMutationBytes;
+  private final RowSizes rowSizes;
   private final TableFiles files;
   private final EngineShards shards;
   private final Compaction compaction;
@@ -97,6 +99,7 @@ public final class StorageEngine {
     this.events = events;
     this.lock = lock;
     maxMutationBytes = options.commitLog().maxMutationBytes();
+    rowSizes = options.rowSizes();
     files = new TableFiles(environment, directory, partitioner, options.tableLimits(), events);
     shards = new EngineShards(environment.shards());
     repairState = new RepairState(disk, directory, files, shards);
@@ -289,6 +292,10 @@ public final class StorageEngine {
   /** Size in bytes of the largest mutation that this node accepts. */
   public int maxMutationBytes() {
     return maxMutationBytes;
+  }
+
+  public RowSizes rowSizes() {
+    return rowSizes;
   }
 
   /** The least token that a shard owns. */

@@ -3,6 +3,7 @@ package io.quorate.sstable;
 import io.quorate.sstable.commitlog.LogAppender;
 import io.quorate.sstable.memtable.Memtable;
 import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.table.Table;
 import io.quorate.sstable.table.TableCounters;
 import java.util.ArrayList;
@@ -57,9 +58,9 @@ final class TableShard {
   /** True if {@link #active} has a mutation whose record in the commit log has other mutations. */
   boolean sharesRecord;
 
-  TableShard(Table table, long truncatedAt) {
+  TableShard(Table table, long truncatedAt, RowSizes rowSizes) {
     this.table = table;
-    this.active = new Memtable(table.indexes());
+    this.active = new Memtable(table.indexes(), rowSizes);
     this.counters = table.newCounters();
     this.truncatedAt = truncatedAt;
     this.generation = table.generation();

@@ -11,6 +11,7 @@ import io.quorate.sstable.row.ApplyOutcome;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.ReadLimits;
+import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.table.ReadFailure;
 import io.quorate.sstable.table.TableSettings;
 import java.io.IOException;
@@ -38,6 +39,7 @@ class BackPressureTest {
           1 << 20,
           0,
           ReadEffort.DEFAULT,
+          RowSizes.DEFAULT,
           null);
 
   /** An engine whose disk is used by flushes only. Each takes about a second, in 30 steps. */
@@ -220,6 +222,7 @@ class BackPressureTest {
             1 << 20,
             0,
             ReadEffort.DEFAULT,
+            RowSizes.DEFAULT,
             null);
     EngineFixture fixture = new EngineFixture(aged, 2);
     fixture.createTable(TABLE, TableSettings.DEFAULT);

@@ -24,6 +24,7 @@ import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
+import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.table.ReadFailure;
 import io.quorate.sstable.table.TableSettings;
 import java.io.IOException;
@@ -70,6 +71,7 @@ class BadDiskTest {
           0,
           0,
           ReadEffort.DEFAULT,
+          RowSizes.DEFAULT,
           null);
 
   private EngineFixture fixture;
@@ -603,6 +605,7 @@ class BadDiskTest {
         0,
         0,
         ReadEffort.DEFAULT,
+        RowSizes.DEFAULT,
         null);
   }
 

@@ -7,6 +7,7 @@ import io.quorate.sstable.memtable.Memtable;
 import io.quorate.sstable.row.EntryCursor;
 import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.RowMerger;
+import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.table.PartitionCopy;
 import io.quorate.sstable.table.SSTableSeries;
 import io.quorate.sstable.table.Table;
@@ -57,7 +58,8 @@ final class BenchmarkTables {
         0,
         List.of(),
         Long.MAX_VALUE,
-        1 << 20);
+        1 << 20,
+        RowSizes.DEFAULT.entryBytes());
   }
 
   private static void takePlace(FileSystem files, Path path, List<SSTable> written)

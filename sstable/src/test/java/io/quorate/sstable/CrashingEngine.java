@@ -19,14 +19,11 @@ import io.quorate.sstable.row.Partitioner;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
-import io.quorate.sstable.row.RowKeys;
-import io.quorate.sstable.row.Slice;
 import io.quorate.sstable.table.PurgeRule;
 import io.quorate.sstable.table.ReadFailure;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
@@ -272,29 +269,14 @@ final class CrashingEngine {
       if (reached == null || liveRows == limits.liveRows()) {
         return new ReadResult(pieces.merge(), liveRows, reached);
       }
-      rest = behind(rest, reached, limits.liveRows() - liveRows);
+      boolean isLimited = limits.liveRows() < Integer.MAX_VALUE;
+      rest =
+          rest.after(reached)
+              .withoutStatic()
+              .withLiveRows(limits.liveRows() - (isLimited ? liveRows : 0));
       if (rest.slices().isEmpty()) {
         return new ReadResult(pieces.merge(), liveRows, null);
       }
     }
-  }
-
-  private static ReadLimits behind(ReadLimits limits, byte[] reached, int liveRows) {
-    byte[] after = RowKeys.after(reached, 0, reached.length);
-    List<Slice> slices = new ArrayList<>();
-    for (Slice slice : limits.slices()) {
-      byte[] start = slice.start();
-      byte[] end = slice.end();
-      if (limits.reversed()) {
-        end = Arrays.compareUnsigned(end, reached) > 0 ? reached : end;
-      } else {
-        start = Arrays.compareUnsigned(start, after) < 0 ? after : start;
-      }
-      if (Arrays.compareUnsigned(start, end) < 0) {
-        slices.add(new Slice(start, end));
-      }
-    }
-    int wanted = limits.liveRows() == Integer.MAX_VALUE ? Integer.MAX_VALUE : liveRows;
-    return new ReadLimits(slices, false, limits.reversed(), wanted, limits.nowSeconds());
   }
 }

@@ -22,6 +22,7 @@ import io.quorate.sstable.row.RandomFragments;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.row.RowReader;
+import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.table.PurgeRule;
 import io.quorate.sstable.table.ReadFailure;
@@ -53,6 +54,7 @@ public final class EngineFixture {
           1 << 20,
           0,
           ReadEffort.DEFAULT,
+          RowSizes.DEFAULT,
           null);
   private static final long PATIENCE_NANOS = 60_000_000_000L;
 

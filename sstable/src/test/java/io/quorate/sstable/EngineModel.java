@@ -10,12 +10,17 @@ import io.quorate.sstable.maintenance.SnapshotImport;
 import io.quorate.sstable.maintenance.SnapshotManifest;
 import io.quorate.sstable.maintenance.Snapshots;
 import io.quorate.sstable.row.ByteReader;
+import io.quorate.sstable.row.CellKeys;
+import io.quorate.sstable.row.CellSelection;
 import io.quorate.sstable.row.FragmentMerger;
+import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.FragmentValidator;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.RandomFragments;
 import io.quorate.sstable.row.RangePosition;
+import io.quorate.sstable.row.RangeSums;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.row.RowKeys;
@@ -43,6 +48,9 @@ import org.jspecify.annotations.Nullable;
 final class EngineModel {
   private static final UUID HOST = new UUID(5, 5);
 
+  /** The size limit of a mutation with the smallest segments of the commit log. */
+  private static final int LEAST_MUTATION_LIMIT = 2_048;
+
   private final Random random;
   private final String name;
   private final RandomOptions randomOptions;
@@ -57,6 +65,11 @@ final class EngineModel {
 
   /** The data of the last snapshot. */
   private Map<RangePosition, List<byte[]>> kept = Map.of();
+
+  /** The number of answers with a partial row, and of pages that began inside a row. */
+  int partialAnswers;
+
+  int continuedRows;
 
   private int snapshots;
   private boolean keptIsWhole;
@@ -99,7 +112,7 @@ final class EngineModel {
     this.exact = setting.exact;
     this.damaging = setting.damaging;
     this.randomOptions = new RandomOptions(random, !exact);
-    this.fragments = new RandomFragments(seed, 6);
+    this.fragments = new RandomFragments(seed, 6).withLargeData();
     if (exact) {
       fragments.withBaseSeconds(4_000_000_000L);
     } else {
@@ -159,7 +172,8 @@ final class EngineModel {
           deleteBeforeWriting();
         }
       }
-      case 7, 8, 9, 10, 11, 12 -> checkPartition(randomPosition());
+      case 7, 8, 9, 10 -> checkPartition(randomPosition());
+      case 11, 12 -> checkSelectedCells(randomPosition());
       default -> apply(1 + random.nextInt(8));
     }
   }
@@ -195,7 +209,10 @@ final class EngineModel {
 
   /** Begins a write. The model does not know yet whether it takes effect. */
   private CrashingEngine.Write writeAt(RangePosition at, FragmentWriter fragment) {
-    Mutation mutation = Mutation.of(fragment.finish());
+    return writeAt(at, Mutation.of(fragment.finish()));
+  }
+
+  private CrashingEngine.Write writeAt(RangePosition at, Mutation mutation) {
     ModelTable.Partition partition = model.at(at);
     partition.unknown.add(mutation);
     return new CrashingEngine.Write(mutation, partition);
@@ -211,7 +228,15 @@ final class EngineModel {
       RangePosition at = randomPosition();
       FragmentWriter fragment = fragmentAt(at);
       fragments.write(fragment);
-      writes.add(writeAt(at, fragment));
+      Mutation whole = Mutation.of(fragment.finish());
+      FragmentMerger parts = new FragmentMerger().begin();
+      for (Mutation part : whole.split(LEAST_MUTATION_LIMIT)) {
+        parts.add(ModelTable.fragment(part));
+        writes.add(writeAt(at, part));
+      }
+      assertThat(parts.merge())
+          .as(name + ": the parts of a mutation")
+          .isEqualTo(new FragmentMerger().begin().add(ModelTable.fragment(whole)).merge());
     }
     tested.apply(writes);
   }
@@ -471,6 +496,33 @@ final class EngineModel {
     }
   }
 
+  /** Reads some elements and a column. Of large rows, the engine leaves other cells out. */
+  private void checkSelectedCells(RangePosition at) {
+    int from = random.nextInt(200);
+    List<Slice> wanted =
+        List.of(
+            CellSelection.column(random.nextInt(5)),
+            new Slice(
+                CellKeys.ofElement(3, new byte[] {(byte) from}),
+                CellKeys.ofElement(3, new byte[] {(byte) (from + 1 + random.nextInt(50))})));
+    ReadLimits limits = randomLimits().withLiveRows(Integer.MAX_VALUE);
+    ReadResult result = tested.readToEnd(tableId, at, limits.withCells(CellSelection.of(wanted)));
+    if (result != null) {
+      byte[] found = result.fragment();
+      FragmentValidator.validate(found, 0, found.length);
+      partialAnswers += FragmentReader.hasPartialRows(found) ? 1 : 0;
+      byte[] all =
+          model
+              .partitions()
+              .getOrDefault(at, new ModelTable.Partition())
+              .limited(limits)
+              .fragment();
+      assertThat(ModelTable.knownCells(found, found, wanted, limits.nowSeconds()))
+          .as("%s: %s of %s", name, wanted, limits)
+          .isEqualTo(ModelTable.knownCells(all, found, wanted, limits.nowSeconds()));
+    }
+  }
+
   /**
    * Reads the table or a part of it, page by page and shard by shard, and compares it with the
    * model.
@@ -478,11 +530,15 @@ final class EngineModel {
   private void checkRange() {
     int pageRows = random.nextBoolean() ? Integer.MAX_VALUE : 1 + random.nextInt(5);
     int partitionRows = random.nextBoolean() ? Integer.MAX_VALUE : 1 + random.nextInt(3);
+    boolean isInParts = partitionRows == Integer.MAX_VALUE && random.nextInt(4) > 0;
+    CellSelection cells = isInParts ? CellSelection.IN_PARTS : CellSelection.WHOLE;
     int pageBytes = 1 << (4 + random.nextInt(14));
     long first = random.nextBoolean() ? Long.MIN_VALUE : randomPosition().token();
     long last = random.nextBoolean() ? Long.MAX_VALUE : randomPosition().token();
     ReadLimits limits =
-        new ReadLimits(List.of(Slice.ALL), true, false, pageRows, tested.nowSeconds());
+        new ReadLimits(List.of(Slice.ALL), true, false, pageRows, tested.nowSeconds(), cells);
+    RangeSums sums = new RangeSums(TokenRange.ALL, Purge.NONE);
+    RangeSums expectedSums = new RangeSums(TokenRange.ALL, Purge.NONE);
     Map<RangePosition, List<byte[]>> found = new TreeMap<>();
     for (int shard = 0; shard < tested.environment.shards().count(); shard++) {
       RangePosition from = RangePosition.startOf(Math.max(first, tested.engine.firstToken(shard)));
@@ -493,7 +549,8 @@ final class EngineModel {
         if (page == null) {
           return;
         }
-        collect(page, found);
+        collect(page, from, found, sums);
+        continuedRows += from.isInsideRow() ? 1 : 0;
         RangePosition resume = page.resume();
         assertThat(resume == null || resume.compareTo(from) > 0).as(name).isTrue();
         from = resume;
@@ -511,14 +568,21 @@ final class EngineModel {
             List<byte[]> some = found.remove(at);
             (some == null ? none : some).forEach(pieces::add);
             byte[] expected = partition.limited(each).fragment();
+            expectedSums.add(at.token(), at.key(), expected, at);
             boolean bytes = exact && partitionRows == Integer.MAX_VALUE;
             assertSame(pieces.merge(each).fragment(), expected, bytes, "range");
           }
         });
     assertThat(found).as(name + ": partitions that are not there").isEmpty();
+    for (int part = 0;
+        exact && partitionRows == Integer.MAX_VALUE && part < RangeSums.PARTS;
+        part++) {
+      assertThat(sums.sum(part)).as(name + ": checksum").isEqualTo(expectedSums.sum(part));
+    }
   }
 
-  private static void collect(RangePage page, Map<RangePosition, List<byte[]>> found) {
+  private static void collect(
+      RangePage page, RangePosition from, Map<RangePosition, List<byte[]>> found, RangeSums sums) {
     ByteReader in = new ByteReader();
     in.over(page.partitions(), 0, page.partitions().length);
     while (in.hasRemaining()) {
@@ -528,7 +592,8 @@ final class EngineModel {
       FragmentValidator.validate(fragment, 0, fragment.length);
       found
           .computeIfAbsent(new RangePosition(token, key, RowKeys.LOWEST), at -> new ArrayList<>())
-          .add(fragment);
+          .add(ModelTable.unmarked(fragment));
+      sums.add(token, key, fragment, from);
     }
   }
 }

@@ -7,6 +7,7 @@ import io.quorate.environment.Shard;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.row.ApplyOutcome;
 import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.table.TableSettings;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -39,6 +40,7 @@ class LossTableTest {
           1 << 20,
           0,
           ReadEffort.DEFAULT,
+          RowSizes.DEFAULT,
           null);
 
   private record Acknowledged(String key, long atNanos) {}

@@ -4,6 +4,7 @@ import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.compaction.CompactionSettings;
 import io.quorate.sstable.file.BlockCompression;
 import io.quorate.sstable.maintenance.CompactionOptions;
+import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.table.TableSettings;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,7 @@ final class RandomOptions {
         roomyCache ? 1L << 30 : (8 << 10) << random.nextInt(8),
         0,
         new ReadEffort(32 << random.nextInt(12), 2 << random.nextInt(8)),
+        randomRowSizes(),
         null);
   }
 
@@ -108,5 +110,13 @@ final class RandomOptions {
               "unchecked_tombstone_compaction",
               unchecked);
     };
+  }
+
+  /** Mostly so small that rows are stored in pieces, and read in parts. */
+  private RowSizes randomRowSizes() {
+    return random.nextInt(4) == 0
+        ? RowSizes.DEFAULT
+        : new RowSizes(
+            16 << random.nextInt(4), 8 << random.nextInt(5), 8 << random.nextInt(6), 1 << 20);
   }
 }

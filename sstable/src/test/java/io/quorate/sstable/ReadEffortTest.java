@@ -12,6 +12,7 @@ import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.row.RowKeys;
+import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.row.Slice;
 import io.quorate.sstable.table.ReadFailure;
 import io.quorate.sstable.table.TableSettings;
@@ -47,6 +48,7 @@ class ReadEffortTest {
                 small.blockCacheBytes(),
                 small.reservedDiskBytes(),
                 new ReadEffort(1 << 20, EFFORT_ROWS),
+                RowSizes.DEFAULT,
                 null),
             1);
     fixture.createTable(TABLE, TableSettings.DEFAULT);

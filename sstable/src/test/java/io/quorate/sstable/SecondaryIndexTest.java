@@ -21,6 +21,7 @@ import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.RandomFragments;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.RowKeys;
+import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.table.ReadFailure;
 import io.quorate.sstable.table.StorageTask;
 import io.quorate.sstable.table.TableSettings;
@@ -212,7 +213,7 @@ class SecondaryIndexTest {
     for (int i = 1_000; i < 1_140; i++) {
       update.cell(1, bytes("" + i), ++timestamp, bytes(i + "."));
     }
-    Memtable memtable = new Memtable(Collections.nCopies(100, OF_ROWS));
+    Memtable memtable = new Memtable(Collections.nCopies(100, OF_ROWS), RowSizes.DEFAULT);
     memtable.put(Mutation.of(update.endRow().finish()));
     assertThat(memtable.memoryBytes()).isLessThan(32 << 20);
   }
@@ -287,6 +288,7 @@ class SecondaryIndexTest {
             1 << 20,
             0,
             effort,
+            RowSizes.DEFAULT,
             null);
     fixture = new EngineFixture(options, 1);
     fixture.createTable(TABLE, TableSettings.DEFAULT);

@@ -23,6 +23,7 @@ import io.quorate.sstable.row.RandomFragments;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.RowReader;
+import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.table.Attempts;
 import io.quorate.sstable.table.PurgeRule;
@@ -142,6 +143,7 @@ class SetAsideTest {
         1 << 20,
         0,
         ReadEffort.DEFAULT,
+        RowSizes.DEFAULT,
         null);
   }
 

@@ -60,9 +60,15 @@ class StorageEngineModelTest {
 
   @Test
   void noAcknowledgedWriteIsLost() {
+    int partialAnswers = 0;
+    int continuedRows = 0;
     for (long seed = 0; seed < 3 * RUNS; seed += 3) {
-      hold(seed);
+      EngineModel model = hold(seed);
+      partialAnswers += model.partialAnswers;
+      continuedRows += model.continuedRows;
     }
+    assertThat(partialAnswers).as("answers that left cells out").isGreaterThan(RUNS / 2);
+    assertThat(continuedRows).as("pages that began inside a row").isGreaterThan(RUNS);
   }
 
   @Test

@@ -19,6 +19,7 @@ import io.quorate.sstable.row.RandomFragments;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.row.RowKeys;
+import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.row.Slice;
 import io.quorate.sstable.table.PurgeRule;
 import io.quorate.sstable.table.ReadFailure;
@@ -355,6 +356,7 @@ class StorageEngineTest {
             1 << 20,
             0,
             ReadEffort.DEFAULT,
+            RowSizes.DEFAULT,
             null);
     EngineFixture fixture = new EngineFixture(roomy, 1);
     fixture.createTable(TABLE, TableSettings.DEFAULT);

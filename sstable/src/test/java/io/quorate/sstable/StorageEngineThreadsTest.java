@@ -21,6 +21,7 @@ import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.row.RowReader;
+import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.table.PurgeRule;
 import io.quorate.sstable.table.ReadFailure;
 import io.quorate.sstable.table.StorageEvents;
@@ -59,6 +60,7 @@ class StorageEngineThreadsTest {
           256 << 10,
           0,
           ReadEffort.DEFAULT,
+          RowSizes.DEFAULT,
           null);
 
   private final Queue<String> wrong = new ConcurrentLinkedQueue<>();

@@ -12,6 +12,7 @@ import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.EntryCursor;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.RowKeys;
+import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.table.PurgeRule;
 import io.quorate.sstable.table.StorageEvents;
 import io.quorate.sstable.table.TableSettings;
@@ -242,6 +243,7 @@ public class WriteBenchmark {
           o.blockCacheBytes(),
           o.reservedDiskBytes(),
           o.readEffort(),
+          RowSizes.DEFAULT,
           null);
     }
 

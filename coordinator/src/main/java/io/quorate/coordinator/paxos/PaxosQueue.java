@@ -14,6 +14,8 @@ import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.WriteType;
+import io.quorate.sstable.row.FragmentDiff;
+import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.ReadResult;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -399,7 +401,7 @@ final class PaxosQueue {
 
   private void evaluateOwn(Owners owners, StatementBatch batch, PaxosReply.Rows own) {
     Evidence evidence = new Evidence(batch.rows(), batch.ids(), own.digest());
-    evaluate(owners, batch, own.result(), own.outcomes(), evidence);
+    evaluate(owners, batch, own.result(), own.outcomes(), evidence, true);
   }
 
   private void readMajority(Owners owners, StatementBatch batch) {
@@ -420,13 +422,21 @@ final class PaxosQueue {
       }
     }
     Reconciliation merged = Reconciliation.of(results, batch.rows());
+    // After their repair, the replicas may return other cells of a large row.
+    boolean mayShowMore =
+        FragmentReader.hasPartialRows(merged.everything())
+            && results.stream()
+                .anyMatch(its -> FragmentDiff.missing(merged.everything(), its.fragment()) != null);
     new PaxosRepair(
             node.replicas(),
             owners.deciding(),
             new PartitionRead(owners.table, partition.token(), partition.key(), batch.rows()),
             node.clock().nanos() + ROUND_NANOS,
             Answer.of(
-                done -> step(owners, () -> evaluate(owners, batch, merged.result(), known, null)),
+                done ->
+                    step(
+                        owners,
+                        () -> evaluate(owners, batch, merged.result(), known, null, mayShowMore)),
                 refusal -> step(owners, () -> endBallot(highest))))
         .start(merged.everything(), replies);
   }
@@ -435,13 +445,15 @@ final class PaxosQueue {
 
   /**
    * @param evidence the rows, if only this node has read them; null if a majority has them
+   * @param isWorthRereading whether another read may allow a statement that these rows do not
    */
   private void evaluate(
       Owners owners,
       StatementBatch batch,
       ReadResult rows,
       List<StatementOutcome> known,
-      @Nullable Evidence evidence) {
+      @Nullable Evidence evidence,
+      boolean isWorthRereading) {
     if (!batch.isComplete(rows)) {
       if (batch.canBeSmaller()) {
         maxStatements = 1;
@@ -458,8 +470,8 @@ final class PaxosQueue {
         return;
       }
     }
-    if (!batch.refused.isEmpty() && evidence != null) {
-      differs = true; // perhaps the rows of this node are too old
+    if (!batch.refused.isEmpty() && isWorthRereading) {
+      differs = true;
       batch();
       return;
     }

@@ -34,9 +34,7 @@ record SerialRead(PartitionRead read) implements SerialStatement {
 
   @Override
   public ReadLimits rows(long nowSeconds) {
-    ReadLimits asked = read.limits();
-    return new ReadLimits(
-        asked.slices(), asked.includeStatic(), asked.reversed(), asked.liveRows(), nowSeconds);
+    return read.limits().at(nowSeconds);
   }
 
   @Override

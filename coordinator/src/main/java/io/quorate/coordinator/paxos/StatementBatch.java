@@ -8,16 +8,18 @@ import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.coordinator.request.SerialStatement.Outcome;
 import io.quorate.metadata.ColumnMetadata;
 import io.quorate.protocol.types.CqlType;
+import io.quorate.sstable.row.CellSelection;
 import io.quorate.sstable.row.FragmentMerger;
 import io.quorate.sstable.row.FragmentOverlap;
+import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
+import io.quorate.sstable.row.RowKeys;
 import io.quorate.sstable.row.Slice;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,6 +27,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -94,6 +97,7 @@ final class StatementBatch {
     ReadLimits rows = first.statement.rows(nowSeconds);
     List<Submission> statements = new ArrayList<>();
     List<Slice> slices = new ArrayList<>();
+    List<Slice> cells = new ArrayList<>();
     boolean includeStatic = false;
     for (Submission each : queue) {
       if (each.isRead() != first.isRead()) {
@@ -113,26 +117,20 @@ final class StatementBatch {
       }
       statements.add(each);
       slices.addAll(its.slices());
+      cells.addAll(its.cells().wanted());
       includeStatic |= its.includeStatic();
     }
     if (statements.size() > 1 && !first.isRead()) {
-      rows = new ReadLimits(union(slices), includeStatic, false, Integer.MAX_VALUE, nowSeconds);
+      rows =
+          new ReadLimits(
+              Slice.union(slices),
+              includeStatic,
+              false,
+              Integer.MAX_VALUE,
+              nowSeconds,
+              CellSelection.of(cells));
     }
     return new StatementBatch(partition, statements, rows);
-  }
-
-  private static List<Slice> union(List<Slice> slices) {
-    slices.sort(Comparator.comparing(Slice::start, Arrays::compareUnsigned));
-    List<Slice> union = new ArrayList<>();
-    for (Slice slice : slices) {
-      Slice last = union.isEmpty() ? null : union.getLast();
-      if (last == null || Arrays.compareUnsigned(last.end(), slice.start()) < 0) {
-        union.add(slice);
-      } else if (Arrays.compareUnsigned(last.end(), slice.end()) < 0) {
-        union.set(union.size() - 1, new Slice(last.start(), slice.end()));
-      }
-    }
-    return union;
   }
 
   /** Returns the rows that the statements need. */
@@ -150,11 +148,32 @@ final class StatementBatch {
    */
   boolean isComplete(ReadResult read) {
     byte[] reached = read.reached();
-    if (reached == null || statements.getFirst().isRead()) {
+    if (statements.getFirst().isRead()) {
       return true;
     }
-    byte[] behind = Arrays.copyOf(reached, reached.length + 1);
+    if (canBeSmaller()
+        && FragmentReader.hasPartialRows(read.fragment())
+        && hasRow(read.fragment(), FragmentReader::isTooLarge)) {
+      return false; // only the statement that wants too much of the row is refused
+    }
+    if (reached == null || rows.slices().isEmpty()) {
+      return true;
+    }
+    byte[] behind = RowKeys.after(reached);
+    if (hasRow(read.fragment(), row -> Arrays.equals(row.rowKey(), reached))) {
+      behind[reached.length] = (byte) 0xFF; // no other row begins with the key of a row
+    }
     return Arrays.compareUnsigned(rows.slices().getLast().end(), behind) <= 0;
+  }
+
+  private static boolean hasRow(byte[] fragment, Predicate<FragmentReader> test) {
+    FragmentReader rows = new FragmentReader().reset(fragment);
+    for (var entry = rows.next(); entry != FragmentReader.Entry.END; entry = rows.next()) {
+      if (entry == FragmentReader.Entry.ROW && test.test(rows)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Returns whether replicas can be asked for the rows. If not, there is only one statement. */
@@ -190,7 +209,8 @@ final class StatementBatch {
     byte[] found = read.fragment();
     long bytes = 0;
     for (Submission each : statements) {
-      if (bytes > maxBytes / 8) {
+      // A change may delete the cells that show whether a partial row exists.
+      if (bytes > maxBytes / 8 || (!changes.isEmpty() && FragmentReader.hasPartialRows(found))) {
         break;
       }
       Outcome first = before.get(each.id);

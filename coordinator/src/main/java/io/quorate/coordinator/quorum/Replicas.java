@@ -20,6 +20,7 @@ import io.quorate.metadata.TableMetadata;
 import io.quorate.sstable.ReadCommand;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.ReadResult;
+import java.util.Iterator;
 import java.util.UUID;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
@@ -199,8 +200,22 @@ public final class Replicas {
       long deadlineNanos,
       Answer<Done, ReplicaRefusal> answer) {
     repairs.increment();
+    Mutation whole = Mutation.of(read.table().id(), read.token(), read.key(), missing);
+    repair(replica, whole.split(local.maxMutationBytes()).iterator(), epoch, deadlineNanos, answer);
+  }
 
-    Mutation mutation = Mutation.of(read.table().id(), read.token(), read.key(), missing);
+  /** Sends the parts of a repair one after the other. Most repairs have only one. */
+  private void repair(
+      NodeInfo replica,
+      Iterator<Mutation> parts,
+      long epoch,
+      long deadlineNanos,
+      Answer<Done, ReplicaRefusal> last) {
+    Mutation mutation = parts.next();
+    Answer<Done, ReplicaRefusal> answer =
+        parts.hasNext()
+            ? Answer.of(done -> repair(replica, parts, epoch, deadlineNanos, last), last::failed)
+            : last;
     if (isLocal(replica)) {
       if (isStale(epoch)) {
         answer.failed(STALE);

@@ -16,7 +16,6 @@ import io.quorate.sstable.index.Candidates;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
-import io.quorate.sstable.row.RowKeys;
 import io.quorate.sstable.row.Slice;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -222,7 +221,8 @@ public final class IndexedRead {
     }
     ReadLimits wanted = range.limits();
     ReadLimits limits =
-        new ReadLimits(slices, wanted.includeStatic(), false, rowsLeft, wanted.nowSeconds());
+        new ReadLimits(
+            slices, wanted.includeStatic(), false, rowsLeft, wanted.nowSeconds(), wanted.cells());
     Read read = new Read(last);
     reads.add(read);
     PartitionRead partition = new PartitionRead(range.table(), last.token(), last.key(), limits);
@@ -235,16 +235,7 @@ public final class IndexedRead {
     if (!from.isInsidePartition() || !Arrays.equals(from.key(), key)) {
       return range.limits().slices();
     }
-    byte[] start = RowKeys.after(from.afterRow(), 0, from.afterRow().length);
-    List<Slice> slices = new ArrayList<>();
-    for (Slice slice : range.limits().slices()) {
-      if (Arrays.compareUnsigned(slice.start(), start) >= 0) {
-        slices.add(slice);
-      } else if (Arrays.compareUnsigned(slice.end(), start) > 0) {
-        slices.add(new Slice(start, slice.end()));
-      }
-    }
-    return slices;
+    return range.limits().after(from.afterRow()).slices();
   }
 
   private boolean hold(long bytes) {

@@ -17,7 +17,6 @@ import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.RangeSums;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.TokenRange;
-import java.util.Arrays;
 import java.util.UUID;
 
 /**
@@ -148,7 +147,7 @@ final class RangeChecksum implements Answer<RangeRows, ReplicaRefusal> {
             request.table,
             from,
             request.range.last(),
-            ReadLimits.all(request.nowSeconds),
+            ReadLimits.allInParts(request.nowSeconds),
             Integer.MAX_VALUE,
             PAGE_BYTES,
             request.leftOut),
@@ -159,11 +158,7 @@ final class RangeChecksum implements Answer<RangeRows, ReplicaRefusal> {
   public void succeeded(RangeRows rows) {
     long before = bytes;
     for (PartitionRows partition : rows.partitions()) {
-      boolean isContinued =
-          from.isInsidePartition()
-              && partition.token() == from.token()
-              && Arrays.equals(partition.key(), from.key());
-      sums.add(partition.token(), partition.key(), partition.fragment(), isContinued);
+      sums.add(partition.token(), partition.key(), partition.fragment(), from);
       bytes += partition.fragment().length;
     }
     long pause = Math.max(ofRequest.pauseNanos(bytes - before), ofNode.pauseNanos(bytes - before));

@@ -175,7 +175,7 @@ public final class RangeFetch {
           table,
           from,
           lastToken,
-          ReadLimits.all(clock.wallSeconds()),
+          ReadLimits.allInParts(clock.wallSeconds()),
           epoch,
           page -> received(page, from, epoch));
     } else if (hasFloor) {
@@ -336,7 +336,7 @@ public final class RangeFetch {
 
   private void applyMissing(
       PartitionRows partition, long epoch, Answer<Done, ReplicaRefusal> applied) {
-    ReadLimits all = ReadLimits.all(clock.wallSeconds());
+    ReadLimits all = ReadLimits.allInParts(clock.wallSeconds());
     local.read(
         new ReadCommand(table, partition.token(), partition.key(), all),
         Answer.of(

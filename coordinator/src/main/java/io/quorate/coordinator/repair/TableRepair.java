@@ -490,7 +490,7 @@ public final class TableRepair {
         return;
       }
 
-      ReadLimits all = ReadLimits.all(clock.wallSeconds());
+      ReadLimits all = ReadLimits.allInParts(clock.wallSeconds());
       RangeCoordination.startRepair(
           cluster,
           new RangeRead(table, from, last, all, PAGE_ROWS, sinceMicros),

@@ -8,12 +8,14 @@ import io.quorate.coordinator.request.RangeRead;
 import io.quorate.protocol.Murmur3;
 import io.quorate.sstable.RangeCommand;
 import io.quorate.sstable.ReadCommand;
+import io.quorate.sstable.row.CellSelection;
 import io.quorate.sstable.row.Digest;
 import io.quorate.sstable.row.FragmentValidator;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
+import io.quorate.sstable.row.RowKeys;
 import io.quorate.sstable.row.Slice;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,9 +29,12 @@ import java.util.UUID;
  *   range read  := table 16 | position | last token i64 | row limit u32 | updates | limits
  *   updates     := awaited u8 (0 none, 1 those of this data centre, 2 all) | timeout in ms u32
  *   limits      := flags u8 (1 static, 2 reversed) | live rows u32 | now i64
- *                | slice count u16 | slice*
+ *                | slice count u16 | slice* | cells
+ *   cells       := kind u8 (0 whole, 1 all, 2 selected, 3 in parts)
+ *                | [range count u16 | (cell key | cell key)*, if selected] | [cell key, if in parts]
+ *   cell key    := length u32 | bytes
  *   slice       := row start | row end
- *   position    := token i64 | bytes key | row after
+ *   position    := token i64 | bytes key | row after | cell key
  *   result      := live rows u32 | truncated u8 | [row reached, if truncated] | fragment to the end
  *   range result:= next u8 | [position] | partition count u32 | partition*
  *   partition   := token i64 | bytes key | fragment length u32 | fragment
@@ -40,6 +45,11 @@ import java.util.UUID;
 public final class ReadCodec {
   private static final int STATIC = 1;
   private static final int REVERSED = 2;
+
+  private static final int WHOLE_ROWS = 0;
+  private static final int ALL_CELLS = 1;
+  private static final int SELECTED_CELLS = 2;
+  private static final int IN_PARTS = 3;
 
   /** A read that another node has sent. */
   public record Received<T>(T command, AwaitedUpdates updates) {}
@@ -167,6 +177,46 @@ public final class ReadCodec {
       writeRowKey(out, slice.start());
       writeRowKey(out, slice.end());
     }
+    writeCells(out, limits.cells());
+  }
+
+  private static void writeCells(ByteBuf out, CellSelection cells) {
+    if (cells.isInParts()) {
+      writeCellKey(out.writeByte(IN_PARTS), cells.from());
+    } else if (cells.wantsAll()) {
+      out.writeByte(cells.kind() == CellSelection.Kind.WHOLE ? WHOLE_ROWS : ALL_CELLS);
+    } else {
+      writeUnsignedShort(out.writeByte(SELECTED_CELLS), cells.wanted().size());
+      for (Slice range : cells.wanted()) {
+        writeCellKey(out, range.start());
+        writeCellKey(out, range.end());
+      }
+    }
+  }
+
+  private static CellSelection readCells(ByteBuf in) {
+    int kind = in.readByte();
+    return switch (kind) {
+      case WHOLE_ROWS -> CellSelection.WHOLE;
+      case ALL_CELLS -> CellSelection.ALL;
+      case IN_PARTS -> CellSelection.partFrom(readCellKey(in));
+      case SELECTED_CELLS -> {
+        List<Slice> ranges = new ArrayList<>();
+        for (int left = in.readUnsignedShort(); left > 0; left--) {
+          ranges.add(new Slice(readCellKey(in), readCellKey(in)));
+        }
+        yield new CellSelection(CellSelection.Kind.SELECTED, ranges, RowKeys.LOWEST);
+      }
+      default -> throw new IllegalArgumentException("unknown kind of selected cells " + kind);
+    };
+  }
+
+  private static void writeCellKey(ByteBuf out, byte[] key) {
+    out.writeInt(key.length).writeBytes(key);
+  }
+
+  private static byte[] readCellKey(ByteBuf in) {
+    return ByteBufUtil.getBytes(in.readSlice(in.readInt()));
   }
 
   public static void writeUpdates(ByteBuf out, AwaitedUpdates updates) {
@@ -204,17 +254,23 @@ public final class ReadCodec {
       slices.add(new Slice(readRowKey(in), readRowKey(in)));
     }
     return new ReadLimits(
-        slices, (flags & STATIC) != 0, (flags & REVERSED) != 0, liveRows, nowSeconds);
+        slices,
+        (flags & STATIC) != 0,
+        (flags & REVERSED) != 0,
+        liveRows,
+        nowSeconds,
+        readCells(in));
   }
 
   public static void writePosition(ByteBuf out, RangePosition position) {
     out.writeLong(position.token());
     writeBytes(out, position.key());
     writeRowKey(out, position.afterRow());
+    writeCellKey(out, position.fromCell());
   }
 
   static RangePosition readPosition(ByteBuf in) {
-    return new RangePosition(in.readLong(), readBytes(in), readRowKey(in));
+    return new RangePosition(in.readLong(), readBytes(in), readRowKey(in), readCellKey(in));
   }
 
   public static void writeResult(ByteBuf out, ReadResult result) {

@@ -3,8 +3,6 @@ package io.quorate.coordinator.replica;
 import io.quorate.sstable.row.FragmentMerger;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
-import io.quorate.sstable.row.Slice;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +30,7 @@ public record Reconciliation(byte[] everything, ReadResult result) {
         boundary = boundary == null ? reached : nearer(boundary, reached, limits.reversed());
       }
     }
-    ReadLimits believed = boundary == null ? limits : within(limits, boundary);
+    ReadLimits believed = boundary == null ? limits : limits.upTo(boundary);
     byte[] everything = merger.merge(withLiveRows(believed, Integer.MAX_VALUE)).fragment();
     ReadResult result = new FragmentMerger().begin().add(everything).merge(believed);
     byte[] reached = result.reached() != null ? result.reached() : boundary;
@@ -72,7 +70,7 @@ public record Reconciliation(byte[] everything, ReadResult result) {
       List<byte[]> fragments, ReadLimits limits, byte @Nullable [] boundary) {
     FragmentMerger merger = new FragmentMerger().begin();
     fragments.forEach(merger::add);
-    ReadLimits believed = boundary == null ? limits : within(limits, boundary);
+    ReadLimits believed = boundary == null ? limits : limits.upTo(boundary);
     return merger.merge(withLiveRows(believed, Integer.MAX_VALUE)).fragment();
   }
 
@@ -86,35 +84,11 @@ public record Reconciliation(byte[] everything, ReadResult result) {
   }
 
   static ReadLimits withLiveRows(ReadLimits limits, int liveRows) {
-    return new ReadLimits(
-        limits.slices(),
-        limits.includeStatic(),
-        limits.reversed(),
-        Math.max(1, liveRows),
-        limits.nowSeconds());
+    return limits.withLiveRows(Math.max(1, liveRows));
   }
 
   private static byte[] nearer(byte[] one, byte[] other, boolean reversed) {
     boolean oneFirst = Arrays.compareUnsigned(one, other) <= 0;
     return oneFirst != reversed ? one : other;
-  }
-
-  private static ReadLimits within(ReadLimits limits, byte[] boundary) {
-    byte[] behind = Arrays.copyOf(boundary, boundary.length + 1);
-    List<Slice> slices = new ArrayList<>();
-    for (Slice slice : limits.slices()) {
-      byte[] start = slice.start();
-      byte[] end = slice.end();
-      if (limits.reversed()) {
-        start = Arrays.compareUnsigned(start, boundary) < 0 ? boundary : start;
-      } else {
-        end = Arrays.compareUnsigned(end, behind) > 0 ? behind : end;
-      }
-      if (Arrays.compareUnsigned(start, end) < 0) {
-        slices.add(new Slice(start, end));
-      }
-    }
-    return new ReadLimits(
-        slices, limits.includeStatic(), limits.reversed(), limits.liveRows(), limits.nowSeconds());
   }
 }

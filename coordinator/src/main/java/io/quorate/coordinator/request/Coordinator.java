@@ -8,6 +8,7 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Murmur3;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.ReadResult;
+import io.quorate.sstable.row.RowSizes;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -85,6 +86,11 @@ public interface Coordinator extends ClusterView {
    *     row that it reached (before it, when reversed)
    */
   void read(PartitionRead read, RequestContext context, Answer<ReadResult, RequestFailure> answer);
+
+  /** Returns the most bytes of one row that an answer holds. */
+  default int mostRowBytes() {
+    return RowSizes.DEFAULT.mostBytes();
+  }
 
   /** Reads partitions in token order. */
   void readRange(RangeRead read, RequestContext context, Answer<RangeRows, RequestFailure> answer);

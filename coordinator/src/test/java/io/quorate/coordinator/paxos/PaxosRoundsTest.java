@@ -22,6 +22,7 @@ import io.quorate.sstable.EngineOptions;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.ReadResult;
+import io.quorate.sstable.row.RowSizes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -213,6 +214,7 @@ class PaxosRoundsTest {
             defaults.blockCacheBytes(),
             defaults.reservedDiskBytes(),
             defaults.readEffort(),
+            RowSizes.DEFAULT,
             null);
     assertThat(swap(0, 1)).isTrue();
     Peer full = proposer().crashAndStart();

@@ -18,6 +18,7 @@ import io.quorate.sstable.ReadEffort;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.ReadLimits;
+import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.row.Slice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -170,6 +171,7 @@ public class WaitingRequestsTest {
             0,
             0,
             ReadEffort.DEFAULT,
+            RowSizes.DEFAULT,
             null); // no block cache
     Peer slow = replica.flushAndStart();
     slow.host.slowDisk(1_000_000);

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record ColumnSlots(
+    TableMetadata table,
     List<ColumnMetadata> columns,
     int keyColumns,
     List<RowKey.Column> clustering,
@@ -67,6 +68,7 @@ public record ColumnSlots(
             .map(column -> new RowKey.Column(column.type(), column.descending()))
             .toList();
     return new ColumnSlots(
+        table,
         columns,
         table.partitionKey().size(),
         clustering,

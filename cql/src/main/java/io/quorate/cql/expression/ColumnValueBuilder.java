@@ -20,6 +20,7 @@ import io.quorate.protocol.types.CqlType.TupleType;
 import io.quorate.protocol.types.CqlType.UserType;
 import io.quorate.protocol.types.CqlType.VectorType;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -35,6 +36,11 @@ public final class ColumnValueBuilder {
   private final Set<ColumnMetadata> selected = new LinkedHashSet<>();
   private final List<Aggregate> aggregates = new ArrayList<>();
   private final List<Expression> inputs = new ArrayList<>();
+
+  /** The columns that selectors read whole, once for each of them. */
+  private final List<ColumnMetadata> readWhole = new ArrayList<>();
+
+  private final List<SelectedCells.Elements> readElements = new ArrayList<>();
 
   /** False while the values are computed from the results of aggregates. */
   private boolean readsRows = true;
@@ -58,6 +64,11 @@ public final class ColumnValueBuilder {
 
   public List<ColumnMetadata> selected() {
     return List.copyOf(selected);
+  }
+
+  SelectedCells cells() {
+    return new SelectedCells(
+        WantedCells.ofColumns(table, new HashSet<>(readWhole)), List.copyOf(readElements));
   }
 
   List<Expression> inputs() {
@@ -124,6 +135,7 @@ public final class ColumnValueBuilder {
   }
 
   private ColumnValue stored(ColumnMetadata column) {
+    readWhole.add(column);
     return new ColumnValue.Plain(column.type(), layout.slot(column));
   }
 
@@ -266,14 +278,30 @@ public final class ColumnValueBuilder {
       case Term.ElementOf element -> {
         Expression key = expressions.build(element.key(), keySpec(of, name, "Element"));
         String message = " value for element selection on " + name;
-        yield new ValuePart.Element(
-            of, input(key.refusing("Invalid null" + message, "Invalid unset" + message)));
+        Expression checked =
+            input(key.refusing("Invalid null" + message, "Invalid unset" + message));
+        readOnly(part, checked, checked);
+        yield new ValuePart.Element(of, checked);
       }
       case Term.SliceOf slice -> {
         ColumnSpec key = keySpec(of, name, "Slice");
-        yield new ValuePart.Range(of, bound(slice.from(), key, name), bound(slice.to(), key, name));
+        Expression from = bound(slice.from(), key, name);
+        Expression to = bound(slice.to(), key, name);
+        readOnly(part, from, to);
+        yield new ValuePart.Range(of, from, to);
       }
     };
+  }
+
+  /** Notes that a selector reads only some elements of its column. A mask needs all of them. */
+  private void readOnly(Term.Part part, @Nullable Expression from, @Nullable Expression to) {
+    if (part.of() instanceof Term.Column name) {
+      ColumnMetadata column = column(name);
+      if (column.mask() == null && WantedCells.hasKeys(column)) {
+        readWhole.remove(readWhole.lastIndexOf(column));
+        readElements.add(new SelectedCells.Elements(column, from, to));
+      }
+    }
   }
 
   private static ColumnValue field(ColumnValue of, String name, String field) {

@@ -3,7 +3,9 @@ package io.quorate.cql.expression;
 import io.quorate.cql.request.PartitionKeyFormat;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.ValueSlot;
+import io.quorate.cql.system.OutlierText;
 import io.quorate.metadata.ColumnMetadata;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.types.BigEndian;
@@ -15,11 +17,14 @@ import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.CqlType.SetType;
 import io.quorate.protocol.types.CqlType.UserType;
 import io.quorate.protocol.types.ElementCell;
+import io.quorate.protocol.types.Identifiers;
 import io.quorate.protocol.types.RowKey;
 import io.quorate.sstable.row.FragmentReader;
+import io.quorate.sstable.row.RowKeys;
 import io.quorate.sstable.row.RowReader;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +53,16 @@ public final class RowSource {
   private int step;
   private boolean hasStatic;
   private boolean hasHiddenRows;
+  private byte[] partitionKey = RowKeys.LOWEST;
+
+  /** The partial rows by their number; null if the fragment has none. */
+  private @Nullable BitSet partialRows;
+
+  /** Those of the partial rows that are too large. */
+  private @Nullable BitSet tooLargeRows;
+
+  /** The key of a partial row without a visible cell; null if there was none. */
+  private byte @Nullable [] undecidedRow;
 
   public RowSource(ColumnSlots slots, RowBuffer row) {
     this.row = row;
@@ -72,12 +87,16 @@ public final class RowSource {
     rowCount = 0;
     hasStatic = false;
     hasHiddenRows = false;
+    partitionKey = key;
+    boolean isPartial = FragmentReader.hasPartialRows(fragmentBytes);
+    partialRows = isPartial ? new BitSet() : null;
+    tooLargeRows = isPartial ? new BitSet() : null;
     fragment.reset(fragmentBytes);
     FragmentReader.Entry entry = fragment.next();
     while (entry != FragmentReader.Entry.END) {
       if (entry == FragmentReader.Entry.ROW) {
         if (fragment.isStaticRow()) {
-          hasStatic = fill(fragment.bodyOffset(), fragment.bodyLength(), true);
+          fillStatic();
         } else {
           addPosition();
         }
@@ -88,7 +107,57 @@ public final class RowSource {
     step = reversed ? -1 : 1;
   }
 
+  private void fillStatic() {
+    if (fragment.isTooLarge()) {
+      throw tooLarge(slots.table(), partitionKey, fragment.rowKey());
+    }
+    hasStatic = fill(fragment.bodyOffset(), fragment.bodyLength(), true);
+    if (!hasStatic && fragment.knownBelow() != null) {
+      undecidedRow = fragment.rowKey();
+    }
+  }
+
+  /** Returns the error for a row of which a statement needs more than an answer can hold. */
+  public static RequestException tooLarge(TableMetadata table, byte[] partitionKey, byte[] rowKey) {
+    String collection =
+        table.columns().stream()
+            .filter(column ->
+                WantedCells.hasKeys(column)
+                    && (column.kind() == ColumnMetadata.Kind.STATIC)
+                        == RowKeys.isStatic(rowKey, 0, rowKey.length))
+            .map(column -> Identifiers.quoteIfNeeded(column.name()))
+            .findFirst()
+            .orElse(null);
+    return RequestException.invalid(
+        "The statement needs more of "
+            + OutlierText.row(table, partitionKey, rowKey)
+            + " than one answer can hold. Select fewer columns"
+            + (collection == null
+                ? ""
+                : ", or read a set or map in slices: SELECT %1$s[<from>..<to>] or %1$s[<key>]"
+                    .formatted(collection))
+            + ". The row can still be changed and deleted");
+  }
+
+  /**
+   * Refuses a statement that depends on whether a certain row exists, if that is unknown.
+   *
+   * @param rowKey of the static row, or of a row that {@link #next} has passed
+   */
+  public void requireDecided(byte[] rowKey) {
+    if (Arrays.equals(undecidedRow, rowKey)) {
+      throw RequestException.invalid(
+          "It is unknown whether "
+              + OutlierText.row(slots.table(), partitionKey, rowKey)
+              + " exists: it begins with too many deleted values. Use a condition on a column or an element");
+    }
+  }
+
   private void addPosition() {
+    if (partialRows != null && tooLargeRows != null) {
+      partialRows.set(rowCount, fragment.knownBelow() != null);
+      tooLargeRows.set(rowCount, fragment.isTooLarge());
+    }
     int at = rowCount * 4;
     if (at == positions.length) {
       positions = Arrays.copyOf(positions, 2 * at);
@@ -130,11 +199,17 @@ public final class RowSource {
       if (current < 0 || current >= rowCount) {
         return false;
       }
+      if (tooLargeRows != null && tooLargeRows.get(current)) {
+        throw tooLarge(slots.table(), partitionKey, rowKey());
+      }
       if (fill(positions[current * 4 + 2], positions[current * 4 + 3], false)) {
         if (slots.needsClustering()) {
           fillClustering();
         }
         return true;
+      }
+      if (partialRows != null && partialRows.get(current)) {
+        undecidedRow = rowKey();
       }
       deletedRows++;
     }

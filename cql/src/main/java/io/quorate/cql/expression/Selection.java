@@ -29,7 +29,8 @@ public record Selection(
     List<ColumnValue> columns,
     List<Aggregate> aggregates,
     List<ColumnMetadata> selected,
-    List<Expression> inputs) {
+    List<Expression> inputs,
+    SelectedCells cells) {
 
   public boolean isAggregate() {
     return !aggregates.isEmpty();
@@ -85,6 +86,7 @@ public record Selection(
         List.copyOf(columns),
         builder.aggregates(),
         builder.selected(),
-        builder.inputs());
+        builder.inputs(),
+        builder.cells());
   }
 }

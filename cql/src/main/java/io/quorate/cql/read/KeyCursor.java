@@ -11,6 +11,7 @@ import io.quorate.cql.where.ClusteringSlices;
 import io.quorate.environment.Answer;
 import io.quorate.protocol.types.RowKey;
 import io.quorate.sstable.row.FragmentMerger;
+import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
@@ -73,7 +74,12 @@ final class KeyCursor extends SelectCursor implements Answer<ReadResult, Request
     PartitionKey key = keys.get(current);
     ReadLimits limits =
         new ReadLimits(
-            remainingSlices(), includeStatic, plan.reversed(), rowsToRead(), context.nowSeconds());
+            remainingSlices(),
+            includeStatic,
+            plan.reversed(),
+            rowsToRead(),
+            context.nowSeconds(),
+            cells);
     byte[] after = resumeAfter;
     if (after != null && canUseIndex()) {
       readIndexed(key, after, limits);
@@ -151,10 +157,24 @@ final class KeyCursor extends SelectCursor implements Answer<ReadResult, Request
 
   @Override
   public void succeeded(ReadResult result) {
+    if (FragmentReader.hasPartialRows(result.fragment())) {
+      PartitionKey key = keys.get(current);
+      PartitionRows partial = new PartitionRows(key.token(), key.key(), result.fragment());
+      LargeRows.complete(
+          this,
+          List.of(partial),
+          rows ->
+              add(new ReadResult(rows.getFirst().fragment(), result.liveRows(), result.reached())));
+    } else {
+      add(result);
+    }
+  }
+
+  private void add(ReadResult result) {
     try {
       PartitionKey key = keys.get(current);
       if (!addPartition(key.token(), key.key(), result.fragment(), result.reached(), false)) {
-        execution.pause(result.fragment().length, () -> succeeded(result));
+        execution.pause(result.fragment().length, () -> add(result));
         return;
       }
       boolean goesOn = result.cut() && !budget.isPartitionFull() && !remainingSlices().isEmpty();

@@ -92,7 +92,7 @@ final class RangeCursor extends SelectCursor implements Answer<RangeRows, Reques
     isLimited = budget.perPartition() < Integer.MAX_VALUE && countsRows && !skipsHiddenRows;
     int inPartition = isLimited ? (int) budget.perPartition() : Integer.MAX_VALUE;
     ReadLimits limits =
-        new ReadLimits(slices, includeStatic, false, inPartition, context.nowSeconds());
+        new ReadLimits(slices, includeStatic, false, inPartition, context.nowSeconds(), cells);
     if (!searches.isEmpty()) {
       readIndexed(start, limits);
       return;
@@ -123,7 +123,8 @@ final class RangeCursor extends SelectCursor implements Answer<RangeRows, Reques
 
   @Override
   public void succeeded(RangeRows result) {
-    continueWith(result, 0);
+    LargeRows.complete(
+        this, result.partitions(), rows -> continueWith(new RangeRows(rows, result.next()), 0));
   }
 
   private void continueWith(RangeRows result, int firstPartition) {

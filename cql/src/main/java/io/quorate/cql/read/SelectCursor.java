@@ -3,9 +3,12 @@ package io.quorate.cql.read;
 import io.quorate.coordinator.index.IndexCondition;
 import io.quorate.cql.expression.RowBuffer;
 import io.quorate.cql.expression.RowSource;
+import io.quorate.cql.expression.SelectedCells;
+import io.quorate.cql.expression.WantedCells;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.where.ClusteringSlices;
 import io.quorate.cql.where.RowFilter;
+import io.quorate.sstable.row.CellSelection;
 import io.quorate.sstable.row.Slice;
 import java.util.Arrays;
 import java.util.List;
@@ -28,9 +31,13 @@ abstract class SelectCursor {
   final List<Slice> slices;
 
   final boolean includeStatic;
+
+  /** The cells that are read of large rows. */
+  final CellSelection cells;
+
   final RowSource source;
   private final RowBuffer row;
-  private final RowFilter filter;
+  final RowFilter filter;
   private final SelectedRows rows;
 
   /** The searches in indexes that find the rows of the filter; empty if there are none. */
@@ -81,11 +88,28 @@ abstract class SelectCursor {
     this.source = new RowSource(plan.slots(), row);
     this.filter = RowFilter.of(plan.restrictions().filters(), plan.filterSlots(), context);
     this.searches = filter.isEmpty() ? List.of() : filter.searches();
+    this.cells = cells(true);
     this.budget = new PageBudget(plan, context, last);
     if (last != null) {
       this.partitionKey = last.key();
       this.rowSeen = last.rowSeen();
     }
+  }
+
+  /**
+   * Returns the cells that the statement needs.
+   *
+   * @param withScanned see {@link RowFilter#addCellsTo}
+   */
+  final CellSelection cells(boolean withScanned) {
+    SelectedCells selected = plan.selection().cells();
+    if (selected.elements().isEmpty() && filter.isEmpty()) {
+      return selected.columns();
+    }
+    WantedCells cells = new WantedCells();
+    selected.addTo(cells, context);
+    filter.addCellsTo(cells, withScanned);
+    return cells.selection();
   }
 
   /** Reads the next rows, or ends the execution. */

@@ -265,7 +265,7 @@ public final class ExecutionContext implements ScalarFunction.Context {
   }
 
   /** Adds a warning to the response. */
-  void warn(String warning) {
+  public void warn(String warning) {
     receiver.warns(warning);
   }
 

@@ -9,7 +9,9 @@ import io.quorate.protocol.types.Identifiers;
 import io.quorate.protocol.types.InvalidValueException;
 import io.quorate.protocol.types.RowKey;
 import io.quorate.protocol.types.ValueFormat;
+import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.Outlier;
+import io.quorate.sstable.row.StoreKey;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -61,6 +63,18 @@ public final class OutlierText {
           }
         };
     return name + " of " + table + " where " + key(table, place);
+  }
+
+  /** Returns the subject for a row. A key with a masked column is left out. */
+  public static String row(TableMetadata table, byte[] partitionKey, byte[] rowKey) {
+    if (table.columns().stream()
+        .anyMatch(column -> column.isPrimaryKey() && column.mask() != null)) {
+      return "a row of " + table;
+    }
+    ByteWriter key = new ByteWriter(64);
+    StoreKey.writePartition(key, 0, partitionKey, 0, partitionKey.length);
+    key.put(rowKey);
+    return subject(table, Outlier.Place.of(Outlier.Kind.ROW, key.bytes(), key.length(), 0));
   }
 
   private static boolean isStatic(Outlier.Place place) {

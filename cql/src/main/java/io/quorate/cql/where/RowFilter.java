@@ -5,15 +5,20 @@ import io.quorate.coordinator.index.IndexCondition;
 import io.quorate.coordinator.index.TextAnalyzer;
 import io.quorate.cql.expression.Expression;
 import io.quorate.cql.expression.RowBuffer;
+import io.quorate.cql.expression.WantedCells;
 import io.quorate.cql.parser.Relation.Operator;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.ValueSlot;
+import io.quorate.metadata.ColumnMetadata;
 import io.quorate.protocol.types.ByteComparable;
+import io.quorate.protocol.types.ByteSink;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.CqlType.MapType;
+import io.quorate.protocol.types.ElementCell;
 import io.quorate.protocol.types.ElementCursor;
 import io.quorate.sstable.index.TermRange;
+import io.quorate.sstable.row.RowReader;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -22,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The conditions that each row of an execution must meet. Null meets none of them. Immutable. */
@@ -47,7 +53,7 @@ public final class RowFilter {
    */
   private record Condition(
       int slot,
-      CqlType columnType,
+      ColumnMetadata column,
       CqlType type,
       Operator operator,
       @Nullable Key key,
@@ -85,7 +91,7 @@ public final class RowFilter {
       conditions.add(
           new Condition(
               slots.get(i),
-              filter.column().type(),
+              filter.column(),
               filter.comparedType(),
               filter.operator(),
               key == null
@@ -181,6 +187,78 @@ public final class RowFilter {
     return conditions.isEmpty();
   }
 
+  /**
+   * Adds the cells that the conditions need. A condition on a key needs only that element.
+   *
+   * @param withScanned whether to add the collections in which a condition looks at every value
+   */
+  public void addCellsTo(WantedCells cells, boolean withScanned) {
+    for (Condition condition : conditions) {
+      if (withScanned || !scans(condition)) {
+        byte[] key = keyOfElement(condition);
+        cells.addElements(condition.column(), key, key);
+      }
+    }
+  }
+
+  /** Returns whether a condition is met by any one element, which its key does not find. */
+  private static boolean scans(Condition condition) {
+    return condition.column().isMultiCell()
+        && (condition.operator() == Operator.CONTAINS
+            || condition.operator() == Operator.CONTAINS_KEY)
+        && (keyOfElement(condition) == null || !WantedCells.hasKeys(condition.column()));
+  }
+
+  /**
+   * Returns a test for each condition that looks at every value of a collection. A live cell that
+   * passes the test meets the condition.
+   */
+  public List<Predicate<RowReader>> scans() {
+    List<Predicate<RowReader>> tests = new ArrayList<>();
+    for (Condition condition : conditions) {
+      if (scans(condition)) {
+        tests.add(cell ->
+            cell.columnId() == condition.column().id()
+                && matches(condition, compared(condition, cell)));
+      }
+    }
+    return tests;
+  }
+
+  /** Returns the key or the value of an element, whichever a condition compares. */
+  private static byte[] compared(Condition condition, RowReader cell) {
+    CqlType type = condition.column().type();
+    int valueOffset = cell.valueOffset();
+    if (WantedCells.hasKeys(condition.column())) {
+      ByteSink key = new ByteSink();
+      valueOffset =
+          ElementCell.key(
+              type,
+              cell.bytes(),
+              cell.pathOffset(),
+              cell.pathLength(),
+              cell.valueOffset(),
+              cell.valueLength(),
+              key);
+      if (!(type instanceof MapType) || condition.operator().isAboutKeys()) {
+        return key.toByteArray();
+      }
+    }
+    return Arrays.copyOfRange(cell.bytes(), valueOffset, cell.valueOffset() + cell.valueLength());
+  }
+
+  /** Returns the key of the only element that can meet a condition; null if any element can. */
+  private static byte @Nullable [] keyOfElement(Condition condition) {
+    if (condition.key() != null) {
+      return condition.key().bytes();
+    }
+    boolean isOfKey =
+        condition.operator() == Operator.CONTAINS_KEY
+            || (condition.operator() == Operator.CONTAINS
+                && !(condition.column().type() instanceof MapType));
+    return isOfKey && condition.pattern() == null ? condition.values().getFirst() : null;
+  }
+
   public boolean accepts(RowBuffer row) {
     for (Condition condition : conditions) {
       byte[] value = row.copy(condition.slot());
@@ -228,7 +306,7 @@ public final class RowFilter {
   }
 
   private static boolean contains(Condition condition, byte[] value) {
-    int perEntry = condition.columnType() instanceof MapType ? 2 : 1;
+    int perEntry = condition.column().type() instanceof MapType ? 2 : 1;
     int which = condition.operator().isAboutKeys() ? 0 : perEntry - 1;
     ElementCursor cursor = ElementCursor.ofCollection(value, 0, value.length, perEntry);
     for (int i = 0; cursor.next(); i++) {
@@ -240,7 +318,7 @@ public final class RowFilter {
   }
 
   private static boolean entryHolds(Condition condition, Key key, byte[] value) {
-    CqlType keyType = ((MapType) condition.columnType()).key();
+    CqlType keyType = ((MapType) condition.column().type()).key();
     ElementCursor cursor = ElementCursor.ofCollection(value, 0, value.length, 2);
     while (cursor.next()) {
       boolean isKey =

@@ -6,6 +6,7 @@ import io.quorate.cql.expression.ExpressionBuilder;
 import io.quorate.cql.expression.Markers;
 import io.quorate.cql.expression.RowBuffer;
 import io.quorate.cql.expression.RowSource;
+import io.quorate.cql.expression.WantedCells;
 import io.quorate.cql.parser.ParsedStatement;
 import io.quorate.cql.parser.ParsedStatement.Conditions.Kind;
 import io.quorate.cql.parser.Relation.Operator;
@@ -30,6 +31,7 @@ import io.quorate.protocol.types.ElementCursor;
 import io.quorate.protocol.types.NormalForm;
 import io.quorate.sstable.row.FragmentMerger;
 import io.quorate.sstable.row.ReadLimits;
+import io.quorate.sstable.row.RowKeys;
 import io.quorate.sstable.row.Slice;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -201,6 +203,30 @@ public record Conditions(
   // ---- evaluation
 
   /**
+   * Adds the cells that the conditions compare, and those that a refusal shows. Of a large set or
+   * map, a refusal shows the elements that were read.
+   */
+  public void addCellsTo(WantedCells cells, ExecutionContext context) {
+    for (Condition condition : columns) {
+      boolean isOfKey =
+          condition.operator() == Operator.CONTAINS_KEY
+              || (condition.operator() == Operator.CONTAINS
+                  && condition.column().type() instanceof SetType);
+      Expression element = isOfKey ? condition.values().getFirst() : condition.element();
+      byte[] key =
+          element == null || !WantedCells.hasKeys(condition.column())
+              ? null
+              : element.bytes(context);
+      cells.addElements(condition.column(), key, key);
+    }
+    if (kind == Kind.NOT_EXISTS) {
+      table.columns().stream()
+          .filter(column -> (column.kind() == ColumnMetadata.Kind.STATIC) == isOfStaticRow)
+          .forEach(cells::addColumn);
+    }
+  }
+
+  /**
    * Returns whether the conditions hold.
    *
    * @param fragment rows of the partition
@@ -222,6 +248,9 @@ public record Conditions(
     RowSource source = new RowSource(ColumnSlots.of(table, needed), buffer);
     source.begin(context.coordinator().token(key), key, own, false);
     boolean exists = source.next();
+    if (kind == Kind.EXISTS || kind == Kind.NOT_EXISTS) {
+      source.requireDecided(isOfStaticRow || row == null ? RowKeys.staticRow() : row);
+    }
     return switch (kind) {
       case NONE -> true;
       case EXISTS -> isOfStaticRow ? source.hasStatic() : exists;

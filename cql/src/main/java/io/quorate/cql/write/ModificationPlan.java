@@ -2,6 +2,7 @@ package io.quorate.cql.write;
 
 import io.quorate.coordinator.request.Coordinator.TableMutation;
 import io.quorate.cql.expression.Expression;
+import io.quorate.cql.expression.WantedCells;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.ValueSlot;
@@ -19,6 +20,7 @@ import io.quorate.protocol.types.KeyForms;
 import io.quorate.protocol.types.RowKey;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.Lifetime;
+import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.Slice;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -180,6 +182,24 @@ public record ModificationPlan(
     }
     TableMutation change = mutation(key, context, writer, changes, timestampMicros);
     return change == null ? new byte[0] : change.mutation();
+  }
+
+  /** Adds the cells that the statement reads or changes. Of sets and maps, only the elements. */
+  public void addCellsTo(WantedCells cells, byte[] key, ExecutionContext context) {
+    boolean changesElements = false;
+    for (ColumnOperation operation :
+        Stream.concat(staticOperations.stream(), rowOperations.stream()).toList()) {
+      if (operation.column().isMultiCell() && !readsLists()) {
+        changesElements = true;
+      } else {
+        cells.addColumn(operation.column());
+      }
+    }
+    byte[] change =
+        changesElements ? change(key, null, context, new FragmentWriter()) : new byte[0];
+    if (change.length > 0) {
+      cells.addChanged(Mutation.of(change));
+    }
   }
 
   /** Returns the rows that the statement writes, or whose conditions it checks. */

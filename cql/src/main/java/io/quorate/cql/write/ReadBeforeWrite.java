@@ -4,6 +4,7 @@ import io.quorate.coordinator.request.Coordinator;
 import io.quorate.coordinator.request.Coordinator.TableMutation;
 import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.cql.expression.WantedCells;
 import io.quorate.cql.request.Errors;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.RequestException;
@@ -139,7 +140,12 @@ final class ReadBeforeWrite implements Answer<ReadResult, RequestFailure> {
     ClusteringSlices.checkCount(wanted.missing.size());
     ReadLimits limits =
         new ReadLimits(
-            wanted.missing, table.hasStatics(), false, Integer.MAX_VALUE, context.nowSeconds());
+            wanted.missing,
+            table.hasStatics(),
+            false,
+            Integer.MAX_VALUE,
+            context.nowSeconds(),
+            WantedCells.ofColumns(table, wanted.part.plan().readLists()));
     Coordinator coordinator = context.coordinator();
     coordinator.read(
         new PartitionRead(table, coordinator.token(wanted.key), wanted.key, limits),
@@ -159,7 +165,7 @@ final class ReadBeforeWrite implements Answer<ReadResult, RequestFailure> {
 
   private void add(Partition read, ReadResult result) {
     work.examined(result.fragment().length);
-    read.stored.add(result.fragment());
+    read.stored.add(read.key, result.fragment());
     byte[] last = result.reached();
     if (last != null) {
       Slice rest = new Slice(Arrays.copyOf(last, last.length + 1), Slice.ALL.end());

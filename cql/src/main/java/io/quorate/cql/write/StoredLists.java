@@ -1,5 +1,6 @@
 package io.quorate.cql.write;
 
+import io.quorate.cql.expression.RowSource;
 import io.quorate.cql.request.ChangeSize;
 import io.quorate.cql.request.RequestException;
 import io.quorate.metadata.TableMetadata;
@@ -29,7 +30,7 @@ public final class StoredLists {
   }
 
   /** Adds the rows of a fragment that was read. */
-  public void add(byte[] fragment) {
+  public void add(byte[] partitionKey, byte[] fragment) {
     bytes += fragment.length;
     if (bytes > ChangeSize.MAX_BYTES) {
       throw RequestException.invalid(
@@ -38,10 +39,11 @@ public final class StoredLists {
     FragmentReader reader = new FragmentReader();
     reader.reset(fragment);
     for (var entry = reader.next(); entry != FragmentReader.Entry.END; entry = reader.next()) {
+      if (reader.isTooLarge()) {
+        throw RowSource.tooLarge(table, partitionKey, reader.rowKey());
+      }
       if (entry == FragmentReader.Entry.ROW) {
-        rows.put(
-            copy(fragment, reader.keyOffset(), reader.keyLength()),
-            new Body(fragment, reader.bodyOffset(), reader.bodyLength()));
+        rows.put(reader.rowKey(), new Body(fragment, reader.bodyOffset(), reader.bodyLength()));
       }
     }
   }

@@ -4,6 +4,7 @@ import io.quorate.environment.Endpoint;
 import io.quorate.node.metadata.VoterPolicy;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.maintenance.CompactionOptions;
+import io.quorate.sstable.row.RowSizes;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param commitLogSegmentBytes size of a file of the commit log; limits mutations to half of it
  * @param memtableMaxAgeMillis age at which memtables are flushed, so that old segments can be
  *     deleted
+ * @param rowSizes the sizes at which rows are split; not a setting, but small in simulations
  * @param slowQueryMillis duration from which requests are logged as slow; 0 for none
  * @param canaryIntervalMillis pause between two rows that test the cluster; 0 for none
  * @param repairIntervalMillis pause between two repair rounds, which make the replicas equal
@@ -64,6 +66,7 @@ public record NodeConfig(
     long memtableBytes,
     long memtableMaxAgeMillis,
     long blockCacheBytes,
+    RowSizes rowSizes,
     CompactionOptions compaction,
     RequestLimits requestLimits,
     long readTimeoutMillis,

@@ -13,6 +13,7 @@ import io.quorate.node.config.ConfigFile.ConfigException;
 import io.quorate.node.metadata.VoterPolicy;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.maintenance.CompactionOptions;
+import io.quorate.sstable.row.RowSizes;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -137,6 +138,7 @@ class ConfigFileTest {
             128L << 20,
             3_600_000,
             512L << 20,
+            RowSizes.DEFAULT,
             new CompactionOptions(2, 64L << 20, 0.8, CompactionOptions.DEFAULT.stepEntries()),
             new RequestLimits(
                 (512L << 20) / 6, 16 << 20, 16 << 20, 4_096, 60_000, Guardrails.DEFAULT),
@@ -190,6 +192,7 @@ class ConfigFileTest {
                 2L << 20,
                 60_000,
                 4L << 20,
+                RowSizes.DEFAULT,
                 new CompactionOptions(3, 7L << 20, 0.25, CompactionOptions.DEFAULT.stepEntries()),
                 new RequestLimits(
                     8 << 20,

@@ -15,15 +15,25 @@ public final class BlockBuffers {
   /** A read that needs more blocks from files is left to another thread. */
   private static final int MAX_UNPACKED = 32;
 
+  /** So is a read that needs more blocks from the cache. */
+  private static final int MAX_READ = 2_048;
+
   private final List<ByteWriter> buffers = new ArrayList<>();
   private int used;
   private int unpacked;
+  private int read;
 
   /** Begins a read. The blocks of the read before are not needed any more. */
   public BlockBuffers reuse() {
     used = 0;
     unpacked = 0;
+    read = 0;
     return this;
+  }
+
+  /** Returns whether a shard may look at another block for this read. */
+  boolean mayRead() {
+    return read++ < MAX_READ;
   }
 
   /** Returns whether a shard may unpack another block for this read. */

@@ -38,6 +38,11 @@ final class BlockStretch {
     this.bytesRead = bytesRead;
   }
 
+  /** Returns a second reader of the same file. */
+  BlockStretch another() {
+    return new BlockStretch(path, file, bytesRead);
+  }
+
   Path path() {
     return path;
   }

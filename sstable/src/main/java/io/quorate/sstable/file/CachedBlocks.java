@@ -29,8 +29,8 @@ final class CachedBlocks implements IndexCursor.Pages {
     return file;
   }
 
-  /** Returns a reader of the same file for another cursor. */
-  CachedBlocks another() {
+  @Override
+  public CachedBlocks another() {
     return new CachedBlocks(file, buffers, waits);
   }
 
@@ -42,6 +42,9 @@ final class CachedBlocks implements IndexCursor.Pages {
   ByteWriter block(long position, int storedLength, boolean mayBePacked) throws IOException {
     if (block == null) {
       block = buffers.next();
+    }
+    if (!waits && !buffers.mayRead()) {
+      throw new BlockNotResident();
     }
     ByteWriter buffer = block;
     if (!file.cached().find(position, buffer)) {

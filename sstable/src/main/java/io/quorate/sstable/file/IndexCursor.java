@@ -11,6 +11,11 @@ final class IndexCursor {
   interface Pages {
     /** Returns an array that begins with a page. It is valid until the next call. */
     byte[] page(int level, long position, int storedLength) throws IOException;
+
+    /** Returns a source of the same pages for another cursor; this one if it reuses no array. */
+    default Pages another() {
+      return this;
+    }
   }
 
   private final byte[] root;
@@ -25,6 +30,15 @@ final class IndexCursor {
     this.root = root;
     this.pages = pages;
     this.page = root;
+  }
+
+  byte[] root() {
+    return root;
+  }
+
+  /** Returns a second cursor over the same index. */
+  IndexCursor another() {
+    return new IndexCursor(root, pages.another());
   }
 
   int blockCount() {

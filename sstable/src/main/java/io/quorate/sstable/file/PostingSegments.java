@@ -84,13 +84,12 @@ final class PostingSegments {
       byte[] root =
           isComplete() ? roots.page(directory.position(), directory.storedLength()) : null;
       if (root == null || isDense(root, postings)) {
-        left -= search.scan(rows, above, last, left);
+        left -= search.scan(rows, above, last, Math.max(left, 1));
       } else {
         left -= search.search(new SSTableCursor(root, postings, Long.MAX_VALUE), Integer.MAX_VALUE);
       }
       if (left <= 0) {
-        search.endAt(last);
-        return;
+        search.endAt(last); // the next segments may have further pieces of that row
       }
     }
   }

@@ -3,6 +3,7 @@ package io.quorate.sstable.file;
 import io.quorate.sstable.index.SecondaryIndex;
 import io.quorate.sstable.memtable.PostingSorter;
 import io.quorate.sstable.row.ByteWriter;
+import io.quorate.sstable.row.RowReader;
 import java.io.IOException;
 import java.util.Arrays;
 
@@ -53,14 +54,18 @@ final class PostingsWriter {
   }
 
   /**
-   * Adds the next row.
+   * Adds the next row, or the next piece of a row. A segment may end between two pieces.
    *
    * @param indexCount the number of indexes that get the row
    */
   void addRow(
       byte[] key, int keyOffset, int keyLength, byte[] body, int offset, int length, int indexCount)
       throws IOException {
-    postings.beginUpdate(indexCount);
+    if (RowReader.isPiece(body, offset)) {
+      postings.beginPiece(length, indexCount);
+    } else {
+      postings.beginUpdate(indexCount);
+    }
     postings.addRow(key, keyOffset, keyLength, body, offset, length);
     if (postings.memoryBytes() >= segmentBytes || !postings.isComplete()) {
       endSegment();

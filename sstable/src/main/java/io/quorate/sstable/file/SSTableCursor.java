@@ -4,9 +4,12 @@ import io.quorate.environment.CorruptFileException;
 import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.EntryCursor;
 import io.quorate.sstable.row.MalformedException;
+import io.quorate.sstable.row.RangeTombstones;
 import io.quorate.sstable.row.RowKeys;
+import io.quorate.sstable.row.StoredRanges;
 import java.io.IOException;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A cursor over the entries of an SSTable that can search. Not thread-safe.
@@ -22,6 +25,10 @@ final class SSTableCursor extends EntryCursor {
   private final long newestMicros;
   private final BlockCursor cursor = new BlockCursor();
   private final PackedEntries packed;
+
+  /** The second cursor, which reads range tombstones; null until it is needed. */
+  private @Nullable SSTableCursor ofRanges;
+
   private int block = -1;
   private boolean open;
 
@@ -45,6 +52,14 @@ final class SSTableCursor extends EntryCursor {
   @Override
   public long newestMicros() {
     return newestMicros;
+  }
+
+  @Override
+  public RangeTombstones rangeTombstones() {
+    if (ofRanges == null) {
+      ofRanges = new SSTableCursor(index.root(), blocks.another(), newestMicros);
+    }
+    return new StoredRanges(this, ofRanges);
   }
 
   /** Opens a block, and moves before its first entry if it is packed. */

@@ -5,8 +5,11 @@ import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.EntryCursor;
 import io.quorate.sstable.row.MalformedException;
 import io.quorate.sstable.row.Partitioner;
+import io.quorate.sstable.row.RangeTombstones;
+import io.quorate.sstable.row.StoredRanges;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +22,14 @@ final class SSTableScan extends EntryCursor {
   private final long newestMicros;
   private final @Nullable LostTokens lost;
   private final PackedEntries packed;
+
+  private final Partitioner partitioner;
+
+  /** The damaged blocks that were reported. The second cursor may meet the same ones. */
+  private BitSet passedOver = new BitSet(0);
+
+  /** The second cursor, which reads range tombstones; null until it is needed. */
+  private @Nullable SSTableScan ofRanges;
 
   private int block = -1;
 
@@ -37,6 +48,7 @@ final class SSTableScan extends EntryCursor {
       long newestMicros,
       @Nullable LostTokens lost) {
     this.index = index;
+    this.partitioner = partitioner;
     this.blocks = blocks;
     this.packed = new PackedEntries(partitioner);
     this.newestMicros = newestMicros;
@@ -46,6 +58,16 @@ final class SSTableScan extends EntryCursor {
   @Override
   public long newestMicros() {
     return newestMicros;
+  }
+
+  @Override
+  public RangeTombstones rangeTombstones() {
+    if (ofRanges == null) {
+      ofRanges =
+          new SSTableScan(index.another(), blocks.another(), partitioner, newestMicros, lost);
+      ofRanges.passedOver = passedOver;
+    }
+    return new StoredRanges(this, ofRanges);
   }
 
   @Override
@@ -82,7 +104,10 @@ final class SSTableScan extends EntryCursor {
     if (lost == null) {
       throw damage;
     }
-    lost.add(block == 0 ? Long.MIN_VALUE : tokenAfter(block - 1), tokenAfter(block));
+    if (!passedOver.get(block)) {
+      passedOver.set(block);
+      lost.add(block == 0 ? Long.MIN_VALUE : tokenAfter(block - 1), tokenAfter(block));
+    }
     packed.end();
   }
 

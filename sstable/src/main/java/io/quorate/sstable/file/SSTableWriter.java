@@ -89,7 +89,7 @@ public final class SSTableWriter {
   }
 
   /**
-   * Adds a row or the head of a partition.
+   * Adds an entry; {@link StoreKey} lists their kinds.
    *
    * @param hasPartitionersToken whether the token is known to be the one that the partitioner gives
    */
@@ -117,10 +117,11 @@ public final class SSTableWriter {
     if (block.sizeBytes() >= settings.blockBytes()) {
       endBlock();
     }
-    for (int i = 0; i < postings.size() && keyLength > step.partitionLength; i++) {
-      postings
-          .get(i)
-          .addRow(key, keyOffset, keyLength, value, valueOffset, valueLength, postings.size());
+    if (!postings.isEmpty() && StoreKey.isOfRow(key, keyOffset, keyLength)) {
+      int rowLength = StoreKey.rowLength(key, keyOffset, keyLength, value, valueOffset);
+      for (PostingsWriter ofIndex : postings) {
+        ofIndex.addRow(key, keyOffset, rowLength, value, valueOffset, valueLength, postings.size());
+      }
     }
   }
 

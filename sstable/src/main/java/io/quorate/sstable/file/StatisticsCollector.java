@@ -2,12 +2,13 @@ package io.quorate.sstable.file;
 
 import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.ByteWriter;
+import io.quorate.sstable.row.Deletion;
 import io.quorate.sstable.row.Lifetime;
 import io.quorate.sstable.row.PartitionHead;
-import io.quorate.sstable.row.RangeTombstone;
 import io.quorate.sstable.row.RowKeys;
 import io.quorate.sstable.row.RowReader;
 import io.quorate.sstable.row.StoreKey;
+import io.quorate.sstable.row.StoredRanges;
 import java.util.Arrays;
 import java.util.BitSet;
 
@@ -57,7 +58,7 @@ final class StatisticsCollector {
     return entryCount == 0;
   }
 
-  /** Adds a row or the head of a partition. Entries must come in order. */
+  /** Adds an entry. Entries must come in order. */
   void add(KeyStep step, byte[] value, int valueOffset, int valueLength) {
     if (step.newPartition) {
       endPartition();
@@ -84,9 +85,16 @@ final class StatisticsCollector {
       addHead(PartitionHead.read(value, valueOffset, valueLength));
       return;
     }
-    outliers.beginRow(step.keyLength);
-    if (!step.sameRow) { // otherwise the previous partition had the same row key
-      addRowKey(step.key, step.partitionLength, step.keyLength - step.partitionLength);
+    if (!StoreKey.isOfRow(step.key, 0, step.keyLength)) {
+      Deletion range = StoredRanges.deletion(value, valueOffset, valueLength);
+      addTombstone(range.timestampMicros(), range.localSeconds());
+      return;
+    }
+    if (!RowReader.isPiece(value, valueOffset)) {
+      outliers.beginRow(step.keyLength);
+      if (!step.sameRow) { // otherwise the previous partition had the same row key
+        addRowKey(step.key, step.partitionLength, step.keyLength - step.partitionLength);
+      }
     }
     if (!addPlainRow(value, valueOffset, valueLength)) {
       addRow(step, value, valueOffset, valueLength);
@@ -105,9 +113,6 @@ final class StatisticsCollector {
     hasHeads = true;
     if (!head.deletion().isNone()) {
       addTombstone(head.deletion().timestampMicros(), head.deletion().localSeconds());
-    }
-    for (RangeTombstone range : head.ranges()) {
-      addTombstone(range.deletion().timestampMicros(), range.deletion().localSeconds());
     }
   }
 

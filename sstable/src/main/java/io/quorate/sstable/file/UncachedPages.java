@@ -32,4 +32,9 @@ final class UncachedPages implements IndexCursor.Pages {
     }
     return kept.content();
   }
+
+  @Override
+  public UncachedPages another() {
+    return new UncachedPages(path, file);
+  }
 }

@@ -124,14 +124,14 @@ public final class CandidateSearch {
   /**
    * Collects candidates by computing the terms of rows.
    *
-   * @param above a key that the wanted candidates are above; may be empty
+   * @param first a key that no wanted candidate is below; may be empty
    * @param last the last wanted candidate; null for the end of the source
    * @param mostRows limits the work. After this number of rows, the whole search ends
    * @return the number of rows that were read, in which a large row counts several times
    */
-  public int scan(EntryCursor rows, byte[] above, byte @Nullable [] last, int mostRows)
+  public int scan(EntryCursor rows, byte[] first, byte @Nullable [] last, int mostRows)
       throws IOException {
-    byte[] start = Arrays.compareUnsigned(above, after) > 0 ? above : after;
+    byte[] start = Arrays.compareUnsigned(first, after) > 0 ? first : after;
     // The terms of a partition are in its first row.
     boolean goesBack = index.isOfPartitions() && start.length > Long.BYTES;
     boolean more =
@@ -140,31 +140,68 @@ public final class CandidateSearch {
     Match match = new Match();
     int read = 0;
     while (more) {
-      boolean isHead = StoreKey.isHead(rows.keyBytes(), rows.keyOffset(), rows.keyLength());
-      key.clear();
-      if (isHead) {
-        key.put(rows.keyBytes(), rows.keyOffset(), rows.keyLength());
-      } else {
-        PostingKeys.writeCandidate(index, rows.keyBytes(), rows.keyOffset(), rows.keyLength(), key);
+      if (!rows.isOfRow()) {
+        key.clear();
+        key.put(
+            rows.keyBytes(),
+            rows.keyOffset(),
+            StoreKey.partitionLength(rows.keyBytes(), rows.keyOffset()));
+        if (isOutside(key, last) || (isWanted(key) && endsAt(key, ++read, mostRows))) {
+          break;
+        }
+        key.put(RowKeys.staticRow()); // beyond the range tombstones
+        more = rows.seekAtOrAfter(key.bytes(), key.length());
+        continue;
       }
-      if (isBeyond(key.bytes(), 0, key.length())
-          || (last != null && RowKeys.compare(last, key.bytes(), 0, key.length()) < 0)) {
+      key.clear();
+      PostingKeys.writeCandidate(index, rows.keyBytes(), rows.keyOffset(), rows.rowLength(), key);
+      if (isOutside(key, last)) {
         break;
       }
-      if (RowKeys.compare(start, key.bytes(), 0, key.length()) < 0) {
-        if (!isHead && match.test(rows)) {
+      boolean isSplit = RowReader.isOfSplitRow(rows.valueBytes(), rows.valueOffset());
+      if (isWanted(key)) {
+        read += 1 + rows.valueLength() / ROW_BYTES;
+        boolean isCandidate = match.test(rows);
+        while (isSplit
+            && !isCandidate
+            && rows.next()
+            && RowReader.isPiece(rows.valueBytes(), rows.valueOffset())) {
+          read += 1 + rows.valueLength() / ROW_BYTES;
+          isCandidate = match.test(rows) || read >= mostRows; // a row that is too large may match
+        }
+        if (isCandidate) {
           add(key.toBytes());
         }
-        read += 1 + rows.valueLength() / ROW_BYTES;
-        if (read >= mostRows) {
-          endAt(key.toBytes());
+        if (endsAt(key, read, mostRows)) {
           break;
         }
       }
-      boolean skipsRest = index.isOfPartitions() && !isHead;
-      more = skipsRest ? rows.seekAtOrAfter(key.bytes(), key.length()) : rows.next();
+      if (isSplit && !index.isOfPartitions()) {
+        key.putByte(1); // beyond the pieces
+      }
+      more =
+          isSplit || index.isOfPartitions()
+              ? rows.seekAtOrAfter(key.bytes(), key.length())
+              : rows.next();
     }
     return read;
+  }
+
+  private boolean isOutside(ByteWriter key, byte @Nullable [] last) {
+    return isBeyond(key.bytes(), 0, key.length())
+        || (last != null && RowKeys.compare(last, key.bytes(), 0, key.length()) < 0);
+  }
+
+  private boolean isWanted(ByteWriter key) {
+    return RowKeys.compare(after, key.bytes(), 0, key.length()) < 0;
+  }
+
+  /** Ends the search after a key if a scan has read enough rows. */
+  private boolean endsAt(ByteWriter key, int read, int mostRows) {
+    if (read >= mostRows) {
+      endAt(key.toBytes());
+    }
+    return read >= mostRows;
   }
 
   /** Tests whether a row has a wanted term. */
@@ -175,7 +212,7 @@ public final class CandidateSearch {
     boolean test(EntryCursor at) {
       isFound = false;
       row.reset(at.valueBytes(), at.valueOffset(), at.valueLength());
-      index.terms(at.keyBytes(), at.keyOffset(), at.keyLength(), row, this);
+      index.terms(at.keyBytes(), at.keyOffset(), at.rowLength(), row, this);
       return isFound;
     }
 

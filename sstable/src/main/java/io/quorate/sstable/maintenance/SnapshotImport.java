@@ -442,7 +442,7 @@ public final class SnapshotImport {
   private List<SSTable> rewrite(Piece piece, StorageTask task) throws IOException {
     SSTable source = tableFiles.openElsewhere(piece.path(), piece.file().number());
     SSTableSeries out = tableFiles.newTables(piece.table());
-    out.convertRows(piece.columns());
+
     try {
       PartitionCopy copy =
           new PartitionCopy(
@@ -451,6 +451,7 @@ public final class SnapshotImport {
               RowMerger.NEVER_SECONDS,
               token -> Purge.NONE,
               token -> TokenRange.anyContains(piece.owned(), token));
+      copy.convertRows(piece.columns());
       if (!copy.copy(task::isCancelled)) {
         task.failIfCancelled();
       }

@@ -1,6 +1,5 @@
 package io.quorate.sstable.memtable;
 
-import io.quorate.environment.Invariant;
 import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.EntryCursor;
@@ -71,7 +70,7 @@ final class Entries {
   }
 
   /** The length to which the value can grow without moving. */
-  int valueCapacity(int entry) {
+  private int valueCapacity(int entry) {
     int header = header(entry);
     if (header < 0) {
       return ByteReader.intAt(slab.chunk(entry), placeOffset(entry) + 4);
@@ -107,16 +106,8 @@ final class Entries {
     ByteWriter.setInt(slab.chunk(entry), Slab.offset(entry) + VALUE_LENGTH, length);
   }
 
-  /** Appends to a value whose place has enough room. */
-  void appendValue(int entry, byte[] more, int offset, int length) {
-    int before = valueLength(entry);
-    Invariant.check(length <= valueCapacity(entry) - before, "a value has room", before, length);
-    System.arraycopy(more, offset, valueBytes(entry), valueOffset(entry) + before, length);
-    ByteWriter.setInt(slab.chunk(entry), Slab.offset(entry) + VALUE_LENGTH, before + length);
-  }
-
   /** Moves a value to a new place of {@code capacity} bytes. */
-  void move(int entry, int capacity) {
+  private void move(int entry, int capacity) {
     int address = slab.allocate(capacity);
     System.arraycopy(
         valueBytes(entry),

@@ -1,7 +1,7 @@
 package io.quorate.sstable.memtable;
 
 import io.quorate.sstable.row.ByteReader;
-import io.quorate.sstable.row.EntryCursor;
+import io.quorate.sstable.row.RangeTombstones;
 import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -401,7 +401,7 @@ final class EntryTree {
     node[0]++;
   }
 
-  EntryCursor cursor() {
+  Cursor cursor() {
     return new Cursor(false);
   }
 
@@ -410,12 +410,16 @@ final class EntryTree {
    * each costs several cache misses. When this cursor enters a leaf, it touches all of its entries,
    * so that the processor waits for these misses together.
    */
-  EntryCursor scanCursor() {
+  Cursor scanCursor() {
     return new Cursor(true);
   }
 
-  private final class Cursor extends Entries.Cursor {
+  final class Cursor extends Entries.Cursor {
     private final boolean scanning;
+
+    /** Null in a tree of postings. */
+    private @Nullable Memtable memtable;
+
     private Inner parent = NOWHERE;
     private int child;
     private long[] leaf = NOWHERE.leaf(0);
@@ -427,6 +431,27 @@ final class EntryTree {
 
     Cursor(boolean scanning) {
       this.scanning = scanning;
+    }
+
+    /** Lets the cursor give the range tombstones of a memtable, which are not entries. */
+    Cursor of(Memtable owner) {
+      memtable = owner;
+      return this;
+    }
+
+    /** The address of the current entry. */
+    int entry() {
+      return EntryTree.entry(leaf, position);
+    }
+
+    @Override
+    public RangeTombstones rangeTombstones() {
+      return Objects.requireNonNull(memtable).rangesOf(entry());
+    }
+
+    @Override
+    protected long newestPieceMicros() {
+      return Objects.requireNonNull(memtable).newestPieceMicros();
     }
 
     @Override
@@ -488,7 +513,7 @@ final class EntryTree {
         enter(child > 0 ? child - 1 : parent.lastChild());
         position += count(leaf);
       }
-      stand(entries, entry(leaf, position));
+      stand(entries, entry());
       return true;
     }
 
@@ -498,7 +523,7 @@ final class EntryTree {
       if (scanning) {
         int sum = 0;
         for (int i = 0; i < count(leaf); i++) {
-          sum += entries.fetch(entry(leaf, i));
+          sum += entries.fetch(EntryTree.entry(leaf, i));
         }
         fetched += sum;
       }

@@ -13,27 +13,33 @@ import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.PartitionCursor;
 import io.quorate.sstable.row.PartitionHead;
 import io.quorate.sstable.row.PartitionMerger;
-import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.RangeTombstone;
+import io.quorate.sstable.row.RangeTombstoneMap;
+import io.quorate.sstable.row.RangeTombstones;
 import io.quorate.sstable.row.RowCursor;
 import io.quorate.sstable.row.RowKeys;
 import io.quorate.sstable.row.RowMerger;
+import io.quorate.sstable.row.RowPieces;
 import io.quorate.sstable.row.RowReader;
+import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.row.StoreKey;
 import io.quorate.sstable.row.TokenRange;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The recent updates of one table on one shard, in order. A row is stored with the bytes of its
- * mutation; a second update of the row is merged into it at once. Deletions of partitions and
- * ranges are stored in front of the partition's rows ({@link PartitionHead}) and applied when it is
- * read.
+ * mutation; a second update of the row is merged into it at once. A large row is stored in pieces
+ * ({@link RowPieces}), and an update is merged only into those that it concerns. Deletions of
+ * partitions and ranges are kept apart from the rows, and applied when they are read.
  *
  * <p>Owned by the shard's thread until {@link #freeze}. Then it is immutable and safe for
  * concurrent reads.
@@ -41,13 +47,26 @@ import org.jspecify.annotations.Nullable;
 public final class Memtable {
   private static final byte[] NO_HEAD = PartitionHead.NONE.toBytes();
 
+  /** Pieces are smaller than in an SSTable by this factor, since each update rewrites one. */
+  private static final int PIECES_PER_ENTRY = 16;
+
+  private static final byte[] NO_CELLS = RowPieces.head(new byte[1], 0, 1);
+
   private final Entries entries = new Entries();
   private final EntryTree tree = new EntryTree(entries);
 
   private final RowMerger merger = new RowMerger();
   private final ByteWriter key = new ByteWriter(128);
-  private final ByteWriter range = new ByteWriter(64);
-  private final ByteWriter headBytes = new ByteWriter(64);
+
+  /** The range tombstones of each partition that has some, by the address of its head. */
+  private final Map<Integer, RangeTombstoneMap> ranges = new HashMap<>();
+
+  private final int entryBytes;
+  private long rangeBytes;
+
+  /** The greatest timestamp in the pieces of rows; the least value while no row is split. */
+  private long newestPieceMicros = Long.MIN_VALUE;
+
   private long firstSegmentId = Long.MAX_VALUE;
   private boolean hasHeads;
   private long minTimestampMicros = Long.MAX_VALUE;
@@ -59,10 +78,11 @@ public final class Memtable {
 
   /** Creates a memtable without secondary indexes. */
   public Memtable() {
-    this(List.of());
+    this(List.of(), RowSizes.DEFAULT);
   }
 
-  public Memtable(List<SecondaryIndex> indexes) {
+  public Memtable(List<SecondaryIndex> indexes, RowSizes sizes) {
+    this.entryBytes = sizes.entryBytes();
     this.postings = indexes.stream().map(Postings::new).toArray(Postings[]::new);
   }
 
@@ -88,14 +108,19 @@ public final class Memtable {
     if (!fragment.partitionDeletion().isNone()) {
       putDeletion(fragment.partitionDeletion());
     }
+    List<RangeTombstone> deleted = null;
     for (Entry entry = fragment.next(); entry != Entry.END; entry = fragment.next()) {
-      key.setLength(partitionLength);
-      if (entry == Entry.ROW) {
+      if (entry == Entry.RANGE_TOMBSTONE) {
+        deleted = deleted == null ? new ArrayList<>() : deleted;
+        deleted.add(fragment.rangeTombstone());
+      } else if (!fragment.isEmptyRow()) {
         key.put(bytes, fragment.keyOffset(), fragment.keyLength());
         putRow(bytes, fragment.bodyOffset(), fragment.bodyLength());
-      } else {
-        putRange(fragment.rangeTombstone());
+        key.setLength(partitionLength);
       }
+    }
+    if (deleted != null) {
+      putRanges(deleted);
     }
   }
 
@@ -104,8 +129,16 @@ public final class Memtable {
     for (Postings ofIndex : postings) {
       ofIndex.addRow(key.bytes(), 0, key.length(), body, offset, length);
     }
+    if (RowPieces.isLarge(body, offset, length, entryBytes)) {
+      putSplit(tree.findOrAdd(key.bytes(), key.length(), NO_CELLS, 0, 1), body, offset, length);
+      return;
+    }
     int entry = tree.findOrAdd(key.bytes(), key.length(), body, offset, length);
     if (tree.added) {
+      return;
+    }
+    if (isSplit(entry)) {
+      putSplit(entry, body, offset, length);
       return;
     }
     RowReader stored =
@@ -116,13 +149,85 @@ public final class Memtable {
       entries.setValue(entry, body, offset, length, length * 2);
       return;
     }
-    merger.begin();
-    merger.add(entries.valueBytes(entry), entries.valueOffset(entry), entries.valueLength(entry));
-    merger.add(body, offset, length);
-    boolean remains = merger.merge(Deletion.NONE, RowMerger.NEVER_SECONDS, Purge.NONE);
-    Invariant.check(remains, "a merged row says what its parts said");
-    // The room is doubled, so that a row with many updates is not moved for each of them.
-    entries.setValue(entry, merger.bytes(), merger.offset(), merger.length(), merger.length() * 2);
+    mergeWith(entry, body, offset, length);
+    if (RowPieces.isLarge(merger.bytes(), merger.offset(), merger.length(), entryBytes)) {
+      putSplit(entry, body, offset, length);
+    } else {
+      // The room is doubled, so that a row with many updates is not moved for each of them.
+      entries.setValue(
+          entry, merger.bytes(), merger.offset(), merger.length(), merger.length() * 2);
+    }
+  }
+
+  private boolean isSplit(int entry) {
+    return RowReader.isOfSplitRow(entries.valueBytes(entry), entries.valueOffset(entry));
+  }
+
+  private void mergeWith(int entry, byte[] body, int offset, int length) {
+    merger.merge(
+        entries.valueBytes(entry),
+        entries.valueOffset(entry),
+        entries.valueLength(entry),
+        body,
+        offset,
+        length);
+  }
+
+  /** Adds an update to a row that is stored in pieces from now on. */
+  private void putSplit(int entry, byte[] body, int offset, int length) {
+    if (!isSplit(entry)) {
+      int start = entries.valueOffset(entry);
+      byte[] stored =
+          Arrays.copyOfRange(entries.valueBytes(entry), start, start + entries.valueLength(entry));
+      entries.setValue(entry, NO_CELLS, 0, 1, 1);
+      putSplit(entry, stored, 0, stored.length);
+    }
+    RowReader update = new RowReader().reset(body, offset, length);
+    if (update.hasHead()) {
+      byte[] head = RowPieces.head(body, offset, length);
+      mergeWith(entry, head, 0, head.length);
+      head = RowPieces.head(merger.bytes(), merger.offset(), merger.length());
+      entries.setValue(entry, head, 0, head.length, 2 * head.length);
+    }
+    while (update.nextCell()) {
+      newestPieceMicros = Math.max(newestPieceMicros, update.timestampMicros());
+    }
+    putCells(body, offset, length);
+  }
+
+  /** Merges the cells of a body into the pieces of its row. The last piece is above all cells. */
+  private void putCells(byte[] body, int offset, int length) {
+    RowPieces update = new RowPieces();
+    update.begin(key, body, offset, length);
+    while (update.hasNext()) {
+      ByteWriter wanted = update.keyOfNextCell();
+      EntryTree.Cursor piece = tree.cursor();
+      if (piece.seekAtOrAfter(wanted.bytes(), wanted.length()) && update.isPieceOfRow(piece)) {
+        update.nextInto(piece);
+        mergeWith(piece.entry(), update.value().bytes(), 0, update.value().length());
+        store(piece.entry(), merger.bytes(), merger.offset(), merger.length());
+      } else {
+        ByteWriter last = update.highestKey();
+        store(tree.findOrAdd(last.bytes(), last.length(), NO_CELLS, 0, 1), body, offset, length);
+        return;
+      }
+    }
+  }
+
+  /** Replaces a piece. If the cells are too many for it, the first ones become new pieces. */
+  private void store(int piece, byte[] body, int offset, int length) {
+    int pieceBytes = Math.max(entryBytes / PIECES_PER_ENTRY, 4 * key.length());
+    RowPieces cells = new RowPieces();
+    cells.begin(key, body, offset, length);
+    while (true) {
+      cells.next(length > pieceBytes ? pieceBytes / 2 : Integer.MAX_VALUE);
+      ByteWriter value = cells.value();
+      if (!cells.hasNext()) {
+        entries.setValue(piece, value.bytes(), 0, value.length(), pieceBytes);
+        return;
+      }
+      tree.findOrAdd(cells.key().bytes(), cells.key().length(), value.bytes(), 0, value.length());
+    }
   }
 
   private void noteTimestamps(byte[] body, int offset, int length) {
@@ -145,22 +250,23 @@ public final class Memtable {
     minTimestampMicros = Math.min(minTimestampMicros, deletion.timestampMicros());
     int entry = findOrAddHead();
     PartitionHead head = head(entry);
-    writeHead(entry, new PartitionHead(head.deletion().or(deletion), head.ranges()));
+    writeHead(entry, new PartitionHead(head.deletion().or(deletion), head.hasRanges()));
   }
 
-  private void putRange(RangeTombstone tombstone) {
-    minTimestampMicros = Math.min(minTimestampMicros, tombstone.deletion().timestampMicros());
+  private void putRanges(List<RangeTombstone> deleted) {
+    for (RangeTombstone range : deleted) {
+      minTimestampMicros = Math.min(minTimestampMicros, range.deletion().timestampMicros());
+    }
     int entry = findOrAddHead();
-    range.clear();
-    PartitionHead.writeRange(range, tombstone);
-    if (entries.valueLength(entry) + range.length() > entries.valueCapacity(entry)) {
-      writeHead(entry, head(entry).canonical());
+    RangeTombstoneMap ofPartition = ranges.get(entry);
+    if (ofPartition == null) {
+      ofPartition = new RangeTombstoneMap();
+      ranges.put(entry, ofPartition);
+      writeHead(entry, new PartitionHead(head(entry).deletion(), true));
+    } else {
+      rangeBytes -= ofPartition.memoryBytes();
     }
-    int length = entries.valueLength(entry) + range.length();
-    if (length > entries.valueCapacity(entry)) {
-      entries.move(entry, 2 * length);
-    }
-    entries.appendValue(entry, range.bytes(), 0, range.length());
+    rangeBytes += ofPartition.addAll(deleted).memoryBytes();
   }
 
   private int findOrAddHead() {
@@ -174,16 +280,15 @@ public final class Memtable {
   }
 
   private void writeHead(int entry, PartitionHead head) {
-    headBytes.clear();
-    head.write(headBytes);
-    entries.setValue(entry, headBytes.bytes(), 0, headBytes.length(), headBytes.length());
+    byte[] value = head.toBytes();
+    entries.setValue(entry, value, 0, value.length, value.length);
   }
 
   /**
    * Adds the rows and deletions of a partition to a merger. Valid until the next {@link #put}.
    *
    * @param singleRow key of the only wanted row; null when more rows are wanted
-   * @return the single row; null when it is not here, or when more rows are wanted
+   * @return the single row; null when it is not here, is split, or when more rows are wanted
    */
   public @Nullable RowCursor load(
       byte[] partition, byte @Nullable [] singleRow, PartitionMerger merger) {
@@ -191,43 +296,50 @@ public final class Memtable {
       int entry = tree.find(partition, partition.length);
       PartitionHead head = entry == Entries.NONE ? PartitionHead.NONE : head(entry);
       merger.addDeletion(head.deletion());
-      merger.addRanges(head.ranges());
+      if (head.hasRanges()) {
+        merger.addRanges(rangesOf(entry));
+      }
     }
-    if (singleRow == null) {
-      merger.addRows(new PartitionCursor(cursor()).reset(partition, 0, partition.length));
-      return null;
+    if (singleRow != null) {
+      byte[] wanted = Arrays.copyOf(partition, partition.length + singleRow.length);
+      System.arraycopy(singleRow, 0, wanted, partition.length, singleRow.length);
+      int entry = tree.find(wanted, wanted.length);
+      if (entry == Entries.NONE) {
+        return null;
+      }
+      if (!isSplit(entry)) {
+        RowCursor row =
+            new FoundRow(
+                entries.keyBytes(entry),
+                Entries.keyOffset(entry) + partition.length,
+                singleRow.length,
+                entries.valueBytes(entry),
+                entries.valueOffset(entry),
+                entries.valueLength(entry));
+        merger.addRows(row);
+        return row;
+      }
     }
-    RowCursor row = row(partition, singleRow);
-    if (row != null) {
-      merger.addRows(row);
-    }
-    return row;
+    merger.addRows(new PartitionCursor(cursor()).reset(partition, 0, partition.length));
+    return null;
   }
 
-  /** The row with this key; null when there is none. */
-  @Nullable RowCursor row(byte[] partition, byte[] rowKey) {
-    byte[] wanted = Arrays.copyOf(partition, partition.length + rowKey.length);
-    System.arraycopy(rowKey, 0, wanted, partition.length, rowKey.length);
-    int entry = tree.find(wanted, wanted.length);
-    return entry == Entries.NONE
-        ? null
-        : new FoundRow(
-            entries.keyBytes(entry),
-            Entries.keyOffset(entry) + partition.length,
-            rowKey.length,
-            entries.valueBytes(entry),
-            entries.valueOffset(entry),
-            entries.valueLength(entry));
+  RangeTombstones rangesOf(int head) {
+    return Objects.requireNonNull(ranges.get(head), "the head has ranges");
+  }
+
+  long newestPieceMicros() {
+    return newestPieceMicros;
   }
 
   /** A cursor over all entries in order. Valid until the next {@link #put}. */
   public EntryCursor cursor() {
-    return tree.cursor();
+    return tree.cursor().of(this);
   }
 
   /** Like {@link #cursor}, but faster when all entries are read. */
   public EntryCursor scanCursor() {
-    return tree.scanCursor();
+    return tree.scanCursor().of(this);
   }
 
   /**
@@ -255,16 +367,16 @@ public final class Memtable {
   }
 
   public long memoryBytes() {
-    long bytes = rejectedBytes + entries.memoryBytes() + tree.memoryBytes();
+    long bytes = rejectedBytes + rangeBytes + entries.memoryBytes() + tree.memoryBytes();
     for (Postings ofIndex : postings) {
       bytes += ofIndex.memoryBytes();
     }
     return bytes;
   }
 
-  /** Returns whether any partition has a deletion or range tombstones. */
-  public boolean hasHeads() {
-    return hasHeads;
+  /** Returns whether some entry may have data that a deletion in another entry covers. */
+  public boolean needsMerging() {
+    return hasHeads || newestPieceMicros > Long.MIN_VALUE;
   }
 
   /** The first segment of the commit log that may hold updates of this memtable. */
@@ -308,30 +420,25 @@ public final class Memtable {
         break;
       }
       int rowStart = StoreKey.partitionLength(entryKey, 0);
-      out.begin(tableId, token, Arrays.copyOfRange(entryKey, StoreKey.KEY_OFFSET, rowStart));
-      if (rowStart == entryKey.length) {
+      byte[] partitionKey = Arrays.copyOfRange(entryKey, StoreKey.KEY_OFFSET, rowStart);
+      out.begin(tableId, token, partitionKey);
+      if (at.isOfRow()) {
+        out.storedRow(at);
+      } else {
         PartitionHead head =
-            PartitionHead.read(at.valueBytes(), at.valueOffset(), at.valueLength()).canonical();
+            PartitionHead.read(at.valueBytes(), at.valueOffset(), at.valueLength());
         if (!head.deletion().isNone()) {
           out.partitionDeletion(head.deletion().timestampMicros(), head.deletion().localSeconds());
         }
-        head.ranges()
-            .forEach(each ->
-                out.rangeTombstone(
-                    each.start(),
-                    each.end(),
-                    each.deletion().timestampMicros(),
-                    each.deletion().localSeconds()));
-      } else {
-        out.row(
-            entryKey,
-            rowStart,
-            entryKey.length - rowStart,
-            at.valueBytes(),
-            at.valueOffset(),
-            at.valueLength());
+        RangeTombstone range =
+            head.hasRanges() ? at.rangeTombstones().firstEndingAfter(RowKeys.LOWEST) : null;
+        for (; range != null; range = at.rangeTombstones().firstEndingAfter(range.end())) {
+          out.rangeTombstone(range);
+        }
       }
-      mutations.add(Mutation.of(out.finish()));
+      if (!out.isEmpty()) {
+        mutations.add(Mutation.of(out.finish()));
+      }
     }
     return mutations;
   }

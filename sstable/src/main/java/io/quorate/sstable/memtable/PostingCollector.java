@@ -17,6 +17,9 @@ public abstract sealed class PostingCollector permits Postings, PostingSorter {
    */
   private static final int MAX_UPDATE_BYTES = 16 << 20;
 
+  /** The postings of a piece may be larger than the piece by this factor. */
+  private static final int MAX_PIECE_FACTOR = 64;
+
   /** The estimated memory of a posting without its key. */
   private static final int POSTING_BYTES = 32;
 
@@ -43,6 +46,11 @@ public abstract sealed class PostingCollector permits Postings, PostingSorter {
    */
   public final void beginUpdate(int indexCount) {
     bytesLeft = MAX_UPDATE_BYTES / indexCount;
+  }
+
+  /** Like {@link #beginUpdate}, for one piece of a row. A row can have any number of pieces. */
+  public final void beginPiece(int pieceBytes, int indexCount) {
+    bytesLeft = Math.min((long) MAX_PIECE_FACTOR * pieceBytes, MAX_UPDATE_BYTES / indexCount);
   }
 
   /** Adds the postings of one version of a row. */

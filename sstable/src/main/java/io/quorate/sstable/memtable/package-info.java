@@ -10,8 +10,6 @@
  *   <li>{@code Postings}: a secondary index of the updates. {@link
  *       io.quorate.sstable.memtable.PostingSorter} sorts the postings for an SSTable. Both get
  *       their postings from {@code PostingCollector}.
- *   <li>{@link io.quorate.sstable.memtable.CopiedEntries}: entries copied for a read on another
- *       thread.
  * </ul>
  *
  * <p>Invariants:

@@ -19,6 +19,8 @@ public final class ByteWriter {
   /** The longest copy for which {@link #copy} does not call {@link System#arraycopy}. */
   public static final int SHORT_COPY = 32;
 
+  private static final int MAX_KEPT_BYTES = 2 << 20;
+
   byte[] bytes;
   int length;
 
@@ -50,6 +52,14 @@ public final class ByteWriter {
 
   public void clear() {
     length = 0;
+  }
+
+  /** Like {@link #clear}, but gives up an array that one large content has made long. */
+  public void clearAndShrink() {
+    length = 0;
+    if (bytes.length > MAX_KEPT_BYTES) {
+      bytes = new byte[0];
+    }
   }
 
   public void putByte(int value) {

@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.IntPredicate;
 
 /**
  * Converts the rows of one table to those of a table whose columns have other ids. Reused, not
@@ -37,27 +39,32 @@ public final class ColumnMapping {
    * Returns the converted body of a row, valid until the next call. It is empty if nothing is left.
    */
   public ByteWriter convert(byte[] body, int offset, int length) {
+    return convert(body, offset, length, columnId -> true);
+  }
+
+  /** Returns the ids of the source's columns, in the order of the columns that receive them. */
+  public List<Integer> sourceColumns() {
+    return targets.keySet().stream()
+        .sorted(Comparator.comparingInt(id -> Objects.requireNonNull(targets.get(id)).columnId()))
+        .toList();
+  }
+
+  /** Like {@link #convert(byte[], int, int)}, for some of the source's columns. */
+  public ByteWriter convert(byte[] body, int offset, int length, IntPredicate columns) {
     reader.reset(body, offset, length);
     cells.clear();
     for (int start = reader.position; reader.nextCell(); start = reader.position) {
       Target target = targets.get(reader.columnId());
-      if (target != null && reader.timestampMicros() > target.afterMicros()) {
+      if (target != null
+          && columns.test(reader.columnId())
+          && reader.timestampMicros() > target.afterMicros()) {
         cells.add(new Cell(target.columnId(), start));
       }
     }
     cells.sort(Comparator.comparingInt(Cell::columnId)); // the cells of a column keep their order
     out.clear();
     writer.begin();
-    if (reader.hasLiveness()) {
-      writer.liveness(
-          reader.livenessTimestampMicros(),
-          reader.livenessTtlSeconds(),
-          reader.livenessExpiresAtSeconds());
-    }
-    if (reader.hasDeletion()) {
-      writer.deletion(reader.deletionTimestampMicros(), reader.deletionLocalSeconds());
-    }
-    writer.copyOriginalKey(reader);
+    writer.copyHead(reader);
     for (Cell cell : cells) {
       reader.position = cell.position();
       reader.nextCell();

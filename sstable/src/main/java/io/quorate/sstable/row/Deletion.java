@@ -13,6 +13,15 @@ public record Deletion(long timestampMicros, long localSeconds) implements Compa
   /** No deletion. */
   public static final Deletion NONE = new Deletion(Long.MIN_VALUE, 0);
 
+  static Deletion read(ByteReader in) {
+    return new Deletion(in.readLong(), in.readUnsignedInt());
+  }
+
+  void write(ByteWriter out) {
+    out.putLong(timestampMicros);
+    out.putUnsignedInt(localSeconds);
+  }
+
   public boolean isNone() {
     return timestampMicros == Long.MIN_VALUE;
   }

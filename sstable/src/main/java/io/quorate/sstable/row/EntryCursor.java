@@ -23,6 +23,27 @@ public abstract class EntryCursor {
     return Long.MAX_VALUE;
   }
 
+  /** Upper bound of the timestamps in the pieces of split rows. */
+  protected long newestPieceMicros() {
+    return newestMicros();
+  }
+
+  /**
+   * Returns the range tombstones of the partition in which the cursor is. Reading them does not
+   * move this cursor. They are valid until this method is called again.
+   */
+  public abstract RangeTombstones rangeTombstones();
+
+  /** Returns whether the entry is a row or a piece of one, and not a deletion of several rows. */
+  public final boolean isOfRow() {
+    return StoreKey.isOfRow(keyBytes, keyOffset, keyLength);
+  }
+
+  /** Returns the length of the {@link StoreKey} of the row to which the entry belongs. */
+  public final int rowLength() {
+    return StoreKey.rowLength(keyBytes, keyOffset, keyLength, valueBytes, valueOffset);
+  }
+
   /** Moves to the first entry whose key is not below the given one. */
   public abstract boolean seekAtOrAfter(byte[] key, int length) throws IOException;
 

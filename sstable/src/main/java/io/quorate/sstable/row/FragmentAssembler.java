@@ -1,9 +1,11 @@
 package io.quorate.sstable.row;
 
-import io.quorate.environment.Invariant;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +27,16 @@ public final class FragmentAssembler {
   private int[] waitingIndex = new int[48];
 
   private int waitingCount;
+
+  /** The key below which the cells are known, for each partial waiting row by its number. */
+  private final Map<Integer, byte[]> partialRows = new HashMap<>();
+
+  /** The range tombstones that were read, in the direction of the read. */
+  private final ArrayList<RangeTombstone> ranges = new ArrayList<>();
+
+  private long rangeBytes;
+  private byte[] nextCell = RowKeys.LOWEST;
+
   private int liveRows;
   private int enoughBytes;
   private byte @Nullable [] reached;
@@ -33,22 +45,27 @@ public final class FragmentAssembler {
 
   /** Reads the rows of a partition whose deletions were merged. */
   public ReadResult assemble(PartitionMerger partition, ReadLimits limits) throws IOException {
-    return assemble(partition, limits, Integer.MAX_VALUE, Integer.MAX_VALUE);
+    return assemble(partition, limits, Integer.MAX_VALUE, Integer.MAX_VALUE, RowSizes.UNLIMITED);
   }
 
   /**
    * Reads the rows of a partition, with limits of effort.
    *
    * @param enoughBytes the read ends after the row that reaches this size
-   * @param enoughRows the read ends after this number of rows, visible or not
+   * @param enoughRows the read ends after this number of rows, visible or not, and range tombstones
    */
   public ReadResult assemble(
-      PartitionMerger partition, ReadLimits limits, int enoughBytes, int enoughRows)
+      PartitionMerger partition, ReadLimits limits, int enoughBytes, int enoughRows, RowSizes sizes)
       throws IOException {
     this.enoughBytes = enoughBytes;
     reached = null;
-    waiting.clear();
+    waiting.clearAndShrink();
     waitingCount = 0;
+    rangeBytes = 0;
+    nextCell = RowKeys.LOWEST;
+    ranges.clear();
+    partialRows.clear();
+    partition.limitRows(limits.cells(), sizes);
     liveRows = 0;
     readFrom = RowKeys.LOWEST;
     readTo = RowKeys.HIGHEST;
@@ -57,29 +74,39 @@ public final class FragmentAssembler {
     if (!deletion.isNone()) {
       out.partitionDeletion(deletion.timestampMicros(), deletion.localSeconds());
     }
-    boolean direct = partition.ranges().isEmpty() && !limits.reversed();
+    boolean direct = !partition.hasRanges() && !limits.reversed();
     boolean staticLeads = limits.includeStatic() && !limits.reversed() && beginsLow(limits);
     if (limits.includeStatic() && !staticLeads) {
-      assembleStatic(partition, direct);
+      assembleStatic(partition, limits, direct);
     }
     partition.limitVisits(enoughRows);
-    if (limits.reversed()) {
+    if (reached == null && limits.reversed()) {
       assembleBackwards(partition, limits);
-    } else {
+    } else if (reached == null) {
       assembleForwards(partition, limits, staticLeads, direct);
     }
     if (!direct) {
-      writeWaiting(
-          RangeTombstone.within(partition.ranges(), limits.slices(), readFrom, readTo),
-          limits.reversed());
+      writeWaiting(rangesRead(limits.reversed()), limits.reversed());
     }
     return new ReadResult(out.finish(), liveRows, reached);
   }
 
-  private void assembleStatic(PartitionMerger partition, boolean direct) throws IOException {
+  /**
+   * Returns the key of the cell with which the next part of the reached row begins; empty if the
+   * last answer did not end inside a row.
+   */
+  public byte[] nextCell() {
+    return nextCell;
+  }
+
+  private void assembleStatic(PartitionMerger partition, ReadLimits limits, boolean direct)
+      throws IOException {
     partition.seekAtOrAfter(RowKeys.STATIC);
     if (partition.next(RowKeys.REGULAR)) {
       add(partition, direct);
+      if (endsInsideRow(partition.row(), limits)) {
+        stopForwards(partition.keyCopy());
+      }
     }
   }
 
@@ -90,7 +117,7 @@ public final class FragmentAssembler {
   private static boolean beginsLow(ReadLimits limits) {
     return !limits.slices().isEmpty()
         && Arrays.compareUnsigned(limits.slices().getFirst().start(), RowKeys.REGULAR) <= 0
-        && Arrays.compareUnsigned(limits.slices().getFirst().end(), RowKeys.REGULAR) > 0;
+        && Arrays.compareUnsigned(limits.slices().getFirst().end(), RowKeys.STATIC) > 0;
   }
 
   private void assembleForwards(
@@ -98,65 +125,149 @@ public final class FragmentAssembler {
       throws IOException {
     boolean first = true;
     for (Slice slice : limits.slices()) {
-      if (!first && !partition.hasRowBelow(slice.end())) {
-        continue; // a read may have thousands of slices, and a seek costs far more than this test
+      // A read may have thousands of slices, and a seek costs far more than this test.
+      boolean hasRows = first || partition.hasRowBelow(slice.end());
+      if (hasRows) {
+        partition.seekAtOrAfter(first && staticLeads ? RowKeys.LOWEST : aboveStatic(slice.start()));
       }
-      partition.seekAtOrAfter(first && staticLeads ? RowKeys.LOWEST : aboveStatic(slice.start()));
       first = false;
-      while (partition.next(slice.end())) {
-        add(partition, direct);
-        boolean regular =
-            !RowKeys.isStatic(partition.keyBytes, partition.keyOffset, partition.keyLength);
-        if (regular && isEnough(partition.row().live, limits.liveRows())) {
-          stopForwards(partition);
-          return;
+      byte[] to = slice.start();
+      while (reached == null && !isSame(to, slice.end())) {
+        to = partition.openWindow(to, slice.end());
+        addRanges(partition.ranges());
+        if (hasRows) {
+          addRowsBelow(to, partition, limits, slice.isRow(), direct);
         }
-        if (regular && slice.isRow()) {
-          break;
+        if (reached == null && !isSame(to, slice.end()) && isOutOfEffort(partition)) {
+          stopForwards(Arrays.copyOf(to, to.length - 1));
         }
       }
-      if (partition.isAtVisitLimit()) {
-        stopForwards(partition);
+      if (reached != null) {
         return;
       }
     }
   }
 
-  private void stopForwards(PartitionMerger partition) {
-    reached = partition.keyCopy();
-    readTo = RowKeys.after(reached, 0, reached.length);
+  /** Returns whether a window has returned the very bound of its slice. */
+  @SuppressWarnings("ArrayEquals") // the arrays themselves are compared
+  private static boolean isSame(byte[] windowBound, byte[] sliceBound) {
+    return windowBound == sliceBound;
   }
 
-  private boolean isEnough(boolean live, int wantedRows) {
-    liveRows += live ? 1 : 0;
-    return (live && liveRows == wantedRows) || out.sizeBytes() + waiting.length >= enoughBytes;
+  private void addRowsBelow(
+      byte[] end, PartitionMerger partition, ReadLimits limits, boolean isOneRow, boolean direct)
+      throws IOException {
+    while (partition.next(end)) {
+      add(partition, direct);
+      boolean regular =
+          !RowKeys.isStatic(partition.keyBytes, partition.keyOffset, partition.keyLength);
+      boolean isEnough = regular && isEnough(partition.row(), limits);
+      if (endsInsideRow(partition.row(), limits) || isEnough) {
+        stopForwards(partition.keyCopy());
+        return;
+      }
+      if (regular && isOneRow) {
+        break;
+      }
+    }
+    if (partition.isAtVisitLimit()) {
+      stopForwards(partition.keyCopy());
+    }
+  }
+
+  private void stopForwards(byte[] key) {
+    reached = key;
+    readTo = RowKeys.after(key);
+  }
+
+  private boolean endsInsideRow(RowMerger row, ReadLimits limits) {
+    if (row.knownBelow == null || !limits.cells().isInParts()) {
+      return false;
+    }
+    nextCell = row.knownBelow;
+    return true;
+  }
+
+  /** Counts a regular row. A row that is too large ends the answer, since it took long to read. */
+  private boolean isEnough(RowMerger row, ReadLimits limits) {
+    liveRows += row.live ? 1 : 0;
+    boolean isTooLarge = row.knownBelow != null && row.knownBelow.length == 0;
+    return (row.live && liveRows == limits.liveRows())
+        || isFull()
+        || (isTooLarge && enoughBytes < Integer.MAX_VALUE);
+  }
+
+  private boolean isFull() {
+    return out.sizeBytes() + waiting.length + rangeBytes >= enoughBytes;
+  }
+
+  private boolean isOutOfEffort(PartitionMerger partition) {
+    return partition.isOutOfEffort() || isFull();
   }
 
   private void assembleBackwards(PartitionMerger partition, ReadLimits limits) throws IOException {
     List<Slice> slices = limits.slices();
-    for (int i = slices.size() - 1; i >= 0; i--) {
-      byte[] start = aboveStatic(slices.get(i).start());
-      if (i < slices.size() - 1 && !partition.hasRowFrom(start)) {
-        continue;
+    for (int i = slices.size() - 1; i >= 0 && reached == null; i--) {
+      Slice slice = slices.get(i);
+      boolean hasRows = i == slices.size() - 1 || partition.hasRowFrom(aboveStatic(slice.start()));
+      if (hasRows) {
+        partition.seekBefore(slice.end());
       }
-      partition.seekBefore(slices.get(i).end());
-      while (partition.previous(start)) {
-        add(partition, false);
-        if (isEnough(partition.row().live, limits.liveRows())) {
-          stopBackwards(partition);
-          return;
+      byte[] from = slice.end();
+      while (reached == null && !isSame(from, slice.start())) {
+        from = partition.openWindowBackwards(slice.start(), from);
+        addRanges(partition.ranges().reversed());
+        if (hasRows) {
+          addRowsFrom(aboveStatic(from), partition, limits);
         }
-      }
-      if (partition.isAtVisitLimit()) {
-        stopBackwards(partition);
-        return;
+        if (reached == null && !isSame(from, slice.start()) && isOutOfEffort(partition)) {
+          stopBackwards(from);
+        }
       }
     }
   }
 
-  private void stopBackwards(PartitionMerger partition) {
-    reached = partition.keyCopy();
-    readFrom = reached;
+  private void addRowsFrom(byte[] start, PartitionMerger partition, ReadLimits limits)
+      throws IOException {
+    while (partition.previous(start)) {
+      add(partition, false);
+      if (isEnough(partition.row(), limits)) {
+        stopBackwards(partition.keyCopy());
+        return;
+      }
+    }
+    if (partition.isAtVisitLimit()) {
+      stopBackwards(partition.keyCopy());
+    }
+  }
+
+  private void stopBackwards(byte[] key) {
+    reached = key;
+    readFrom = key;
+  }
+
+  private void addRanges(List<RangeTombstone> window) {
+    for (int i = 0; i < window.size(); i++) {
+      ranges.add(window.get(i));
+      rangeBytes += window.get(i).sizeBytes();
+    }
+  }
+
+  /** Returns the range tombstones as far as rows were read, in canonical form. */
+  private List<RangeTombstone> rangesRead(boolean reversed) {
+    List<RangeTombstone> canonical = new ArrayList<>(ranges.size());
+    for (RangeTombstone whole : reversed ? ranges.reversed() : ranges) {
+      RangeTombstone range = whole.within(readFrom, readTo);
+      if (range != null) {
+        RangeTombstone joined = canonical.isEmpty() ? null : canonical.getLast().joined(range);
+        if (joined == null) {
+          canonical.add(range);
+        } else {
+          canonical.set(canonical.size() - 1, joined);
+        }
+      }
+    }
+    return canonical;
   }
 
   private static byte[] aboveStatic(byte[] bound) {
@@ -173,6 +284,7 @@ public final class FragmentAssembler {
           row.bytes,
           row.offset,
           row.length);
+      markIfPartial(row.knownBelow);
       return;
     }
     int at = waitingCount * 3;
@@ -182,9 +294,18 @@ public final class FragmentAssembler {
     waitingIndex[at] = waiting.length;
     waitingIndex[at + 1] = partition.keyLength;
     waitingIndex[at + 2] = row.length;
+    if (row.knownBelow != null) {
+      partialRows.put(waitingCount, row.knownBelow);
+    }
     waitingCount++;
     waiting.put(partition.keyBytes, partition.keyOffset, partition.keyLength);
     waiting.put(row.bytes, row.offset, row.length);
+  }
+
+  private void markIfPartial(byte @Nullable [] knownBelow) {
+    if (knownBelow != null) {
+      out.markPartial(knownBelow);
+    }
   }
 
   private void writeWaiting(List<RangeTombstone> ranges, boolean reversed) {
@@ -208,10 +329,10 @@ public final class FragmentAssembler {
           waiting.bytes,
           keyOffset + keyLength,
           waitingIndex[row * 3 + 2]);
+      markIfPartial(partialRows.isEmpty() ? null : partialRows.get(row));
     }
     while (nextRange < ranges.size()) {
       out.rangeTombstone(ranges.get(nextRange++));
     }
-    Invariant.check(nextRange == ranges.size(), "every range is written");
   }
 }

@@ -62,17 +62,19 @@ public final class FragmentDiff {
 
   /** Adds a range tombstone unless the replica has all of it. */
   private void diffRange(RangeTombstone range) {
-    for (RangeTombstone has : replicaRanges) {
-      if (has.deletion().equals(range.deletion())
-          && Arrays.compareUnsigned(has.start(), range.start()) <= 0
-          && Arrays.compareUnsigned(has.end(), range.end()) >= 0) {
-        return;
-      }
+    RangeTombstone has =
+        RangeTombstone.covering(replicaRanges, range.start(), 0, range.start().length);
+    if (has == null
+        || !has.deletion().equals(range.deletion())
+        || Arrays.compareUnsigned(has.end(), range.end()) < 0) {
+      out.rangeTombstone(range);
     }
-    out.rangeTombstone(range);
   }
 
   private void diffRow() {
+    if (merged.isEmptyRow()) {
+      return;
+    }
     while (replicaEntry != Entry.END
         && (replicaEntry == Entry.RANGE_TOMBSTONE || compareKeys() < 0)) {
       replicaEntry = replica.next();

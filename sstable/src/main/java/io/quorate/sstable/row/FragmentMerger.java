@@ -50,8 +50,7 @@ public final class FragmentMerger {
     partition.begin(limits.nowSeconds(), Purge.NONE);
     for (int i = 0; i < sourceCount; i++) {
       FragmentRows source = sources.get(i);
-      partition.addDeletion(source.partitionDeletion());
-      partition.addRanges(source.ranges());
+      source.addDeletionsTo(partition);
       partition.addRows(source);
     }
     partition.mergeDeletions();

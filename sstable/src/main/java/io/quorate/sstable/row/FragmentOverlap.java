@@ -72,7 +72,7 @@ public final class FragmentOverlap {
         ranges.add(entries.rangeTombstone());
       }
     }
-    deletedRanges = RangeTombstone.canonical(ranges, Deletion.NONE);
+    deletedRanges = RangeTombstone.canonical(ranges);
   }
 
   /**
@@ -96,7 +96,7 @@ public final class FragmentOverlap {
         ranges.add(entries.rangeTombstone());
       }
     }
-    List<RangeTombstone> storedRanges = RangeTombstone.canonical(ranges, Deletion.NONE);
+    List<RangeTombstone> storedRanges = RangeTombstone.canonical(ranges);
     rows.forEach((key, row) -> {
       if (row.writes()) {
         exceed(entries.partitionDeletion().timestampMicros());

@@ -1,6 +1,7 @@
 package io.quorate.sstable.row;
 
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a fragment: rows and deletions of one partition. {@link #reset} reads the head, {@link
@@ -11,12 +12,14 @@ import java.util.Arrays;
  * Fragment := flags u8
  *           | [timestampMicros i64 | localSeconds u32]     if PARTITION_DELETION
  *           | entries to the end
- *   flags: 1 PARTITION_DELETION, 2 HAS_RANGES (some entry is a range tombstone)
+ *   flags: 1 PARTITION_DELETION, 2 HAS_RANGES (some entry is a range tombstone),
+ *          4 HAS_PARTIAL_ROWS
  *   the empty fragment is the one byte 0
- * Entry := kind u8 (1 row, 2 range tombstone)
+ * Entry := kind u8 (1 row, 2 range tombstone, 3 partial row)
  *   row   := keyLength uvarint | rowKey | bodyLength uvarint | body       (see RowReader)
  *   range := startLength uvarint | start | endLength uvarint | end
  *          | timestampMicros i64 | localSeconds u32        deletes the rows in [start, end)
+ *   partial row := row | cellKeyLength uvarint | cellKey                  (see knownBelow)
  * </pre>
  *
  * <p>Entries are sorted: rows strictly by key, range tombstones by start, a range before a row with
@@ -27,8 +30,10 @@ import java.util.Arrays;
 public final class FragmentReader extends ByteReader {
   static final int PARTITION_DELETION = 1;
   static final int HAS_RANGES = 2;
+  static final int HAS_PARTIAL_ROWS = 4;
   static final int ROW = 1;
   static final int RANGE = 2;
+  static final int PARTIAL_ROW = 3;
 
   /** The kind of the current entry. */
   public enum Entry {
@@ -45,6 +50,7 @@ public final class FragmentReader extends ByteReader {
   private int bodyLength;
   private long timestampMicros;
   private long localSeconds;
+  private byte @Nullable [] knownBelow;
 
   public FragmentReader reset(byte[] fragment) {
     return reset(fragment, 0, fragment.length);
@@ -53,7 +59,7 @@ public final class FragmentReader extends ByteReader {
   public FragmentReader reset(byte[] source, int offset, int length) {
     over(source, offset, length);
     flags = readByte();
-    if (flags > (PARTITION_DELETION | HAS_RANGES)) {
+    if (flags > (PARTITION_DELETION | HAS_RANGES | HAS_PARTIAL_ROWS)) {
       throw new MalformedException("fragment flags " + flags + " at " + offset);
     }
     partitionDeletion = (flags & PARTITION_DELETION) != 0 ? readDeletion() : Deletion.NONE;
@@ -72,7 +78,8 @@ public final class FragmentReader extends ByteReader {
     bodyLength = readLength();
     bodyOffset = position;
     position += bodyLength;
-    if (kind == ROW) {
+    knownBelow = kind == PARTIAL_ROW ? readBytes(readLength()) : null;
+    if (kind == ROW || kind == PARTIAL_ROW) {
       return Entry.ROW;
     }
     if (kind != RANGE) {
@@ -101,6 +108,39 @@ public final class FragmentReader extends ByteReader {
 
   boolean hasRanges() {
     return (flags & HAS_RANGES) != 0;
+  }
+
+  /** Returns whether a read has left out cells of some row of a fragment. */
+  public static boolean hasPartialRows(byte[] fragment) {
+    return (fragment[0] & HAS_PARTIAL_ROWS) != 0;
+  }
+
+  boolean hasPartialRows() {
+    return (flags & HAS_PARTIAL_ROWS) != 0;
+  }
+
+  /**
+   * Returns the key of the first cell that a read has left out of the row; null if the row is
+   * whole. From that cell on, the row has only the cells that the read wanted ({@link
+   * CellSelection}). In a mutation this has no meaning.
+   */
+  public byte @Nullable [] knownBelow() {
+    return knownBelow;
+  }
+
+  /** Returns whether the wanted cells of the row were too many, so that none of them is known. */
+  public boolean isTooLarge() {
+    return knownBelow != null && knownBelow.length == 0;
+  }
+
+  /** Returns whether the row has no content. Only a partial row can be empty. */
+  public boolean isEmptyRow() {
+    return bodyLength == 1;
+  }
+
+  /** Returns a copy of the row's key. */
+  public byte[] rowKey() {
+    return Arrays.copyOfRange(bytes, keyOffset, keyOffset + keyLength);
   }
 
   /** Offset of the row's key, or of the range's start. */

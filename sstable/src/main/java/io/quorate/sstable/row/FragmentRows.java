@@ -2,12 +2,11 @@ package io.quorate.sstable.row;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
-/**
- * A cursor over the rows of a fragment, which are indexed first. The range tombstones are in a
- * list.
- */
+/** A cursor over the rows of a fragment, which are indexed first. */
 public final class FragmentRows extends RowCursor {
   private static final int WIDTH = 4;
 
@@ -17,12 +16,16 @@ public final class FragmentRows extends RowCursor {
   /** For each row: key offset, key length, body offset, body length. */
   private int[] index = new int[16 * WIDTH];
 
+  /** The key below which the cells are known, for each partial row by its number. */
+  private final Map<Integer, byte[]> partialRows = new HashMap<>();
+
   private int rowCount;
   private int current;
 
   public FragmentRows reset(byte[] fragment, int offset, int length) {
     reader.reset(fragment, offset, length);
     ranges.clear();
+    partialRows.clear();
     rowCount = 0;
     keyBytes = fragment;
     bodyBytes = fragment;
@@ -47,15 +50,19 @@ public final class FragmentRows extends RowCursor {
     index[at + 1] = reader.keyLength();
     index[at + 2] = reader.bodyOffset();
     index[at + 3] = reader.bodyLength();
+    byte[] known = reader.knownBelow();
+    if (known != null) {
+      partialRows.put(rowCount, known);
+    }
     rowCount++;
   }
 
-  public Deletion partitionDeletion() {
-    return reader.partitionDeletion();
-  }
-
-  public List<RangeTombstone> ranges() {
-    return ranges;
+  /** Adds the deletions of the partition and of ranges to a merger. */
+  public void addDeletionsTo(PartitionMerger merger) {
+    merger.addDeletion(reader.partitionDeletion());
+    if (!ranges.isEmpty()) {
+      merger.addRanges(new RangeTombstoneMap().addAll(ranges));
+    }
   }
 
   @Override
@@ -88,6 +95,7 @@ public final class FragmentRows extends RowCursor {
     keyLength = index[at + 1];
     bodyOffset = index[at + 2];
     bodyLength = index[at + 3];
+    knownBelow = partialRows.isEmpty() ? null : partialRows.get(row);
     return true;
   }
 

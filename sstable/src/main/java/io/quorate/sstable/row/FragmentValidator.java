@@ -18,6 +18,7 @@ public final class FragmentValidator {
     int lastKeyEnd = -1;
     boolean lastWasRow = false;
     boolean rangeSeen = false;
+    boolean partialRowSeen = false;
     for (FragmentReader.Entry entry = fragment.next();
         entry != FragmentReader.Entry.END;
         entry = fragment.next()) {
@@ -38,14 +39,15 @@ public final class FragmentValidator {
         if (!RowKeys.isValid(bytes, keyOffset, keyLength)) {
           throw new MalformedException("row key out of range at " + keyOffset);
         }
-        validateRow(fragment.row(row), fragment.isStaticRow());
+        partialRowSeen |= fragment.knownBelow() != null;
+        validateRow(fragment.row(row), fragment.isStaticRow(), fragment.knownBelow() != null);
       } else {
         rangeSeen = true;
         validateRange(fragment);
       }
     }
-    if (rangeSeen != fragment.hasRanges()) {
-      throw new MalformedException("fragment flags do not match the range tombstones");
+    if (rangeSeen != fragment.hasRanges() || partialRowSeen != fragment.hasPartialRows()) {
+      throw new MalformedException("fragment flags do not match the entries");
     }
   }
 
@@ -62,14 +64,17 @@ public final class FragmentValidator {
     }
   }
 
-  private static void validateRow(RowReader row, boolean isStatic) {
+  private static void validateRow(RowReader row, boolean isStatic, boolean isPartial) {
     int bodyStart = row.position;
     int flags = row.flags();
-    boolean hasHead = row.hasLiveness() || row.hasDeletion() || row.hasOriginalKey();
+    if ((flags & (RowReader.SPLIT | RowReader.PIECE)) != 0) {
+      throw new MalformedException("a row in its stored form at " + bodyStart);
+    }
+    boolean hasHead = row.hasHead();
     if (isStatic && hasHead) {
       throw new MalformedException("a static row has cells only, at " + bodyStart);
     }
-    if (!hasHead && !row.hasRemaining()) {
+    if (!hasHead && !row.hasRemaining() && !isPartial) {
       throw new MalformedException("an empty row at " + bodyStart);
     }
     if (row.hasLiveness() && row.livenessTimestampMicros() <= row.deletionTimestampMicros()) {

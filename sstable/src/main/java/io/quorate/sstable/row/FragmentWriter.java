@@ -34,7 +34,7 @@ public final class FragmentWriter {
 
   /** Begins a fragment. */
   public FragmentWriter begin() {
-    out.clear();
+    out.clearAndShrink();
     return beginFragment();
   }
 
@@ -84,7 +84,7 @@ public final class FragmentWriter {
     return this;
   }
 
-  FragmentWriter rangeTombstone(RangeTombstone range) {
+  public FragmentWriter rangeTombstone(RangeTombstone range) {
     return rangeTombstone(
         range.start(),
         range.end(),
@@ -190,6 +190,12 @@ public final class FragmentWriter {
     return this;
   }
 
+  /** Copies the liveness, the deletion and the original key of a row. */
+  FragmentWriter copyHead(RowReader source) {
+    row().copyHead(source);
+    return this;
+  }
+
   /** Copies the current cell of a reader. */
   FragmentWriter copyCell(RowReader cell) {
     row().copy(cell);
@@ -216,6 +222,25 @@ public final class FragmentWriter {
     lastWasRow = true;
     first = false;
     return this;
+  }
+
+  /** Copies the row, or the piece of a row, at which a cursor is. */
+  public FragmentWriter storedRow(EntryCursor entry) {
+    int partitionLength = StoreKey.partitionLength(entry.keyBytes, entry.keyOffset);
+    RowReader cell = new RowReader().reset(entry.valueBytes, entry.valueOffset, entry.valueLength);
+    beginRow(entry.keyBytes, entry.keyOffset + partitionLength, entry.rowLength() - partitionLength)
+        .copyHead(cell);
+    while (cell.nextCell()) {
+      copyCell(cell);
+    }
+    return endRow();
+  }
+
+  /** Makes the row that was just copied a partial one ({@link FragmentReader#knownBelow}). */
+  void markPartial(byte[] knownBelow) {
+    out.bytes[fragmentStart] |= FragmentReader.HAS_PARTIAL_ROWS;
+    out.bytes[entryStart] = FragmentReader.PARTIAL_ROW;
+    out.putLengthPrefixed(knownBelow, 0, knownBelow.length);
   }
 
   private void putRowKey(byte[] keyBytes, int offset, int length) {

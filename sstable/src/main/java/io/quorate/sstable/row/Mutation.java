@@ -1,6 +1,7 @@
 package io.quorate.sstable.row;
 
 import io.quorate.environment.Invariant;
+import java.util.List;
 import java.util.UUID;
 import java.util.function.LongBinaryOperator;
 
@@ -106,6 +107,14 @@ public final class Mutation {
 
   public int fragmentLength() {
     return bytes.length - KEY_OFFSET - keyLength;
+  }
+
+  /**
+   * Returns mutations that together have the effect of this one, and do not exceed a size. A
+   * mutation is larger only if it has a single cell or deletion.
+   */
+  public List<Mutation> split(int maxBytes) {
+    return bytes.length <= maxBytes ? List.of(this) : new MutationSplit(this, maxBytes).parts();
   }
 
   /** The greatest timestamp of anything in the mutation. */

@@ -11,6 +11,13 @@ public final class PartitionCursor extends RowCursor {
   private final EntryCursor entries;
   private final ByteWriter bound = new ByteWriter(64);
   private int prefixLength;
+
+  /** The store key of the current row if it is split. The entries move on through its pieces. */
+  private @Nullable ByteWriter splitRow;
+
+  /** True if the entries have moved beyond the last piece of the split row. */
+  private boolean isPastRow;
+
   private boolean atFirstRow;
   private boolean onEntry;
   private boolean everFound;
@@ -31,18 +38,23 @@ public final class PartitionCursor extends RowCursor {
     atFirstRow = false;
     everFound = false;
     probed = null;
+    isSplit = false;
     return this;
   }
 
-  /** Reads the head of the partition. It is empty when the source has none. */
-  public PartitionHead head() throws IOException {
+  /** Adds the deletions of the partition and of ranges to a merger. */
+  public void addDeletionsTo(PartitionMerger merger) throws IOException {
     if (entries.seekAtOrAfter(bound.bytes, prefixLength)
         && entries.keyLength == prefixLength
         && inPartition()) {
       everFound = true;
-      return PartitionHead.read(entries.valueBytes, entries.valueOffset, entries.valueLength);
+      PartitionHead head =
+          PartitionHead.read(entries.valueBytes, entries.valueOffset, entries.valueLength);
+      merger.addDeletion(head.deletion());
+      if (head.hasRanges()) {
+        merger.addRanges(entries.rangeTombstones());
+      }
     }
-    return PartitionHead.NONE;
   }
 
   /** Notes that the source is at the first row of the partition, so that no seek is needed. */
@@ -69,6 +81,11 @@ public final class PartitionCursor extends RowCursor {
   }
 
   @Override
+  long newestPieceMicros() {
+    return entries.newestPieceMicros();
+  }
+
+  @Override
   public boolean seekAtOrAfter(byte[] rowBound) throws IOException {
     if (atFirstRow && rowBound.length == 0) {
       atFirstRow = false;
@@ -82,7 +99,11 @@ public final class PartitionCursor extends RowCursor {
     byte[] from = rowBound.length == 0 ? FIRST_ROW : rowBound;
     bound.length = prefixLength;
     bound.put(from);
-    return stand(entries.seekAtOrAfter(bound.bytes, bound.length));
+    boolean found = stand(entries.seekAtOrAfter(bound.bytes, bound.length));
+    // The bound just after the key of a split row is below its pieces.
+    return found && isSplit && RowKeys.compare(from, keyBytes, keyOffset, keyLength) > 0
+        ? next()
+        : found;
   }
 
   /** Like {@link #seekAtOrAfter}, but the next seek to the same row costs nothing. */
@@ -96,32 +117,101 @@ public final class PartitionCursor extends RowCursor {
   public boolean seekBefore(byte[] rowBound) throws IOException {
     bound.length = prefixLength;
     bound.put(rowBound);
-    return stand(entries.seekBefore(bound.bytes, bound.length));
+    return standBackwards(entries.seekBefore(bound.bytes, bound.length));
   }
 
   @Override
   public boolean next() throws IOException {
-    return stand(entries.next());
+    if (!isSplit) {
+      return stand(entries.next());
+    }
+    return stand(isPastRow ? onEntry : seekInRow(RowPieces.SEPARATOR + 1, RowKeys.LOWEST));
   }
 
   @Override
   public boolean previous() throws IOException {
-    return stand(entries.previous());
+    return standBackwards(
+        isSplit ? entries.seekBefore(keyBytes, keyOffset + keyLength) : entries.previous());
+  }
+
+  @Override
+  boolean nextPiece() throws IOException {
+    return standOnPiece(entries.next());
+  }
+
+  @Override
+  boolean seekPiece(byte[] cellBound) throws IOException {
+    return standOnPiece(seekInRow(RowPieces.SEPARATOR, cellBound));
+  }
+
+  /** Seeks the key of the split row, followed by a byte and a bound. */
+  private boolean seekInRow(int separator, byte[] cellBound) throws IOException {
+    bound.length = prefixLength;
+    bound.put(keyBytes, keyOffset, keyLength);
+    bound.putByte(separator);
+    bound.put(cellBound);
+    return entries.seekAtOrAfter(bound.bytes, bound.length);
+  }
+
+  private boolean standOnPiece(boolean found) {
+    onEntry = found;
+    isPastRow =
+        !found
+            || !StoreKey.hasPrefix(
+                entries.keyBytes,
+                entries.keyOffset,
+                entries.keyLength,
+                keyBytes,
+                keyOffset + keyLength);
+    if (!isPastRow) {
+      takeBody();
+    }
+    return !isPastRow;
+  }
+
+  /** Like {@link #stand}, but goes from a piece to the first entry of its row. */
+  private boolean standBackwards(boolean found) throws IOException {
+    return stand(found)
+        && (!isSplit || stand(entries.seekAtOrAfter(keyBytes, keyOffset + keyLength)));
   }
 
   private boolean stand(boolean found) {
     onEntry = found;
-    if (!found || !inPartition() || entries.keyLength == prefixLength) {
+    if (!found
+        || !inPartition()
+        || entries.keyLength == prefixLength
+        || entries.keyBytes[entries.keyOffset + prefixLength] == StoredRanges.PREFIX) {
       return false;
     }
     everFound = true;
-    keyBytes = entries.keyBytes;
-    keyOffset = entries.keyOffset + prefixLength;
-    keyLength = entries.keyLength - prefixLength;
+    isSplit = RowReader.isOfSplitRow(entries.valueBytes, entries.valueOffset);
+    if (isSplit) {
+      copyKey();
+    } else {
+      keyBytes = entries.keyBytes;
+      keyOffset = entries.keyOffset + prefixLength;
+      keyLength = entries.keyLength - prefixLength;
+    }
+    takeBody();
+    return true;
+  }
+
+  private void copyKey() {
+    if (splitRow == null) {
+      splitRow = new ByteWriter(64);
+    }
+    splitRow.clear();
+    splitRow.put(entries.keyBytes, entries.keyOffset, entries.rowLength());
+    keyBytes = splitRow.bytes;
+    keyOffset = prefixLength;
+    keyLength = splitRow.length - prefixLength;
+    isPastRow = false;
+  }
+
+  private void takeBody() {
     bodyBytes = entries.valueBytes;
     bodyOffset = entries.valueOffset;
     bodyLength = entries.valueLength;
-    return true;
   }
 
   private boolean inPartition() {

@@ -3,6 +3,7 @@ package io.quorate.sstable.row;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -11,13 +12,29 @@ import org.jspecify.annotations.Nullable;
  * a time, so that a large partition needs little memory. Used by reads, compaction and {@link
  * FragmentMerger}. Reused, not thread-safe.
  *
- * <p>When a range tombstone is newer than all data of a source, the source skips the range.
+ * <p>Range tombstones are merged in <em>windows</em>: a few of them, then the rows up to the last
+ * one, then the next few. When a range tombstone is newer than all data of a source, the source
+ * skips the range.
  */
 public final class PartitionMerger {
+  /** The most range tombstones in a window. */
+  private static final int WINDOW_RANGES = 16;
+
   private long nowSeconds;
   private final RowMerger row = new RowMerger();
-  private final List<RangeTombstone> rawRanges = new ArrayList<>();
-  private List<RangeTombstone> ranges = List.of();
+  private final RangeMerger allRanges = new RangeMerger();
+
+  /** The range tombstones of the window, in ascending order. */
+  private final List<RangeTombstone> ranges = new ArrayList<>();
+
+  /** The bound up to which {@link #ranges} are complete. */
+  private byte[] windowEnd = RowKeys.LOWEST;
+
+  private CellSelection selection = CellSelection.WHOLE;
+  private int firstBytes;
+  private long mostBytes;
+  private int visitedRanges;
+
   private Deletion partitionDeletion = Deletion.NONE;
 
   private RowCursor[] cursors = new RowCursor[4];
@@ -48,8 +65,11 @@ public final class PartitionMerger {
   public void begin(long nowSeconds, Purge purge) {
     this.nowSeconds = nowSeconds;
     this.purge = purge;
-    rawRanges.clear();
-    ranges = List.of();
+    allRanges.clear();
+    ranges.clear();
+    windowEnd = RowKeys.LOWEST;
+    visitedRanges = 0;
+    limitRows(CellSelection.WHOLE, RowSizes.UNLIMITED);
     partitionDeletion = Deletion.NONE;
     cursorCount = 0;
     visitedRows = 0;
@@ -62,8 +82,47 @@ public final class PartitionMerger {
     visitLimit = (int) Math.min((long) visitedRows + rows, Integer.MAX_VALUE);
   }
 
-  public int visitedRows() {
-    return visitedRows;
+  /** Sets how much of a large row is merged. Called before rows are read. */
+  void limitRows(CellSelection wanted, RowSizes sizes) {
+    boolean isWhole = wanted.kind() == CellSelection.Kind.WHOLE;
+    selection = wanted;
+    firstBytes =
+        isWhole ? Integer.MAX_VALUE : wanted.isInParts() ? sizes.partBytes() : sizes.firstBytes();
+    mostBytes =
+        isWhole ? Long.MAX_VALUE : wanted.isInParts() ? 4L * sizes.partBytes() : sizes.mostBytes();
+  }
+
+  /** Lets rows be merged in parts of about a size; see {@link #nextPart}. */
+  public void divideRows(int partBytes) {
+    selection = CellSelection.IN_PARTS;
+    firstBytes = partBytes;
+    mostBytes = Long.MAX_VALUE;
+  }
+
+  /** Returns whether the merged row has more cells than {@link #row} holds. */
+  public boolean hasNextPart() {
+    return row.knownBelow != null;
+  }
+
+  /** Replaces the body of the merged row by its next cells. */
+  public void nextPart() throws IOException {
+    row.mergeNextPart(nowSeconds, purge);
+  }
+
+  /** Replaces the body of the merged row by its cells from the start of a column on. */
+  public void firstPartOf(int columnId) throws IOException {
+    row.rewindTo(columnId);
+    nextPart();
+  }
+
+  /** Returns whether the next part of the merged row begins in a column. */
+  public boolean hasNextPartOf(int columnId) {
+    return row.knownBelow != null && ByteReader.intAt(row.knownBelow, 0) == columnId;
+  }
+
+  /** Returns the number of rows and range tombstones that were read. */
+  public int visits() {
+    return visitedRows + visitedRanges;
   }
 
   /** Returns the number of visited rows that are deleted or have expired. */
@@ -73,15 +132,15 @@ public final class PartitionMerger {
 
   /** Returns whether the limit was reached. Then the key is that of the last read row. */
   boolean isAtVisitLimit() {
-    return visitedRows >= visitLimit;
+    return visitedRows >= visitLimit && visitLimit < Integer.MAX_VALUE;
   }
 
   public void addDeletion(Deletion deletion) {
     partitionDeletion = partitionDeletion.or(deletion);
   }
 
-  public void addRanges(List<RangeTombstone> more) {
-    rawRanges.addAll(more);
+  public void addRanges(RangeTombstones more) {
+    allRanges.add(more);
   }
 
   public void addRows(RowCursor cursor) {
@@ -95,26 +154,106 @@ public final class PartitionMerger {
 
   /** Merges the deletions. Called after all were added and before rows are read. */
   public void mergeDeletions() {
-    if (!rawRanges.isEmpty()) {
-      ranges = RangeTombstone.canonical(List.copyOf(rawRanges), partitionDeletion);
-    }
+    allRanges.removeCovered(partitionDeletion);
   }
 
   public Deletion partitionDeletion() {
     return partitionDeletion;
   }
 
+  /** Returns the deletion of the partition, unless it is purged. */
+  public Deletion keptDeletion() {
+    return purge.drops(partitionDeletion) ? Deletion.NONE : partitionDeletion;
+  }
+
+  boolean hasRanges() {
+    return !allRanges.isEmpty();
+  }
+
+  /** Returns the first merged range tombstone from a bound on; null if there is none. */
+  public @Nullable RangeTombstone nextRange(byte[] from) throws IOException {
+    return allRanges.next(from, RowKeys.HIGHEST, RangeMerger.FORWARD);
+  }
+
+  /**
+   * Returns whether a range tombstone is neither purged nor covered by the partition's deletion.
+   */
+  public boolean keeps(RangeTombstone range) {
+    return range.deletion().supersedes(partitionDeletion) && !purge.drops(range.deletion());
+  }
+
+  /** Returns the range tombstones of the window, in ascending order. */
   List<RangeTombstone> ranges() {
     return ranges;
   }
 
-  /** The deletions without those that are purged. */
-  public PartitionHead keptHead() {
-    return new PartitionHead(
-        purge.drops(partitionDeletion) ? Deletion.NONE : partitionDeletion,
-        purge.isNone()
-            ? ranges
-            : ranges.stream().filter(range -> !purge.drops(range.deletion())).toList());
+  /**
+   * Opens the window that begins at a bound.
+   *
+   * @return its end: the array {@code to} itself, or the bound just after some key
+   */
+  byte[] openWindow(byte[] from, byte[] to) throws IOException {
+    windowEnd = to;
+    if (allRanges.isEmpty()) {
+      return to;
+    }
+    ranges.clear();
+    RangeTombstone range = allRanges.next(from, to, RangeMerger.FORWARD);
+    for (int count = 1; range != null; count++) {
+      if (endsWindow(range, count)) {
+        byte[] end = RowKeys.after(range.start());
+        addToWindow(new RangeTombstone(range.start(), end, range.deletion()));
+        windowEnd = Arrays.equals(end, to) ? to : end;
+        break;
+      }
+      addToWindow(range);
+      range = allRanges.next(range.end(), to, RangeMerger.FORWARD);
+    }
+    return windowEnd;
+  }
+
+  /**
+   * Opens the window that ends at a bound, for a reversed read.
+   *
+   * @return its start: the array {@code from} itself, or a greater key
+   */
+  byte[] openWindowBackwards(byte[] from, byte[] to) throws IOException {
+    windowEnd = RowKeys.HIGHEST;
+    if (allRanges.isEmpty()) {
+      return from;
+    }
+    ranges.clear();
+    byte[] start = from;
+    RangeTombstone range = allRanges.next(to, from, RangeMerger.BACKWARD);
+    for (int count = 1; range != null; count++) {
+      addToWindow(range);
+      if (endsWindow(range, count) && !Arrays.equals(range.start(), from)) {
+        start = range.start();
+        break;
+      }
+      range = allRanges.next(range.start(), from, RangeMerger.BACKWARD);
+    }
+    Collections.reverse(ranges);
+    return start;
+  }
+
+  /** Counts a range. A read passes its first range in any case, so that it makes progress. */
+  private boolean endsWindow(RangeTombstone range, int count) {
+    visitedRanges++;
+    return (count >= WINDOW_RANGES || isOutOfEffort())
+        && visitedRanges > 1
+        && Arrays.compareUnsigned(range.start(), RowKeys.REGULAR) >= 0;
+  }
+
+  /** Returns whether the rows and the range tombstones together have reached the limit. */
+  boolean isOutOfEffort() {
+    return visitLimit < Integer.MAX_VALUE && visits() >= visitLimit;
+  }
+
+  private void addToWindow(RangeTombstone range) {
+    if (range.deletion().supersedes(partitionDeletion)) {
+      ranges.add(range);
+    }
   }
 
   /** Moves before the first row that is not below {@code bound}. */
@@ -215,17 +354,19 @@ public final class PartitionMerger {
     return first;
   }
 
-  private boolean mergeRow(RowCursor chosen) {
+  private boolean mergeRow(RowCursor chosen) throws IOException {
     keyBytes = chosen.keyBytes;
     keyOffset = chosen.keyOffset;
     keyLength = chosen.keyLength;
     visitedRows++;
+    // Each piece repeats the key of its row, so it should be much larger than that key.
+    row.limit(selection, Math.max(firstBytes, 4 * keyLength), Math.max(mostBytes, 4L * keyLength));
     row.begin();
     for (int i = 0; i < cursorCount; i++) {
       RowCursor cursor = cursors[i];
       taken[i] = standing[i] && cursor.compareKey(chosen) == 0;
       if (taken[i]) {
-        row.add(cursor.bodyBytes, cursor.bodyOffset, cursor.bodyLength);
+        row.add(cursor);
       }
     }
     boolean remains = row.merge(covering(), nowSeconds, purge);
@@ -233,15 +374,16 @@ public final class PartitionMerger {
     return remains;
   }
 
-  private Deletion covering() {
-    if (ranges.isEmpty() || RowKeys.isStatic(keyBytes, keyOffset, keyLength)) {
+  private Deletion covering() throws IOException {
+    if (allRanges.isEmpty() || RowKeys.isStatic(keyBytes, keyOffset, keyLength)) {
       coveringRange = null;
       return partitionDeletion;
     }
+    if (RowKeys.compare(windowEnd, keyBytes, keyOffset, keyLength) <= 0) {
+      openWindow(keyCopy(), RowKeys.HIGHEST);
+    }
     coveringRange = RangeTombstone.covering(ranges, keyBytes, keyOffset, keyLength);
-    return coveringRange == null
-        ? partitionDeletion
-        : coveringRange.deletion().or(partitionDeletion);
+    return coveringRange == null ? partitionDeletion : coveringRange.deletion();
   }
 
   /** The array that holds the key of the merged row, valid until the next row. */

@@ -1,6 +1,7 @@
 package io.quorate.sstable.row;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
@@ -10,7 +11,9 @@ import java.util.List;
  * PartitionMerger}. Not thread-safe.
  */
 public final class PartitionWalk {
-  private static final byte[] BEYOND_PARTITION = {(byte) 0xFF};
+
+  /** More range tombstones of a partition are read through a second cursor, as they are needed. */
+  private static final int FEW_RANGES = 32;
 
   private final EntryCursor[] sources;
   private final PartitionCursor[] rows;
@@ -175,12 +178,8 @@ public final class PartitionWalk {
         continue;
       }
       EntryCursor source = sources[i];
-      if (source.keyLength == partition.length) {
-        PartitionHead head =
-            PartitionHead.read(source.valueBytes, source.valueOffset, source.valueLength);
-        merger.addDeletion(head.deletion());
-        merger.addRanges(head.ranges());
-        stand(i, source.next());
+      if (!source.isOfRow()) {
+        stand(i, loadDeletions(source, merger));
         taking[i] = standing[i] && inPartition(source);
         takerCount -= taking[i] ? 0 : 1;
       }
@@ -192,12 +191,47 @@ public final class PartitionWalk {
     merger.mergeDeletions();
   }
 
+  /** Moves a source beyond the deletions of the partition. Returns false at its end. */
+  private boolean loadDeletions(EntryCursor source, PartitionMerger merger) throws IOException {
+    RangeTombstones all = null;
+    boolean found = true;
+    if (source.keyLength == partition.length) { // a scrub may have lost the head
+      PartitionHead head =
+          PartitionHead.read(source.valueBytes, source.valueOffset, source.valueLength);
+      merger.addDeletion(head.deletion());
+      all = head.hasRanges() ? source.rangeTombstones() : null;
+      found = source.next();
+    }
+    List<RangeTombstone> few = new ArrayList<>();
+    while (found && inPartition(source) && !source.isOfRow()) {
+      if (few.size() == FEW_RANGES) {
+        merger.addRanges(source.rangeTombstones());
+        return seekInPartition(source, RowKeys.STATIC);
+      }
+      few.add(StoredRanges.read(source));
+      found = source.next();
+    }
+    if (!few.isEmpty()) {
+      merger.addRanges(new RangeTombstoneMap().addAll(few));
+    } else if (all != null) {
+      merger.addRanges(all); // those of a memtable are not entries
+    }
+    return found;
+  }
+
+  private boolean seekInPartition(EntryCursor source, byte[] rowBound) throws IOException {
+    beyond.clear();
+    beyond.put(partition.bytes, 0, partition.length);
+    beyond.put(rowBound);
+    return source.seekAtOrAfter(beyond.bytes, beyond.length);
+  }
+
   /**
    * Returns whether only one source has the partition, and it has no deletions of ranges or of the
    * partition.
    */
   public boolean hasOnlySourceOfRows() {
-    return takerCount == 1 && onlySource().keyLength != partition.length;
+    return takerCount == 1 && onlySource().isOfRow();
   }
 
   /** The source of such a partition. It is at the first row; {@link #nextOfOnlySource} moves it. */
@@ -225,10 +259,7 @@ public final class PartitionWalk {
       takerCount--;
       boolean onEntry = !loaded || rows[i].onEntry();
       if (onEntry && inPartition(sources[i])) {
-        beyond.clear();
-        beyond.put(partition.bytes, 0, partition.length);
-        beyond.put(BEYOND_PARTITION);
-        onEntry = sources[i].seekAtOrAfter(beyond.bytes, beyond.length);
+        onEntry = seekInPartition(sources[i], RowKeys.HIGHEST);
       }
       stand(i, onEntry);
     }

@@ -9,9 +9,25 @@ import java.util.Arrays;
  *
  * @param key partition key; empty for a position before all partitions of the token
  * @param afterRow row key; empty for the start of the partition
+ * @param fromCell the key of the first cell of {@code afterRow} that is still to be read; empty if
+ *     all of that row was read
  */
-public record RangePosition(long token, byte[] key, byte[] afterRow)
+public record RangePosition(long token, byte[] key, byte[] afterRow, byte[] fromCell)
     implements Comparable<RangePosition> {
+
+  /** The position after a whole row. */
+  public RangePosition(long token, byte[] key, byte[] afterRow) {
+    this(token, key, afterRow, RowKeys.LOWEST);
+  }
+
+  public boolean isInPartitionOf(RangePosition other) {
+    return token == other.token && Arrays.equals(key, other.key);
+  }
+
+  /** Returns whether a read from here continues a row that is read in parts. */
+  public boolean isInsideRow() {
+    return fromCell.length > 0;
+  }
 
   /** The position before all partitions of a token. */
   public static RangePosition startOf(long token) {
@@ -31,7 +47,13 @@ public record RangePosition(long token, byte[] key, byte[] afterRow)
   @Override
   public int compareTo(RangePosition other) {
     int order = comparePartitions(token, key, other.token, other.key);
-    return order != 0 ? order : Arrays.compareUnsigned(afterRow, other.afterRow);
+    if (order == 0) {
+      order = Arrays.compareUnsigned(afterRow, other.afterRow);
+    }
+    if (order == 0) {
+      order = Boolean.compare(other.isInsideRow(), isInsideRow());
+    }
+    return order != 0 ? order : Arrays.compareUnsigned(fromCell, other.fromCell);
   }
 
   /** Compares partitions by token, then by length of the key, then by key. */

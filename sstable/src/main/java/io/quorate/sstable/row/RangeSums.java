@@ -1,12 +1,15 @@
 package io.quorate.sstable.row;
 
+import io.quorate.sstable.row.FragmentReader.Entry;
+import java.util.Arrays;
+
 /**
  * Checksums of the rows in a token range. Replicas compare them instead of the rows. The range is
  * divided into parts of equal width, and each part has its own checksum. So only the parts that
  * differ have to be read.
  *
- * <p>A checksum is the sum of the hashes of all rows and deletions. It consists of two sums modulo
- * 2^64. The order of the rows and the size of the pages make no difference.
+ * <p>A checksum is the sum of the hashes of all cells, heads of rows and deletions. It consists of
+ * two sums modulo 2^64. The order of the rows and the size of the pages make no difference.
  *
  * <p>A page can end inside a range tombstone, which then appears in two pages. To count it once,
  * the hash of its start is added, and the hash of its end is subtracted. The end in the first page
@@ -27,7 +30,8 @@ public final class RangeSums {
   private final long[] high = new long[PARTS];
   private final long[] low = new long[PARTS];
   private final FragmentReader reader = new FragmentReader();
-  private final ByteWriter deletion = new ByteWriter(64);
+  private final RowReader row = new RowReader();
+  private final ByteWriter hashed = new ByteWriter(64);
 
   /**
    * @param leftOut the data that was left out of the rows. Deletions of partitions and ranges are
@@ -42,10 +46,15 @@ public final class RangeSums {
   /**
    * Adds rows and deletions of a partition.
    *
-   * @param isContinued whether an earlier page had the first rows of the partition. Its static row
-   *     and its deletion were added with them
+   * @param pageStart the start of the page. An earlier page had the data before it, some of which
+   *     the fragment repeats: the deletions that cover its first cells, and the static row
    */
-  public void add(long token, byte[] key, byte[] fragment, boolean isContinued) {
+  public void add(long token, byte[] key, byte[] fragment, RangePosition pageStart) {
+    boolean isContinued =
+        pageStart.isInsidePartition()
+            && token == pageStart.token()
+            && Arrays.equals(key, pageStart.key());
+    byte[] fromCell = isContinued ? pageStart.fromCell() : RowKeys.LOWEST;
     int part = (int) Long.divideUnsigned(token - range.first(), width);
     Digest partition = Digest.of(key);
     reader.reset(fragment);
@@ -53,24 +62,35 @@ public final class RangeSums {
     if (!whole.isNone() && !isContinued && !leftOut.drops(whole)) {
       add(part, partition, end(key, 0, 0, whole.timestampMicros(), whole.localSeconds()), 1);
     }
-    while (true) {
-      switch (reader.next()) {
-        case END -> {
-          return;
+    for (Entry entry = reader.next(); entry != Entry.END; entry = reader.next()) {
+      if (entry == Entry.ROW) {
+        if (!isContinued || fromCell.length > 0 || !reader.isStaticRow()) {
+          addRow(part, partition, fromCell);
         }
-        case ROW -> {
-          if (!isContinued || !reader.isStaticRow()) {
-            int offset = reader.keyOffset();
-            int length = reader.bodyOffset() + reader.bodyLength() - offset;
-            add(part, partition, Digest.of(reader.bytes(), offset, length), 1);
-          }
-        }
-        case RANGE_TOMBSTONE -> {
-          if (!leftOut.drops(reader.timestampMicros(), reader.localSeconds())) {
-            add(part, partition, rangeEnd(reader.keyOffset(), reader.keyLength()), 1);
-            add(part, partition, rangeEnd(reader.rangeEndOffset(), reader.rangeEndLength()), -1);
-          }
-        }
+      } else if (fromCell.length == 0
+          && !leftOut.drops(reader.timestampMicros(), reader.localSeconds())) {
+        add(part, partition, rangeEnd(reader.keyOffset(), reader.keyLength()), 1);
+        add(part, partition, rangeEnd(reader.rangeEndOffset(), reader.rangeEndLength()), -1);
+      }
+    }
+  }
+
+  /** Adds the head and each cell alone, because replicas may end their pages at other cells. */
+  private void addRow(int part, Digest partition, byte[] fromCell) {
+    byte[] bytes = reader.bytes();
+    Digest rowKey = Digest.of(bytes, reader.keyOffset(), reader.keyLength());
+    Digest ofRow =
+        new Digest(mix(partition.high()) ^ rowKey.high(), mix(partition.low()) ^ rowKey.low());
+    reader.row(row);
+    if (fromCell.length == 0 && (row.hasLiveness() || row.hasDeletion())) {
+      hashed.clear();
+      hashed.putByte(row.flags() | ~RowReader.OF_HEAD);
+      hashed.put(bytes, reader.bodyOffset() + 1, row.position - reader.bodyOffset() - 1);
+      add(part, ofRow, Digest.of(hashed.bytes, 0, hashed.length), 1);
+    }
+    for (int start = row.position; row.nextCell(); start = row.position) {
+      if (CellKeys.compare(row, fromCell) >= 0) {
+        add(part, ofRow, Digest.of(bytes, start, row.position - start), 1);
       }
     }
   }
@@ -80,11 +100,11 @@ public final class RangeSums {
   }
 
   private Digest end(byte[] bytes, int offset, int length, long micros, long localSeconds) {
-    deletion.clear();
-    deletion.putLong(micros);
-    deletion.putLong(localSeconds);
-    deletion.put(bytes, offset, length);
-    return Digest.of(deletion.bytes, 0, deletion.length);
+    hashed.clear();
+    hashed.putLong(micros);
+    hashed.putLong(localSeconds);
+    hashed.put(bytes, offset, length);
+    return Digest.of(hashed.bytes, 0, hashed.length);
   }
 
   /** Adds a hash that depends on the partition and on the entry. */

@@ -11,19 +11,17 @@ public record RangeTombstone(byte[] start, byte[] end, Deletion deletion) {
 
   /**
    * Brings ranges into canonical form: disjoint, sorted, and adjacent ones with the same deletion
-   * joined. Ranges that {@code floor}, the deletion of the partition, covers are removed. The
-   * method goes through all bounds and keeps the deletions that are open at each of them.
+   * joined. The method goes through all bounds and keeps the deletions that are open at each of
+   * them.
    */
-  static List<RangeTombstone> canonical(List<RangeTombstone> ranges, Deletion floor) {
-    if (ranges.isEmpty() || (ranges.size() == 1 && ranges.getFirst().deletion.supersedes(floor))) {
+  static List<RangeTombstone> canonical(List<RangeTombstone> ranges) {
+    if (ranges.size() < 2) {
       return ranges;
     }
     TreeMap<byte[], List<RangeTombstone>> bounds = new TreeMap<>(Arrays::compareUnsigned);
     for (RangeTombstone range : ranges) {
-      if (range.deletion.supersedes(floor)) {
-        bounds.computeIfAbsent(range.start, bound -> new ArrayList<>()).add(range);
-        bounds.computeIfAbsent(range.end, bound -> new ArrayList<>()).add(range);
-      }
+      bounds.computeIfAbsent(range.start, bound -> new ArrayList<>()).add(range);
+      bounds.computeIfAbsent(range.end, bound -> new ArrayList<>()).add(range);
     }
     List<RangeTombstone> canonical = new ArrayList<>();
     TreeMap<Deletion, Integer> open = new TreeMap<>();
@@ -75,41 +73,22 @@ public record RangeTombstone(byte[] start, byte[] end, Deletion deletion) {
     return RowKeys.compare(candidate.end, bytes, offset, length) > 0 ? candidate : null;
   }
 
-  /** The parts of canonical ranges inside the slices and inside {@code [from, to)}. */
-  static List<RangeTombstone> within(
-      List<RangeTombstone> ranges, List<Slice> slices, byte[] from, byte[] to) {
-    if (ranges.isEmpty()) {
-      return ranges;
-    }
-    List<RangeTombstone> parts = new ArrayList<>();
-    int first = 0;
-    for (Slice slice : slices) {
-      byte[] low = greater(slice.start(), from);
-      byte[] high = lesser(slice.end(), to);
-      // Both lists are sorted, so a range that ends before this slice is before all later ones.
-      while (first < ranges.size() && Arrays.compareUnsigned(ranges.get(first).end, low) <= 0) {
-        first++;
-      }
-      for (int i = first; i < ranges.size(); i++) {
-        RangeTombstone range = ranges.get(i);
-        if (Arrays.compareUnsigned(range.start, high) >= 0) {
-          break;
-        }
-        byte[] start = greater(low, range.start);
-        byte[] end = lesser(high, range.end);
-        if (Arrays.compareUnsigned(start, end) < 0) {
-          parts.add(new RangeTombstone(start, end, range.deletion));
-        }
-      }
-    }
-    return parts.size() < 2 ? parts : canonical(parts, Deletion.NONE);
+  /** Returns this range joined with the next one; null unless they are adjacent and alike. */
+  public @Nullable RangeTombstone joined(RangeTombstone next) {
+    return deletion.equals(next.deletion) && Arrays.equals(end, next.start)
+        ? new RangeTombstone(start, next.end, deletion)
+        : null;
   }
 
-  private static byte[] greater(byte[] left, byte[] right) {
-    return Arrays.compareUnsigned(left, right) >= 0 ? left : right;
+  /** Returns the part of this range in {@code [from, to)}; null if there is none. */
+  @Nullable RangeTombstone within(byte[] from, byte[] to) {
+    byte[] low = RowKeys.greater(start, from);
+    byte[] high = RowKeys.lesser(end, to);
+    return Arrays.compareUnsigned(low, high) < 0 ? new RangeTombstone(low, high, deletion) : null;
   }
 
-  private static byte[] lesser(byte[] left, byte[] right) {
-    return Arrays.compareUnsigned(left, right) <= 0 ? left : right;
+  /** Returns about the size of the range in a fragment. */
+  long sizeBytes() {
+    return 16L + start.length + end.length;
   }
 }

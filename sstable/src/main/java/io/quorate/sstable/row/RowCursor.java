@@ -2,6 +2,7 @@ package io.quorate.sstable.row;
 
 import java.io.IOException;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A cursor over the rows of one partition. After a move has returned true, the fields have the
@@ -15,6 +16,12 @@ public abstract class RowCursor {
   protected int bodyOffset;
   protected int bodyLength;
 
+  /** True if the cells of the row are in pieces ({@link RowPieces}). */
+  boolean isSplit;
+
+  /** As {@link FragmentReader#knownBelow}: null unless the row is partial. */
+  byte @Nullable [] knownBelow;
+
   /** Moves to the first row whose key is not below {@code bound}. */
   public abstract boolean seekAtOrAfter(byte[] bound) throws IOException;
 
@@ -24,6 +31,21 @@ public abstract class RowCursor {
   public abstract boolean next() throws IOException;
 
   public abstract boolean previous() throws IOException;
+
+  /** Makes the next piece of a split row the body. Returns false after the last one. */
+  boolean nextPiece() throws IOException {
+    return false;
+  }
+
+  /** Makes the first piece the body that may have cells from a bound on; false if there is none. */
+  boolean seekPiece(byte[] cellBound) throws IOException {
+    return false;
+  }
+
+  /** Upper bound of the timestamps in the pieces of split rows. */
+  long newestPieceMicros() {
+    return newestMicros();
+  }
 
   /** Upper bound of the timestamps in the source of the rows. */
   public long newestMicros() {

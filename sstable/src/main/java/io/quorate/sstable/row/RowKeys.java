@@ -4,9 +4,9 @@ import java.util.Arrays;
 
 /**
  * The keys of rows inside a partition: byte strings in unsigned lexicographic order. The static row
- * has the key {@code 0x01}. Keys of regular rows begin with a byte in {@code 0x40..0xFE}. A bound
- * is any byte string; a range contains its start but not its end. To end a range after all keys
- * with a prefix, append {@code 0xFF} to the prefix.
+ * has the key {@code 0x01}. Keys of regular rows begin with a byte in {@code 0x40..0xFE}. No key is
+ * a prefix of another one. A bound is any byte string; a range contains its start but not its end.
+ * To end a range after all keys with a prefix, append {@code 0xFF} to the prefix.
  */
 public final class RowKeys {
   static final byte[] STATIC = {1};
@@ -56,7 +56,19 @@ public final class RowKeys {
     return bound;
   }
 
+  public static byte[] after(byte[] key) {
+    return after(key, 0, key.length);
+  }
+
   public static int compare(byte[] left, byte[] bytes, int offset, int length) {
     return Arrays.compareUnsigned(left, 0, left.length, bytes, offset, offset + length);
+  }
+
+  static byte[] greater(byte[] left, byte[] right) {
+    return Arrays.compareUnsigned(left, right) >= 0 ? left : right;
+  }
+
+  static byte[] lesser(byte[] left, byte[] right) {
+    return Arrays.compareUnsigned(left, right) <= 0 ? left : right;
   }
 }

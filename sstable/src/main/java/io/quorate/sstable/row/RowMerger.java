@@ -1,6 +1,7 @@
 package io.quorate.sstable.row;
 
-import java.util.Arrays;
+import io.quorate.environment.Invariant;
+import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,15 +29,18 @@ import org.jspecify.annotations.Nullable;
  * merging is commutative, associative and idempotent: replicas that have seen the same updates, in
  * any order and any number of times, hold the same bytes.
  *
- * <p>The result stands in {@link #bytes} until the next merge. Reused, not thread-safe.
+ * <p>Of a large row only a part is merged at a time, or only the wanted cells ({@link
+ * CellSelection}). The result stands in {@link #bytes} until the next merge. Reused, not
+ * thread-safe.
  */
 public final class RowMerger {
   /** A time before every expiry. */
   public static final long NEVER_SECONDS = 0;
 
-  private RowReader[] sources = {new RowReader(), new RowReader()};
-  private boolean[] atCell = new boolean[2];
-  private int sourceCount;
+  /** A row that shows no live cell yet is read on, up to this multiple of its first bytes. */
+  private static final int DEAD_CELLS_FACTOR = 16;
+
+  private final CellMerger cells = new CellMerger();
   private final ByteWriter merged = new ByteWriter(512);
   private final RowWriter writer = new RowWriter(merged);
 
@@ -47,22 +51,71 @@ public final class RowMerger {
   /** True if the merged row is visible at {@code nowSeconds}. */
   boolean live;
 
+  /** As {@link FragmentReader#knownBelow}: null unless the merged row is partial. */
+  byte @Nullable [] knownBelow;
+
+  private CellSelection selection = CellSelection.WHOLE;
+
+  /** The size up to which cells are kept although they are not wanted. */
+  private int firstBytes = Integer.MAX_VALUE;
+
+  /** The size of the wanted cells that is too much; of a part, the size of the visited cells. */
+  private long mostBytes = Long.MAX_VALUE;
+
+  /** The size of all versions; very large if one of them is stored in pieces, or is partial. */
+  private long sourceBytes;
+
+  /** Sets the limits for the rows that are merged from now on. */
+  void limit(CellSelection selection, int firstBytes, long mostBytes) {
+    if (this.selection != selection) {
+      this.selection = selection;
+    }
+    this.firstBytes = firstBytes;
+    this.mostBytes = mostBytes;
+  }
+
   public void begin() {
-    sourceCount = 0;
+    cells.begin();
+    sourceBytes = 0;
+    knownBelow = null;
   }
 
   public void add(byte[] body, int bodyOffset, int bodyLength) {
-    if (sourceCount == sources.length) {
-      sources = Arrays.copyOf(sources, 2 * sourceCount);
-      for (int i = sourceCount; i < sources.length; i++) {
-        sources[i] = new RowReader();
-      }
-      atCell = new boolean[sources.length];
+    add(body, bodyOffset, bodyLength, null);
+  }
+
+  /** Adds the row at which a cursor is. The merge moves the cursor through the row's pieces. */
+  void add(RowCursor row) {
+    add(row.bodyBytes, row.bodyOffset, row.bodyLength, row.isSplit ? row : null);
+    byte[] known = row.knownBelow;
+    if (known != null) {
+      knownBelow = knownBelow == null ? known : RowKeys.lesser(knownBelow, known);
     }
-    sources[sourceCount++].reset(body, bodyOffset, bodyLength);
+    if (known != null || row.isSplit) {
+      sourceBytes += 1L << Integer.SIZE;
+    }
+  }
+
+  private void add(byte[] body, int bodyOffset, int bodyLength, @Nullable RowCursor split) {
+    cells.add(body, bodyOffset, bodyLength, split);
+    sourceBytes += bodyLength;
     bytes = body;
     offset = bodyOffset;
     length = bodyLength;
+  }
+
+  /** Merges two bodies. Nothing expires. */
+  public void merge(
+      byte[] one, int oneOffset, int oneLength, byte[] other, int otherOffset, int otherLength) {
+    begin();
+    add(one, oneOffset, oneLength);
+    add(other, otherOffset, otherLength);
+    try {
+      Invariant.check(
+          merge(Deletion.NONE, NEVER_SECONDS, Purge.NONE), "a merged row says what its parts said");
+    } catch (IOException e) {
+      throw new Invariant.Broken("rows in memory failed to read: " + e);
+    }
   }
 
   /**
@@ -71,28 +124,61 @@ public final class RowMerger {
    * @param cover the deletion of the partition or of a range that covers the row
    * @param nowSeconds values that expire up to this time have expired
    * @param purge data that is left out after it has been applied
-   * @return whether anything is left of the row
+   * @return whether anything is left of the row. That is so for every partial row
    */
-  public boolean merge(Deletion cover, long nowSeconds, Purge purge) {
-    if (sourceCount == 1 && cover.isNone() && purge.isNone()) {
-      int flags = sources[0].flags();
-      if ((flags & RowReader.HAS_EXPIRING) == 0 || nowSeconds == NEVER_SECONDS) {
-        live = sources[0].isLive(nowSeconds);
+  public boolean merge(Deletion cover, long nowSeconds, Purge purge) throws IOException {
+    boolean isSmall = sourceBytes <= firstBytes && selection.from().length == 0;
+    if (isSmall && cells.sourceCount() == 1 && cover.isNone() && purge.isNone()) {
+      RowReader only = cells.source(0);
+      if ((only.flags() & RowReader.HAS_EXPIRING) == 0 || nowSeconds == NEVER_SECONDS) {
+        live = only.isLive(nowSeconds);
         return true;
       }
     }
-    merged.clear();
-    writer.begin();
-    live = false;
+    beginBody();
     Deletion covering = mergeDeletion(cover, purge);
     mergeLiveness(covering, nowSeconds, purge);
     long keyMicros = mergeOriginalKey(covering, purge);
-    mergeCells(covering, nowSeconds, purge);
-    boolean remains = writer.end() && !(writer.hasOnlyOriginalKey() && purge.drops(keyMicros, 0));
+    cells.start(covering);
+    if (isSmall) {
+      mergeAllCells(nowSeconds, purge);
+    } else {
+      skipToPart(nowSeconds, purge);
+      mergeSomeCells(nowSeconds, purge);
+    }
+    return (endBody() && !(writer.hasOnlyOriginalKey() && purge.drops(keyMicros, 0)))
+        || knownBelow != null;
+  }
+
+  /** Merges the next part of a row that is merged in parts. The body has only cells. */
+  void mergeNextPart(long nowSeconds, Purge purge) throws IOException {
+    knownBelow = null;
+    beginBody();
+    mergeSomeCells(nowSeconds, purge);
+    endBody();
+  }
+
+  /** Lets the next part begin with a column, which may have been merged before. */
+  void rewindTo(int columnId) throws IOException {
+    cells.rewindTo(columnId);
+  }
+
+  private void beginBody() {
+    merged.clearAndShrink();
+    writer.begin();
+    live = false;
+  }
+
+  /** Returns false if the body is empty. Then it has its flags only. */
+  private boolean endBody() {
+    boolean hasContent = writer.end();
+    if (!hasContent) {
+      merged.putByte(0);
+    }
     bytes = merged.bytes;
     offset = 0;
     length = merged.length;
-    return remains;
+    return hasContent;
   }
 
   /**
@@ -116,8 +202,8 @@ public final class RowMerger {
 
   private Deletion mergeDeletion(Deletion cover, Purge purge) {
     Deletion greatest = Deletion.NONE;
-    for (int i = 0; i < sourceCount; i++) {
-      RowReader source = sources[i];
+    for (int i = 0; i < cells.sourceCount(); i++) {
+      RowReader source = cells.source(i);
       if (source.hasDeletion()) {
         greatest =
             greatest.or(
@@ -134,10 +220,10 @@ public final class RowMerger {
   }
 
   private void mergeLiveness(Deletion covering, long nowSeconds, Purge purge) {
-    RowReader best = sources[0];
-    for (int i = 1; i < sourceCount; i++) {
-      if (compareLiveness(sources[i], best) > 0) {
-        best = sources[i];
+    RowReader best = cells.source(0);
+    for (int i = 1; i < cells.sourceCount(); i++) {
+      if (compareLiveness(cells.source(i), best) > 0) {
+        best = cells.source(i);
       }
     }
     if (!best.hasLiveness()
@@ -167,12 +253,12 @@ public final class RowMerger {
 
   /** Returns the timestamp of the original key that wins. */
   private long mergeOriginalKey(Deletion covering, Purge purge) {
-    RowReader best = sources[0];
+    RowReader best = cells.source(0);
     long livenessMicros = best.livenessTimestampMicros();
-    for (int i = 1; i < sourceCount; i++) {
-      livenessMicros = Math.max(livenessMicros, sources[i].livenessTimestampMicros());
-      if (RowReader.compareOriginalKeys(sources[i], best) > 0) {
-        best = sources[i];
+    for (int i = 1; i < cells.sourceCount(); i++) {
+      livenessMicros = Math.max(livenessMicros, cells.source(i).livenessTimestampMicros());
+      if (RowReader.compareOriginalKeys(cells.source(i), best) > 0) {
+        best = cells.source(i);
       }
     }
     long micros = best.originalKeyMicros();
@@ -182,26 +268,70 @@ public final class RowMerger {
     return micros;
   }
 
-  private void mergeCells(Deletion covering, long nowSeconds, Purge purge) {
-    for (int i = 0; i < sourceCount; i++) {
-      atCell[i] = sources[i].nextCell();
+  private void mergeAllCells(long nowSeconds, Purge purge) throws IOException {
+    for (RowReader cell = cells.winner(); cell != null; cell = cells.winner()) {
+      take(cell, nowSeconds, purge);
     }
-    int complexColumnId = -1;
-    long complexTimestampMicros = RowReader.NO_TIMESTAMP;
-    for (RowReader cell = nextWinner(); cell != null; cell = nextWinner()) {
-      boolean covered =
-          covering.covers(cell.timestampMicros())
-              || (cell.columnId() == complexColumnId
-                  && cell.timestampMicros() <= complexTimestampMicros);
-      if (cell.isComplexDeletion()) {
-        complexColumnId = cell.columnId();
-        complexTimestampMicros = cell.timestampMicros();
-      }
-      if (!covered) {
-        write(cell, nowSeconds, purge);
-      }
-      passWinner(cell);
+  }
+
+  private void take(RowReader cell, long nowSeconds, Purge purge) throws IOException {
+    if (!cells.isCovered(cell)) {
+      write(cell, nowSeconds, purge);
     }
+    cells.pass(cell);
+  }
+
+  /** Skips the cells of earlier parts, except a complex deletion that covers this part too. */
+  private void skipToPart(long nowSeconds, Purge purge) throws IOException {
+    byte[] from = selection.from();
+    if (from.length > 0) {
+      cells.skipTo(CellKeys.columnOf(from));
+      RowReader first = cells.winner();
+      if (first != null && first.isComplexDeletion() && CellKeys.compare(first, from) < 0) {
+        take(first, nowSeconds, purge);
+      }
+      cells.skipTo(from);
+    }
+  }
+
+  /** Merges the first cells, and after them the wanted ones. */
+  private void mergeSomeCells(long nowSeconds, Purge purge) throws IOException {
+    long visitedBytes = 0;
+    for (RowReader cell = cells.winner(); cell != null; cell = cells.winner()) {
+      if (!selection.wants(cell) && isLeftOut(cell, visitedBytes)) {
+        byte[] next = selection.nextAfter(cell);
+        if (next == null) {
+          return;
+        }
+        cells.skipTo(next);
+      } else if (merged.length >= mostBytes && !selection.isInParts() && !cells.isCovered(cell)) {
+        beginBody();
+        knownBelow = RowKeys.LOWEST;
+        return;
+      } else {
+        visitedBytes += Long.BYTES + cell.pathLength() + cell.valueLength();
+        take(cell, nowSeconds, purge);
+      }
+    }
+  }
+
+  /** Returns whether a cell that is not wanted comes after the first cells, and notes their end. */
+  private boolean isLeftOut(RowReader cell, long visitedBytes) {
+    if (knownBelow != null && CellKeys.compare(cell, knownBelow) >= 0) {
+      return true;
+    }
+    long bytesWithCell = (long) merged.length + cell.pathLength() + cell.valueLength();
+    boolean isFull = bytesWithCell > firstBytes && !cells.isCovered(cell);
+    boolean ends =
+        selection.isInParts()
+            ? visitedBytes > 0 && (isFull || visitedBytes >= mostBytes)
+            : isFull
+                && (live
+                    || merged.length >= Math.min((long) DEAD_CELLS_FACTOR * firstBytes, mostBytes));
+    if (ends) {
+      knownBelow = CellKeys.of(cell);
+    }
+    return ends;
   }
 
   private void write(RowReader cell, long nowSeconds, Purge purge) {
@@ -233,69 +363,5 @@ public final class RowMerger {
 
   public int length() {
     return length;
-  }
-
-  /**
-   * Of the next cells of all sources, the winner among those with the least column and path; null
-   * when no cell is left.
-   */
-  private @Nullable RowReader nextWinner() {
-    RowReader winner = null;
-    for (int i = 0; i < sourceCount; i++) {
-      if (!atCell[i]) {
-        continue;
-      }
-      RowReader candidate = sources[i];
-      if (winner == null) {
-        winner = candidate;
-        continue;
-      }
-      int order = RowReader.compareCells(candidate, winner);
-      if (order < 0 || (order == 0 && compareWeight(candidate, winner) > 0)) {
-        winner = candidate;
-      }
-    }
-    return winner;
-  }
-
-  /** Advances all sources that are at the winner's cell. The winner is advanced last. */
-  private void passWinner(RowReader winner) {
-    int winnerIndex = -1;
-    for (int i = 0; i < sourceCount; i++) {
-      if (sources[i] == winner) {
-        winnerIndex = i;
-      } else if (atCell[i] && RowReader.compareCells(sources[i], winner) == 0) {
-        atCell[i] = sources[i].nextCell();
-      }
-    }
-    atCell[winnerIndex] = winner.nextCell();
-  }
-
-  /**
-   * Compares two values, tombstones or complex deletions of the same cell. The greater one wins.
-   */
-  private static int compareWeight(RowReader left, RowReader right) {
-    if (left.timestampMicros() != right.timestampMicros()) {
-      return Long.compare(left.timestampMicros(), right.timestampMicros());
-    }
-    if (left.isTombstone() != right.isTombstone()) {
-      return left.isTombstone() ? 1 : -1;
-    }
-    if (left.isTombstone() || left.isComplexDeletion()) {
-      return Long.compare(left.localSeconds(), right.localSeconds());
-    }
-    if (left.expiresAtSeconds() != right.expiresAtSeconds()) {
-      return Long.compare(left.expiresAtSeconds(), right.expiresAtSeconds());
-    }
-    if (left.ttlSeconds() != right.ttlSeconds()) {
-      return Integer.compare(right.ttlSeconds(), left.ttlSeconds());
-    }
-    return Arrays.compareUnsigned(
-        left.bytes,
-        left.valueOffset(),
-        left.valueOffset() + left.valueLength(),
-        right.bytes,
-        right.valueOffset(),
-        right.valueOffset() + right.valueLength());
   }
 }

@@ -13,11 +13,12 @@ import java.util.Arrays;
  *       | [ttlSeconds u32 | expiresAtSeconds u32]          if LIVENESS_EXPIRES
  *       | [deletionTimestamp i64 | localSeconds u32]       if DELETION
  *       | [keyTimestamp i64 | length uvarint | bytes]      if ORIGINAL_KEY
+ *       | [rowKeyLength uvarint]                           if PIECE
  *       | cells to the end
  *   flags: 1 LIVENESS, 2 LIVENESS_EXPIRES, 4 DELETION,
  *          8 HAS_EXPIRING (some cell expires), 16 HAS_TOMBSTONES (some cell is a tombstone or a
  *          complex deletion); these two let a reader judge a row without its cells.
- *          128 ORIGINAL_KEY
+ *          32 PIECE, 64 SPLIT (only in memtables and SSTables; see RowPieces), 128 ORIGINAL_KEY
  * Cell := columnId uvarint | flags u8
  *       | [timestamp i64]                                  unless ROW_TIMESTAMP
  *       | [ttlSeconds u32 | expiresAtSeconds u32]          if EXPIRING
@@ -42,7 +43,12 @@ public final class RowReader extends ByteReader {
   static final int DELETION = 4;
   static final int HAS_EXPIRING = 8;
   static final int HAS_TOMBSTONES = 16;
+  static final int PIECE = 32;
+  static final int SPLIT = 64;
   static final int ORIGINAL_KEY = 128;
+
+  /** The flags that describe the head. */
+  static final int OF_HEAD = LIVENESS | LIVENESS_EXPIRES | DELETION | ORIGINAL_KEY;
 
   static final int TOMBSTONE = 1;
   static final int EXPIRING = 2;
@@ -62,6 +68,7 @@ public final class RowReader extends ByteReader {
   private long originalKeyMicros;
   private int originalKeyOffset;
   private int originalKeyLength;
+  private int cellsOffset;
 
   private int columnId;
   private int cellFlags;
@@ -78,8 +85,7 @@ public final class RowReader extends ByteReader {
   public RowReader reset(byte[] source, int offset, int length) {
     over(source, offset, length);
     flags = readByte();
-    if ((flags & ~ORIGINAL_KEY) >= 32
-        || (flags & (LIVENESS | LIVENESS_EXPIRES)) == LIVENESS_EXPIRES) {
+    if ((flags & (LIVENESS | LIVENESS_EXPIRES)) == LIVENESS_EXPIRES) {
       throw new MalformedException("row flags " + flags + " at " + offset);
     }
     livenessTimestampMicros = (flags & LIVENESS) != 0 ? readTimestamp() : NO_TIMESTAMP;
@@ -103,8 +109,32 @@ public final class RowReader extends ByteReader {
       originalKeyOffset = position;
       position += originalKeyLength;
     }
+    if ((flags & PIECE) != 0) {
+      readUvarint();
+    }
+    cellsOffset = position;
     columnId = -1;
     return this;
+  }
+
+  /** Moves before the first cell again. */
+  void rewind() {
+    position = cellsOffset;
+  }
+
+  /** Returns whether the value of an entry is the head or a piece of a split row. */
+  public static boolean isOfSplitRow(byte[] value, int offset) {
+    return (value[offset] & (SPLIT | PIECE)) != 0;
+  }
+
+  /** Returns whether the value of an entry continues the row of the entry before. */
+  public static boolean isPiece(byte[] value, int offset) {
+    return (value[offset] & PIECE) != 0;
+  }
+
+  /** Returns whether the row has a liveness, a deletion or an original key. */
+  public boolean hasHead() {
+    return (flags & OF_HEAD) != 0;
   }
 
   /** Moves to the next cell or complex deletion; false at the end. */

@@ -56,6 +56,26 @@ final class RowWriter {
     lastPathLength = 0;
   }
 
+  /** Begins a piece of a row ({@link RowPieces}). It has only cells. */
+  void beginPiece(int rowKeyLength) {
+    begin();
+    headWritten = true;
+    out.putByte(RowReader.PIECE);
+    out.putUvarint(rowKeyLength);
+  }
+
+  /** Writes the liveness, the deletion and the original key of a row. */
+  void copyHead(RowReader row) {
+    if (row.hasLiveness()) {
+      liveness(
+          row.livenessTimestampMicros(), row.livenessTtlSeconds(), row.livenessExpiresAtSeconds());
+    }
+    if (row.hasDeletion()) {
+      deletion(row.deletionTimestampMicros(), row.deletionLocalSeconds());
+    }
+    copyOriginalKey(row);
+  }
+
   void liveness(long timestampMicros, int ttlSeconds, long expiresAtSeconds) {
     Invariant.check(!headWritten, "a row's liveness comes before its cells");
     Invariant.check(timestampMicros != RowReader.NO_TIMESTAMP, "a timestamp in range");

@@ -1,10 +1,15 @@
 package io.quorate.sstable.row;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 
-/** A range of row keys, from {@code start}, inclusive, to {@code end}, exclusive. */
+/**
+ * A range of row keys or of {@link CellKeys}, from {@code start}, inclusive, to {@code end},
+ * exclusive.
+ */
 public record Slice(byte[] start, byte[] end) {
 
   /** All regular rows. */
@@ -31,6 +36,22 @@ public record Slice(byte[] start, byte[] end) {
   public boolean contains(byte[] bytes, int offset, int length) {
     return RowKeys.compare(start, bytes, offset, length) <= 0
         && RowKeys.compare(end, bytes, offset, length) > 0;
+  }
+
+  /** Returns sorted, disjoint slices that contain the same keys as some others. */
+  public static List<Slice> union(List<Slice> slices) {
+    List<Slice> sorted = new ArrayList<>(slices);
+    sorted.sort(Comparator.comparing(Slice::start, Arrays::compareUnsigned));
+    List<Slice> union = new ArrayList<>();
+    for (Slice slice : sorted) {
+      Slice last = union.isEmpty() ? null : union.getLast();
+      if (last == null || Arrays.compareUnsigned(last.end, slice.start) < 0) {
+        union.add(slice);
+      } else if (Arrays.compareUnsigned(last.end, slice.end) < 0) {
+        union.set(union.size() - 1, new Slice(last.start, slice.end));
+      }
+    }
+    return union;
   }
 
   /** Checks that slices are in order and do not overlap. */

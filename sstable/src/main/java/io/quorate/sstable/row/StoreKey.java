@@ -7,12 +7,14 @@ import java.util.Arrays;
  * order.
  *
  * <pre>
- * StoreKey := partition | rowKey
+ * StoreKey := partition                              the head of the partition (PartitionHead)
+ *           | partition | 00 | end of the range      a range tombstone (StoredRanges)
+ *           | partition | rowKey                     a row
+ *           | partition | rowKey | 00 | cellKey      a piece of a large row (RowPieces)
  *   partition := token i64 with its sign bit flipped | keyLength u16 | key
  * </pre>
  *
- * <p>The key of the partition's head ({@link PartitionHead}) has an empty row key. Among partitions
- * with the same token, the one with the shorter key comes first.
+ * <p>Among partitions with the same token, the one with the shorter key comes first.
  */
 public final class StoreKey {
   /** The offset of the partition key. */
@@ -48,8 +50,21 @@ public final class StoreKey {
     return KEY_OFFSET + ByteReader.unsignedShortAt(bytes, offset + 8);
   }
 
-  public static boolean isHead(byte[] bytes, int offset, int length) {
-    return partitionLength(bytes, offset) == length;
+  /** Returns whether a key is that of a row, or of a piece of one. */
+  public static boolean isOfRow(byte[] bytes, int offset, int length) {
+    int partitionLength = partitionLength(bytes, offset);
+    return length > partitionLength && bytes[offset + partitionLength] != StoredRanges.PREFIX;
+  }
+
+  /** Returns the length of the key of the row to which an entry belongs. */
+  public static int rowLength(
+      byte[] key, int keyOffset, int keyLength, byte[] value, int valueOffset) {
+    if (!RowReader.isPiece(value, valueOffset)) {
+      return keyLength;
+    }
+    ByteReader in = new ByteReader();
+    in.over(value, valueOffset + 1, value.length - valueOffset - 1);
+    return partitionLength(key, keyOffset) + in.readUvarint();
   }
 
   /**

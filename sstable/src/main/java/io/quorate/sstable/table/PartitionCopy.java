@@ -1,15 +1,19 @@
 package io.quorate.sstable.table;
 
 import io.quorate.sstable.row.ByteWriter;
+import io.quorate.sstable.row.ColumnMapping;
 import io.quorate.sstable.row.Deletion;
 import io.quorate.sstable.row.EntryCursor;
 import io.quorate.sstable.row.PartitionHead;
 import io.quorate.sstable.row.PartitionMerger;
 import io.quorate.sstable.row.PartitionWalk;
 import io.quorate.sstable.row.Purge;
+import io.quorate.sstable.row.RangeTombstone;
 import io.quorate.sstable.row.RowKeys;
 import io.quorate.sstable.row.RowMerger;
+import io.quorate.sstable.row.RowPieces;
 import io.quorate.sstable.row.RowReader;
+import io.quorate.sstable.row.StoredRanges;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -19,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Merges memtables or SSTables into new SSTables, for flushes and compaction. It can pause between
- * any two rows. Runs on one background thread at a time.
+ * any two entries. Runs on one background thread at a time.
  *
  * <p>In most compactions, most partitions are in one source only, and most rows neither delete nor
  * expire. Such rows are copied without decoding them.
@@ -33,19 +37,37 @@ public final class PartitionCopy {
   private final boolean leavesOutValues;
   private final PartitionMerger merger = new PartitionMerger();
   private final ByteWriter key = new ByteWriter(128);
-  private final ByteWriter head = new ByteWriter(128);
+  private final ByteWriter value = new ByteWriter(128);
+  private final RowPieces pieces = new RowPieces();
   private final RowMerger row = new RowMerger();
 
   /** Tombstones of the partition that are left out; null until it is needed. */
   private @Nullable Purge purgeHere;
 
+  private @Nullable ColumnMapping columns;
   private boolean begun;
-  private boolean merging;
-
-  /** True if the partition is in one source only, from which its rows are copied. */
-  private boolean copying;
-
+  private Step step = Step.NEXT_PARTITION;
   private int partitionLength;
+
+  /** The head of the partition until it is written. It says whether a range tombstone follows. */
+  private @Nullable Deletion unwrittenHead;
+
+  /** The bound up to which the range tombstones are merged. */
+  private byte[] rangesEnd = RowKeys.LOWEST;
+
+  /** The last merged range, which the next one may continue. */
+  private @Nullable RangeTombstone unwrittenRange;
+
+  /** The work with which the copy continues. */
+  private enum Step {
+    NEXT_PARTITION,
+    /** Copies rows of a partition that is in one source only. */
+    COPY_ROWS,
+    MERGE_RANGES,
+    MERGE_ROWS,
+    /** Writes the further pieces of a merged row. */
+    MERGE_PIECES
+  }
 
   /**
    * @param nowSeconds values that expire up to this time become tombstones
@@ -80,10 +102,15 @@ public final class PartitionCopy {
     this.leavesOutValues = leavesOutValues;
   }
 
+  /** Converts all rows to the columns of another table; null for no conversion. */
+  public void convertRows(@Nullable ColumnMapping mapping) {
+    columns = mapping;
+  }
+
   /**
    * Continues the copy.
    *
-   * @param pause asked after each row whether to pause
+   * @param pause asked after each entry whether to pause
    * @return whether everything was copied
    */
   public boolean copy(BooleanSupplier pause) throws IOException {
@@ -91,46 +118,48 @@ public final class PartitionCopy {
       begun = true;
       walk.seek(RowKeys.LOWEST);
     }
-    while (true) {
-      if (copying && !copyRows(pause)) {
-        return false;
+    do {
+      switch (step) {
+        case NEXT_PARTITION -> {
+          if (!walk.next()) {
+            return true;
+          }
+          if (keeps.test(walk.token())) {
+            beginPartition();
+          }
+        }
+        case COPY_ROWS -> copyRow();
+        case MERGE_RANGES -> mergeRange();
+        case MERGE_ROWS -> mergeRow();
+        case MERGE_PIECES -> mergePiece();
       }
-      if (merging && !copyMerged(pause)) {
-        return false;
-      }
-      if (!walk.next()) {
-        return true;
-      }
-      if (keeps.test(walk.token())) {
-        beginPartition();
-      }
-      // Checked at the end, so that each call advances by at least one row or partition.
-      if (pause.getAsBoolean()) {
-        return false;
-      }
-    }
+    } while (!pause.getAsBoolean());
+    return false;
   }
 
   private void beginPartition() throws IOException {
     out.beginPartition(walk.token());
     purgeHere = null;
-    copying = walk.hasOnlySourceOfRows() && !leavesOutValues;
-    if (copying) {
-      return;
+    if (walk.hasOnlySourceOfRows() && !leavesOutValues && columns == null) {
+      step = Step.COPY_ROWS;
+      copyRow();
+    } else {
+      beginMerging();
     }
-    merging = true;
+  }
+
+  /** Merges the partition from where its sources are. */
+  private void beginMerging() throws IOException {
     merger.begin(nowSeconds, purgeHere());
     walk.load(merger);
     key.clear();
     key.put(walk.partition().bytes(), 0, walk.partition().length());
     partitionLength = key.length();
-    PartitionHead kept = merger.keptHead();
-    if (!kept.isEmpty()) {
-      head.clear();
-      kept.write(head);
-      out.add(key.bytes(), 0, partitionLength, false, head.bytes(), 0, head.length());
-    }
-    merger.seekAtOrAfter(RowKeys.LOWEST);
+    merger.divideRows(Math.max(out.entryBytes(), 4 * partitionLength));
+    unwrittenHead = merger.keptDeletion();
+    rangesEnd = RowKeys.LOWEST;
+    step = Step.MERGE_RANGES;
+    mergeRange();
   }
 
   private Purge purgeHere() {
@@ -142,24 +171,23 @@ public final class PartitionCopy {
     return here;
   }
 
-  private boolean copyRows(BooleanSupplier pause) throws IOException {
+  private void copyRow() throws IOException {
     EntryCursor source = walk.onlySource();
-    do {
-      if (RowReader.isPlain(source.valueBytes(), source.valueOffset())) {
-        add(source, source.valueBytes(), source.valueOffset(), source.valueLength(), out);
-      } else {
-        row.begin();
-        row.add(source.valueBytes(), source.valueOffset(), source.valueLength());
-        if (row.merge(Deletion.NONE, nowSeconds, purgeHere())) {
-          add(source, row.bytes(), row.offset(), row.length(), out);
-        }
+    if (RowReader.isPlain(source.valueBytes(), source.valueOffset())) {
+      add(source, source.valueBytes(), source.valueOffset(), source.valueLength(), out);
+    } else if (RowReader.isOfSplitRow(source.valueBytes(), source.valueOffset())) {
+      beginMerging();
+      return;
+    } else {
+      row.begin();
+      row.add(source.valueBytes(), source.valueOffset(), source.valueLength());
+      if (row.merge(Deletion.NONE, nowSeconds, purgeHere())) {
+        add(source, row.bytes(), row.offset(), row.length(), out);
       }
-      if (!walk.nextOfOnlySource()) {
-        copying = false;
-        return true;
-      }
-    } while (!pause.getAsBoolean());
-    return false;
+    }
+    if (!walk.nextOfOnlySource()) {
+      step = Step.NEXT_PARTITION;
+    }
   }
 
   public static void add(
@@ -175,18 +203,111 @@ public final class PartitionCopy {
         length);
   }
 
-  private boolean copyMerged(BooleanSupplier pause) throws IOException {
-    while (merger.next()) {
+  private void mergeRange() throws IOException {
+    RangeTombstone range = merger.nextRange(rangesEnd);
+    if (range == null) {
+      writeRange();
+      writeHead(false);
+      merger.seekAtOrAfter(RowKeys.LOWEST);
+      step = Step.MERGE_ROWS;
+      return;
+    }
+    rangesEnd = range.end();
+    RangeTombstone joined = unwrittenRange == null ? null : unwrittenRange.joined(range);
+    if (joined != null) {
+      unwrittenRange = joined;
+    } else if (merger.keeps(range)) {
+      writeRange();
+      unwrittenRange = range;
+    }
+  }
+
+  private void writeRange() throws IOException {
+    RangeTombstone range = unwrittenRange;
+    if (range != null) {
+      unwrittenRange = null;
+      writeHead(true);
       key.setLength(partitionLength);
-      key.put(merger.keyBytes(), merger.keyOffset(), merger.keyLength());
-      RowMerger merged = merger.row();
-      out.add(
-          key.bytes(), 0, key.length(), false, merged.bytes(), merged.offset(), merged.length());
-      if (pause.getAsBoolean()) {
-        return false;
+      value.clear();
+      StoredRanges.write(range, key, value);
+      write(key, value.bytes(), 0, value.length());
+    }
+  }
+
+  private void writeHead(boolean hasRanges) throws IOException {
+    Deletion deletion = unwrittenHead;
+    unwrittenHead = null;
+    if (deletion != null && (hasRanges || !deletion.isNone())) {
+      byte[] head = new PartitionHead(deletion, hasRanges).toBytes();
+      write(key, head, 0, head.length);
+    }
+  }
+
+  private void mergeRow() throws IOException {
+    if (!merger.next()) {
+      step = Step.NEXT_PARTITION;
+      return;
+    }
+    key.setLength(partitionLength);
+    key.put(merger.keyBytes(), merger.keyOffset(), merger.keyLength());
+    RowMerger merged = merger.row();
+    if (merger.hasNextPart()) {
+      byte[] head = RowPieces.head(merged.bytes(), merged.offset(), merged.length());
+      write(key, head, 0, head.length);
+      if (columns == null) {
+        writePiece(merged.bytes(), merged.offset(), merged.length());
+        step = Step.MERGE_PIECES;
+      } else {
+        convertPieces(columns);
+      }
+    } else if (columns == null) {
+      write(key, merged.bytes(), merged.offset(), merged.length());
+    } else {
+      ByteWriter converted = columns.convert(merged.bytes(), merged.offset(), merged.length());
+      if (converted.length() > 0) {
+        write(key, converted.bytes(), 0, converted.length());
       }
     }
-    merging = false;
-    return true;
+  }
+
+  private void mergePiece() throws IOException {
+    merger.nextPart();
+    RowMerger merged = merger.row();
+    writePiece(merged.bytes(), merged.offset(), merged.length());
+    if (!merger.hasNextPart()) {
+      step = Step.MERGE_ROWS;
+    }
+  }
+
+  /** Writes the pieces of a row column by column, because the new columns have another order. */
+  private void convertPieces(ColumnMapping mapping) throws IOException {
+    RowMerger merged = merger.row();
+    for (int column : mapping.sourceColumns()) {
+      merger.firstPartOf(column);
+      while (true) {
+        ByteWriter cells =
+            mapping.convert(merged.bytes(), merged.offset(), merged.length(), id -> id == column);
+        if (cells.length() > 0) {
+          writePiece(cells.bytes(), 0, cells.length());
+        }
+        if (!merger.hasNextPartOf(column)) {
+          break;
+        }
+        merger.nextPart();
+      }
+    }
+  }
+
+  private void writePiece(byte[] body, int offset, int length) throws IOException {
+    pieces.begin(key, body, offset, length);
+    if (pieces.hasNext()) {
+      pieces.next(Integer.MAX_VALUE);
+      write(pieces.key(), pieces.value().bytes(), 0, pieces.value().length());
+    }
+  }
+
+  private void write(ByteWriter entryKey, byte[] entryValue, int offset, int length)
+      throws IOException {
+    out.add(entryKey.bytes(), 0, entryKey.length(), false, entryValue, offset, length);
   }
 }

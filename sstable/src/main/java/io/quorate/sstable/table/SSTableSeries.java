@@ -5,10 +5,7 @@ import io.quorate.sstable.file.BlockCache;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableWriter;
 import io.quorate.sstable.index.SecondaryIndex;
-import io.quorate.sstable.row.ByteWriter;
-import io.quorate.sstable.row.ColumnMapping;
 import io.quorate.sstable.row.Partitioner;
-import io.quorate.sstable.row.StoreKey;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +27,7 @@ public final class SSTableSeries {
   private final int level;
   private final long[] boundaries;
   private final long outputBytes;
+  private final int entryBytes;
 
   /** The memory in which the postings of all secondary indexes are sorted. */
   private final long sortBytes;
@@ -38,7 +36,6 @@ public final class SSTableSeries {
   private int nextBoundary;
   private long number;
   private @Nullable SSTableWriter writer;
-  private @Nullable ColumnMapping columns;
   private boolean writesIndexes = true;
 
   public SSTableSeries(
@@ -51,7 +48,9 @@ public final class SSTableSeries {
       int level,
       List<Long> boundaries,
       long outputBytes,
-      long sortBytes) {
+      long sortBytes,
+      int entryBytes) {
+    this.entryBytes = entryBytes;
     this.files = files;
     this.table = table;
     this.numbers = numbers;
@@ -64,9 +63,9 @@ public final class SSTableSeries {
     this.sortBytes = sortBytes;
   }
 
-  /** Converts the rows that are added from now on; null for no conversion. */
-  public void convertRows(@Nullable ColumnMapping mapping) {
-    columns = mapping;
+  /** Returns the size above which a row is written in pieces. */
+  int entryBytes() {
+    return entryBytes;
   }
 
   /** Leaves out the secondary indexes. Searches then scan the SSTables. */
@@ -96,16 +95,8 @@ public final class SSTableSeries {
       int valueOffset,
       int valueLength)
       throws IOException {
-    if (columns == null || StoreKey.isHead(key, keyOffset, keyLength)) {
-      openWriter()
-          .add(key, keyOffset, keyLength, hasPartitionersToken, value, valueOffset, valueLength);
-      return;
-    }
-    ByteWriter row = columns.convert(value, valueOffset, valueLength);
-    if (row.length() > 0) {
-      openWriter()
-          .add(key, keyOffset, keyLength, hasPartitionersToken, row.bytes(), 0, row.length());
-    }
+    openWriter()
+        .add(key, keyOffset, keyLength, hasPartitionersToken, value, valueOffset, valueLength);
   }
 
   private SSTableWriter openWriter() throws IOException {

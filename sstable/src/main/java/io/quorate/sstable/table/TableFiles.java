@@ -8,6 +8,7 @@ import io.quorate.environment.FileSystem;
 import io.quorate.sstable.file.BlockCache;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.row.Partitioner;
+import io.quorate.sstable.row.RowSizes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -35,6 +36,7 @@ public final class TableFiles {
   private final BlockCache cache;
   private final long reservedDiskBytes;
   private final long sortBytes;
+  private final RowSizes rowSizes;
   private final SSTableNumbers numbers = new SSTableNumbers();
   private final Quarantine quarantine;
   private final Truncations truncations;
@@ -49,7 +51,8 @@ public final class TableFiles {
    *
    * @param reservedDiskBytes free space that is left for the commit log
    */
-  public record Limits(long blockCacheBytes, long memtableBytes, long reservedDiskBytes) {}
+  public record Limits(
+      long blockCacheBytes, long memtableBytes, long reservedDiskBytes, RowSizes rowSizes) {}
 
   /** An action on a table that may fail with a disk error. */
   public interface TableAction {
@@ -73,6 +76,7 @@ public final class TableFiles {
     this.files = environment.files();
     this.partitioner = partitioner;
     this.events = events;
+    this.rowSizes = limits.rowSizes();
     this.reservedDiskBytes = limits.reservedDiskBytes();
     this.sortBytes = Math.min(limits.memtableBytes() / 8, MAX_SORT_BYTES);
     this.truncations = Truncations.load(files, directory);
@@ -173,7 +177,8 @@ public final class TableFiles {
         level,
         boundaries,
         outputBytes,
-        sortBytes);
+        sortBytes,
+        rowSizes.entryBytes());
   }
 
   /** Opens a writer for one SSTable on level 0. */

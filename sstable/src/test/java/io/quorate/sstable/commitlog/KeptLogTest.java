@@ -10,6 +10,7 @@ import io.quorate.sstable.EngineOptions;
 import io.quorate.sstable.row.ApplyOutcome;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.table.TableSettings;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -40,6 +41,7 @@ class KeptLogTest {
         SMALL.blockCacheBytes(),
         SMALL.reservedDiskBytes(),
         SMALL.readEffort(),
+        RowSizes.DEFAULT,
         null);
   }
 

@@ -20,6 +20,7 @@ import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.RandomFragments;
+import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.table.PurgeRule;
 import io.quorate.sstable.table.StorageTask;
@@ -289,6 +290,7 @@ class MaintenanceTest {
             0,
             0,
             ReadEffort.DEFAULT,
+            RowSizes.DEFAULT,
             null);
     EngineFixture fixture = new EngineFixture(large, 1);
     CompactionSettings tiered =

@@ -158,7 +158,8 @@ public class MemtableBenchmark {
   /** Finds a row by its key. */
   @Benchmark
   public int get(Full full) {
-    RowCursor row = Objects.requireNonNull(full.points.row(full.nextKey(), ROW));
+    RowCursor row =
+        Objects.requireNonNull(full.points.load(full.nextKey(), ROW, new PartitionMerger()));
     return row.bodyBytes()[row.bodyOffset() + row.bodyLength() - 1];
   }
 

@@ -10,13 +10,13 @@ import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.PartitionCursor;
-import io.quorate.sstable.row.PartitionHead;
 import io.quorate.sstable.row.PartitionMerger;
 import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.RandomFragments;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.RowMerger;
 import io.quorate.sstable.row.RowReader;
+import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.row.Slice;
 import io.quorate.sstable.row.StoreKey;
 import java.io.IOException;
@@ -93,8 +93,8 @@ class MemtableTest {
   @Test
   void theMemtableHasTheMergedMutations() throws IOException {
     for (long seed = 0; seed < 3_000; seed++) {
-      RandomFragments random = new RandomFragments(seed, 5);
-      Memtable memtable = new Memtable();
+      RandomFragments random = new RandomFragments(seed, 5).withLargeData();
+      Memtable memtable = new Memtable(List.of(), new RowSizes(16 << seed % 5, 1, 1, 1));
       FragmentMerger merger = new FragmentMerger().begin();
       for (int i = 0; i < 1 + seed % 12; i++) {
         FragmentWriter writer = new FragmentWriter().begin(TABLE, seed, new byte[] {1});
@@ -109,9 +109,7 @@ class MemtableTest {
           new PartitionCursor(memtable.cursor()).reset(partition, 0, partition.length);
       PartitionMerger read = new PartitionMerger();
       read.begin(RowMerger.NEVER_SECONDS, Purge.NONE);
-      PartitionHead head = rows.head();
-      read.addDeletion(head.deletion());
-      read.addRanges(head.ranges());
+      rows.addDeletionsTo(read);
       read.addRows(rows);
       read.mergeDeletions();
       byte[] fragment =
@@ -145,7 +143,7 @@ class MemtableTest {
         assertThat(lookedUp)
             .as("seed %d, row %d", seed, row)
             .isEqualTo(read(memtable, partition, same));
-        rowsSeen += memtable.row(partition, key) == null ? 0 : 1;
+        rowsSeen += memtable.load(partition, key, new PartitionMerger()) == null ? 0 : 1;
       }
     }
     assertThat(rowsSeen).as("rows that are there, and some that are not").isBetween(1_000, 5_000);
@@ -214,7 +212,7 @@ class MemtableTest {
 
   /** An overwrite skips the merge only if the result is the same. */
   @Test
-  void aRowThatReplacesAnotherIsTheirMerge() {
+  void aRowThatReplacesAnotherIsTheirMerge() throws IOException {
     Random random = new Random(1);
     int replaced = 0;
     for (int i = 0; i < 20_000; i++) {

@@ -179,18 +179,25 @@ class FragmentMergerTest {
     partition.begin(nowSeconds, new Purge(purgeBeforeSeconds, Long.MAX_VALUE));
     for (byte[] fragment : fragments) {
       FragmentRows rows = new FragmentRows().reset(fragment, 0, fragment.length);
-      partition.addDeletion(rows.partitionDeletion());
-      partition.addRanges(rows.ranges());
+      rows.addDeletionsTo(partition);
       partition.addRows(rows);
     }
     partition.mergeDeletions();
     FragmentWriter out = new FragmentWriter().begin();
-    Deletion deletion = partition.keptHead().deletion();
+    Deletion deletion = partition.keptDeletion();
     if (!deletion.isNone()) {
       out.partitionDeletion(deletion.timestampMicros(), deletion.localSeconds());
     }
     try {
-      List<RangeTombstone> ranges = new ArrayList<>(partition.keptHead().ranges());
+      List<RangeTombstone> kept = new ArrayList<>();
+      for (var range = partition.nextRange(RowKeys.LOWEST);
+          range != null;
+          range = partition.nextRange(range.end())) {
+        if (partition.keeps(range)) {
+          kept.add(range);
+        }
+      }
+      List<RangeTombstone> ranges = new ArrayList<>(RangeTombstone.canonical(kept));
       partition.seekAtOrAfter(RowKeys.LOWEST);
       while (partition.next(RowKeys.HIGHEST)) {
         while (!ranges.isEmpty()

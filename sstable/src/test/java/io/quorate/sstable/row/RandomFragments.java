@@ -19,6 +19,7 @@ public final class RandomFragments {
   private final int keyCount;
   private long baseSeconds;
   private long monotoneMicros;
+  private boolean isLarge;
 
   public RandomFragments(long seed, int keyCount) {
     this.random = new Random(seed);
@@ -34,6 +35,12 @@ public final class RandomFragments {
   /** Makes each timestamp greater than all before, as from one client with a good clock. */
   public RandomFragments withMonotoneTimestamps() {
     monotoneMicros = 1;
+    return this;
+  }
+
+  /** Lets some fragments have collections of many elements, or many narrow range tombstones. */
+  public RandomFragments withLargeData() {
+    isLarge = true;
     return this;
   }
 
@@ -55,6 +62,9 @@ public final class RandomFragments {
     List<RangeTombstone> ranges = new ArrayList<>();
     for (int i = random.nextInt(3) == 0 ? random.nextInt(4) : 0; i > 0; i--) {
       ranges.add(range());
+    }
+    for (int i = isLarge && random.nextInt(6) == 0 ? random.nextInt(60) : 0; i > 0; i--) {
+      ranges.add(narrowRange());
     }
     ranges.sort((left, right) -> Arrays.compareUnsigned(left.start(), right.start()));
     if (random.nextInt(4) == 0 && (ranges.isEmpty() || ranges.getFirst().start().length > 0)) {
@@ -82,6 +92,19 @@ public final class RandomFragments {
     int to = from + 1 + random.nextInt(keyCount);
     byte[] start = random.nextInt(6) == 0 ? RowKeys.LOWEST : rowKey(from);
     byte[] end = to >= keyCount ? RowKeys.HIGHEST : rowKey(to);
+    return new RangeTombstone(start, end, new Deletion(timestamp(), seconds()));
+  }
+
+  /** A range just after a row, where its pieces are stored. It covers the row in some cases. */
+  private RangeTombstone narrowRange() {
+    byte[] row = rowKey(random.nextInt(keyCount));
+    int from = random.nextInt(40) - 1;
+    byte[] start = Arrays.copyOf(row, from < 0 ? row.length : row.length + 1);
+    byte[] end = Arrays.copyOf(row, row.length + 1);
+    if (from >= 0) {
+      start[row.length] = (byte) from;
+    }
+    end[row.length] = (byte) (from + 1 + random.nextInt(3));
     return new RangeTombstone(start, end, new Deletion(timestamp(), seconds()));
   }
 
@@ -120,9 +143,10 @@ public final class RandomFragments {
       if (random.nextInt(4) == 0) {
         out.complexDeletion(column, timestamp(), seconds());
       }
-      for (int element = 0; element < 3; element++) {
+      int step = isLarge && random.nextInt(5) == 0 ? 4 : 100;
+      for (int element = 0; element <= 200; element += step) {
         if (random.nextInt(3) == 0) {
-          cell(out, column, new byte[] {(byte) (element * 100)});
+          cell(out, column, new byte[] {(byte) element});
         }
       }
     }
