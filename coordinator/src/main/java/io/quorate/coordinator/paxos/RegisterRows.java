@@ -26,12 +26,12 @@ import org.jspecify.annotations.Nullable;
  * partition key of the rows that it is for, so it has the same token and the same shard.
  *
  * <pre>
- *   register row := 0x40 | table 16 bytes | scope | 0      scope: empty for SERIAL, the name of the data
+ *   register row := 0x40 | table 16 bytes | scope | 0 | 0  scope: empty for SERIAL, the name of the data
  *                                                          centre for LOCAL_SERIAL
  *     cell 0     := promised ballot
  *     cell 1     := accepted proposal
  *     cell 2     := committed proposal
- *   outcome row  := key of the register row | statement 16 bytes
+ *   outcome row  := 0x40 | table 16 bytes | scope | 0 | 1 | statement 16 bytes
  *     cell 0     := applied u8 | rows                      expires
  * </pre>
  *
@@ -74,8 +74,8 @@ public final class RegisterRows {
     return Unpooled.buffer(32)
         .writeBytes(tablePrefix(table))
         .writeBytes(scope.getBytes(StandardCharsets.UTF_8))
-        .writeByte(0)
-        .copy()
+        .writeShort(0)
+.copy()
         .array();
   }
 
@@ -120,9 +120,9 @@ public final class RegisterRows {
         .array();
   }
 
-  private static byte[] outcomeKey(byte[] register, UUID statement) {
-    return Unpooled.buffer(register.length + 16)
-        .writeBytes(register)
+  /** The last byte of the register's key is replaced, since no row key may begin with another. */
+ private static byte[] outcomeKey(byte[] register, UUID statement) {
+ return Unpooled.buffer(register.length + 16).writeBytes(register, 0, register.length - 1).writeByte(1)
         .writeLong(statement.getMostSignificantBits())
         .writeLong(statement.getLeastSignificantBits())
         .array();
@@ -235,8 +235,7 @@ public final class RegisterRows {
   public static Map<Key, PaxosRegister> registers(byte[] fragment) {
     Map<Key, PaxosRegister> found = new LinkedHashMap<>();
     forEachRow(
-        fragment,
-        new byte[0],
+        fragment, new byte[1],
         (key, row) -> {
           PaxosRegister register = register(row);
           if (!register.equals(PaxosRegister.EMPTY)) { // a deleted register leaves its key
@@ -251,7 +250,7 @@ public final class RegisterRows {
     List<Key> found = new ArrayList<>();
     forEachRow(
         fragment,
-        outcomeKey(new byte[0], SKIPPED.statement()),
+        outcomeKey(new byte[1], SKIPPED.statement()),
         (key, entry) -> {
           RowReader row = entry.row(new RowReader());
           if (row.nextCell() && !row.isTombstone()) {
@@ -261,7 +260,7 @@ public final class RegisterRows {
     return found;
   }
 
-  /** Visits the rows whose key is the key of a register with a suffix. */
+  /** Visits the rows whose key has a certain suffix after the end of its scope. */
   private static void forEachRow(
       byte[] fragment, byte[] suffix, BiConsumer<Key, FragmentReader> visitor) {
     FragmentReader entries = new FragmentReader().reset(fragment);

@@ -129,7 +129,7 @@ class SSTableTest {
     for (long token = 0; token < 2L * count; token += 2) {
       key.clear();
       key.put(keyOf(token));
-      byte[] value = token % 20 == 0 ? new byte[12] : body;
+      byte[] value = token % 20 == 0 ? new byte[13] : body;
       if (value == body) {
         key.putByte(0x40);
       }
