@@ -75,7 +75,7 @@ public final class RegisterRows {
         .writeBytes(tablePrefix(table))
         .writeBytes(scope.getBytes(StandardCharsets.UTF_8))
         .writeShort(0)
-.copy()
+        .copy()
         .array();
   }
 
@@ -121,8 +121,10 @@ public final class RegisterRows {
   }
 
   /** The last byte of the register's key is replaced, since no row key may begin with another. */
- private static byte[] outcomeKey(byte[] register, UUID statement) {
- return Unpooled.buffer(register.length + 16).writeBytes(register, 0, register.length - 1).writeByte(1)
+  private static byte[] outcomeKey(byte[] register, UUID statement) {
+    return Unpooled.buffer(register.length + 16)
+        .writeBytes(register, 0, register.length - 1)
+        .writeByte(1)
         .writeLong(statement.getMostSignificantBits())
         .writeLong(statement.getLeastSignificantBits())
         .array();
@@ -235,7 +237,8 @@ public final class RegisterRows {
   public static Map<Key, PaxosRegister> registers(byte[] fragment) {
     Map<Key, PaxosRegister> found = new LinkedHashMap<>();
     forEachRow(
-        fragment, new byte[1],
+        fragment,
+        new byte[1],
         (key, row) -> {
           PaxosRegister register = register(row);
           if (!register.equals(PaxosRegister.EMPTY)) { // a deleted register leaves its key
