@@ -9,7 +9,8 @@
  *       of all shards one after the other, with one sync for all.
  *   <li>{@link io.quorate.sstable.commitlog.LogAppender}: the part of the log that one shard owns.
  *       It gathers writes in a {@code LogBatch}. {@link io.quorate.sstable.commitlog.SyncMode} says
- *       when a write counts as durable.
+ *       when a write counts as durable. A record has one or more {@link
+ *       io.quorate.sstable.commitlog.LoggedMutation}s, and is atomic.
  *   <li>{@code SegmentWriter}: writes records into the current segment. {@code CommitLogSegments}:
  *       makes, archives and deletes the segments' files.
  *   <li>{@link io.quorate.sstable.commitlog.CommitLogArchive}: keeps old segments for a restore to

@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
  * others are dropped. This is the second-chance algorithm (Corbató, A Paging Experiment with the
  * Multics System, 1968), for a region at a time.
  *
- * <p>A page serves hundreds of blocks, so a scan must not push it out. While pages take at most
- * half of the cache, they stay even if they were not read.
+ * <p>A page serves many blocks, so a scan must not push it out. While pages take at most half of
+ * the cache, they stay even if they were not read.
  *
  * <p>Each open SSTable has a range of <em>addresses</em>, one for each byte of its file. The {@link
  * PlaceTable} maps the address of a cached block to its <em>place</em>. So the heap holds about 80
