@@ -126,7 +126,7 @@ class StartupErrorTest {
   @Test
   void aDamagedIdentity() throws Exception {
     Path data = Files.createDirectories(directory.resolve("data"));
-    Files.writeString(data.resolve("identity"), "version 5\nhost_id me\n");
+    Files.writeString(data.resolve("identity"), "version 6\nhost_id me\n");
     Map<String, Integer> before = contents(data);
     Server server = servers.start(directory, yaml("127.0.17.7"));
     assertRefused(server, data.resolve("identity") + " is damaged");

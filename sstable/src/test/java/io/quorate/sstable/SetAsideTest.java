@@ -269,13 +269,17 @@ class SetAsideTest {
         for (int i = 0; i < 10; i++) {
           node.send(Mutation.of(TABLE, token(key), bytes(key), random.next()));
         }
+        for (int i = 0; seed % 10 == 0 && i < 6; i++) { // a row that is stored in pieces
+          FragmentWriter large = new FragmentWriter().begin(TABLE, token(key), bytes(key));
+          large.beginRow(RandomFragments.rowKey(1)).cell(3, bytes("" + i), 9, new byte[4_000]);
+          node.send(Mutation.of(large.endRow().finish()));
+        }
         runMinutes(1);
         failOn(each -> each.startsWith(BAD));
         flush();
         failOn(each -> false);
         scrub();
       }
-
       assertThat(node.read(TABLE, BAD + seed).value().fragment())
           .as("seed %d", seed)
           .isEqualTo(node.read(TABLE, "good" + seed).value().fragment());

@@ -8,6 +8,7 @@
  *       {@code ScanQueue}.
  *   <li>{@code SelectExecution}: executes one page. Its {@code SelectCursor} is a {@code KeyCursor}
  *       for certain {@code PartitionKey}s, or a {@code RangeCursor} for a token range.
+ *   <li>{@code LargeRows}: reads more of a large row, if its first cells are not enough.
  *   <li>{@code SelectedRows}: collects, aggregates or sorts the rows. With GROUP BY, it gets one
  *       row for each {@code Group}.
  *   <li>{@code PageBudget}: the number of rows that the page may still have. {@code PagingState}:

@@ -48,7 +48,7 @@ public record SnapshotManifest(
     List<SavedTable> tables) {
   static final String FILE_NAME = "MANIFEST";
   private static final CheckedFile FORMAT =
-      new CheckedFile("the manifest of a snapshot", 0x5153_4E50, 3);
+      new CheckedFile("the manifest of a snapshot", 0x5153_4E50, 4);
 
   public SnapshotManifest {
     tables = List.copyOf(tables);

@@ -15,8 +15,9 @@
  * <p>Invariants:
  *
  * <ul>
- *   <li>An entry never moves and never leaves. The deletions of a partition stand as its first
- *       entry and take effect when the partition is read.
+ *   <li>An entry never moves and never leaves. The deletion of a partition is its first entry, and
+ *       its range tombstones are kept beside the entries. Both take effect when the partition is
+ *       read.
  *   <li>A frozen memtable does not change.
  * </ul>
  *

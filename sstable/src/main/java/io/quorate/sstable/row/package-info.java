@@ -23,6 +23,21 @@
  *       expiry.
  * </ul>
  *
+ * <p>Data that is too large to be handled whole, by the {@link io.quorate.sstable.row.RowSizes}:
+ *
+ * <ul>
+ *   <li>{@link io.quorate.sstable.row.RowPieces}: stores a row as several entries, in the order of
+ *       {@link io.quorate.sstable.row.CellKeys}. {@code CellMerger} merges them one piece at a
+ *       time.
+ *   <li>{@link io.quorate.sstable.row.CellSelection}: the cells of a large row that a read wants.
+ *       {@link io.quorate.sstable.row.RowParts} joins the answers of several reads.
+ *   <li>{@link io.quorate.sstable.row.RangeTombstones}: those of one partition, in an SSTable
+ *       ({@link io.quorate.sstable.row.StoredRanges}) or in memory ({@link
+ *       io.quorate.sstable.row.RangeTombstoneMap}). {@code RangeMerger} merges them one range at a
+ *       time.
+ *   <li>{@code MutationSplit}: divides a repair that the commit log cannot hold.
+ * </ul>
+ *
  * <p>Merging, from a single row to a whole table:
  *
  * <ul>
