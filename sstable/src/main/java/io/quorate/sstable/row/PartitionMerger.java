@@ -30,9 +30,6 @@ public final class PartitionMerger {
   /** The bound up to which {@link #ranges} are complete. */
   private byte[] windowEnd = RowKeys.LOWEST;
 
-  private CellSelection selection = CellSelection.WHOLE;
-  private int firstBytes;
-  private long mostBytes;
   private int visitedRanges;
 
   private Deletion partitionDeletion = Deletion.NONE;
@@ -69,7 +66,7 @@ public final class PartitionMerger {
     ranges.clear();
     windowEnd = RowKeys.LOWEST;
     visitedRanges = 0;
-    limitRows(CellSelection.WHOLE, RowSizes.UNLIMITED);
+
     partitionDeletion = Deletion.NONE;
     cursorCount = 0;
     visitedRows = 0;
@@ -84,19 +81,16 @@ public final class PartitionMerger {
 
   /** Sets how much of a large row is merged. Called before rows are read. */
   void limitRows(CellSelection wanted, RowSizes sizes) {
-    boolean isWhole = wanted.kind() == CellSelection.Kind.WHOLE;
-    selection = wanted;
-    firstBytes =
-        isWhole ? Integer.MAX_VALUE : wanted.isInParts() ? sizes.partBytes() : sizes.firstBytes();
-    mostBytes =
-        isWhole ? Long.MAX_VALUE : wanted.isInParts() ? 4L * sizes.partBytes() : sizes.mostBytes();
+    switch (wanted.kind()) {
+      case WHOLE -> row.limit(wanted, Integer.MAX_VALUE, Long.MAX_VALUE);
+      case SELECTED -> row.limit(wanted, sizes.firstBytes(), sizes.mostBytes());
+      case IN_PARTS -> row.limit(wanted, sizes.partBytes(), 4L * sizes.partBytes());
+    }
   }
 
   /** Lets rows be merged in parts of about a size; see {@link #nextPart}. */
   public void divideRows(int partBytes) {
-    selection = CellSelection.IN_PARTS;
-    firstBytes = partBytes;
-    mostBytes = Long.MAX_VALUE;
+    row.limit(CellSelection.IN_PARTS, partBytes, Long.MAX_VALUE);
   }
 
   /** Returns whether the merged row has more cells than {@link #row} holds. */
@@ -359,9 +353,7 @@ public final class PartitionMerger {
     keyOffset = chosen.keyOffset;
     keyLength = chosen.keyLength;
     visitedRows++;
-    // Each piece repeats the key of its row, so it should be much larger than that key.
-    row.limit(selection, Math.max(firstBytes, 4 * keyLength), Math.max(mostBytes, 4L * keyLength));
-    row.begin();
+    row.begin(keyLength);
     for (int i = 0; i < cursorCount; i++) {
       RowCursor cursor = cursors[i];
       taken[i] = standing[i] && cursor.compareKey(chosen) == 0;

@@ -59,11 +59,16 @@ public final class RowMerger {
   /** The size up to which cells are kept although they are not wanted. */
   private int firstBytes = Integer.MAX_VALUE;
 
+  /** The size up to which a row is merged whole, without a look at the selection. */
+  private int smallBytes = Integer.MAX_VALUE;
+
   /** The size of the wanted cells that is too much; of a part, the size of the visited cells. */
   private long mostBytes = Long.MAX_VALUE;
 
   /** The size of all versions; very large if one of them is stored in pieces, or is partial. */
   private long sourceBytes;
+
+  private int keyLength;
 
   /** Sets the limits for the rows that are merged from now on. */
   void limit(CellSelection selection, int firstBytes, long mostBytes) {
@@ -71,10 +76,16 @@ public final class RowMerger {
       this.selection = selection;
     }
     this.firstBytes = firstBytes;
+    this.smallBytes = selection.from().length == 0 ? firstBytes : -1;
     this.mostBytes = mostBytes;
   }
 
   public void begin() {
+    begin(0);
+  }
+
+  void begin(int rowKeyLength) {
+    keyLength = rowKeyLength;
     cells.begin();
     sourceBytes = 0;
     knownBelow = null;
@@ -127,7 +138,7 @@ public final class RowMerger {
    * @return whether anything is left of the row. That is so for every partial row
    */
   public boolean merge(Deletion cover, long nowSeconds, Purge purge) throws IOException {
-    boolean isSmall = sourceBytes <= firstBytes && selection.from().length == 0;
+    boolean isSmall = sourceBytes <= smallBytes;
     if (isSmall && cells.sourceCount() == 1 && cover.isNone() && purge.isNone()) {
       RowReader only = cells.source(0);
       if ((only.flags() & RowReader.HAS_EXPIRING) == 0 || nowSeconds == NEVER_SECONDS) {
@@ -135,6 +146,11 @@ public final class RowMerger {
         return true;
       }
     }
+    return mergeSources(cover, nowSeconds, purge, isSmall);
+  }
+
+  private boolean mergeSources(Deletion cover, long nowSeconds, Purge purge, boolean isSmall)
+      throws IOException {
     beginBody();
     Deletion covering = mergeDeletion(cover, purge);
     mergeLiveness(covering, nowSeconds, purge);
@@ -321,7 +337,8 @@ public final class RowMerger {
       return true;
     }
     long bytesWithCell = (long) merged.length + cell.pathLength() + cell.valueLength();
-    boolean isFull = bytesWithCell > firstBytes && !cells.isCovered(cell);
+    // Each piece repeats the key of its row, so it should be much larger than that key.
+    boolean isFull = bytesWithCell > Math.max(firstBytes, 4L * keyLength) && !cells.isCovered(cell);
     boolean ends =
         selection.isInParts()
             ? visitedBytes > 0 && (isFull || visitedBytes >= mostBytes)
