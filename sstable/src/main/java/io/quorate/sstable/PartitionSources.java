@@ -120,10 +120,14 @@ final class PartitionSources {
    */
   @Nullable PartitionCursor add(SSTable table, EntryCursor entries) throws IOException {
     PartitionCursor rows = new PartitionCursor(entries).reset(partition, 0, partition.length);
-    if (table.mayHaveHead(StoreKey.token(partition, 0))) {
-      rows.addDeletionsTo(merger);
-    }
     SSTableStatistics statistics = table.statistics();
+    if (table.mayHaveHead(StoreKey.token(partition, 0))) {
+      if (statistics.hasPartitionDeletions()) {
+        rows.addDeletionsTo(merger);
+      } else {
+        merger.addRanges(entries.rangeTombstones(partition)); // the head would tell nothing more
+      }
+    }
     if (!statistics.mayHaveRows(limits.slices(), limits.includeStatic())
         || merger.partitionDeletion().deletesAllUpTo(statistics.maxTimestampMicros())
         || isSuperseded(statistics)) {

@@ -13,7 +13,7 @@ public final class CompositeKey {
 
   public static byte[] encode(List<byte[]> components) {
     if (components.size() == 1) {
-      return components.getFirst();
+      return components.get(0);
     }
     ByteSink key = new ByteSink(64);
     for (byte[] component : components) {

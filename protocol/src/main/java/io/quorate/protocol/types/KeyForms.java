@@ -34,9 +34,9 @@ public final class KeyForms {
               || type == Scalar.DOUBLE;
       case TUPLE, USER -> true;
       case VECTOR ->
-          type.fixedLengthBytes() == CqlType.VARIABLE_LENGTH || hasSeveral(type.parts().getFirst());
-      case LIST, SET -> hasSeveral(type.parts().getFirst());
-      case MAP -> hasSeveral(type.parts().getFirst()) || hasSeveral(type.parts().getLast());
+          type.fixedLengthBytes() == CqlType.VARIABLE_LENGTH || hasSeveral(type.parts().get(0));
+      case LIST, SET -> hasSeveral(type.parts().get(0));
+      case MAP -> hasSeveral(type.parts().get(0)) || hasSeveral(type.parts().get(1));
     };
   }
 

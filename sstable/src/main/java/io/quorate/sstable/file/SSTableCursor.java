@@ -55,11 +55,11 @@ final class SSTableCursor extends EntryCursor {
   }
 
   @Override
-  public RangeTombstones rangeTombstones() {
+  public RangeTombstones rangeTombstones(byte[] key) {
     if (ofRanges == null) {
       ofRanges = new SSTableCursor(index.root(), blocks.another(), newestMicros);
     }
-    return new StoredRanges(this, ofRanges);
+    return new StoredRanges(key, ofRanges);
   }
 
   /** Opens a block, and moves before its first entry if it is packed. */

@@ -61,13 +61,13 @@ final class SSTableScan extends EntryCursor {
   }
 
   @Override
-  public RangeTombstones rangeTombstones() {
+  public RangeTombstones rangeTombstones(byte[] key) {
     if (ofRanges == null) {
       ofRanges =
           new SSTableScan(index.another(), blocks.another(), partitioner, newestMicros, lost);
       ofRanges.passedOver = passedOver;
     }
-    return new StoredRanges(this, ofRanges);
+    return new StoredRanges(key, ofRanges);
   }
 
   @Override

@@ -25,7 +25,8 @@ import java.util.List;
  *             | compression u8 (0 none, 1 LZ4, 2 Zstandard) | blockBytes u32 | filterChance f64
  *             | {@link DropTimes} | {@link Expiries} | {@link PartitionSizes}
  *             | outlierCount uvarint | {@link Outlier} * outlierCount
- *   contents: 1 heads, 2 static rows, 4 row deletions, 8 columns of many cells
+ *   contents: 1 heads, 2 static rows, 4 row deletions, 8 columns of many cells,
+ *             16 partition deletions
  * </pre>
  *
  * @param tombstoneCount number of deletions of any kind, without expiring cells
@@ -35,6 +36,7 @@ import java.util.List;
  * @param maxLocalSeconds time of the last tombstone or expiry; {@link Long#MAX_VALUE} when there is
  *     a value that does not expire
  * @param hasHeads whether a partition has a deletion or range tombstones
+ * @param hasPartitionDeletions whether a partition has a deletion
  * @param hasStatics whether a partition has a static row
  * @param hasRowDeletions whether a row has a deletion of its own
  * @param hasComplexColumns whether a cell has a path, or a whole column is deleted
@@ -58,6 +60,7 @@ public record SSTableStatistics(
     long minToken,
     long maxToken,
     boolean hasHeads,
+    boolean hasPartitionDeletions,
     boolean hasStatics,
     boolean hasRowDeletions,
     boolean hasComplexColumns,
@@ -73,6 +76,7 @@ public record SSTableStatistics(
   private static final int STATICS = 2;
   private static final int ROW_DELETIONS = 4;
   private static final int COMPLEX_COLUMNS = 8;
+  private static final int PARTITION_DELETIONS = 16;
 
   /**
    * Returns whether the SSTable may have rows in the slices, or a static row when that is wanted.
@@ -154,6 +158,7 @@ public record SSTableStatistics(
     out.putLong(maxToken);
     out.putByte(
         (hasHeads ? HEADS : 0)
+            | (hasPartitionDeletions ? PARTITION_DELETIONS : 0)
             | (hasStatics ? STATICS : 0)
             | (hasRowDeletions ? ROW_DELETIONS : 0)
             | (hasComplexColumns ? COMPLEX_COLUMNS : 0));
@@ -201,6 +206,7 @@ public record SSTableStatistics(
         minToken,
         maxToken,
         (contents & HEADS) != 0,
+        (contents & PARTITION_DELETIONS) != 0,
         (contents & STATICS) != 0,
         (contents & ROW_DELETIONS) != 0,
         (contents & COMPLEX_COLUMNS) != 0,

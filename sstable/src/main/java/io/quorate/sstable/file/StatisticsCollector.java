@@ -50,6 +50,7 @@ final class StatisticsCollector {
   private long maxToken;
   private boolean atFirstRow;
   private boolean hasHeads;
+  private boolean hasPartitionDeletions;
   private boolean hasStatics;
   private boolean hasRowDeletions;
   private boolean hasComplexColumns;
@@ -112,6 +113,7 @@ final class StatisticsCollector {
   private void addHead(PartitionHead head) {
     hasHeads = true;
     if (!head.deletion().isNone()) {
+      hasPartitionDeletions = true;
       addTombstone(head.deletion().timestampMicros(), head.deletion().localSeconds());
     }
   }
@@ -276,6 +278,7 @@ final class StatisticsCollector {
         minToken,
         maxToken,
         hasHeads,
+        hasPartitionDeletions,
         hasStatics,
         hasRowDeletions,
         hasComplexColumns,

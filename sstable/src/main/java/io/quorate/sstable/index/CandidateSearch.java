@@ -180,7 +180,7 @@ public final class CandidateSearch {
         key.putByte(1); // beyond the pieces
       }
       more =
-          isSplit || index.isOfPartitions()
+          (isSplit || index.isOfPartitions())
               ? rows.seekAtOrAfter(key.bytes(), key.length())
               : rows.next();
     }

@@ -2,6 +2,7 @@ package io.quorate.sstable.memtable;
 
 import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.RangeTombstones;
+import io.quorate.sstable.row.StoreKey;
 import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -445,8 +446,8 @@ final class EntryTree {
     }
 
     @Override
-    public RangeTombstones rangeTombstones() {
-      return Objects.requireNonNull(memtable).rangesOf(entry());
+    public RangeTombstones rangeTombstones(byte[] key) {
+      return Objects.requireNonNull(memtable).rangesOf(find(key, StoreKey.partitionLength(key, 0)));
     }
 
     @Override

@@ -431,8 +431,8 @@ public final class Memtable {
           out.partitionDeletion(head.deletion().timestampMicros(), head.deletion().localSeconds());
         }
         RangeTombstone range =
-            head.hasRanges() ? at.rangeTombstones().firstEndingAfter(RowKeys.LOWEST) : null;
-        for (; range != null; range = at.rangeTombstones().firstEndingAfter(range.end())) {
+            head.hasRanges() ? at.rangeTombstones(entryKey).firstEndingAfter(RowKeys.LOWEST) : null;
+        for (; range != null; range = at.rangeTombstones(entryKey).firstEndingAfter(range.end())) {
           out.rangeTombstone(range);
         }
       }

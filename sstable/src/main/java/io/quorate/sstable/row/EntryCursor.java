@@ -29,10 +29,12 @@ public abstract class EntryCursor {
   }
 
   /**
-   * Returns the range tombstones of the partition in which the cursor is. Reading them does not
-   * move this cursor. They are valid until this method is called again.
+   * Returns the range tombstones of a partition. Reading them does not move this cursor. They are
+   * valid until this method is called again.
+   *
+   * @param key begins with the partition's part of the {@link StoreKey}
    */
-  public abstract RangeTombstones rangeTombstones();
+  public abstract RangeTombstones rangeTombstones(byte[] key);
 
   /** Returns whether the entry is a row or a piece of one, and not a deletion of several rows. */
   public final boolean isOfRow() {

@@ -52,7 +52,7 @@ public final class PartitionCursor extends RowCursor {
           PartitionHead.read(entries.valueBytes, entries.valueOffset, entries.valueLength);
       merger.addDeletion(head.deletion());
       if (head.hasRanges()) {
-        merger.addRanges(entries.rangeTombstones());
+        merger.addRanges(entries.rangeTombstones(bound.bytes));
       }
     }
   }

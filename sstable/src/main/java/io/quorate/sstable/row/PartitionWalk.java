@@ -199,13 +199,13 @@ public final class PartitionWalk {
       PartitionHead head =
           PartitionHead.read(source.valueBytes, source.valueOffset, source.valueLength);
       merger.addDeletion(head.deletion());
-      all = head.hasRanges() ? source.rangeTombstones() : null;
+      all = head.hasRanges() ? source.rangeTombstones(partition.bytes) : null;
       found = source.next();
     }
     List<RangeTombstone> few = new ArrayList<>();
     while (found && inPartition(source) && !source.isOfRow()) {
       if (few.size() == FEW_RANGES) {
-        merger.addRanges(source.rangeTombstones());
+        merger.addRanges(source.rangeTombstones(partition.bytes));
         return seekInPartition(source, RowKeys.STATIC);
       }
       few.add(StoredRanges.read(source));

@@ -72,9 +72,7 @@ public final class RowMerger {
 
   /** Sets the limits for the rows that are merged from now on. */
   void limit(CellSelection selection, int firstBytes, long mostBytes) {
-    if (this.selection != selection) {
-      this.selection = selection;
-    }
+    this.selection = selection;
     this.firstBytes = firstBytes;
     this.smallBytes = selection.from().length == 0 ? firstBytes : -1;
     this.mostBytes = mostBytes;

@@ -24,15 +24,12 @@ public final class StoredRanges implements RangeTombstones {
   private @Nullable RangeTombstone current;
 
   /**
-   * @param partition a cursor that is in the partition
-   * @param entries another cursor over the same SSTable, which this object moves
+   * @param partition begins with the partition's part of the {@link StoreKey}
+   * @param entries a cursor over the SSTable, which this object moves
    */
-  public StoredRanges(EntryCursor partition, EntryCursor entries) {
+  public StoredRanges(byte[] partition, EntryCursor entries) {
     this.entries = entries;
-    key.put(
-        partition.keyBytes,
-        partition.keyOffset,
-        StoreKey.partitionLength(partition.keyBytes, partition.keyOffset));
+    key.put(partition, 0, StoreKey.partitionLength(partition, 0));
     key.putByte(PREFIX);
     this.prefixLength = key.length;
   }

@@ -66,6 +66,7 @@ class TombstoneRuleTest {
         maxToken,
         false,
         false,
+        false,
         true,
         false,
         new int[0],
