@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>after many such failures, without any partition.
  * </ol>
  *
- * <p>The writes of the partitions that were left out go to the {@link Quarantine}, and so do those
+ * <p>The writes of the partitions that were left out go to the {@code Quarantine}, and so do those
  * that the memtable has {@linkplain Memtable#reject rejected}. Reads of their tokens are refused,
  * and their tombstones are kept, until a compaction has restored the writes.
  *

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>Such a row is read again in parts, of which only the wanted live cells are kept. If these are
- * too large too, the row stays marked, and {@link RowSource} refuses it. Owned by its execution.
+ * too large too, the row stays marked, and {@code RowSource} refuses it. Owned by its execution.
  */
 final class LargeRows {
   private final SelectExecution execution;

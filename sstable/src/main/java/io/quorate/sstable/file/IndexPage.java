@@ -131,7 +131,7 @@ final class IndexPage {
 
   /**
    * Returns the first eight bytes of a key as a number that sorts like them. Missing bytes count as
-   * zeros. The prefix of a {@link StoreKey} is its token.
+   * zeros. The prefix of a {@code StoreKey} is its token.
    */
   static long prefix(byte[] key, int offset, int length) {
     long prefix = 0;

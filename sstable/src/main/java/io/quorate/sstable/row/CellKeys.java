@@ -57,7 +57,7 @@ public final class CellKeys {
         return 1;
       }
       int order =
-          Byte.compareUnsigned((byte) (prefix >>> (Integer.BYTES - i) * Byte.SIZE), bound[i]);
+          Byte.compareUnsigned((byte) (prefix >>> ((Integer.BYTES - i) * Byte.SIZE)), bound[i]);
       if (order != 0) {
         return order;
       }

@@ -40,9 +40,7 @@ final class CellMerger {
       pieces = Arrays.copyOf(pieces, sources.length);
       atCell = new boolean[sources.length];
     }
-    if (pieces[sourceCount] != split) {
-      pieces[sourceCount] = split;
-    }
+    pieces[sourceCount] = split;
     sources[sourceCount++].reset(body, offset, length);
   }
 

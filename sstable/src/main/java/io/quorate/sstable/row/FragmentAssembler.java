@@ -149,7 +149,7 @@ public final class FragmentAssembler {
   }
 
   /** Returns whether a window has returned the very bound of its slice. */
-  @SuppressWarnings("ArrayEquals") // the arrays themselves are compared
+  @SuppressWarnings("ReferenceEquality") // the arrays themselves are compared
   private static boolean isSame(byte[] windowBound, byte[] sliceBound) {
     return windowBound == sliceBound;
   }

@@ -101,9 +101,9 @@ public final class PartitionCursor extends RowCursor {
     bound.put(from);
     boolean found = stand(entries.seekAtOrAfter(bound.bytes, bound.length));
     // The bound just after the key of a split row is below its pieces.
-    return found && isSplit && RowKeys.compare(from, keyBytes, keyOffset, keyLength) > 0
-        ? next()
-        : found;
+    boolean isBefore =
+        found && isSplit && RowKeys.compare(from, keyBytes, keyOffset, keyLength) > 0;
+    return isBefore ? next() : found;
   }
 
   /** Like {@link #seekAtOrAfter}, but the next seek to the same row costs nothing. */
