@@ -136,7 +136,7 @@ class StartupErrorTest {
 
   @Test
   void aDataDirectoryOfAnotherVersion() throws Exception {
-    for (int version : new int[] {4, 6}) {
+    for (int version : new int[] {5, 7}) {
       Path home = Files.createDirectories(directory.resolve("version" + version));
       Path data = Files.createDirectories(home.resolve("data"));
       String lines = "version " + version + "\nhost_id " + new UUID(1, 2) + "\nstate member\n";
@@ -153,7 +153,7 @@ class StartupErrorTest {
           "data directory "
               + data
               + " was written by "
-              + (version == 4 ? "an earlier" : "a later")
+              + (version == 5 ? "an earlier" : "a later")
               + " version of Quorate: start it with that version, or use an empty directory");
       assertThat(contents(data)).isEqualTo(before);
     }

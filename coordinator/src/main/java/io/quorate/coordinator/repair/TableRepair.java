@@ -349,9 +349,8 @@ public final class TableRepair {
       long now = clock.wallSeconds();
       long since = comparesRecent() ? metadata.repairRounds().recentMicros() : sinceMicros;
       // A replica that is back may still have expired values that the others have dropped. They
-      // must
-      // not count as a difference in a complete comparison. That comparison has all live values, so
-      // it still finds each value that a tombstone should cover.
+      // must not count as a difference in a complete comparison. That comparison has all live
+      // values, so it still finds each value that a tombstone should cover.
       List<NodeInfo> catchingUp = scope.onlyLacking ? replicas : List.of();
       Purge purged = PurgeHorizon.purged(metadata, table, catchingUp, now);
       Purge leftOut = new Purge(purged.beforeSeconds(), purged.belowTimestampMicros(), since);

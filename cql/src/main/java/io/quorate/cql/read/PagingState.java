@@ -41,6 +41,9 @@ public record PagingState(
   private static final int HEAD_BYTES = 28;
   private static final int CHECKSUM_BYTES = 4;
 
+  /** A page can end at the bound of a range tombstone, which may be a little longer than a key. */
+  private static final int MAX_ROW_KEY_BYTES = ClusteringSlices.MAX_KEY_LENGTH + 8;
+
   public byte[] encode() {
     ByteSink out = new ByteSink(HEAD_BYTES + key.length + 32);
     out.writeByte(VERSION);
@@ -87,7 +90,7 @@ public record PagingState(
     // The checksum detects accidental changes. A client could still construct an invalid state.
     if (state.remaining <= 0
         || state.remainingInPartition < 0
-        || (rowKey != null && rowKey.length > ClusteringSlices.MAX_KEY_LENGTH)
+        || (rowKey != null && rowKey.length > MAX_ROW_KEY_BYTES)
         || (rowKey != null && Arrays.compareUnsigned(rowKey, RowKeys.highest()) >= 0)) {
       throw invalid();
     }
