@@ -181,7 +181,9 @@ final class ConditionalResult {
       rows.add(columns, buffer);
     }
     RowBuffer first = new RowBuffer(shown.size(), context);
-    if (firstRow != null && source(firstRow.fragment(), shown, first).next()) {
+    if (firstRow != null
+        && !FragmentReader.hasTooLargeRow(firstRow.fragment())
+        && source(firstRow.fragment(), shown, first).next()) {
       IntStream.range(0, shown.size())
           .filter(slot -> isStatic(shown.get(slot)))
           .forEach(slot -> first.set(slot, buffer.copy(slot)));

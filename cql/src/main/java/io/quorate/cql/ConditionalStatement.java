@@ -30,6 +30,7 @@ import io.quorate.protocol.types.InvalidValueException;
 import io.quorate.protocol.types.RowKey;
 import io.quorate.sstable.row.CellSelection;
 import io.quorate.sstable.row.FragmentMerger;
+import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.Slice;
@@ -346,6 +347,9 @@ final class ConditionalStatement implements SerialStatement {
     if (parts.stream().anyMatch(part -> part.plan().readsLists())) {
       stored = new StoredLists(table, nowSeconds);
       stored.add(key, fragment);
+    } else if (FragmentReader.hasPartialRows(fragment)
+        && parts.stream().anyMatch(part -> part.plan().changesListElements())) {
+      new StoredLists(table, nowSeconds).add(key, fragment); // refuses a list that was not read
     }
     List<TableMutation> changes = new ArrayList<>();
     FragmentWriter writer = new FragmentWriter();

@@ -162,6 +162,9 @@ class LargeRowsTest {
     assertThat(run("SELECT m FROM k.t" + ROW)).containsExactly("{999: " + value(999) + "}");
     assertThat(refusal("UPDATE k.t SET v = 1" + ROW + " IF EXISTS"))
         .contains("too many deleted values");
+    level = ConsistencyLevel.SERIAL;
+    assertThat(refusal("SELECT v FROM k.t" + ROW)).contains("too many deleted values");
+    level = ConsistencyLevel.QUORUM;
 
     removeBelow(ELEMENTS);
     assertThat(run("SELECT c FROM k.t")).containsExactly("1", "3");
@@ -173,6 +176,30 @@ class LargeRowsTest {
     run("ALTER TABLE k.t DROP m");
     assertThat(run("SELECT c FROM k.t WHERE k = 1 LIMIT 2")).containsExactly("1", "3");
     assertThat(run("SELECT * FROM k.t")).hasSize(2);
+    assertThat(run("INSERT INTO k.t (k, c) VALUES (1, 2) IF NOT EXISTS")).containsExactly("true");
+  }
+
+  @Test
+  void conditionalAppendsFollowAllElementsOfALargeList() {
+    String many = IntStream.range(0, 100).mapToObj(String::valueOf).collect(joining(", "));
+    run("UPDATE k.t USING TIMESTAMP 4000000000000000 SET l = [" + many + "]" + ROW);
+    for (int element = 100; element < 103; element++) {
+      assertThat(run("UPDATE k.t SET l = l + [" + element + "]" + ROW + " IF v = null"))
+          .containsExactly("true");
+    }
+    assertThat(run("SELECT l FROM k.t" + ROW).getFirst())
+        .contains("100, 101, 102")
+        .hasSize(many.length() + "[, 100, 101, 102]".length());
+  }
+
+  @Test
+  void aConditionIsRefusedIfOnlyOneReplicaFindsTheRowTooLarge() {
+    level = ConsistencyLevel.ALL;
+    run("UPDATE k.t SET m[-1] = 'on all replicas'" + ROW);
+    whileThirdIsDown(() -> fill("m", ROW));
+    cluster.hosts().get(1).crash();
+    world.runFor(TimeUnit.SECONDS.toNanos(30));
+    assertThat(refusal("UPDATE k.t SET v = 1" + ROW + " IF m = {}")).contains("k = 1 AND c = 2");
   }
 
   @Test

@@ -401,7 +401,7 @@ final class PaxosQueue {
 
   private void evaluateOwn(Owners owners, StatementBatch batch, PaxosReply.Rows own) {
     Evidence evidence = new Evidence(batch.rows(), batch.ids(), own.digest());
-    evaluate(owners, batch, own.result(), own.outcomes(), evidence, true);
+    evaluate(owners, batch, own.result(), own.outcomes(), evidence, false);
   }
 
   private void readMajority(Owners owners, StatementBatch batch) {
@@ -445,7 +445,7 @@ final class PaxosQueue {
 
   /**
    * @param evidence the rows, if only this node has read them; null if a majority has them
-   * @param isWorthRereading whether another read may allow a statement that these rows do not
+   * @param mayShowMore whether replicas were just repaired in a large row
    */
   private void evaluate(
       Owners owners,
@@ -453,7 +453,7 @@ final class PaxosQueue {
       ReadResult rows,
       List<StatementOutcome> known,
       @Nullable Evidence evidence,
-      boolean isWorthRereading) {
+      boolean mayShowMore) {
     if (!batch.isComplete(rows)) {
       if (batch.canBeSmaller()) {
         maxStatements = 1;
@@ -470,8 +470,8 @@ final class PaxosQueue {
         return;
       }
     }
-    if (!batch.refused.isEmpty() && isWorthRereading) {
-      differs = true;
+    if (!batch.refused.isEmpty() && (evidence != null || (mayShowMore && batch.takesReread()))) {
+      differs = true; // perhaps the rows were too old
       batch();
       return;
     }

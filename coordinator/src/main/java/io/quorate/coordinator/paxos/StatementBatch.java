@@ -27,7 +27,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -151,29 +150,37 @@ final class StatementBatch {
     if (statements.getFirst().isRead()) {
       return true;
     }
-    if (canBeSmaller()
-        && FragmentReader.hasPartialRows(read.fragment())
-        && hasRow(read.fragment(), FragmentReader::isTooLarge)) {
+    if (canBeSmaller() && FragmentReader.hasTooLargeRow(read.fragment())) {
       return false; // only the statement that wants too much of the row is refused
     }
     if (reached == null || rows.slices().isEmpty()) {
       return true;
     }
     byte[] behind = RowKeys.after(reached);
-    if (hasRow(read.fragment(), row -> Arrays.equals(row.rowKey(), reached))) {
+    if (hasRow(read.fragment(), reached)) {
       behind[reached.length] = (byte) 0xFF; // no other row begins with the key of a row
     }
     return Arrays.compareUnsigned(rows.slices().getLast().end(), behind) <= 0;
   }
 
-  private static boolean hasRow(byte[] fragment, Predicate<FragmentReader> test) {
+  private static boolean hasRow(byte[] fragment, byte[] key) {
     FragmentReader rows = new FragmentReader().reset(fragment);
     for (var entry = rows.next(); entry != FragmentReader.Entry.END; entry = rows.next()) {
-      if (entry == FragmentReader.Entry.ROW && test.test(rows)) {
+      if (entry == FragmentReader.Entry.ROW && Arrays.equals(rows.rowKey(), key)) {
         return true;
       }
     }
     return false;
+  }
+
+  /** Returns whether a refused statement may have its rows read again. Each may have that once. */
+  boolean takesReread() {
+    boolean isFirst = false;
+    for (Submission statement : refused.keySet()) {
+      isFirst |= !statement.wasReread;
+      statement.wasReread = true;
+    }
+    return isFirst;
   }
 
   /** Returns whether replicas can be asked for the rows. If not, there is only one statement. */

@@ -35,6 +35,9 @@ final class Submission extends TimeoutWheel.Entry {
    */
   boolean isRepetition;
 
+  /** True once its rows were read again after a repair, because they were too large. */
+  boolean wasReread;
+
   /** The decision; null until there is one. */
   @Nullable Outcome outcome;
 

@@ -146,11 +146,18 @@ public final class RowSource {
    */
   public void requireDecided(byte[] rowKey) {
     if (Arrays.equals(undecidedRow, rowKey)) {
-      throw RequestException.invalid(
-          "It is unknown whether "
-              + OutlierText.row(slots.table(), partitionKey, rowKey)
-              + " exists: it begins with too many deleted values. Use a condition on a column or an element");
+      throw undecided(slots.table(), partitionKey, rowKey);
     }
+  }
+
+  /** Returns the error for a large row of which one read cannot tell whether it exists. */
+  public static RequestException undecided(
+      TableMetadata table, byte[] partitionKey, byte[] rowKey) {
+    return RequestException.invalid(
+        "It is unknown whether "
+            + OutlierText.row(table, partitionKey, rowKey)
+            + " exists: it begins with too many deleted values. Use a condition on a column or an"
+            + " element, or read it at QUORUM");
   }
 
   private void addPosition() {

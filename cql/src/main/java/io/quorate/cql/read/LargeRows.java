@@ -3,6 +3,7 @@ package io.quorate.cql.read;
 import io.quorate.coordinator.request.Coordinator.PartitionRows;
 import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.cql.expression.RowSource;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.environment.Answer;
 import io.quorate.metadata.TableMetadata;
@@ -56,12 +57,19 @@ final class LargeRows {
   /** Passes the completed partitions to {@code then}, or fails the execution. */
   static void complete(
       SelectCursor cursor, List<PartitionRows> partitions, Consumer<List<PartitionRows>> then) {
-    new LargeRows(cursor, partitions, then).nextRow();
+    try {
+      new LargeRows(cursor, partitions, then).nextRow();
+    } catch (RuntimeException e) {
+      cursor.execution.failed(e);
+    }
   }
 
   private void nextRow() {
     for (; current < partitions.size(); current++) {
       byte[] row = undecidedRow(partitions.get(current).fragment());
+      if (row != null && isSerial()) {
+        throw RowSource.undecided(table, partitions.get(current).key(), row);
+      }
       if (row != null) {
         lastRow = row;
         new Row(row).read(RowKeys.LOWEST);
@@ -76,17 +84,20 @@ final class LargeRows {
     if (!FragmentReader.hasPartialRows(fragment)) {
       return null;
     }
-    // The parts are read at different times, which would not give a linearizable value.
-    boolean joinsValues = !context.parameters().consistency().isSerial();
     FragmentReader rows = new FragmentReader().reset(fragment);
     while (rows.next() != FragmentReader.Entry.END) {
       if (rows.knownBelow() != null
           && RowKeys.compare(lastRow, fragment, rows.keyOffset(), rows.keyLength()) < 0
-          && (rows.isTooLarge() ? joinsValues : !isVisible(rows.row(new RowReader())))) {
+          && (rows.isTooLarge() ? !isSerial() : !isVisible(rows.row(new RowReader())))) {
         return rows.rowKey();
       }
     }
     return null;
+  }
+
+  /** Parts are read at different times, so they would not give a linearizable answer. */
+  private boolean isSerial() {
+    return context.parameters().consistency().isSerial();
   }
 
   private boolean isVisible(RowReader row) {

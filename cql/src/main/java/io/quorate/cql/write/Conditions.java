@@ -248,7 +248,7 @@ public record Conditions(
     RowSource source = new RowSource(ColumnSlots.of(table, needed), buffer);
     source.begin(context.coordinator().token(key), key, own, false);
     boolean exists = source.next();
-    if (kind == Kind.EXISTS || kind == Kind.NOT_EXISTS) {
+    if (kind == Kind.EXISTS) { // NOT EXISTS has read all columns
       source.requireDecided(isOfStaticRow || row == null ? RowKeys.staticRow() : row);
     }
     return switch (kind) {

@@ -189,7 +189,9 @@ public record ModificationPlan(
     boolean changesElements = false;
     for (ColumnOperation operation :
         Stream.concat(staticOperations.stream(), rowOperations.stream()).toList()) {
-      if (operation.column().isMultiCell() && !readsLists()) {
+      // A new element of a list must be newer than all stored ones, because that gives its place.
+      boolean needsList = operation.isPartial() && operation.column().type() instanceof ListType;
+      if (operation.column().isMultiCell() && !needsList && !readsLists()) {
         changesElements = true;
       } else {
         cells.addColumn(operation.column());

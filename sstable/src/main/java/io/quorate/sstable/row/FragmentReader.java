@@ -115,6 +115,17 @@ public final class FragmentReader extends ByteReader {
     return (fragment[0] & HAS_PARTIAL_ROWS) != 0;
   }
 
+  /** Returns whether some row of a fragment {@linkplain #isTooLarge is too large}. */
+  public static boolean hasTooLargeRow(byte[] fragment) {
+    FragmentReader rows = new FragmentReader().reset(fragment);
+    while (rows.hasPartialRows() && rows.next() != Entry.END) {
+      if (rows.isTooLarge()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   boolean hasPartialRows() {
     return (flags & HAS_PARTIAL_ROWS) != 0;
   }
