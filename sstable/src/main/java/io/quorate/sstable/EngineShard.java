@@ -99,6 +99,9 @@ final class EngineShard {
   private long activeBytes;
   private long frozenBytes;
 
+  /** The number of frozen memtables whose flush begins when the commit log is synced. */
+  private int flushesAwaitingLog;
+
   /** The memory of the reads that the pool has not completed. Also changed by the pool. */
   private final AtomicLong waitingReadBytes = new AtomicLong();
 
@@ -501,10 +504,19 @@ final class EngineShard {
     if (table.sharesRecord) {
       // An SSTable must not make one mutation of a record durable before the others are.
       table.sharesRecord = false;
-      log.drain(() -> flushIfKept(table, frozen, generation));
+      flushesAwaitingLog++;
+      log.drain(() -> {
+        flushesAwaitingLog--;
+        flushIfKept(table, frozen, generation);
+      });
     } else {
       flush(table, frozen, generation);
     }
+  }
+
+  /** Returns whether the flush of some frozen memtable begins only when the log is synced. */
+  boolean hasFlushAwaitingLog() {
+    return flushesAwaitingLog > 0;
   }
 
   private void flush(TableShard table, Memtable frozen, int generation) {

@@ -149,26 +149,42 @@ final class MemtableFlush {
   private void flushChosen(
       Function<EngineShard, List<TableShard>> chosen, Answer<Done, IOException> answer) {
     Set<Memtable> frozen = ConcurrentHashMap.newKeySet();
-    AtomicBoolean isIncomplete = new AtomicBoolean();
+    AtomicBoolean awaitsLog = new AtomicBoolean();
+    Runnable check = () -> runAfterFlushes(() -> checkFlushed(chosen, frozen, answer));
     shards.onEach(
         shard -> {
           for (TableShard table : chosen.apply(shard)) {
             shard.freeze(table);
             frozen.addAll(table.frozen);
           }
+          if (shard.hasFlushAwaitingLog()) {
+            awaitsLog.set(true);
+          }
         },
-        // After the flushes that have just begun, and after the shards have heard of their end.
-        () ->
-            runAfterFlushes(() ->
-                shards.onEach(
-                    shard -> {
-                      for (TableShard table : chosen.apply(shard)) {
-                        if (table.frozen.stream().anyMatch(frozen::contains)) {
-                          isIncomplete.set(true);
-                        }
-                      }
-                    },
-                    () -> runAfterFlushes(() -> flushed(isIncomplete.get(), answer)))));
+        () -> {
+          if (awaitsLog.get()) {
+            shards.drainLog(check);
+          } else {
+            check.run();
+          }
+        });
+  }
+
+  /** Answers after the shards have heard of the end of the flushes. */
+  private void checkFlushed(
+      Function<EngineShard, List<TableShard>> chosen,
+      Set<Memtable> frozen,
+      Answer<Done, IOException> answer) {
+    AtomicBoolean isIncomplete = new AtomicBoolean();
+    shards.onEach(
+        shard -> {
+          for (TableShard table : chosen.apply(shard)) {
+            if (table.frozen.stream().anyMatch(frozen::contains)) {
+              isIncomplete.set(true);
+            }
+          }
+        },
+        () -> runAfterFlushes(() -> flushed(isIncomplete.get(), answer)));
   }
 
   private void flushed(boolean isIncomplete, Answer<Done, IOException> answer) {
