@@ -43,7 +43,8 @@ class HintedWritesTest {
   @Test
   void aRepairRoundBringsWritesThatAKilledNodeCoordinated() {
     int missing = 0;
-    for (int seed = 1; seed <= SEEDS && missing == 0; seed++) {
+    // About one seed in five leaves a write missing.
+    for (int seed = 1; seed <= 4 * SEEDS && missing == 0; seed++) {
       Run run = new Run(seed, 3);
       run.settleNanos = TimeUnit.SECONDS.toNanos(3);
       run.work();
