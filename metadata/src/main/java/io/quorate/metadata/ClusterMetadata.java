@@ -364,6 +364,17 @@ public final class ClusterMetadata {
     return Ownership.isSame(others, reading.replicas(keyspace, token)) ? List.of() : others;
   }
 
+    /**
+   * Returns the nodes that have rows of a token or are about to get them: its replicas, and while
+   * ownership changes, the other set of replicas too.
+   */
+  public SortedSet<UUID> holders(String keyspace, long token) {
+    SortedSet<UUID> holders = new TreeSet<>();
+    replicas(keyspace, token).forEach(replica -> holders.add(replica.hostId()));
+    otherReplicas(keyspace, token).forEach(replica -> holders.add(replica.hostId()));
+    return holders;
+  }
+
   /** Returns the last token, from {@code token} on, that has the same replicas. */
   public long lastTokenOfRange(long token) {
     long end = reading.ring().lastTokenOfRange(token);
