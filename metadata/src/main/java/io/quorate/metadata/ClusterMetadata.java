@@ -364,7 +364,7 @@ public final class ClusterMetadata {
     return Ownership.isSame(others, reading.replicas(keyspace, token)) ? List.of() : others;
   }
 
-    /**
+  /**
    * Returns the nodes that have rows of a token or are about to get them: its replicas, and while
    * ownership changes, the other set of replicas too.
    */
@@ -407,6 +407,18 @@ public final class ClusterMetadata {
   /** As {@link #ownedTokens}, but only the ranges for which reads at ONE may ask the node. */
   public List<TokenRange> readTokens(UUID hostId, String keyspace) {
     return tokensWhere(token -> reading.isReplica(hostId, keyspace, token));
+  }
+
+  /** Returns the ranges of a keyspace whose first replica is a node, without the absent nodes. */
+  public List<TokenRange> tokensOfFirstReplica(UUID hostId, String keyspace, Set<UUID> absent) {
+    return tokensWhere(token -> {
+      for (NodeInfo replica : replicas(keyspace, token)) {
+        if (!absent.contains(replica.hostId())) {
+          return replica.hostId().equals(hostId);
+        }
+      }
+      return false;
+    });
   }
 
   private List<TokenRange> tokensWhere(LongPredicate isOwned) {
@@ -557,104 +569,44 @@ public final class ClusterMetadata {
             this, epoch + 1, schemaEpoch, keyspaces, topology, more, repairRounds, roles));
   }
 
-  /** Returns the repair rounds after a change of the topology. */
-  private RepairRounds roundsWith(Topology changed) {
-    return changed.ownershipEpoch() == topology.ownershipEpoch()
-        ? repairRounds
-        : repairRounds.ownershipChanged(owners(changed));
-  }
-
-  private static SortedSet<UUID> owners(Topology topology) {
-    SortedSet<UUID> owners = new TreeSet<>();
-    topology
-        .nodes()
-        .forEach((hostId, node) -> {
-          if (!node.isWitness()) {
-            owners.add(hostId);
-          }
-        });
-    return owners;
-  }
-
   private ChangeOutcome change(MetadataChange.RoundChange change) {
-    RepairRounds next = after(change);
+    RepairRounds next = RoundRules.after(this, change);
     return next == null
         ? new ChangeOutcome.Conflict()
-        : new ChangeOutcome.Applied(
-            new ClusterMetadata(
-                this, epoch + 1, schemaEpoch, keyspaces, topology, features, next, roles));
+        : new ChangeOutcome.Applied(with(next, epoch + 1));
   }
 
-  /** Returns the repair rounds after a change; null if the change comes too late. */
-  private @Nullable RepairRounds after(MetadataChange.RoundChange change) {
-    RepairRound newest = repairRounds.newest();
-    SortedSet<UUID> nodes = owners(topology);
-    return switch (change) {
-      case MetadataChange.BeginRound begin ->
-          newest.step() == RepairRound.Step.DONE
-                  && begin.previousRound() == newest.number()
-                  && !isChanging()
-                  && nodes.containsAll(begin.absent())
-                  && begin.absent().size() < nodes.size()
-              ? repairRounds.begin(nodes, begin, epoch + 1)
-              : null;
-      case MetadataChange.CloseRound close ->
-          newest.number() == close.round()
-                  && newest.step() == RepairRound.Step.CLOSING
-                  && newest.awaits(close.hostId())
-              ? repairRounds.close(nodes, close, epoch + 1)
-              : null;
-      case MetadataChange.LeaveOutOfRound leave -> {
-        nodes.removeAll(newest.absent());
-        yield newest.number() == leave.round()
-                && newest.step() != RepairRound.Step.DONE
-                && nodes.containsAll(leave.hosts())
-                && leave.hosts().size() < nodes.size()
-            ? repairRounds.leaveOut(owners(topology), leave.hosts(), epoch + 1)
-            : null;
-      }
-      case MetadataChange.EndComparison end ->
-          newest.stepEpoch() == end.step()
-                  && newest.step() == RepairRound.Step.COMPARING
-                  && newest.awaits(end.hostId())
-              ? repairRounds.end(
-                  end.hostId(),
-                  newest.awaited().size() == 1 ? sharingRowsWith(newest.absent()) : Set.of(),
-                  epoch + 1)
-              : null;
-      case MetadataChange.ResetRounds reset -> repairRounds.reset(nodes);
-    };
+  private ClusterMetadata with(RepairRounds rounds, long newEpoch) {
+    return new ClusterMetadata(
+        this, newEpoch, schemaEpoch, keyspaces, topology, features, rounds, roles);
   }
 
-  private Set<UUID> sharingRowsWith(Set<UUID> some) {
-    Set<UUID> sharing = new TreeSet<>();
-    for (KeyspaceMetadata keyspace : some.isEmpty() ? List.<KeyspaceMetadata>of() : keyspaces()) {
-      sharing.addAll(sharingRowsWith(some, keyspace.name()));
-    }
-    return sharing;
+  /** Lets the repair rounds follow a change of the topology or of the keyspaces. */
+  private ChangeOutcome followedByRounds(ClusterMetadata next) {
+    RepairRounds rounds = RoundRules.follow(this, next);
+    return new ChangeOutcome.Applied(
+        rounds.equals(repairRounds) ? next : next.with(rounds, next.epoch));
   }
 
-  /**
-   * Returns the nodes that are replicas of some row of a keyspace together with one of the given
-   * nodes. Looks at all ranges.
-   */
-  public Set<UUID> sharingRowsWith(Set<UUID> some, String keyspace) {
-    Set<UUID> sharing = new TreeSet<>();
-    for (int range = 0; range < ring().rangeCount(); range++) {
-      long token = ring().token(range);
-      List<NodeInfo> replicas = new ArrayList<>(replicas(keyspace, token));
-      replicas.addAll(otherReplicas(keyspace, token));
-      if (replicas.stream().anyMatch(replica -> some.contains(replica.hostId()))) {
-        replicas.forEach(replica -> sharing.add(replica.hostId()));
+  /** Returns the other nodes that hold some row together with a node. Looks at all ranges. */
+  public SortedSet<UUID> sharingRowsWith(UUID hostId) {
+    SortedSet<UUID> sharing = new TreeSet<>();
+    for (String keyspace : keyspaces.keySet()) {
+      for (int range = 0; range < ring().rangeCount(); range++) {
+        SortedSet<UUID> holders = holders(keyspace, ring().token(range));
+        if (holders.contains(hostId)) {
+          sharing.addAll(holders);
+        }
       }
     }
+    sharing.remove(hostId);
     return sharing;
   }
 
   private ChangeOutcome topology(Topology.Outcome outcome) {
     return switch (outcome) {
       case Topology.Outcome.Changed changed ->
-          new ChangeOutcome.Applied(
+          followedByRounds(
               new ClusterMetadata(
                   this,
                   epoch + 1,
@@ -662,7 +614,7 @@ public final class ClusterMetadata {
                   keyspaces,
                   changed.topology(),
                   features,
-                  roundsWith(changed.topology()),
+                  repairRounds,
                   roles));
       case Topology.Outcome.Unchanged unchanged -> new ChangeOutcome.Unchanged();
       case Topology.Outcome.Conflict conflict -> new ChangeOutcome.Conflict();
@@ -723,9 +675,9 @@ public final class ClusterMetadata {
                 resource -> contains(keyspaces, resource) && !contains(changed, resource),
                 epoch + 1)
             : roles;
-    return new ChangeOutcome.Applied(
+    return followedByRounds(
         new ClusterMetadata(
-            this, epoch + 1, epoch + 1, changed, owned, features, roundsWith(owned), kept));
+            this, epoch + 1, epoch + 1, changed, owned, features, repairRounds, kept));
   }
 
   /** Returns whether a change drops a keyspace or a table. No change also creates one. */

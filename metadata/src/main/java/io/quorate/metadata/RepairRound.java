@@ -2,6 +2,7 @@ package io.quorate.metadata;
 
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -56,12 +57,14 @@ public record RepairRound(
   }
 
   /** Begins a round. The reports of a round that was given up are kept. */
-  RepairRound next(long epoch, MetadataChange.BeginRound begin, Collection<UUID> participants) {
+  RepairRound next(long epoch, MetadataChange.BeginRound begin, Collection<UUID> nodes) {
+    SortedSet<UUID> participants = new TreeSet<>(nodes);
+    participants.removeAll(begin.absent());
     return new RepairRound(
         epoch,
         Step.CLOSING,
         epoch,
-        new TreeSet<>(participants),
+        participants,
         begin.absent(),
         begin.wallSeconds(),
         begin.marginSeconds(),
@@ -113,6 +116,15 @@ public record RepairRound(
     SortedSet<UUID> stillAwaited = new TreeSet<>(nowAwaited);
     stillAwaited.removeAll(hosts);
     return with(step, epoch, stillAwaited, more);
+  }
+
+  /** Forgets the nodes that have left the cluster. */
+  RepairRound among(Set<UUID> nodes) {
+    SortedSet<UUID> stillAwaited = new TreeSet<>(awaited);
+    stillAwaited.retainAll(nodes);
+    SortedSet<UUID> stillAbsent = new TreeSet<>(absent);
+    stillAbsent.retainAll(nodes);
+    return with(step, stepEpoch, stillAwaited, stillAbsent);
   }
 
   /** Ends the round early. The next round uses its reports. */

@@ -1,10 +1,12 @@
 package io.quorate.metadata;
 
-import io.quorate.metadata.RepairRound.Step;
+import io.quorate.metadata.HeldRanges.Hold;
 import io.quorate.sstable.row.TokenRange;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -40,26 +42,45 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Expired values need not wait for C in most cases; see {@link LifetimeLimits}.
  *
- * <p>Immutable. All methods are deterministic, since they run on every member of the metadata ring.
+ * <p><b>Changes of ownership.</b> Rounds go on, and skip the ranges that move. When the {@linkplain
+ * ClusterMetadata#holders holders} of a range change, the range is <em>held</em> ({@link
+ * HeldRanges}): it keeps the horizon that it had with its old holders. An old holder may have
+ * passed on a row whose tombstone it lacked. So the hold ends only after all of these, in this
+ * order:
+ *
+ * <ol>
+ *   <li>The range has stopped moving.
+ *   <li>A round that began afterwards has compared its replicas, from the held horizon on.
+ *   <li>The next round has been closed, and no holder of the range is absent.
+ * </ol>
+ *
+ * <p><b>Unreported writes.</b> A node that is absent, or has left the cluster, cannot report which
+ * replicas lack its last writes. So the next two rounds compare the recent data of all nodes. In
+ * later rounds, only the nodes that still get requests from an absent node ask for a comparison.
+ *
+ * <p>Immutable. {@code RoundRules} computes the next value.
  *
  * @param newest the round in progress, or the last one
  * @param fence number of the last round that all its nodes have closed. Requests that were planned
  *     earlier are refused
  * @param equalSeconds all replicas have the writes from before this wall time, except the nodes in
- *     {@code absences}; 0 before the first comparison
+ *     {@code absences} and the ranges in {@code held}; 0 before the first comparison
  * @param horizonSeconds tombstones from before this wall time can be purged, except those that a
- *     node in {@code absences} may lack. Set when a round is closed
- * @param latestHorizonSeconds the greatest {@code horizonSeconds} so far. {@code horizonSeconds}
- *     can decrease when rows get other replicas
+ *     node in {@code absences} may lack, and those of the ranges in {@code held}. Set when a round
+ *     is closed
+ * @param latestHorizonSeconds the greatest {@code horizonSeconds} so far. {@code horizonSeconds} is
+ *     lower after a restore to a point in time
  * @param compareSince the nodes that may lack data, with the least timestamp of this data. The
  *     present round compares them
  * @param absences the nodes that may lack tombstones, because they were left out of a round or may
- *     have lost data. A node is removed one round after it was compared with all other replicas
+ *     have lost data. A node is removed one round after it was compared with the other replicas
+ * @param held the ranges with a horizon of their own, by keyspace
+ * @param newcomers the nodes that have joined the cluster, and have not closed a round yet
  * @param leastBeforeMicros least timestamp of the data that the nodes reported when they closed the
  *     last round
  * @param comparedSinceMicros least timestamp of the data that the last comparison has exchanged;
  *     {@link Long#MAX_VALUE} if there was none. A crash can lose this data again
- * @param moved number of further rounds in which any node may lack writes, because rows have moved
+ * @param unreported number of further rounds in which any node may lack unreported writes
  * @param compared number of rounds that were compared
  */
 public record RepairRounds(
@@ -70,9 +91,11 @@ public record RepairRounds(
     long latestHorizonSeconds,
     SortedMap<UUID, Long> compareSince,
     SortedMap<UUID, Absence> absences,
+    SortedMap<String, HeldRanges> held,
+    SortedSet<UUID> newcomers,
     long leastBeforeMicros,
     long comparedSinceMicros,
-    int moved,
+    int unreported,
     long compared) {
 
   /** The state before the first round. */
@@ -85,6 +108,8 @@ public record RepairRounds(
           0,
           new TreeMap<>(),
           new TreeMap<>(),
+          new TreeMap<>(),
+          new TreeSet<>(),
           Long.MAX_VALUE,
           Long.MAX_VALUE,
           0,
@@ -93,39 +118,54 @@ public record RepairRounds(
   /** Number of rounds in which all rows are compared completely. */
   private static final int SLICES = 512;
 
-  private static final long SLICE_TOKENS = 1L << 55;
-
-  /**
-   * Two rounds, because a write that was planned during a round may reach a replica after the
-   * replica has closed the round.
-   */
-  private static final int ROUNDS_AFTER_MOVE = 2;
-
   /**
    * A node that may lack tombstones.
    *
    * @param horizonSeconds the node has all tombstones from before this wall time
    * @param sinceMicros least timestamp of the writes that it may lack
-   * @param isBack whether it was compared with all other replicas in the last round
+   * @param isBack whether it was compared with the other replicas in the last round
    * @param closedRound the node has closed this round, or a later one
    */
-  public record Absence(long horizonSeconds, long sinceMicros, boolean isBack, long closedRound) {}
+  public record Absence(long horizonSeconds, long sinceMicros, boolean isBack, long closedRound) {
+    Absence lackingSince(long micros) {
+      return new Absence(horizonSeconds, Math.min(micros, sinceMicros), isBack, closedRound);
+    }
+
+    Absence back(boolean back) {
+      return new Absence(horizonSeconds, sinceMicros, back, closedRound);
+    }
+  }
 
   public RepairRounds {
     compareSince = Collections.unmodifiableSortedMap(new TreeMap<>(compareSince));
     absences = Collections.unmodifiableSortedMap(new TreeMap<>(absences));
+    held = Collections.unmodifiableSortedMap(new TreeMap<>(held));
+    newcomers = Collections.unmodifiableSortedSet(new TreeSet<>(newcomers));
+  }
+
+  /** Returns the ranges of a keyspace that have a horizon of their own. */
+  public HeldRanges held(String keyspace) {
+    return held.getOrDefault(keyspace, HeldRanges.NONE);
   }
 
   /**
    * Returns the wall time before which the tombstones of a row can be purged; 0 if none can. Their
    * timestamps must also be lower than this time.
    *
-   * @param replicas the replicas of the row
+   * @param holders the holders of the row
    */
-  public long purgeableBeforeSeconds(Collection<UUID> replicas) {
-    long horizon = horizonSeconds;
-    for (UUID replica : replicas) {
-      Absence absence = absences.get(replica);
+  public long purgeableBeforeSeconds(String keyspace, long token, Collection<UUID> holders) {
+    Hold hold = held(keyspace).at(token);
+    return hold == null
+        ? Math.min(horizonSeconds, horizonOfAbsent(absences, holders))
+        : hold.horizonSeconds();
+  }
+
+  /** Returns the least horizon of the absent nodes among some; {@link Long#MAX_VALUE} if none. */
+  static long horizonOfAbsent(Map<UUID, Absence> absences, Collection<UUID> nodes) {
+    long horizon = Long.MAX_VALUE;
+    for (UUID node : nodes) {
+      Absence absence = absences.get(node);
       if (absence != null) {
         horizon = Math.min(horizon, absence.horizonSeconds);
       }
@@ -133,12 +173,13 @@ public record RepairRounds(
     return horizon;
   }
 
-  /**
-   * Returns a round that a node has closed if it owns rows since before; it may be an older one.
-   */
+  /** Returns a round that a node has closed, perhaps not its last one; 0 if none is known. */
   public long closedRound(UUID hostId) {
     Absence absence = absences.get(hostId);
-    return absence == null ? fence : absence.closedRound;
+    if (absence != null) {
+      return absence.closedRound;
+    }
+    return newcomers.contains(hostId) ? 0 : fence;
   }
 
   /** Returns the wall time before which the tombstones of any row may have been purged. */
@@ -146,12 +187,19 @@ public record RepairRounds(
     return latestHorizonSeconds;
   }
 
+  /** Returns whether the newest round skips a token, because it moves or has just moved. */
+  public boolean skips(String keyspace, long token) {
+    Hold hold = held(keyspace).at(token);
+    return hold != null && hold.isSkipped();
+  }
+
   /**
-   * Returns the least timestamp of the data that these replicas have to compare; {@link
+   * Returns the least timestamp of the data that the replicas of a token have to compare; {@link
    * Long#MAX_VALUE} if they are known to be equal.
    */
-  public long compareSince(List<NodeInfo> replicas) {
-    long since = Long.MAX_VALUE;
+  public long compareSince(String keyspace, long token, List<NodeInfo> replicas) {
+    Hold hold = held(keyspace).at(token);
+    long since = hold == null ? Long.MAX_VALUE : hold.sinceMicros();
     for (NodeInfo replica : replicas) {
       if (!newest.absent().contains(replica.hostId())) {
         since = Math.min(since, compareSince.getOrDefault(replica.hostId(), Long.MAX_VALUE));
@@ -169,228 +217,32 @@ public record RepairRounds(
   }
 
   /**
-   * Returns the tokens whose rows are compared completely in this round, to find unexpected
-   * differences. Each round compares another part of the token ring.
-   */
-  public TokenRange completelyCompared() {
-    long first = Long.MIN_VALUE + compared % SLICES * SLICE_TOKENS;
-    return new TokenRange(first, first + SLICE_TOKENS - 1);
-  }
-
-  /**
-   * Begins a round.
+   * Returns the tokens whose rows a node compares completely in this round, to find unexpected
+   * differences. Each round takes the next 1/512 of the node's ranges. So each node has a share of
+   * the work that matches its share of the rows.
    *
-   * @param nodes all nodes that own ranges
+   * @param ranges the ranges that the node compares, in order
    */
-  RepairRounds begin(SortedSet<UUID> nodes, MetadataChange.BeginRound begin, long epoch) {
-    SortedSet<UUID> participants = new TreeSet<>(nodes);
-    participants.removeAll(begin.absent());
-    return with(newest.next(epoch, begin, participants), compareSince, leftOut(begin.absent()));
-  }
-
-  private SortedMap<UUID, Absence> leftOut(Collection<UUID> hosts) {
-    SortedMap<UUID, Absence> left = new TreeMap<>(absences);
-    for (UUID host : hosts) {
-      Absence known =
-          absences.getOrDefault(host, new Absence(horizonSeconds, Long.MAX_VALUE, false, fence));
-      // A crash may have lost what the node got in the last comparison.
-      long since = Math.min(comparedSinceMicros, compareSince.getOrDefault(host, Long.MAX_VALUE));
-      left.put(
-          host,
-          new Absence(
-              known.horizonSeconds, Math.min(since, known.sinceMicros), false, known.closedRound));
-    }
-    return left;
-  }
-
-  /** Continues a round without some nodes, which have not completed the present step. */
-  RepairRounds leaveOut(SortedSet<UUID> nodes, Collection<UUID> hosts, long epoch) {
-    boolean isClosing = newest.step() == Step.CLOSING;
-    // Other nodes compare the rows that the absent nodes would have compared. So all begin again.
-    RepairRound next =
-        isClosing
-            ? newest.without(hosts, newest.stepEpoch(), newest.awaited())
-            : newest.without(hosts, epoch, participants(nodes));
-    return with(next, compareSince, leftOut(hosts)).closedIfComplete(nodes, epoch);
-  }
-
-  private SortedSet<UUID> participants(SortedSet<UUID> nodes) {
-    SortedSet<UUID> participants = new TreeSet<>(nodes);
-    participants.removeAll(newest.absent());
-    return participants;
-  }
-
-  /** A node has closed the round. */
-  RepairRounds close(SortedSet<UUID> nodes, MetadataChange.CloseRound by, long epoch) {
-    RepairRound next =
-        newest.closedBy(by.hostId(), by.wallSeconds(), by.leastMicros(), by.lacking());
-    // After a crash, the node may have lost data that it had when it was compared.
-    boolean mayHaveLost = by.lacking().contains(by.hostId());
-    SortedMap<UUID, Absence> absent = mayHaveLost ? leftOut(List.of(by.hostId())) : absences;
-    return with(next, compareSince, absent).closedIfComplete(nodes, epoch);
-  }
-
-  private RepairRounds closedIfComplete(SortedSet<UUID> nodes, long epoch) {
-    if (newest.step() != Step.CLOSING || !newest.awaited().isEmpty()) {
-      return this;
-    }
-    SortedSet<UUID> participants = participants(nodes);
-    if (participants.isEmpty()) {
-      return with(newest.givenUp(), compareSince, absences);
-    }
-    // A write that was planned during the last round may have arrived before that round was closed.
-    long least = Math.min(newest.leastMicros(), leastBeforeMicros);
-    // An absent node may have coordinated writes, and cannot report which nodes lack them.
-    boolean mayAllLack = moved > 0 || !newest.absent().isEmpty();
-    SortedMap<UUID, Absence> stillAbsent = new TreeMap<>();
-    absences.forEach((host, absence) -> {
-      if (!absence.isBack || !participants.contains(host)) {
-        stillAbsent.put(
-            host,
-            new Absence(
-                absence.horizonSeconds,
-                Math.min(least, absence.sinceMicros),
-                absence.isBack,
-                absence.closedRound));
-      }
-    });
-    SortedMap<UUID, Long> since = new TreeMap<>(compareSince);
-    for (UUID host : participants) {
-      long from = mayAllLack || newest.lacking().contains(host) ? least : Long.MAX_VALUE;
-      Absence absence = stillAbsent.get(host);
-      from = absence == null ? from : Math.min(from, absence.sinceMicros);
-      from = compared == 0 ? Long.MIN_VALUE : from;
-      if (from != Long.MAX_VALUE) {
-        since.merge(host, from, Math::min);
+  public List<TokenRange> completelyCompared(List<TokenRange> ranges) {
+    // Numbers of tokens are unsigned, and the whole ring has 0 of them. The width is rounded up.
+    long total = ranges.stream().mapToLong(range -> range.last() - range.first() + 1).sum();
+    long width = Long.divideUnsigned(total - 1, SLICES) + 1;
+    long skipped = compared % SLICES * width;
+    long wanted = width;
+    List<TokenRange> slice = new ArrayList<>();
+    for (TokenRange range : ranges) {
+      long span = range.last() - range.first();
+      if (Long.compareUnsigned(skipped, span) > 0) {
+        skipped -= span + 1;
+      } else if (wanted > 0) {
+        long first = range.first() + skipped;
+        boolean fits = Long.compareUnsigned(wanted - 1, range.last() - first) <= 0;
+        long last = fits ? first + wanted - 1 : range.last();
+        slice.add(new TokenRange(first, last));
+        wanted -= last - first + 1;
+        skipped = 0;
       }
     }
-    long horizon = Math.max(0, equalSeconds - newest.marginSeconds());
-    return new RepairRounds(
-        newest.at(Step.COMPARING, epoch, participants),
-        newest.number(),
-        equalSeconds,
-        horizon,
-        Math.max(horizon, latestHorizonSeconds),
-        since,
-        stillAbsent,
-        newest.leastMicros(),
-        comparedSinceMicros,
-        Math.max(0, moved - 1),
-        compared);
-  }
-
-  /**
-   * A node has compared the rows whose first replica it is.
-   *
-   * @param partly the nodes that share rows with an absent node
-   */
-  RepairRounds end(UUID hostId, Collection<UUID> partly, long epoch) {
-    RepairRound next = newest.endedBy(hostId);
-    if (!next.awaited().isEmpty()) {
-      return with(next, compareSince, absences);
-    }
-    // The absent nodes may still lack the data that the other nodes have exchanged.
-    long since = compareSince.values().stream().min(Long::compare).orElse(Long.MAX_VALUE);
-    SortedMap<UUID, Absence> still = new TreeMap<>();
-    absences.forEach((host, absence) -> {
-      boolean isAbsent = next.absent().contains(host);
-      long itsSince = isAbsent ? Math.min(since, absence.sinceMicros) : absence.sinceMicros;
-      boolean isBack = !isAbsent && !partly.contains(host);
-      still.put(host, new Absence(absence.horizonSeconds, itsSince, isBack, absence.closedRound));
-    });
-    return new RepairRounds(
-        next.at(Step.DONE, epoch, new TreeSet<>()),
-        fence,
-        next.startSeconds(),
-        horizonSeconds,
-        latestHorizonSeconds,
-        new TreeMap<>(),
-        still,
-        leastBeforeMicros,
-        since,
-        moved,
-        compared + 1);
-  }
-
-  /**
-   * Gives up the round because rows get new replicas. A new replica may have fetched its rows from
-   * a replica that lacked some of them.
-   *
-   * @param nodes the nodes that own ranges afterwards
-   */
-  RepairRounds ownershipChanged(SortedSet<UUID> nodes) {
-    if (newest.number() == 0) {
-      return this;
-    }
-    long since = Long.MAX_VALUE;
-    long equal = equalSeconds;
-    long horizon = horizonSeconds;
-    for (long each : compareSince.values()) {
-      since = Math.min(since, each);
-    }
-    for (Absence absence : absences.values()) {
-      since = Math.min(since, absence.sinceMicros);
-      equal = Math.min(equal, absence.horizonSeconds);
-      horizon = Math.min(horizon, absence.horizonSeconds);
-    }
-    SortedMap<UUID, Long> all = new TreeMap<>();
-    for (UUID host : nodes) {
-      if (since != Long.MAX_VALUE) {
-        all.put(host, since);
-      }
-    }
-    SortedMap<UUID, Absence> left = new TreeMap<>(absences);
-    left.keySet().retainAll(nodes);
-    return new RepairRounds(
-        newest.givenUp(),
-        fence,
-        equal,
-        horizon,
-        latestHorizonSeconds,
-        all,
-        left,
-        leastBeforeMicros,
-        comparedSinceMicros,
-        ROUNDS_AFTER_MOVE,
-        compared);
-  }
-
-  /**
-   * Stops the purge until all rows have been compared. Called when tables were restored to a point
-   * in time, because the nodes have older data now.
-   *
-   * @param nodes all nodes that own ranges
-   */
-  RepairRounds reset(SortedSet<UUID> nodes) {
-    SortedMap<UUID, Absence> all = new TreeMap<>();
-    nodes.forEach(host -> all.put(host, new Absence(0, Long.MIN_VALUE, false, 0)));
-    return new RepairRounds(
-        newest.givenUp(),
-        fence,
-        0,
-        0,
-        latestHorizonSeconds,
-        new TreeMap<>(),
-        all,
-        leastBeforeMicros,
-        Long.MAX_VALUE,
-        0,
-        0);
-  }
-
-  private RepairRounds with(
-      RepairRound round, SortedMap<UUID, Long> since, SortedMap<UUID, Absence> absent) {
-    return new RepairRounds(
-        round,
-        fence,
-        equalSeconds,
-        horizonSeconds,
-        latestHorizonSeconds,
-        since,
-        absent,
-        leastBeforeMicros,
-        comparedSinceMicros,
-        moved,
-        compared);
+    return slice;
   }
 }

@@ -113,7 +113,7 @@ public final class TokenRing {
    */
   public long lastTokenOfRange(long token) {
     int range = rangeOf(token);
-    return token > tokens[range] ? Long.MAX_VALUE : tokens[range];
+    return isEmpty() || token > tokens[range] ? Long.MAX_VALUE : tokens[range];
   }
 
   /** Returns the replicas of each range, primary first; none on an empty ring. */

@@ -42,7 +42,9 @@
  *
  * <p>Repair: {@link io.quorate.metadata.RepairRounds} says until when the replicas are equal, and
  * which tombstones can be purged. {@link io.quorate.metadata.RepairRound} is the round in progress.
- * {@code LifetimeLimits} lets expired values go while a replica is absent.
+ * {@link io.quorate.metadata.HeldRanges} are the ranges that wait for a comparison after a move.
+ * {@code RoundRules} applies the changes of the rounds. {@code LifetimeLimits} lets expired values
+ * go while a replica is absent.
  *
  * <p>Invariants:
  *

@@ -98,11 +98,12 @@ class RepairRoundsTest {
   }
 
   private long purgeable(UUID... replicas) {
-    return rounds().purgeableBeforeSeconds(List.of(replicas));
+    return rounds().purgeableBeforeSeconds("ks", 0, List.of(replicas));
   }
 
   private long compared(UUID... replicas) {
-    return rounds().compareSince(List.of(replicas).stream().map(RepairRoundsTest::node).toList());
+    return rounds()
+        .compareSince("ks", 0, List.of(replicas).stream().map(RepairRoundsTest::node).toList());
   }
 
   @Test

@@ -415,6 +415,7 @@ final class Assembly {
         self.hostId(),
         life,
         ring,
+        internode.senders(),
         engine,
         hints,
         batchLog,

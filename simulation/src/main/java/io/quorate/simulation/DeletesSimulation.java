@@ -1,6 +1,7 @@
 package io.quorate.simulation;
 
 import io.quorate.coordinator.repair.TableRepair;
+import io.quorate.coordinator.request.Coordinator;
 import io.quorate.environment.Answer;
 import io.quorate.environment.FileSystem.Operation;
 import io.quorate.environment.Messaging;
@@ -20,6 +21,7 @@ import io.quorate.simulation.FlawedMessaging.Flaw;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A simulation that tests whether deleted rows come back. Clients write and delete rows. Meanwhile,
  * nodes are down for longer than hints are kept, hints are lost, old messages arrive a second time,
- * bits of SSTables flip and clocks jump. Repair rounds run every few seconds, and compactions purge
- * tombstones as early as possible.
+ * bits of SSTables flip, clocks jump and ownership changes. Repair rounds run every few seconds,
+ * and compactions purge tombstones as early as possible.
  *
  * <p>Each run has only some kinds of faults (Groce et al., Swarm Testing, 2012), and every third
  * seed has only one. With all kinds, the repair of one fault would often hide that another fault
@@ -63,6 +65,7 @@ public final class DeletesSimulation {
 
   private final Registers metadataClient;
   private final List<String> violations = new ArrayList<>();
+  private final StalledFetches fetches;
   private final int nodes;
   private final boolean isDurable;
 
@@ -107,7 +110,9 @@ public final class DeletesSimulation {
     IMPORT,
     MOVE,
     /** A node joins, leaves, or is removed or replaced. */
-    MEMBERS
+    MEMBERS,
+    /** Small moves follow each other, most of them without a pause. Some last for many rounds. */
+    CHURN
   }
 
   /** The negative controls. The checks must detect each of them. */
@@ -147,9 +152,12 @@ public final class DeletesSimulation {
   private DeletesSimulation(long seed, Control control) {
     world = new SimulatedWorld(seed);
     story = new Story(world);
-    nodes = 3 + world.random().nextInt(2);
+    int usualNodes = 3 + world.random().nextInt(2);
     isDurable = world.random().nextInt(4) > 0;
-    chooseFaults();
+    chooseFaults(usualNodes);
+    // With five nodes, most ranges are not part of a small move.
+    nodes = faults.contains(Fault.CHURN) ? 5 : usualNodes;
+    fetches = new StalledFetches(world);
     cluster = new SimulatedCluster(world, nodes);
     faultPauseMillis = 8_000 << world.random().nextInt(4);
     hasLazyNode = faults.contains(Fault.DAMAGED_ROWS) && world.random().nextInt(2) == 0;
@@ -157,7 +165,7 @@ public final class DeletesSimulation {
     cluster.setRepairInterval(INTERVAL_MILLIS);
     cluster.setHintWindow(HINT_WINDOW_MILLIS);
     cluster.filterMessaging((host, messaging) -> {
-      Messaging late = new LateMessaging(messaging, cluster, host);
+      Messaging late = new LateMessaging(fetches.filter(messaging), cluster, host);
       return control == Control.NO_FENCE
           ? new FlawedMessaging(late, cluster, host, Flaw.NO_FENCE)
           : late;
@@ -181,12 +189,12 @@ public final class DeletesSimulation {
     return seed % 4 == 1;
   }
 
-  private void chooseFaults() {
+  private void chooseFaults(int usualNodes) {
     int percent = 15 + world.random().nextInt(60);
 
     while (faults.isEmpty()) {
       for (Fault fault : Fault.values()) {
-        if (world.random().nextInt(100) < percent && isTolerated(fault)) {
+        if (world.random().nextInt(100) < percent && isTolerated(fault, usualNodes)) {
           faults.add(fault);
         }
       }
@@ -202,11 +210,12 @@ public final class DeletesSimulation {
   }
 
   /** Returns whether the cluster keeps its promises under a fault and those that were chosen. */
-  private boolean isTolerated(Fault fault) {
+  private boolean isTolerated(Fault fault, int usualNodes) {
     // Damaged registers are not restored while ownership changes.
     boolean mayMove = isDurable && !faults.contains(Fault.DAMAGED_REGISTERS);
     return switch (fault) {
-      case MOVE -> mayMove && nodes > 3;
+      case MOVE -> mayMove && usualNodes > 3;
+      case CHURN -> mayMove && !faults.contains(Fault.MEMBERS);
       // A damaged file and a lost node may have been the only two copies of a write.
       case MEMBERS ->
           mayMove && !faults.contains(Fault.DAMAGED_ROWS) && !faults.contains(Fault.MOVE);
@@ -245,6 +254,9 @@ public final class DeletesSimulation {
       rows.begin();
       compactNow();
       fault();
+      if (faults.contains(Fault.CHURN)) {
+        churn();
+      }
       world.runFor(WORK_NANOS);
       areFaultsOver = true;
       rows.end();
@@ -253,6 +265,7 @@ public final class DeletesSimulation {
       story.tell("everything heals");
       cluster.hosts().forEach(host -> host.disk().heal());
       world.links().heal();
+      fetches.stall(0);
       await(() -> allServe() && operator.isIdle(), TimeUnit.SECONDS.toNanos(90));
       findDamage();
       long begin = world.nowNanos();
@@ -354,6 +367,7 @@ public final class DeletesSimulation {
     return !metadata().isChanging()
         && now.compared() >= healedAfter + 2
         && now.absences().isEmpty()
+        && now.held().isEmpty()
         && now.compareSince().isEmpty()
         && cluster.hosts().stream()
             .allMatch(host -> cluster.node(host).engine().repairState().damagedTokens().isEmpty());
@@ -434,6 +448,7 @@ public final class DeletesSimulation {
       }
       case MOVE -> move(victim);
       case MEMBERS -> changeMembers();
+      case CHURN -> {} // it has a pace of its own
     }
   }
 
@@ -458,10 +473,14 @@ public final class DeletesSimulation {
     }
   }
 
-  /** Changes the members, but rarely enough that tombstones are purged in between. */
+  /**
+   * Changes the members. Mostly, tombstones of the moved rows are purged before the next change.
+   */
   private void changeMembers() {
-    if (operator.isIdle() && !isOneAway && rounds().compared() >= comparedAtChange + 3) {
+    boolean isDue = rounds().compared() >= comparedAtChange + 3 || world.random().nextInt(4) == 0;
+    if (operator.isIdle() && !isOneAway && isDue) {
       comparedAtChange = rounds().compared();
+      stallSometimes();
       operator.planOnce();
       moves += operator.isIdle() ? 0 : 1;
     }
@@ -515,11 +534,45 @@ public final class DeletesSimulation {
               TokenAllocation.chooseForWeight(
                   metadata.nodes(), node, tokens, metadata.allocationGoal(node.datacenter())));
       story.tell(victim.name() + " gets " + tokens + " tokens instead of " + node.tokens().size());
-      metadataClient.attempt(
-          victim,
-          new MetadataChange.BeginTransition(Transition.Kind.MOVE, moved, null, false),
-          outcome -> moves += outcome == History.Outcome.OK ? 1 : 0);
+      beginMove(victim, moved);
     }
+  }
+
+  private void beginMove(SimulatedHost via, NodeInfo moved) {
+    stallSometimes();
+    metadataClient.attempt(
+        via,
+        new MetadataChange.BeginTransition(Transition.Kind.MOVE, moved, null, false),
+        outcome -> moves += outcome == History.Outcome.OK ? 1 : 0);
+  }
+
+  private void stallSometimes() {
+    if (world.random().nextInt(3) == 0) {
+      int millis = world.random().nextInt(50_000);
+      story.tell("fetches stall for " + millis + " ms");
+      fetches.stall(TimeUnit.MILLISECONDS.toNanos(millis));
+    }
+  }
+
+  /** Replaces one token of a random node whenever no change of ownership is in progress. */
+  private void churn() {
+    if (areFaultsOver) {
+      return;
+    }
+    int millis = 500;
+    List<SimulatedHost> hosts = cluster.dataHosts();
+    SimulatedHost host = hosts.get(world.random().nextInt(hosts.size()));
+    Coordinator via = cluster.serves(host) ? cluster.node(host).coordinator() : null;
+    NodeInfo node = via == null ? null : via.metadata().node(via.localHostId());
+    if (via != null && node != null && !via.metadata().isChanging()) {
+      List<Long> tokens = new ArrayList<>(node.tokens());
+      tokens.set(world.random().nextInt(tokens.size()), world.random().nextLong());
+      Collections.sort(tokens);
+      story.tell(host.name() + " replaces one of its tokens");
+      beginMove(host, node.movedTo(node.rack(), tokens));
+      millis += world.random().nextInt(4) == 0 ? world.random().nextInt(20_000) : 0;
+    }
+    world.after(TimeUnit.MILLISECONDS.toNanos(millis), this::churn);
   }
 
   /** Flips a bit in an SSTable. Does nothing if another replica may lack rows. */

@@ -30,6 +30,7 @@ final class FlawedMessaging implements Messaging {
   private static final int MUTATION = 1;
   private static final int READ_RANGE = 4;
   private static final int HINT = 8;
+  private static final int READ_REGISTERS = 14;
   private static final int ID_AT = 2;
   private static final int EPOCH_AT = 10;
   private static final int REQUEST_HEADER_BYTES = 22;
@@ -82,6 +83,10 @@ final class FlawedMessaging implements Messaging {
   /** Returns whether a message is a write to a replica. */
   static boolean isMutation(ByteBuf message) {
     return message.getByte(0) == REQUEST && message.getByte(1) == MUTATION;
+  }
+
+  static boolean isReadOfRegisters(ByteBuf message) {
+    return message.getByte(0) == REQUEST && message.getByte(1) == READ_REGISTERS;
   }
 
   static boolean isHint(ByteBuf message) {

@@ -14,6 +14,7 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.sstable.ReadCommand;
+import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
@@ -26,6 +27,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.ToLongFunction;
 
 /** A table with one number as the key and one number as the value of each row. */
 final class SmallRows {
@@ -171,16 +173,31 @@ final class SmallRows {
   }
 
   /**
-   * Reads a row from the storage engine of each replica. Unlike a request, this repairs nothing.
+   * Reads a row from the storage engine of each replica that is up. Unlike a request, this repairs
+   * nothing.
    *
    * @return the values by the names of the hosts; 0 for no row, -1 if the read has failed
    */
   SortedMap<String, Long> stored(int key) {
+    return stored(key, Registers::value);
+  }
+
+  /** Returns whether a replica that is up stores the tombstone of a row. */
+  boolean hasTombstone(int key) {
+    ToLongFunction<byte[]> deletions =
+        fragment -> new FragmentReader().reset(fragment).partitionDeletion().isNone() ? 0 : 1;
+    return stored(key, deletions).values().stream().anyMatch(found -> found != 0);
+  }
+
+  static long token(int key) {
+    return Murmur3.token(key(key));
+  }
+
+  private SortedMap<String, Long> stored(int key, ToLongFunction<byte[]> value) {
     byte[] partition = key(key);
     long token = Murmur3.token(partition);
-
     SortedMap<String, Long> values = new TreeMap<>();
-    for (SimulatedHost host : cluster.dataHosts()) {
+    for (SimulatedHost host : cluster.dataHosts().stream().filter(cluster::serves).toList()) {
       RunningNode node = cluster.node(host);
       Coordinator coordinator = node.coordinator();
       if (coordinator
@@ -191,7 +208,7 @@ final class SmallRows {
                 table.id(), token, partition, ReadLimits.all(cluster.wallSeconds(host)));
         Answer<ReadResult, ReadFailure> answer =
             Answer.of(
-                result -> values.put(host.name(), Registers.value(result.fragment())),
+                result -> values.put(host.name(), value.applyAsLong(result.fragment())),
                 failure -> values.put(host.name(), -1L));
         cluster
             .shard(host, Shards.ownerIndex(token, 2))

@@ -18,7 +18,7 @@
  *       nothing older than before ({@code CausalClients}).
  *   <li>{@link io.quorate.simulation.DeletesSimulation}: a run with nodes that are away for long.
  *       Deleted rows must not come back ({@code DeletedRows}, {@code SmallRows}), also after
- *       imports ({@code SnapshotImports}).
+ *       imports ({@code SnapshotImports}) and long changes of ownership ({@code StalledFetches}).
  *   <li>{@link io.quorate.simulation.QueriesSimulation}: a run with queries by indexes, in groups
  *       and as JSON. {@code QueryClients} send each {@code RandomQuery} through a {@code
  *       CqlClient}, and compare the answer with a full scan of a {@code TableModel}.

@@ -37,15 +37,15 @@ class RepairMistakesTest {
         Fault.ABSENCE,
         new Edit(
             "coordinator.replica.PurgeHorizon",
-            "return Horizon.of(before(rounds.purgeableBeforeSeconds(List.of())));",
+            "return Horizon.of(before(rounds.horizonSeconds()));",
             "return Horizon.of(before(nowSeconds - 15));"),
         new Edit("node.repair.RoundMember", "isDue(metadata, now)", "false")),
     PURGES_BEFORE_THE_NEXT_ROUND(
         Fault.CUT,
         new Edit(
             "coordinator.replica.PurgeHorizon",
-            "rounds.purgeableBeforeSeconds(List.of())",
-            "rounds.equalSeconds()")),
+            "Horizon.of(before(rounds.horizonSeconds()))",
+            "Horizon.of(before(rounds.equalSeconds()))")),
     DELIVERS_OLD_HINTS(
         Fault.BAD_HINTS,
         new Edit("node.repair.RoundClosing", "!undelivered.isEmpty() && isPatient", "false"),
@@ -84,15 +84,33 @@ class RepairMistakesTest {
         new Edit("node.ownership.StreamingFactory", "!piece.ofRegisters() && !isOwner", "false")),
     DROPS_EXPIRED_VALUES_DURING_AN_ABSENCE(
         Fault.ABSENCE,
-        new Edit("coordinator.replica.PurgeHorizon", "metadata.lifetimeLimitSeconds(table)", "0"));
+        new Edit("coordinator.replica.PurgeHorizon", "metadata.lifetimeLimitSeconds(table)", "0")),
+    PURGES_WHILE_A_RANGE_MOVES(
+        List.of(Fault.BAD_HINTS, Fault.CHURN),
+        new Edit("metadata.RepairRounds", ": hold.horizonSeconds();", ": horizonSeconds;")),
+    DOES_NOT_COMPARE_MOVED_RANGES(
+        List.of(Fault.BAD_HINTS, Fault.CHURN),
+        new Edit("metadata.RepairRounds", ": hold.sinceMicros();", ": Long.MAX_VALUE;")),
+    MOVES_FORGET_ABSENT_HOLDERS(
+        List.of(Fault.ABSENCE, Fault.CHURN),
+        new Edit(
+            "metadata.RoundRules",
+            "purgeableBeforeSeconds(keyspace, token, holders)",
+            "purgeableBeforeSeconds(keyspace, token, List.of())")),
+    IGNORES_THE_LAST_WRITES_OF_AN_ABSENT_NODE(
+        Fault.ABSENCE, new Edit("metadata.RoundRules", "unreported > 0", "false"));
 
-    /** The fault that provokes the mistake. The search skips all seeds with other faults. */
-    private final Fault fault;
+    /** The faults that provoke the mistake. The search skips all seeds with other faults. */
+    private final List<Fault> faults;
 
     private final List<Edit> edits;
 
     Mistake(Fault fault, Edit... edits) {
-      this.fault = fault;
+      this(List.of(fault), edits);
+    }
+
+    Mistake(List<Fault> faults, Edit... edits) {
+      this.faults = faults;
       this.edits = List.of(edits);
     }
 
@@ -141,7 +159,7 @@ class RepairMistakesTest {
   private static long nextSeed(long after, Mistake mistake) {
     return LongStream.iterate(after + 1, seed -> seed + 1)
         .filter(seed -> DeletesSimulation.valuesExpire(seed) == mistake.needsExpiringValues())
-        .filter(seed -> DeletesSimulation.faultsOf(seed).equals(List.of(mistake.fault)))
+        .filter(seed -> DeletesSimulation.faultsOf(seed).equals(mistake.faults))
         .findFirst()
         .orElseThrow();
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.environment.Shards;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.KeyspaceMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.RepairRound;
@@ -18,6 +19,7 @@ import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.TokenRange;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -36,13 +38,12 @@ class UnexpectedDifferencesTest {
   private final SimulatedCluster cluster = new SimulatedCluster(world, 3);
   private final SmallRows table =
       new SmallRows(cluster, new UUID(1, 1), "ks", "t", TableOptions.DEFAULT);
-  private final SimulatedHost first = cluster.hosts().getFirst();
 
   /** Not the first replica of the keys, so that another node compares them and counts. */
-  private SimulatedHost victim = cluster.hosts().getLast();
+  private final SimulatedHost victim = cluster.hosts().getLast();
 
   /** The first replica of the keys. */
-  private SimulatedHost writer = first;
+  private final SimulatedHost writer = cluster.hosts().getFirst();
 
   /** Keys that the next round compares completely. */
   private List<Integer> keys = List.of();
@@ -58,27 +59,15 @@ class UnexpectedDifferencesTest {
             new KeyspaceMetadata("ks", new Replication.Simple(3), true), false));
     metadata.change(new MetadataChange.CreateTable(table.table(), false));
     world.runFor(TimeUnit.SECONDS.toNanos(100));
+    ClusterMetadata now = cluster.node(writer).coordinator().metadata();
+    UUID comparing = cluster.node(writer).coordinator().localHostId();
+    List<TokenRange> checked =
+        rounds().completelyCompared(now.tokensOfFirstReplica(comparing, "ks", Set.of()));
     keys =
-        IntStream.range(0, 10_000)
-            .filter(
-                key -> TokenRange.anyContains(List.of(rounds().completelyCompared()), token(key)))
+        IntStream.range(0, 30_000)
+            .filter(key -> TokenRange.anyContains(checked, token(key)))
             .boxed()
             .toList();
-    UUID comparing =
-        cluster
-            .node(first)
-            .coordinator()
-            .metadata()
-            .replicas("ks", token(keys.getFirst()))
-            .getFirst()
-            .hostId();
-    for (SimulatedHost host : cluster.hosts()) {
-      if (cluster.node(host).coordinator().localHostId().equals(comparing)) {
-        writer = host;
-      } else {
-        victim = host;
-      }
-    }
   }
 
   private static byte[] bytes(int key) {

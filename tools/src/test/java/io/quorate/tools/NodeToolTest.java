@@ -182,7 +182,7 @@ class NodeToolTest {
         .atMost(Duration.ofMinutes(2))
         .until(
             () -> node.metadata().repairRounds(),
-            rounds -> rounds.compared() >= 2 && rounds.moved() == 0);
+            rounds -> rounds.compared() >= 2 && rounds.unreported() == 0);
     try (CqlSession session = node.connect()) {
       session.execute("CREATE TABLE shop.visits (k int, c int, v text, PRIMARY KEY (k, c))");
       for (int c = 0; c < 100; c++) {

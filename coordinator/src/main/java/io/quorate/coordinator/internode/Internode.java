@@ -195,6 +195,7 @@ public final class Internode {
   private final LongSupplier epoch;
   private final List<Lane> lanes = new ArrayList<>();
   private final AtomicLong newestRefusalEpoch = new AtomicLong();
+  private final RequestSenders senders = new RequestSenders();
   private final LogLimit logLimit;
   private final Map<Verb, RequestRoute<?>> requestRoutes = new EnumMap<>(Verb.class);
   private final Map<Verb, OneWayRoute<?>> oneWayRoutes = new EnumMap<>(Verb.class);
@@ -278,6 +279,11 @@ public final class Internode {
    */
   public long newestRefusalEpoch() {
     return newestRefusalEpoch.get();
+  }
+
+  /** Returns the addresses from which requests have arrived. */
+  public RequestSenders senders() {
+    return senders;
   }
 
   private Lane lane() {
@@ -457,6 +463,7 @@ public final class Internode {
       reply.failed("verb " + code + " is unknown to this version");
       return;
     }
+    senders.add(from);
     try {
       route.receive(from, senderEpoch, deadlineNanos, message, reply);
     } catch (MalformedPayload e) {

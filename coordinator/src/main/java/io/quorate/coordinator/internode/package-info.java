@@ -4,6 +4,7 @@
  * <ul>
  *   <li>{@code Internode}: requests and responses. {@code Verb} names the messages. {@code
  *       ReplicaRefusal}: the reason why a request has no result.
+ *   <li>{@code RequestSenders}: the addresses that have sent requests lately.
  *   <li>{@code TimeoutWheel}: the deadlines of a shard's requests.
  *   <li>{@code ResponseTimes}: decides when an answer is overdue, for speculative retries. {@code
  *       SlowReplicas}: the nodes that reads avoid, like Cassandra's dynamic snitch.

@@ -118,13 +118,21 @@ public final class TableRepair {
       List<String> problems,
       List<TokenRange> skipped) {}
 
+  /** The data that a repair compares. */
+  public enum Kind {
+    /** All data. */
+    COMPLETE,
+    /** For a repair round: the data that a replica may lack according to {@link RepairRounds}. */
+    LACKING,
+    /** For a repair round: all data, to find unexpected differences. */
+    CHECK
+  }
+
   /**
    * The rows to repair, and the rate limit.
    *
    * @param tokens the ranges to repair, in order
    * @param onlyFirstReplica whether to repair only the rows whose first replica is this node
-   * @param onlyLacking whether to compare only the data that a replica may lack according to {@link
-   *     RepairRounds}
    * @param absent replicas that are left out, as if they were none
    * @param bytesPerSecond highest rate at which a replica reads for this repair, within the budget
    *     of its node; 0 for no limit
@@ -133,14 +141,29 @@ public final class TableRepair {
       UUID table,
       List<TokenRange> tokens,
       boolean onlyFirstReplica,
-      boolean onlyLacking,
+      Kind kind,
       Set<UUID> absent,
       long bytesPerSecond) {
 
     /** A repair of all data. */
     public static Scope ofAll(UUID table, boolean onlyFirstReplica, long bytesPerSecond) {
       return new Scope(
-          table, List.of(TokenRange.ALL), onlyFirstReplica, false, Set.of(), bytesPerSecond);
+          table,
+          List.of(TokenRange.ALL),
+          onlyFirstReplica,
+          Kind.COMPLETE,
+          Set.of(),
+          bytesPerSecond);
+    }
+
+    /** Returns the same repair for other tokens. */
+    public Scope of(List<TokenRange> others) {
+      return new Scope(table, others, onlyFirstReplica, kind, absent, bytesPerSecond);
+    }
+
+    /** Returns whether only the data is compared that a replica may lack. */
+    public boolean onlyLacking() {
+      return kind == Kind.LACKING;
     }
   }
 
@@ -234,9 +257,12 @@ public final class TableRepair {
         scope.onlyFirstReplica
             ? Math.min(metadata.lastTokenOfRange(first), range.last())
             : RangeCoordination.lastWithSameReplicas(metadata, keyspace, first, range.last());
+    RepairRounds rounds = metadata.repairRounds();
+    last = Math.min(last, rounds.held(keyspace).lastTokenOfRange(first));
+    boolean isSkipped = scope.kind != Kind.COMPLETE && rounds.skips(keyspace, first);
     long sinceMicros =
-        scope.onlyLacking ? metadata.repairRounds().compareSince(replicas) : Long.MIN_VALUE;
-    if (!isWanted || replicas.size() < 2 || sinceMicros == Long.MAX_VALUE) {
+        scope.onlyLacking() ? rounds.compareSince(keyspace, first, replicas) : Long.MIN_VALUE;
+    if (!isWanted || isSkipped || replicas.size() < 2 || sinceMicros == Long.MAX_VALUE) {
       done(new TokenRange(first, last), 0);
       return;
     }
@@ -351,8 +377,8 @@ public final class TableRepair {
       // A replica that is back may still have expired values that the others have dropped. They
       // must not count as a difference in a complete comparison. That comparison has all live
       // values, so it still finds each value that a tombstone should cover.
-      List<NodeInfo> catchingUp = scope.onlyLacking ? replicas : List.of();
-      Purge purged = PurgeHorizon.purged(metadata, table, catchingUp, now);
+      List<NodeInfo> catchingUp = scope.onlyLacking() ? replicas : List.of();
+      Purge purged = PurgeHorizon.purged(metadata, table, tokens.first(), catchingUp, now);
       Purge leftOut = new Purge(purged.beforeSeconds(), purged.belowTimestampMicros(), since);
       Request request = new Request(scope.table, tokens, now, leftOut, scope.bytesPerSecond);
       long deadline = clock.nanos() + TIMEOUT_NANOS;
@@ -419,7 +445,7 @@ public final class TableRepair {
         BitSet old = (BitSet) found.clone();
         old.andNot(recent);
         oldDifferences += old.cardinality();
-      } else if (!found.isEmpty() && !scope.onlyLacking) {
+      } else if (!found.isEmpty() && !scope.onlyLacking()) {
         differing = found;
         results.clear();
         shard.schedule(SETTLE_NANOS, this::sum);

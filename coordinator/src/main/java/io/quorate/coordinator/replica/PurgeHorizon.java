@@ -2,6 +2,7 @@ package io.quorate.coordinator.replica;
 
 import io.quorate.environment.Shards;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.HeldRanges;
 import io.quorate.metadata.InternalTable;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RepairRounds;
@@ -11,13 +12,11 @@ import io.quorate.sstable.maintenance.SnapshotManifest;
 import io.quorate.sstable.row.Lifetime;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.Purge;
+import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.table.PurgeRule;
 import io.quorate.sstable.table.TableSettings;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -37,6 +36,10 @@ import java.util.concurrent.TimeUnit;
  *   <li>The table has a lifetime limit, by which all values with lower timestamps have expired.
  * </ul>
  *
+ * <p>A range that has moved is treated in the same way, until its new replicas have been compared.
+ * A node that still fetches a range purges no tombstone there, because the rows that a tombstone
+ * covers may arrive after it.
+ *
  * <p>Internal tables, and tables with {@code only_purge_repaired_tombstones = false}, purge
  * tombstones by their age instead.
  *
@@ -49,9 +52,9 @@ public final class PurgeHorizon implements PurgeRule {
   private volatile State state = new State(ClusterMetadata.EMPTY, new ConcurrentHashMap<>());
 
   /**
-   * @param neighbours the nodes that share rows with this node, by keyspace. Computed when needed
+   * @param leastSeconds the least horizon of this node's ranges, by keyspace. Computed when needed
    */
-  private record State(ClusterMetadata metadata, Map<String, Set<UUID>> neighbours) {}
+  private record State(ClusterMetadata metadata, Map<String, Long> leastSeconds) {}
 
   /**
    * @param hostId the id of this node
@@ -84,10 +87,20 @@ public final class PurgeHorizon implements PurgeRule {
    * @param replicas the replicas that must get the tombstones which they lack
    */
   public static Purge purged(
-      ClusterMetadata metadata, TableMetadata table, List<NodeInfo> replicas, long nowSeconds) {
-    return CompactionSettings.purgesByAge(table.options().compaction())
-        ? new Purge(Math.max(0, nowSeconds - table.options().gcGraceSeconds()), Long.MAX_VALUE)
-        : before(metadata.repairRounds().purgeableBeforeSeconds(hostIds(replicas)));
+      ClusterMetadata metadata,
+      TableMetadata table,
+      long token,
+      List<NodeInfo> replicas,
+      long nowSeconds) {
+    if (CompactionSettings.purgesByAge(table.options().compaction())) {
+      return new Purge(Math.max(0, nowSeconds - table.options().gcGraceSeconds()), Long.MAX_VALUE);
+    }
+    RepairRounds rounds = metadata.repairRounds();
+    List<UUID> hostIds = replicas.stream().map(NodeInfo::hostId).toList();
+    return before(
+        replicas.isEmpty()
+            ? rounds.horizonSeconds()
+            : rounds.purgeableBeforeSeconds(table.keyspace(), token, hostIds));
   }
 
   /**
@@ -157,16 +170,6 @@ public final class PurgeHorizon implements PurgeRule {
     return hasAll || seconds == 0 ? Long.MIN_VALUE : TimeUnit.SECONDS.toMicros(seconds);
   }
 
-  private static List<UUID> hostIds(List<NodeInfo> nodes) {
-    return nodes.stream().map(NodeInfo::hostId).toList();
-  }
-
-  private static List<UUID> replicas(ClusterMetadata metadata, String keyspace, long token) {
-    List<NodeInfo> replicas = new ArrayList<>(metadata.replicas(keyspace, token));
-    replicas.addAll(metadata.otherReplicas(keyspace, token));
-    return hostIds(replicas);
-  }
-
   @Override
   public Horizon horizon(UUID tableId, TableSettings settings, long nowSeconds) {
     State current = state;
@@ -180,17 +183,16 @@ public final class PurgeHorizon implements PurgeRule {
       return Horizon.of(Purge.NONE);
     }
     RepairRounds rounds = now.repairRounds();
-    if (rounds.absences().isEmpty()) {
-      return Horizon.of(before(rounds.purgeableBeforeSeconds(List.of())));
+    String keyspace = table.keyspace();
+    long least = current.leastSeconds.computeIfAbsent(keyspace, name -> leastSeconds(now, name));
+    if (least == rounds.horizonSeconds()) {
+      return Horizon.of(before(rounds.horizonSeconds()));
     }
-    Set<UUID> neighbours =
-        current.neighbours.computeIfAbsent(
-            table.keyspace(), keyspace -> now.sharingRowsWith(Set.of(hostId), keyspace));
-    Purge everywhere = duringAbsence(now, table, neighbours);
+    Purge everywhere = duringAbsence(now, table, least);
     return new Horizon() {
       @Override
       public Purge at(long token) {
-        return duringAbsence(now, table, replicas(now, table.keyspace(), token));
+        return duringAbsence(now, table, horizonSeconds(now, keyspace, token));
       }
 
       @Override
@@ -200,10 +202,48 @@ public final class PurgeHorizon implements PurgeRule {
     };
   }
 
-  private static Purge duringAbsence(
-      ClusterMetadata metadata, TableMetadata table, Collection<UUID> replicas) {
+  /** Returns the least horizon of the ranges that this node holds. */
+  private long leastSeconds(ClusterMetadata metadata, String keyspace) {
+    RepairRounds rounds = metadata.repairRounds();
+    long least = rounds.horizonSeconds();
+    if (rounds.absences().isEmpty() && rounds.held().isEmpty()) {
+      return least;
+    }
+    HeldRanges held = rounds.held(keyspace);
+    for (TokenRange range : metadata.ownedTokens(hostId, keyspace)) {
+      long token = range.first();
+      while (true) {
+        least = Math.min(least, horizonSeconds(metadata, keyspace, token));
+        long last = Math.min(metadata.lastTokenOfRange(token), held.lastTokenOfRange(token));
+        if (last >= range.last()) {
+          break;
+        }
+        token = last + 1;
+      }
+    }
+    return least;
+  }
+
+  private long horizonSeconds(ClusterMetadata metadata, String keyspace, long token) {
+    boolean isFetching =
+        hasThisNode(metadata.otherReplicas(keyspace, token))
+            && !hasThisNode(metadata.replicas(keyspace, token));
+    return isFetching
+        ? 0
+        : metadata
+            .repairRounds()
+            .purgeableBeforeSeconds(keyspace, token, metadata.holders(keyspace, token));
+  }
+
+  private boolean hasThisNode(List<NodeInfo> replicas) {
+    return replicas.stream().anyMatch(replica -> replica.hostId().equals(hostId));
+  }
+
+  /**
+   * @param received all holders have the tombstones from before this wall time
+   */
+  private static Purge duringAbsence(ClusterMetadata metadata, TableMetadata table, long received) {
     long horizon = metadata.repairRounds().horizonSeconds();
-    long received = metadata.repairRounds().purgeableBeforeSeconds(replicas);
     long expiredBelow = Lifetime.expiredBelowMicros(metadata.lifetimeLimitSeconds(table), horizon);
     return before(horizon).with(new Purge.Lag(received, expiredBelow));
   }

@@ -47,6 +47,7 @@ public interface ClusterAnswers {
    *     round
    * @param waitsFor hosts that the round waits for
    * @param reason the event that the answering node waits for
+   * @param held the token ranges that keep their tombstones for longer; null if there are none
    */
   record Repair(
       @Nullable Long equalUntilMillis,
@@ -57,9 +58,18 @@ public interface ClusterAnswers {
       List<String> waitsFor,
       @Nullable String reason,
       List<AbsentNode> absent,
+      @Nullable Held held,
       long differences,
       long unexpectedDifferences,
       long comparedBytes) {}
+
+  /**
+   * The token ranges that wait for a comparison, mostly because they move or have moved.
+   *
+   * @param share their part of the tokens, from 0 to 1, in the keyspace that has most of them
+   * @param purgedUntilMillis the least of their horizons; null if one keeps all tombstones
+   */
+  record Held(double share, @Nullable Long purgedUntilMillis) {}
 
   /** A node that was left out of the rounds, and may lack writes. */
   record AbsentNode(UUID hostId, String address, @Nullable Long completeUntilMillis) {}

@@ -1,10 +1,12 @@
 package io.quorate.node.monitor;
 
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.HeldRanges;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RepairRound;
 import io.quorate.metadata.RepairRounds;
 import io.quorate.node.api.ClusterAnswers.AbsentNode;
+import io.quorate.node.api.ClusterAnswers.Held;
 import io.quorate.node.api.ClusterAnswers.Repair;
 import io.quorate.node.repair.RepairCounters;
 import java.util.ArrayList;
@@ -45,9 +47,24 @@ public final class RepairStatus {
         hosts(metadata, newest.awaited()),
         node.rounds().waitsFor(),
         absent,
+        held(rounds),
         counters.differences(),
         counters.unexpectedDifferences(),
         counters.comparedBytes());
+  }
+
+  private static @Nullable Held held(RepairRounds rounds) {
+    double most = 0;
+    long horizon = Long.MAX_VALUE;
+    for (HeldRanges ofKeyspace : rounds.held().values()) {
+      double share = 0;
+      for (HeldRanges.Range range : ofKeyspace.ranges()) {
+        share += ((double) range.tokens().last() - range.tokens().first()) / 0x1p64;
+        horizon = Math.min(horizon, range.hold().horizonSeconds());
+      }
+      most = Math.max(most, share);
+    }
+    return rounds.held().isEmpty() ? null : new Held(most, millis(horizon));
   }
 
   private static @Nullable Long millis(long seconds) {

@@ -129,9 +129,9 @@ public final class DamagedRows implements NodeService {
 
   /**
    * Returns whether damaged rows can be restored now. The node has to know which tombstones the
-   * replicas have purged. After some changes of ownership, this takes two more repair rounds. Two
-   * exceptions could wait for ever: a change of ownership in progress may need the damaged rows,
-   * and so may a round without other nodes.
+   * replicas have purged. After a restore to a point in time, this takes two more repair rounds.
+   * Two exceptions could wait for ever: a change of ownership in progress may need the damaged
+   * rows, and so may a round without other nodes.
    */
   static boolean canBegin(ClusterMetadata metadata, UUID hostId) {
     RepairRounds rounds = metadata.repairRounds();
@@ -187,18 +187,18 @@ public final class DamagedRows implements NodeService {
   static List<Piece> pieces(
       ClusterMetadata metadata, UUID hostId, TableMetadata table, List<TokenRange> damaged) {
     boolean purgesByAge = CompactionSettings.purgesByAge(table.options().compaction());
+    RepairRounds rounds = metadata.repairRounds();
     List<Piece> pieces = new ArrayList<>();
     for (TokenRange range : damaged) {
       long first = range.first();
       while (true) {
         long last = Math.min(range.last(), metadata.lastTokenOfRange(first));
+        last = Math.min(last, rounds.held(table.keyspace()).lastTokenOfRange(first));
         List<NodeInfo> sources = new ArrayList<>(metadata.replicas(table.keyspace(), first));
         if (sources.removeIf(source -> source.hostId().equals(hostId))) {
           sources.removeIf(source -> isGivenUp(metadata, source));
-          long seconds =
-              metadata
-                  .repairRounds()
-                  .purgeableBeforeSeconds(sources.stream().map(NodeInfo::hostId).toList());
+          List<UUID> hostIds = sources.stream().map(NodeInfo::hostId).toList();
+          long seconds = rounds.purgeableBeforeSeconds(table.keyspace(), first, hostIds);
           // If tombstones are purged by age, there is no proof that another replica has old rows.
           long before =
               purgesByAge || seconds == 0 ? Long.MIN_VALUE : TimeUnit.SECONDS.toMicros(seconds);

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * <ol>
  *   <li>It plans all new requests with the new metadata.
  *   <li>It waits until earlier writes have ended, and their hints and batches have been delivered.
- *       Hints for absent nodes are kept.
+ *       Hints for absent and joining nodes are kept.
  *   <li>It waits until the rows of damaged SSTables have been restored.
  *   <li>It flushes all memtables, so that no crash can lose a tombstone that other nodes purge.
  * </ol>
@@ -120,8 +120,8 @@ final class RoundClosing {
   private SortedSet<UUID> undelivered(ClusterMetadata metadata) {
     SortedSet<UUID> undelivered = new TreeSet<>(node.hints().undelivered(hintFiles));
     undelivered.removeAll(metadata.repairRounds().newest().absent());
-    // If the join of a node was cancelled, its hints are not needed.
-    undelivered.removeIf(target -> metadata.member(target) == null && !metadata.isRemoved(target));
+    // A joining node has only ranges that move. They are compared when it has joined.
+    undelivered.removeIf(target -> metadata.node(target) == null && !metadata.isRemoved(target));
     return undelivered;
   }
 
@@ -158,6 +158,7 @@ final class RoundClosing {
         least = Math.min(least, arrival.getValue());
       }
     }
+    node.noteUnreportedWrites();
     waitsFor = "the metadata ring";
     closed.accept(new CloseRound(round, node.hostId(), startSeconds, least, node.lacking().all()));
   }

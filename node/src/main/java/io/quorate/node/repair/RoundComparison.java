@@ -1,5 +1,6 @@
 package io.quorate.node.repair;
 
+import io.quorate.coordinator.repair.TableRepair.Kind;
 import io.quorate.coordinator.repair.TableRepair.Report;
 import io.quorate.coordinator.repair.TableRepair.Scope;
 import io.quorate.environment.Backoff;
@@ -24,9 +25,11 @@ import java.util.function.BooleanSupplier;
  *
  * <ul>
  *   <li>The data that a replica may lack. Normally there is none, and nothing is read.
- *   <li>1/512 of all rows, to find unexpected differences. They are read slowly, and only after the
- *       first part is complete: until then, differences are expected.
+ *   <li>1/512 of these rows, to find unexpected differences. They are read slowly, and only after
+ *       the first part is complete: until then, differences are expected.
  * </ul>
+ *
+ * <p>Both parts skip the ranges that move, also if the move begins during the comparison.
  *
  * <p>Ranges that could not be compared are tried again. If a replica stays down, it is left out of
  * the round after a while. Then the comparison begins again without it. After a restart of this
@@ -60,6 +63,7 @@ final class RoundComparison {
   RoundComparison(
       Shard shard,
       Randomness random,
+      UUID hostId,
       ClusterMetadata metadata,
       RepairState storage,
       TableRepairs repairs,
@@ -79,14 +83,16 @@ final class RoundComparison {
     RepairRounds rounds = metadata.repairRounds();
     Set<UUID> absent = new TreeSet<>(rounds.newest().absent());
     for (KeyspaceMetadata keyspace : metadata.keyspaces()) {
+      List<TokenRange> own = metadata.tokensOfFirstReplica(hostId, keyspace.name(), absent);
+      List<TokenRange> checked = rounds.completelyCompared(own);
+      boolean mayLack = !rounds.compareSince().isEmpty() || rounds.held(keyspace.name()).hasDue();
       for (TableMetadata table : keyspace.tables().values()) {
         UUID id = table.id();
-        if (!rounds.compareSince().isEmpty()) {
-          lacking.addFirst(
-              new Scope(id, progress.remaining(id), true, true, absent, bytesPerSecond));
+        if (mayLack) {
+          List<TokenRange> remaining = TokenRange.intersection(own, progress.remaining(id));
+          lacking.addFirst(new Scope(id, remaining, true, Kind.LACKING, absent, bytesPerSecond));
         }
-        List<TokenRange> checked = List.of(rounds.completelyCompared());
-        checks.addLast(new Scope(id, checked, true, false, absent, CHECK_BYTES_PER_SECOND));
+        checks.addLast(new Scope(id, checked, true, Kind.CHECK, absent, CHECK_BYTES_PER_SECOND));
       }
     }
   }
@@ -140,14 +146,7 @@ final class RoundComparison {
 
   private void retryLater(Scope scope, List<TokenRange> tokens) {
     ArrayDeque<Scope> waiting = scope.onlyLacking() ? lacking : checks;
-    waiting.addLast(
-        new Scope(
-            scope.table(),
-            tokens,
-            true,
-            scope.onlyLacking(),
-            scope.absent(),
-            scope.bytesPerSecond()));
+    waiting.addLast(scope.of(tokens));
     shard.schedule(backoff.nextNanos(), this::next);
   }
 }

@@ -167,8 +167,8 @@ public final class RoundMember implements NodeService {
     ClusterMetadata metadata = node.ring().metadata();
     long closed = metadata.repairRounds().closedRound(node.hostId());
     NodeInfo self = metadata.node(node.hostId());
-    boolean hasClosed = self != null && !self.isWitness() && closed > metadata.ownershipEpoch();
-    return !hasClosed || last.number() >= closed || node.engine().repairState().isRestored()
+    boolean isOwner = self != null && !self.isWitness();
+    return !isOwner || last.number() >= closed || node.engine().repairState().isRestored()
         ? null
         : "the data directory is an old copy: this node has closed repair round "
             + closed
@@ -217,6 +217,7 @@ public final class RoundMember implements NodeService {
   @Override
   public void stop(Runnable then) {
     isStopped = true;
+    node.noteUnreportedWrites();
     // If this node has not served clients since its start, the file keeps its present content.
     store(isStarted ? last.clean(node.lacking().isEmpty()) : last, then);
   }
@@ -337,6 +338,7 @@ public final class RoundMember implements NodeService {
     new RoundComparison(
             node.shard(),
             node.environment().random(),
+            node.hostId(),
             metadata,
             node.engine().repairState(),
             repairs,
@@ -378,7 +380,7 @@ public final class RoundMember implements NodeService {
         downSince.putIfAbsent(each.hostId(), now);
       }
     }
-    if (!metadata.hasTables() || metadata.isChanging() || isProposing) {
+    if (!metadata.hasTables() || isProposing) {
       return;
     }
     RepairRound newest = metadata.repairRounds().newest();
@@ -428,11 +430,10 @@ public final class RoundMember implements NodeService {
     boolean isFirst = isFirst(metadata);
     long rested = now - stepSinceNanos;
     long pause = Math.max(Math.min(SHORT_PAUSE_NANOS, intervalNanos), PAUSE_FACTOR * comparedNanos);
-    // Tombstones are purged only after a second round. At the beginning, and after rows have moved,
-    // it follows soon after the first round.
+    // Tombstones are purged only after a second round. At the beginning, it follows soon.
     boolean isNeeded =
         rounds.newest().absent().contains(node.hostId())
-            || (isFirst && (rounds.compared() < 2 || rounds.moved() > 0))
+            || (isFirst && rounds.compared() < 2)
             || node.lacking().hasAny(host -> host.equals(node.hostId()) || alive.test(host));
     return rested >= (isNeeded ? Math.min(pause, intervalNanos) : intervalNanos)
         && (isNeeded || isFirst);

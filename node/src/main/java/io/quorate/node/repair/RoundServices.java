@@ -1,11 +1,14 @@
 package io.quorate.node.repair;
 
+import io.quorate.coordinator.internode.RequestSenders;
 import io.quorate.coordinator.write.BatchLog;
 import io.quorate.environment.Answer;
+import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RepairRound;
 import io.quorate.node.metadata.RaftMetadataRing;
 import io.quorate.node.state.Lifecycle;
@@ -30,6 +33,7 @@ public record RoundServices(
     UUID hostId,
     Lifecycle life,
     RaftMetadataRing ring,
+    RequestSenders senders,
     StorageEngine engine,
     HintedHandoff hints,
     BatchLog batches,
@@ -62,6 +66,25 @@ public record RoundServices(
           new MetadataChange.LeaveOutOfRound(newest.number(), new TreeSet<>(Set.of(hostId))),
           environment.clock().nanos() + PATIENCE_NANOS,
           Answer.ended(() -> {}));
+    }
+  }
+
+  /**
+   * Asks for a comparison of this node's rows if it has had requests from an absent node. Such a
+   * node may coordinate writes, and does not report which replicas lack them.
+   */
+  void noteUnreportedWrites() {
+    ClusterMetadata metadata = ring.metadata();
+    Set<UUID> absent = metadata.repairRounds().newest().absent();
+    Set<Endpoint> others = senders.take();
+    for (NodeInfo member : metadata.members()) {
+      if (!absent.contains(member.hostId())) {
+        others.remove(member.internode());
+      }
+    }
+    // An absent node may have a new address that the metadata do not know yet.
+    if (!absent.isEmpty() && !others.isEmpty()) {
+      lacking.addAll(metadata.sharingRowsWith(hostId), metadata.epoch());
     }
   }
 

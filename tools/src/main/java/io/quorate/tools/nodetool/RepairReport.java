@@ -1,6 +1,7 @@
 package io.quorate.tools.nodetool;
 
 import io.quorate.node.api.ClusterAnswers.AbsentNode;
+import io.quorate.node.api.ClusterAnswers.Held;
 import io.quorate.node.api.ClusterAnswers.Repair;
 import io.quorate.node.api.ClusterAnswers.Status;
 import io.quorate.tools.Amounts;
@@ -47,6 +48,9 @@ final class RepairReport {
         repair.purgedUntilMillis() == null
             ? "all are kept"
             : "purged up to " + SnapshotReports.time(repair.purgedUntilMillis()));
+    if (repair.held() != null && repair.purgedUntilMillis() != null) {
+      lines.add("  except", held(repair.held()));
+    }
     lines.add("Repair round", round(repair));
     for (String host : repair.waitsFor()) {
       lines.add("  waits for", host + reason(host, status));
@@ -78,6 +82,15 @@ final class RepairReport {
         : "which may lack writes since "
             + SnapshotReports.time(absent.completeUntilMillis())
             + ". Tombstones since then are kept for it";
+  }
+
+  private static String held(Held held) {
+    return "in %.0f %% of the token ranges, which are not compared yet after a move or an absence. They keep %s"
+        .formatted(
+            Math.ceil(100 * held.share()),
+            held.purgedUntilMillis() == null
+                ? "all tombstones"
+                : "the tombstones since " + SnapshotReports.time(held.purgedUntilMillis()));
   }
 
   private static String round(Repair repair) {

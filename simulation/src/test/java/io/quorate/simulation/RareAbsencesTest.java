@@ -1,0 +1,162 @@
+package io.quorate.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.environment.FileSystem.Operation;
+import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.simulation.Mutant.Edit;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * If this breaks, a deleted row comes back in a case that {@link DeletesSimulation} hardly ever
+ * meets. Each story has a negative control: the same story on a server that lacks its rule.
+ */
+class RareAbsencesTest {
+  @TempDir Path directory;
+
+  @SuppressWarnings("ImmutableEnumChecker") // edits are immutable
+  enum Case {
+    /** An absent node is up just long enough to delete a row on two of its three replicas. */
+    ABSENT_COORDINATOR(new Edit("node.repair.RoundServices", "!others.isEmpty()", "false")),
+
+    /** One absent replica brings back a tombstone, which a second absent replica lacks. */
+    TWO_ABSENCES(new Edit("metadata.RoundRules", "horizon < ofAbsent", "false")),
+
+    /** A replica misses a deletion during a long move, and fails before it is compared. */
+    ABSENCE_AFTER_A_MOVE(
+        new Edit(
+            "metadata.RoundRules",
+            "ofAbsent == Long.MAX_VALUE && areAllReplicas",
+            "areAllReplicas"));
+
+    private final Edit mistake;
+
+    Case(Edit mistake) {
+      this.mistake = mistake;
+    }
+  }
+
+  /** Runs a story by its name. Returns the values of the deleted row on its replicas. */
+  public static final class Run implements Function<String, Collection<Long>> {
+    @Override
+    public Collection<Long> apply(String name) {
+      return switch (Case.valueOf(name)) {
+        case ABSENT_COORDINATOR -> absentCoordinator();
+        case TWO_ABSENCES -> twoAbsences();
+        case ABSENCE_AFTER_A_MOVE -> absenceAfterAMove();
+      };
+    }
+  }
+
+  private static Collection<Long> absentCoordinator() {
+    RoundsCluster nodes = new RoundsCluster(4, 4, 30);
+    SimulatedHost missing = nodes.cluster.hosts().get(1);
+    SimulatedHost absent = nodes.cluster.hosts().get(3);
+    int key = nodes.key(each -> !nodes.holds(absent, each));
+    nodes.write(nodes.first, key, 1, ConsistencyLevel.ALL);
+    absent.kill();
+    nodes.runRounds(4);
+    nodes.restart(absent);
+    nodes.world.links().cutOneWay(absent.name(), missing.name());
+    nodes.write(absent, key, 0, ConsistencyLevel.QUORUM);
+    absent.kill();
+    return valuesAfterPurge(nodes, key);
+  }
+
+  private static Collection<Long> twoAbsences() {
+    RoundsCluster nodes = new RoundsCluster(5, 4, 6);
+    SimulatedHost early = nodes.cluster.hosts().get(1);
+    SimulatedHost late = nodes.cluster.hosts().get(2);
+    int key = nodes.key(each -> nodes.holds(early, each) && nodes.holds(late, each));
+    nodes.write(nodes.first, key, 1, ConsistencyLevel.ALL);
+    nodes
+        .cluster
+        .hosts()
+        .forEach(other -> nodes.world.links().cutOneWay(early.name(), other.name()));
+    early.disk().fail(Operation.WRITE, "hints");
+    nodes.write(early, key, 0, ConsistencyLevel.ONE);
+    early.kill();
+    early.disk().heal();
+    nodes.runRounds(4);
+    nodes.world.links().heal();
+    late.kill();
+    nodes.runRounds(2);
+    nodes.restart(early);
+    nodes.runRounds(2);
+    // Without further writes, the commit log of a node can keep it from purging.
+    int other = nodes.key(each -> each != key && nodes.holders(each).equals(nodes.holders(key)));
+    nodes.write(nodes.first, other, 1, ConsistencyLevel.QUORUM);
+    nodes.runRounds(4);
+    nodes.compact();
+    nodes.restart(late);
+    return valuesAfterPurge(nodes, key);
+  }
+
+  private static Collection<Long> absenceAfterAMove() {
+    RoundsCluster nodes = new RoundsCluster(5, 4, 6);
+    SimulatedHost missing = nodes.cluster.hosts().get(1);
+    nodes.fetches.stall(Long.MAX_VALUE / 2);
+    nodes.cluster.start(nodes.cluster.addHost());
+    nodes.await(() -> nodes.metadata().isChanging());
+    ClusterMetadata settled = nodes.metadata().settled();
+    UUID hostId = nodes.cluster.node(missing).coordinator().localHostId();
+    int key =
+        nodes.key(each ->
+            nodes.holders(each).size() == 4
+                && settled.holders("ks", SmallRows.token(each)).contains(hostId));
+    nodes.runRounds(1);
+    nodes.write(nodes.first, key, 1, ConsistencyLevel.ALL);
+    nodes.first.disk().fail(Operation.WRITE, "hints");
+    nodes.world.links().cutOneWay(nodes.first.name(), missing.name());
+    nodes.write(nodes.first, key, 0, ConsistencyLevel.QUORUM);
+    nodes.world.runFor(TimeUnit.SECONDS.toNanos(3));
+    nodes.world.links().heal();
+    nodes.first.disk().heal();
+    nodes.runRounds(5);
+    nodes.fetches.stall(0);
+    nodes.await(() -> !nodes.metadata().isChanging());
+    missing.kill();
+    nodes.runRounds(4);
+    nodes.compact();
+    nodes.restart(missing);
+    return valuesAfterPurge(nodes, key);
+  }
+
+  private static Collection<Long> valuesAfterPurge(RoundsCluster nodes, int key) {
+    nodes.runRounds(4);
+    nodes.compact();
+    return nodes.table.stored(key).values();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void theRowStaysDeleted(Case story) throws IOException {
+    assertThat(story.mistake.apply()).contains(story.mistake.wrong());
+    assertThat(new Run().apply(story.name())).containsExactly(0L, 0L, 0L);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  @EnabledIfSystemProperty(named = "quorate.simulation.mistakes", matches = "true")
+  @Tag("slow")
+  void theRowIsBackWithoutTheRule(Case story) throws Exception {
+    try (Mutant mutant = new Mutant(directory, List.of(story.mistake))) {
+      @SuppressWarnings("unchecked") // it is a Run of another class loader
+      var mutated = (Function<String, Collection<Long>>) mutant.create(Run.class);
+      assertThat(mutated.apply(story.name())).contains(1L);
+    }
+  }
+}

@@ -1,0 +1,118 @@
+package io.quorate.simulation;
+
+import io.quorate.environment.Answer;
+import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.KeyspaceMetadata;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.Replication;
+import io.quorate.metadata.TableOptions;
+import io.quorate.protocol.ConsistencyLevel;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+
+/** A cluster with frequent repair rounds and no hints, for tests that tell one story. */
+final class RoundsCluster {
+  private static final String KEYSPACE = "ks";
+
+  final SimulatedWorld world = new SimulatedWorld(2);
+  final SimulatedCluster cluster;
+  final StalledFetches fetches = new StalledFetches(world);
+  final SmallRows table;
+
+  /** A node that the stories never stop. */
+  final SimulatedHost first;
+
+  private final Map<SimulatedHost, UUID> hostIds = new HashMap<>();
+
+  RoundsCluster(int nodes, int tokensPerNode, int intervalSeconds) {
+    cluster = new SimulatedCluster(world, nodes);
+    first = cluster.hosts().getFirst();
+    table = new SmallRows(cluster, new UUID(1, 1), KEYSPACE, "t", TableOptions.DEFAULT);
+    cluster.setTokensPerNode(tokensPerNode);
+    cluster.setRepairInterval(TimeUnit.SECONDS.toMillis(intervalSeconds));
+    cluster.setHintWindow(0);
+    cluster.filterMessaging((host, messaging) -> fetches.filter(messaging));
+    cluster.startAll();
+    cluster
+        .hosts()
+        .forEach(host -> hostIds.put(host, cluster.node(host).coordinator().localHostId()));
+    Registers client = new Registers(cluster, new History());
+    client.change(
+        new MetadataChange.CreateKeyspace(
+            new KeyspaceMetadata(KEYSPACE, new Replication.Simple(3), true), false));
+    client.change(new MetadataChange.CreateTable(table.table(), false));
+    runRounds(3);
+  }
+
+  ClusterMetadata metadata() {
+    return cluster.node(first).coordinator().metadata();
+  }
+
+  Set<UUID> holders(int key) {
+    return metadata().holders(KEYSPACE, SmallRows.token(key));
+  }
+
+  /** Returns whether one of the first nodes of the cluster holds a row. */
+  boolean holds(SimulatedHost host, int key) {
+    return holders(key).contains(hostIds.get(host));
+  }
+
+  /** Returns the least key that meets a condition. */
+  int key(IntPredicate isWanted) {
+    return IntStream.range(0, 10_000).filter(isWanted).findFirst().orElseThrow();
+  }
+
+  void await(BooleanSupplier condition) {
+    if (!world.runUntil(condition, TimeUnit.MINUTES.toNanos(5))) {
+      throw new IllegalStateException(
+          "waited in vain; the rounds are " + metadata().repairRounds());
+    }
+  }
+
+  /** Runs until some further rounds have been compared. */
+  void runRounds(int count) {
+    long wanted = metadata().repairRounds().compared() + count;
+    await(() -> metadata().repairRounds().compared() >= wanted);
+  }
+
+  /**
+   * @param value 0 deletes the row
+   */
+  void write(SimulatedHost via, int key, long value, ConsistencyLevel level) {
+    List<Boolean> answers = new ArrayList<>();
+    long micros = cluster.node(via).coordinator().nextTimestampMicros();
+    table.write(via, key, value, micros, level, answers::add);
+    await(() -> !answers.isEmpty());
+    if (!answers.getFirst()) {
+      throw new IllegalStateException("the write of row " + key + " has failed");
+    }
+  }
+
+  /** Lets all nodes that are up purge as much as they may. */
+  void compact() {
+    for (SimulatedHost host : cluster.hosts().stream().filter(cluster::serves).toList()) {
+      List<Boolean> ended = new ArrayList<>();
+      cluster
+          .node(host)
+          .engine()
+          .maintenance()
+          .compact(table.table().id(), Answer.ended(() -> ended.add(true)));
+      await(() -> !ended.isEmpty());
+    }
+  }
+
+  void restart(SimulatedHost host) {
+    cluster.start(host);
+    await(() -> cluster.serves(host));
+  }
+}
