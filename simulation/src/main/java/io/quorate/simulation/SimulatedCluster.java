@@ -61,6 +61,7 @@ public final class SimulatedCluster {
   private VoterPolicy voterPolicy = VoterPolicy.DEFAULT;
   private int metadataSnapshotEntries = 10_000;
   private int tokens = 8;
+ private boolean areVotersTheSeeds;
   private long memtableBytes = BYTES;
 
   /** Short, so that flushes happen during the faults of a simulated minute. */
@@ -87,7 +88,7 @@ public final class SimulatedCluster {
     this.world = world;
     int voterCount = nodeCount >= 5 ? 5 : Math.min(3, nodeCount);
     for (int i = 1; i <= nodeCount; i++) {
-      String address = "10.0.0." + i;
+      String address = address(i);
       hosts.add(world.addHost(address, SHARDS));
       if (i <= voterCount) {
         voters.add(new Endpoint(address, 7000));
@@ -97,9 +98,10 @@ public final class SimulatedCluster {
 
   /** Adds a host. Its node is started by {@link #start}, and is no initial voter. */
   public SimulatedHost addHost() {
-    SimulatedHost added = world.addHost("10.0.0." + (world.hosts().size() + 1), SHARDS);
-    hosts.add(added);
-    return added;
+    SimulatedHost added = world.addHost(address(world.hosts().size() + 1), SHARDS); hosts.add(added); return added; }
+
+  private static String address(int number) {
+    return "10.0." + number / 250 + "." + number % 250;
   }
 
   /** Adds a host whose node replaces that of a host which is down. */
@@ -153,6 +155,11 @@ public final class SimulatedCluster {
   /** Sets how the voters of the metadata ring are chosen. Call this before a node starts. */
   public void setVoterPolicy(VoterPolicy policy) {
     voterPolicy = policy;
+  }
+
+  /** Gives all nodes the first voters as their only seeds. Call this before a node starts. */
+  void useVotersAsSeeds() {
+    areVotersTheSeeds = true;
   }
 
   /** Sets the number of metadata changes between two snapshots. Call this before a node starts. */
@@ -335,7 +342,7 @@ public final class SimulatedCluster {
 
   /** The seeds of a node. For a later node these are all nodes, because the first may be gone. */
   private List<Endpoint> seeds(String address) {
-    if (voters.stream().anyMatch(voter -> voter.host().equals(address))) {
+    if (areVotersTheSeeds || voters.stream().anyMatch(voter -> voter.host().equals(address))) {
       return voters;
     }
     List<Endpoint> seeds = new ArrayList<>(voters);

@@ -22,8 +22,10 @@
  *   <li>{@link io.quorate.simulation.QueriesSimulation}: a run with queries by indexes, in groups
  *       and as JSON. {@code QueryClients} send each {@code RandomQuery} through a {@code
  *       CqlClient}, and compare the answer with a full scan of a {@code TableModel}.
- *   <li>{@link io.quorate.simulation.AbsenceLab}: shows this on two tables, one of which purges
- *       tombstones by age.
+ *   <li>{@link io.quorate.simulation.SizeSimulation}: measures the costs of a node in a cluster of
+ *       up to a thousand nodes.
+ *   <li>{@link io.quorate.simulation.AbsenceLab}: shows a long absence on two tables, one of which
+ *       purges tombstones by age.
  *   <li>{@link io.quorate.simulation.Lab}: compares the consistency levels and the metadata ring in
  *       a network partition. {@code Additions}: clients that add to the same numbers.
  *   <li>{@link io.quorate.simulation.ElleHistory}: the conditional updates of a run, as input for

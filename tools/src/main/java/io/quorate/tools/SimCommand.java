@@ -1,5 +1,8 @@
 package io.quorate.tools;
 
+import java.util.concurrent.TimeUnit;
+
+import io.quorate.simulation.SizeSimulation;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import com.fasterxml.jackson.jr.ob.JSON;
@@ -86,6 +89,15 @@ public final class SimCommand implements Callable<Integer> {
   private Scenario scenario = Scenario.CHANGING;
 
   @Option(
+      names = "--nodes",
+      paramLabel = "COUNT",
+      description = {
+        "instead of a scenario, measure the costs of a node in a cluster of this size: idle, while"
+            + " a node fails, and while ten nodes join"
+      })
+  private @Nullable Integer nodes;
+
+  @Option(
       names = "--history",
       paramLabel = "FILE",
       description = {
@@ -113,8 +125,10 @@ public final class SimCommand implements Callable<Integer> {
     if (history != null && (runs > 1 || scenario != Scenario.CHANGING)) {
       throw new CommandFailed("--history is for a single run of the scenario CHANGING");
     }
-    if (runs > 1 && LoggerFactory.getLogger("io.quorate") instanceof Logger nodes) {
-      nodes.setLevel(Level.OFF); // too much for many runs; replay a seed alone to see them
+    if (nodes != null) {
+      checkSize(nodes);
+    }
+    if (runs > 1 && LoggerFactory.getLogger("io.quorate") instanceof Logger log) { log.setLevel(Level.OFF); // too much for many runs; replay a seed alone to see them
     }
     int violated = 0;
     ExecutorService workers = Executors.newFixedThreadPool(threads);
@@ -144,7 +158,20 @@ public final class SimCommand implements Callable<Integer> {
     return 0;
   }
 
+  private void checkSize(int count) {
+    boolean hasScenario = spec.commandLine().getParseResult().hasMatchedOption("--scenario");
+    if (hasScenario || history != null || threads > 1) {
+      throw new CommandFailed("--nodes cannot be combined with --scenario, --history or --threads");
+    }
+    if (count < SizeSimulation.MIN_NODES) {
+      throw new CommandFailed("--nodes must be at least " + SizeSimulation.MIN_NODES);
+    }
+  }
+
   private Shown run(long each) {
+    if (nodes != null) {
+      return size(each, nodes);
+    }
     return switch (scenario) {
       case CHANGING -> changing(each);
       case STEADY -> steady(each);
@@ -221,6 +248,27 @@ public final class SimCommand implements Callable<Integer> {
     return new Shown(seed, verdict.violations(), results, verdict.story());
   }
 
+  private Shown size(long seed, int count) {
+    PrintWriter err = spec.commandLine().getErr();
+    long begunNanos = System.nanoTime();
+    SizeSimulation.Verdict verdict =
+        SizeSimulation.run(
+            seed,
+            count,
+            SizeSimulation.Phase.ADD_TEN_NODES,
+            step -> {
+              long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begunNanos);
+              err.printf(Locale.ROOT, "%3d:%02d  %s%n", seconds / 60, seconds % 60, step);
+              err.flush();
+            });
+    Map<String, Object> results = new LinkedHashMap<>();
+    results.put("nodes", count);
+    if (output == Output.JSON) {
+      results.putAll(SizeReport.json(verdict));
+    }
+    return new Shown(seed, verdict.violations(), results, SizeReport.lines(count, verdict));
+  }
+
   private static String hex(long hash) {
     return String.format(Locale.ROOT, "%016x", hash);
   }
@@ -228,7 +276,7 @@ public final class SimCommand implements Callable<Integer> {
   private String text(Shown run) {
     StringBuilder text = new StringBuilder();
     boolean holds = run.violations().isEmpty();
-    if (runs == 1 || !holds) {
+    if (runs == 1 || !holds || nodes != null) {
       run.story().forEach(line -> text.append(line).append('\n'));
     }
     text.append("seed ").append(run.seed()).append(": ").append(holds ? "ok" : "VIOLATED");
@@ -239,6 +287,7 @@ public final class SimCommand implements Callable<Integer> {
     if (!holds) {
       text.append("\n  replay: ./quorate sim --seed ").append(run.seed());
       text.append(scenario == Scenario.CHANGING ? "" : " --scenario " + scenario);
+ text.append(nodes == null ? "" : " --nodes " + nodes);
     }
     return text.toString();
   }

@@ -31,6 +31,7 @@ public final class SimulatedHost {
   private int diskSlowdown = 1;
   private int labels;
   private int longestQueue;
+ private long sentMessages;
   private @Nullable SimulatedMessaging messaging;
   private @Nullable Consumer<Throwable> onTaskFailure;
 
@@ -136,6 +137,15 @@ public final class SimulatedHost {
 
   void noteQueue(int tasks) {
     longestQueue = Math.max(longestQueue, tasks);
+  }
+
+  /** The number of messages that this host has sent to other hosts. */
+  public long sentMessages() {
+    return sentMessages;
+  }
+
+  void countSent() {
+    sentMessages++;
   }
 
   /** Handles exceptions of tasks. Without a handler, an exception fails the simulation. */

@@ -1,0 +1,78 @@
+package io.quorate.tools;
+
+import java.util.List;
+import java.util.ArrayList;
+
+import java.util.Map;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import io.quorate.simulation.SizeSimulation;
+import io.quorate.simulation.SizeSimulation.Costs;
+import io.quorate.simulation.SizeSimulation.Phase;
+
+/** The output of {@code quorate sim --nodes}. */
+final class SizeReport {
+  private SizeReport() {}
+
+  /** Returns the costs as lines of text: the idle node, then a table of the other phases. */
+  static List<String> lines(int nodes, SizeSimulation.Verdict verdict) {
+    List<String> lines = new ArrayList<>();
+    Costs idle = verdict.costs().get(Phase.IDLE);
+    if (idle != null) {
+      lines.add(text("An idle node, one of %,d:", nodes));
+      lines.add(text("  CPU        %.2f %% of a core", idle.cpuMillis() / idle.seconds() / 10));
+      lines.add(text("  heap       %.1f MB", verdict.heapBytes() / 1e6));
+      lines.add(text("  allocates  %,.0f kB/s", idle.allocatedBytes() / idle.seconds() / 1e3));
+      lines.add(
+          text(
+              "  sends      %,.0f messages/s, %,.1f kB/s; the busiest node %,.0f messages/s",
+              idle.messages() / idle.seconds(),
+              idle.sentBytes() / idle.seconds() / 1e3,
+              idle.busiestMessages() / idle.seconds()));
+      lines.add("");
+    }
+    lines.add("The phases, in simulated time, with the average costs of a node:");
+    lines.add("  phase             time (s)   CPU (ms)   messages   sent (kB)   messages of the busiest");
+    verdict
+        .costs()
+        .forEach((phase, costs) ->
+            lines.add(
+                text(
+                    "  %-15s %,10.2f %,10.1f %,10.0f %,11.0f %,25d",
+                    name(phase).replace('_', ' '),
+                    costs.seconds(),
+                    costs.cpuMillis(),
+                    costs.messages(),
+                    costs.sentBytes() / 1e3,
+                    costs.busiestMessages())));
+    lines.add("");
+    return lines;
+  }
+
+  /** Returns the costs as members of a JSON object. */
+  static Map<String, Object> json(SizeSimulation.Verdict verdict) {
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("heap_bytes", verdict.heapBytes());
+    verdict
+        .costs()
+        .forEach((phase, costs) -> {
+          Map<String, Object> ofPhase = new LinkedHashMap<>();
+          ofPhase.put("seconds", costs.seconds());
+          ofPhase.put("cpu_ms", costs.cpuMillis());
+          ofPhase.put("allocated_bytes", costs.allocatedBytes());
+          ofPhase.put("messages", costs.messages());
+          ofPhase.put("sent_bytes", costs.sentBytes());
+          ofPhase.put("busiest_messages", costs.busiestMessages());
+          json.put(name(phase), ofPhase);
+        });
+    return json;
+  }
+
+  private static String name(Phase phase) {
+    return phase.name().toLowerCase(Locale.ROOT);
+  }
+
+  private static String text(String format, Object... values) {
+    return String.format(Locale.ROOT, format, values);
+  }
+}
