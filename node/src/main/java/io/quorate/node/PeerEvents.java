@@ -35,7 +35,7 @@ final class PeerEvents implements Membership.Listener {
   @Override
   public void onAlive(Member member) {
     hints.targetAlive(member.hostId());
-    clock.sendTo(member.endpoint());
+    clock.nodeUp(member.endpoint());
     if (servesClients(member)) {
       clients.nodeUp(member);
     }
@@ -44,6 +44,7 @@ final class PeerEvents implements Membership.Listener {
   @Override
   public void onDown(Member member) {
     hints.targetDown(member.hostId());
+ clock.nodeDown();
     // Drivers coalesce the events of a second and keep the last one, which must not be a removed
     // node's.
     if (servesClients(member)

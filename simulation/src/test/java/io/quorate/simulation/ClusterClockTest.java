@@ -1,5 +1,7 @@
 package io.quorate.simulation;
 
+import java.util.LongSummaryStatistics;
+import java.util.SplittableRandom;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.simulated.SimulatedHost;
@@ -39,7 +41,7 @@ class ClusterClockTest {
         cluster.hosts().get(i).jumpClock(clockErrorsMicros[i]);
       }
       cluster.startAll();
-      registers.create(clockErrorsMicros.length);
+      registers.create(Math.min(3, clockErrorsMicros.length));
       registers.useNodeTimestamps();
       seconds(3);
     }
@@ -90,6 +92,33 @@ class ClusterClockTest {
   void withClocksMillisecondsApartReadsSeeTheLatestWrite() {
     Run run = new Run(2, Flaw.NONE, 0, 1_000, 2_000).rewrite(WRITES);
     assertThat(run.lost).isZero();
+  }
+
+  /**
+   * In a cluster of this size, a node hears only some of the others. So the nodes have different
+   * medians, and some get the fastest clock only through another node.
+   */
+  @Test
+  void inALargeClusterReadsSeeTheLatestWrite() {
+    Run run = new Run(8, Flaw.NONE, new SplittableRandom(8).longs(32, 0, 12 * SECOND_MICROS).toArray());
+
+    assertThat(run.rewrite(WRITES).lost).isZero();
+    assertThat(run.refused).as("by the nodes that are far ahead").isLessThan(WRITES / 4);
+  }
+
+  @Test
+  void inALargeClusterAllNodesFollowAClockThatIsSetForwardWithinOneExchange() {
+    Run run = new Run(9, Flaw.NONE, new long[24]);
+
+    for (int node = 0; node < 4; node++) {
+      run.host(node).jumpClock((node + 1) * SECOND_MICROS);
+      run.world.runFor(TimeUnit.MILLISECONDS.toNanos(205));
+      LongSummaryStatistics timestamps =
+          run.cluster.hosts().stream()
+              .mapToLong(host -> run.cluster.node(host).coordinator().nextTimestampMicros())
+              .summaryStatistics();
+      assertThat(timestamps.getMax() - timestamps.getMin()).isLessThan(5_000);
+    }
   }
 
   /** Negative control: the same checks fail when the nodes do not exchange their clocks. */

@@ -1,5 +1,7 @@
 package io.quorate.coordinator.internode;
 
+import java.util.SequencedMap;
+import java.util.LinkedHashMap;
 import io.quorate.environment.Endpoint;
 import java.util.Arrays;
 import java.util.Map;
@@ -18,6 +20,10 @@ import java.util.TreeMap;
  *   cluster clock               3 s   B's clock, the fastest within the limit; A follows it
  * </pre>
  *
+ * <p>In a large cluster, the median is that of a sample ({@link ClockPeers}), so the limits of two
+ * nodes differ. All nodes must follow the same clock even so. Therefore a clock that its sender has
+ * <i>checked</i> against a full sample is followed up to 5 s above this node's limit.
+ *
  * <p>The lead of the cluster clock rises at once and falls slowly, so that a clock that is set back
  * causes no jump. Does no I/O and reads no clock. Not thread-safe.
  */
@@ -34,10 +40,48 @@ final class ClockLead {
   /** Readings that are older do not count in the median. */
   private static final long FORGET_MICROS = 60_000_000;
 
-  /** The two clocks of another node when its message arrived. */
-  private record Reading(long clusterLead, long wallLead, long atMicros) {}
+  /** The number of senders whose readings are kept: twice the peers of a node. */
+  private static final int MAX_READINGS = 4 * ClockPeers.FAN_OUT;
 
-  private final Map<Endpoint, Reading> others = new TreeMap<>();
+  /**
+   * The clock readings of a node, in microseconds since the Unix epoch.
+   *
+   * @param isSample true if the wall clock counts in the median of the receiver
+   * @param isChecked true if the sender has {@link #hasFullSample a full sample}
+   */
+  record Clocks(long clusterMicros, long wallMicros, boolean isSample, boolean isChecked) {
+    /** The year 2200. Later readings are invalid. */
+    private static final long LATEST_MICROS = 7_258_118_400_000_000L;
+
+    Clocks {
+      if (Math.min(clusterMicros, wallMicros) < 0
+          || Math.max(clusterMicros, wallMicros) > LATEST_MICROS) {
+        throw new IllegalArgumentException(
+            "invalid clock readings: " + clusterMicros + " and " + wallMicros);
+      }
+    }
+  }
+
+  /** The clocks of another node, and the monotonic time at which they arrived. */
+  private record Reading(Clocks clocks, long atMicros) {
+    long clusterLead() {
+      return clocks.clusterMicros - atMicros;
+    }
+
+    long wallLead() {
+      return clocks.wallMicros - atMicros;
+    }
+  }
+
+  /** The last reading of each sender, oldest first. */
+  private final SequencedMap<Endpoint, Reading> others = new LinkedHashMap<>();
+
+  /** The median of the wall clocks at the last tick, or when the last new sender was heard. */
+  private long median;
+
+  /** The number of other nodes whose wall clocks count in the median. */
+  private int samples;
+
   private long wallLead;
   private long lead;
   private long atMicros;
@@ -45,8 +89,8 @@ final class ClockLead {
   ClockLead(long monotonicMicros, long wallMicros) {
     wallLead = wallMicros - monotonicMicros;
     lead = wallLead;
-    atMicros = monotonicMicros;
-  }
+ median = wallLead;
+ atMicros = monotonicMicros; }
 
   /** Records the current readings of this node's clocks. */
   void tick(long monotonicMicros, long wallMicros) {
@@ -54,19 +98,22 @@ final class ClockLead {
     wallLead = wallMicros - monotonicMicros;
     lead -= (monotonicMicros - atMicros) / FALL_DIVISOR;
     atMicros = monotonicMicros;
-    update();
+ findMedian();
+ update();
   }
 
   /** Records the clock readings that another node has sent. */
-  void record(Endpoint from, long clusterMicros, long wallMicros, long monotonicMicros) {
-    others.put(
-        from,
-        new Reading(
-            clusterMicros - monotonicMicros, wallMicros - monotonicMicros, monotonicMicros));
-    long ahead = clusterMicros - monotonicMicros;
+  void record(Endpoint from, Clocks clocks, long monotonicMicros) {
+    Reading reading = new Reading(clocks, monotonicMicros);
+    if (others.putLast(from, reading) == null) {
+      if (others.size() > MAX_READINGS) {
+        others.pollFirstEntry();
+      }
+      findMedian();
+    }
     // When the median falls, all nodes exceed the new limit at once. They have to stay together.
-    if (ahead <= Math.max(limit(), lead + FOLLOWED_MICROS)) {
-      lead = Math.max(lead, ahead);
+    if (isWithinLimit(reading) || reading.clusterLead() <= lead + FOLLOWED_MICROS) {
+      lead = Math.max(lead, reading.clusterLead());
     }
     update();
   }
@@ -77,11 +124,10 @@ final class ClockLead {
       // This node followed its own wrong clock until it heard of the others. Start over.
       lead = Long.MIN_VALUE;
       for (Reading reading : others.values()) {
-        if (reading.clusterLead <= limit) {
-          lead = Math.max(lead, reading.clusterLead);
+        if (isWithinLimit(reading)) { lead = Math.max(lead, reading.clusterLead());
         }
       }
-      lead = Math.max(lead, median());
+      lead = Math.max(lead, median);
     }
     if (wallLead <= limit) {
       lead = Math.max(lead, wallLead);
@@ -89,19 +135,25 @@ final class ClockLead {
   }
 
   private long limit() {
-    return median() + MAX_AHEAD_MICROS;
+    return median + MAX_AHEAD_MICROS;
   }
 
-  /** Returns the median of all wall clocks, including this node's; the lower one of two. */
-  private long median() {
+  private boolean isWithinLimit(Reading reading) {
+    return reading.clusterLead() <= limit() + (reading.clocks.isChecked ? MAX_AHEAD_MICROS : 0);
+  }
+
+  /** Finds the median of the samples and this node's wall clock; the lower one of two. */
+  private void findMedian() {
     long[] leads = new long[others.size() + 1];
-    int count = 0;
+    samples = 0;
     for (Reading reading : others.values()) {
-      leads[count++] = reading.wallLead;
+      if (reading.clocks.isSample) {
+        leads[samples++] = reading.wallLead();
+      }
     }
-    leads[count] = wallLead;
-    Arrays.sort(leads);
-    return leads[(leads.length - 1) / 2];
+    leads[samples] = wallLead;
+    Arrays.sort(leads, 0, samples + 1);
+    median = leads[samples / 2];
   }
 
   /** Returns the lead of the cluster clock. */
@@ -111,7 +163,7 @@ final class ClockLead {
 
   /** Returns how far this node's wall clock is ahead of the median; negative when it is behind. */
   long offsetMicros() {
-    return wallLead - median();
+    return wallLead - median;
   }
 
   /** Returns whether this node's wall clock is too far ahead to give timestamps. */
@@ -119,8 +171,13 @@ final class ClockLead {
     return offsetMicros() > MAX_AHEAD_MICROS;
   }
 
-  /** Returns the number of other nodes whose readings are recent. */
-  int recentNodes() {
-    return others.size();
+  /** Returns the number of other nodes whose wall clocks count in the median. */
+  int samples() {
+    return samples;
+  }
+
+  /** Returns whether the median is of as many clocks as a node of a large cluster hears. */
+  boolean hasFullSample() {
+    return samples + 1 >= ClockPeers.FAN_OUT;
   }
 }

@@ -1,5 +1,8 @@
 package io.quorate.coordinator.internode;
 
+import java.util.List;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.coordinator.internode.ClockLead.Clocks;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Endpoint;
@@ -16,11 +19,11 @@ import org.slf4j.LoggerFactory;
 /**
  * The clock for write timestamps, synchronised between all nodes. Without it, an acknowledged write
  * could lose against an older one that was coordinated by a node with a faster clock. Five times a
- * second each node sends its clock readings to the others; {@link ClockLead} selects the clock to
- * follow.
+ * second each node sends its clock readings to a few others ({@link ClockPeers}); {@link ClockLead}
+ * selects the clock to follow.
  *
  * <pre>
- *   CLOCK := cluster clock i64 | wall clock i64        microseconds since the Unix epoch
+ *   CLOCK := cluster clock i64 | wall clock i64 | is sample u8 | is checked u8
  * </pre>
  *
  * <p>The exchange runs on one shard; timestamps can be taken on every shard.
@@ -31,6 +34,9 @@ public final class ClusterClock {
 
   /** Maximum time that a starting node waits for the readings of a majority. */
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  /** A step of the cluster clock that is passed on at once, before the next exchange. */
+  private static final long STEP_MICROS = 1_000;
 
   private static final long WARN_MICROS = 500_000;
 
@@ -44,6 +50,12 @@ public final class ClusterClock {
 
   // Owned by the shard.
   private final ClockLead lead;
+  private ClockPeers peers = ClockPeers.NONE;
+
+  /** The metadata for which the peers were selected; null after a node has come up or gone down. */
+  private @Nullable ClusterMetadata peersOf;
+
+  private boolean hasPassedOnAStep;
   private long begunNanos;
   private boolean isWarned;
   private @Nullable Runnable waiting;
@@ -72,21 +84,9 @@ public final class ClusterClock {
     this.timestamps = new HybridClock(clock);
     this.lead = new ClockLead(timestamps.monotonicMicros(), clock.wallMicros());
     internode.onOneWay(
-        Verb.CLOCK, payload -> new Clocks(payload.readLong(), payload.readLong()), this::received);
-  }
-
-  /** The clock readings in a message. */
-  private record Clocks(long clusterMicros, long wallMicros) {
-    /** The year 2200. Later readings are invalid. */
-    private static final long LATEST_MICROS = 7_258_118_400_000_000L;
-
-    Clocks {
-      if (Math.min(clusterMicros, wallMicros) < 0
-          || Math.max(clusterMicros, wallMicros) > LATEST_MICROS) {
-        throw new IllegalArgumentException(
-            "invalid clock readings: " + clusterMicros + " and " + wallMicros);
-      }
-    }
+        Verb.CLOCK,
+        in -> new Clocks(in.readLong(), in.readLong(), in.readBoolean(), in.readBoolean()),
+        this::received);
   }
 
   /** Starts the exchange. Called on the shard. */
@@ -98,47 +98,78 @@ public final class ClusterClock {
   private void exchange() {
     lead.tick(timestamps.monotonicMicros(), clock.wallMicros());
     follow();
-    byte[] message = message();
-    for (NodeInfo node : ring.metadata().members()) {
-      if (!node.hostId().equals(hostId) && alive.test(node.hostId())) {
-        internode.sendOneWay(node.internode(), Verb.CLOCK, message);
-      }
-    }
-    // Starting nodes wait for each other's readings.
+    sendToPeers();
+ hasPassedOnAStep = false;
+// Starting nodes wait for each other's readings.
     boolean isYoung = clock.nanos() - begunNanos < PATIENCE_NANOS;
     shard.schedule(isYoung ? EXCHANGE_NANOS / 10 : EXCHANGE_NANOS, this::exchange);
   }
 
-  private byte[] message() {
-    return ByteBuffer.allocate(2 * Long.BYTES)
-        .putLong(timestamps.monotonicMicros() + lead.lead())
-        .putLong(clock.wallMicros())
-        .array();
+  private void sendToPeers() {
+    ClusterMetadata metadata = ring.metadata();
+    if (metadata != peersOf) {
+      peersOf = metadata;
+      peers = selectPeers(metadata);
+    }
+    send(peers.ofCluster(), true);
+    send(peers.ofDatacenter(), false);
+  }
+
+  private ClockPeers selectPeers(ClusterMetadata metadata) {
+    NodeInfo self = metadata.member(hostId);
+    if (self == null) {
+      return ClockPeers.NONE; // the others would ignore this node
+    }
+    return ClockPeers.of(
+        self,
+        metadata.members().stream()
+            .filter(node -> node.hostId().equals(hostId) || alive.test(node.hostId()))
+            .toList());
+  }
+
+  private void send(List<Endpoint> nodes, boolean isSample) {
+    byte[] message =
+        ByteBuffer.allocate(2 * Long.BYTES + 2)
+            .putLong(timestamps.monotonicMicros() + lead.lead())
+            .putLong(clock.wallMicros())
+            .put((byte) (isSample ? 1 : 0))
+            .put((byte) (lead.hasFullSample() ? 1 : 0))
+            .array();
+    nodes.forEach(node -> internode.sendOneWay(node, Verb.CLOCK, message));
   }
 
   /**
    * Sends the readings to a node that has just come up and may wait for them. Called on the shard.
    */
-  public void sendTo(Endpoint node) {
-    internode.sendOneWay(node, Verb.CLOCK, message());
+  public void nodeUp(Endpoint node) {
+    peersOf = null;
+    send(List.of(node), true);
+  }
+
+  /** Selects the peers again, because a node has gone down. Called on the shard. */
+  public void nodeDown() {
+    peersOf = null;
   }
 
   private void received(Endpoint from, Clocks clocks) {
-    long arrivedMicros = timestamps.monotonicMicros();
-    shard.execute(() -> {
-      if (!isMember(from)) {
-        return;
-      }
-      lead.record(from, clocks.clusterMicros(), clocks.wallMicros(), arrivedMicros);
-      follow();
-      if (waiting != null && hasMajority()) {
-        runWaiting();
-      }
-    });
+    if (internode.isNode(from)) {
+      long arrivedMicros = timestamps.monotonicMicros();
+      shard.execute(() -> record(from, clocks, arrivedMicros));
+    }
   }
 
-  private boolean isMember(Endpoint address) {
-    return ring.metadata().members().stream().anyMatch(node -> node.internode().equals(address));
+  private void record(Endpoint from, Clocks clocks, long arrivedMicros) {
+    long before = lead.lead();
+    lead.record(from, clocks, arrivedMicros);
+    follow();
+    // Otherwise a clock that was set forward would need one exchange for each hop.
+    if (lead.lead() - before >= STEP_MICROS && !hasPassedOnAStep) {
+      hasPassedOnAStep = true;
+      sendToPeers();
+    }
+    if (waiting != null && hasMajority()) {
+      runWaiting();
+    }
   }
 
   private void follow() {
@@ -169,7 +200,7 @@ public final class ClusterClock {
 
   /**
    * Runs {@code then} on the shard once this node may give timestamps: when it has the readings of
-   * a majority of the members, or two seconds after the start. Its own clock may have been set back
+   * a majority of its peers, or two seconds after the start. Its own clock may have been set back
    * while the node was down. Called on the shard, once.
    */
   public void whenSynchronised(Runnable then) {
@@ -183,7 +214,7 @@ public final class ClusterClock {
   }
 
   private boolean hasMajority() {
-    return lead.recentNodes() + 1 > ring.metadata().members().size() / 2;
+    return lead.samples() + 1 > Math.min(ring.metadata().members().size(), ClockPeers.FAN_OUT) / 2;
   }
 
   private void runWaiting() {
@@ -208,7 +239,7 @@ public final class ClusterClock {
   }
 
   /**
-   * Returns how far this node's wall clock is ahead of the median of all nodes, in seconds;
+   * Returns how far this node's wall clock is ahead of the median of its peers, in seconds;
    * negative when it is behind.
    */
   public double offsetSeconds() {

@@ -260,6 +260,11 @@ public final class Internode {
     return Backoff.afterRefusal(random);
   }
 
+  /** Returns whether an address belongs to a node in the metadata. */
+  boolean isNode(Endpoint address) {
+    return nodes.test(address);
+  }
+
   /** Returns this node's metadata epoch. */
   public long epoch() {
     return epoch.getAsLong();

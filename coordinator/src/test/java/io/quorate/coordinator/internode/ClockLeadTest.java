@@ -1,5 +1,6 @@
 package io.quorate.coordinator.internode;
 
+import io.quorate.coordinator.internode.ClockLead.Clocks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.Endpoint;
@@ -69,7 +70,7 @@ class ClockLeadTest {
         for (int from = 0; from < NODES; from++) {
           if (arrivesAt[to][from] != 0 && at >= arrivesAt[to][from]) {
             long arrived = monotonic(to, arrivesAt[to][from]);
-            leads[to].record(node(from), reading[to][from], wall[to][from], arrived);
+            leads[to].record(node(from), new Clocks(reading[to][from], wall[to][from], true, false), arrived);
             arrivesAt[to][from] = 0;
           }
         }
@@ -181,5 +182,42 @@ class ClockLeadTest {
     assertThat(lead.lead()).isEqualTo(EPOCH + SECOND - 1_000);
     lead.tick(100_000 * SECOND, EPOCH + 100_000 * SECOND);
     assertThat(lead.lead()).as("not below the wall clock").isEqualTo(EPOCH);
+  }
+
+  /** A node that hears 15 wall clocks that agree with its own. */
+  private static ClockLead withFullSample() {
+    ClockLead lead = new ClockLead(0, EPOCH);
+    for (int i = 1; i < ClockPeers.FAN_OUT; i++) {
+      assertThat(lead.hasFullSample()).isFalse();
+      lead.record(node(i), new Clocks(EPOCH, EPOCH, true, true), 0);
+    }
+    assertThat(lead.hasFullSample()).isTrue();
+    return lead;
+  }
+
+  /** The sample of another node has a later median, so that node follows a faster clock. */
+  @Test
+  void aClockThatAPeerHasCheckedIsFollowedAboveTheLimit() {
+    ClockLead lead = withFullSample();
+
+    lead.record(node(1), new Clocks(EPOCH + 7 * SECOND, EPOCH, true, false), 0);
+    assertThat(lead.lead()).as("not checked").isEqualTo(EPOCH);
+    lead.record(node(1), new Clocks(EPOCH + 93 * SECOND, EPOCH, true, true), 0);
+    assertThat(lead.lead()).as("far above the limit").isEqualTo(EPOCH);
+    lead.record(node(1), new Clocks(EPOCH + 7 * SECOND, EPOCH, true, true), 0);
+    assertThat(lead.lead()).isEqualTo(EPOCH + 7 * SECOND);
+  }
+
+  /** Otherwise a small data centre with a wrong time server would take its time for correct. */
+  @Test
+  void theFurtherPeersInADataCentreDoNotCountInTheMedian() {
+    ClockLead lead = withFullSample();
+    long wrong = EPOCH + 93 * SECOND;
+    for (int i = 0; i < ClockPeers.FAN_OUT; i++) {
+      lead.record(node(100 + i), new Clocks(EPOCH, wrong, false, true), 0);
+    }
+    lead.tick(0, wrong);
+
+    assertThat(lead.isWrong()).isTrue();
   }
 }
