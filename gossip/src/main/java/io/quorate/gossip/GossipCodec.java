@@ -23,14 +23,15 @@ import java.util.UUID;
 import java.util.zip.CRC32C;
 
 /**
- * The encoding of gossip messages. Numbers are big-endian.
+ * The encoding of gossip messages. Integers of a fixed size are big-endian.
  *
  * <pre>
  * message   u8 version = 1 | u8 kind | sender | fields in the record's order | u32 crc32c of all that
- * sender    uuid | u64 generation | u64 heartbeat
- * digest    uuid | u64 generation | u64 heartbeat | u64 attribute version
- * delta     uuid | u64 generation | u64 heartbeat | u64 after version
- *           | u16 count | each: text name | text value | u64 version
+ * sender    uuid | number generation | number heartbeat
+ * digest    uuid | number generation | number heartbeat | number attribute version
+ * delta     uuid | number generation | number heartbeat | number after version
+ *           | u16 count | each: text name | text value | number version
+ * number    7 bits in each byte, lowest first; the highest bit is set if another byte follows
  * list      u32 count | elements
  * text      u16 length | UTF-8
  * uuid      u64 most | u64 least
@@ -38,9 +39,9 @@ import java.util.zip.CRC32C;
  */
 final class GossipCodec {
   private static final int VERSION = 1;
-  private static final int SENDER_BYTES = 32;
-  private static final int DIGEST_BYTES = 40;
-  private static final int MIN_DELTA_BYTES = 42;
+  private static final int MIN_SENDER_BYTES = 18;
+  private static final int MIN_DIGEST_BYTES = 19;
+  private static final int MIN_DELTA_BYTES = 21;
   private static final long MAX_NUMBER = 1L << 60;
 
   private GossipCodec() {}
@@ -84,7 +85,7 @@ final class GossipCodec {
 
   static GossipMessage decode(byte[] bytes) throws Malformed {
     int bodyBytes = bytes.length - 4;
-    if (bodyBytes < 2 + SENDER_BYTES) {
+    if (bodyBytes < 2 + MIN_SENDER_BYTES) {
       throw new Malformed("a gossip message of " + bytes.length + " bytes is too short");
     }
     ByteBuf in = Unpooled.wrappedBuffer(bytes);
@@ -128,21 +129,23 @@ final class GossipCodec {
   private static ByteBuf head(ByteBuf out, int kind, GossipMessage message) {
     Sender sender = message.sender();
     writeUuid(out.writeByte(kind), sender.hostId());
-    return out.writeLong(sender.generation()).writeLong(sender.heartbeat());
+    writeNumber(out, sender.generation());
+    writeNumber(out, sender.heartbeat());
+    return out;
   }
 
   private static void writeDigests(ByteBuf out, List<Digest> digests) {
     out.writeInt(digests.size());
     for (Digest digest : digests) {
       writeUuid(out, digest.hostId());
-      out.writeLong(digest.generation())
-          .writeLong(digest.heartbeat())
-          .writeLong(digest.attributeVersion());
+      writeNumber(out, digest.generation());
+      writeNumber(out, digest.heartbeat());
+      writeNumber(out, digest.attributeVersion());
     }
   }
 
   private static List<Digest> readDigests(ByteBuf in) throws Malformed {
-    int count = readCount(in, DIGEST_BYTES);
+    int count = readCount(in, MIN_DIGEST_BYTES);
     List<Digest> digests = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       digests.add(new Digest(readUuid(in), readNumber(in), readNumber(in), readNumber(in)));
@@ -154,16 +157,16 @@ final class GossipCodec {
     out.writeInt(deltas.size());
     for (Delta delta : deltas) {
       writeUuid(out, delta.hostId());
-      out.writeLong(delta.generation())
-          .writeLong(delta.heartbeat())
-          .writeLong(delta.afterVersion())
-          .writeShort(delta.attributes().size());
+      writeNumber(out, delta.generation());
+      writeNumber(out, delta.heartbeat());
+      writeNumber(out, delta.afterVersion());
+      out.writeShort(delta.attributes().size());
       delta
           .attributes()
           .forEach((name, versioned) -> {
             writeText(out, name);
             writeText(out, versioned.value());
-            out.writeLong(versioned.version());
+            writeNumber(out, versioned.version());
           });
     }
   }
@@ -187,13 +190,25 @@ final class GossipCodec {
     return deltas;
   }
 
+  private static void writeNumber(ByteBuf out, long number) {
+    long rest = number;
+    for (; (rest & ~0x7FL) != 0; rest >>>= 7) {
+      out.writeByte((int) (rest | 0x80));
+    }
+    out.writeByte((int) rest);
+  }
+
   /** Reads a generation, heartbeat or version. Each must leave room for a greater one. */
   private static long readNumber(ByteBuf in) throws Malformed {
-    long number = in.readLong();
-    if (number < 0 || number > MAX_NUMBER) {
-      throw new Malformed(number + " is not a valid generation, heartbeat or version");
+    long number = 0;
+    for (int shift = 0; shift < Long.SIZE - 1; shift += 7) {
+      byte next = in.readByte();
+      number |= (next & 0x7FL) << shift;
+      if (next >= 0 && number <= MAX_NUMBER) {
+        return number;
+      }
     }
-    return number;
+    throw new Malformed("a generation, heartbeat or version is too large");
   }
 
   private static int readCount(ByteBuf in, int minElementBytes) throws Malformed {

@@ -15,14 +15,16 @@ import io.quorate.gossip.GossipMessage.Syn;
 import io.quorate.gossip.PeerState.Liveness;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The gossip protocol as a state machine. Time and messages go in; messages and changes of liveness
@@ -44,6 +46,9 @@ import java.util.UUID;
  * node has first heard of it. The first report from another node is not enough, because the
  * reported node may have been dead for a long time.
  *
+ * <p>A round costs a node time and bytes in proportion to the number of nodes. So does its start:
+ * it gets all states from a few nodes, and sends only its own state to each of the others.
+ *
  * <p>Owned by its driver's shard; not thread-safe.
  */
 final class GossipCore {
@@ -54,9 +59,14 @@ final class GossipCore {
 
   private static final int MAX_FORGOTTEN = 10_000;
 
+  /** The contacts that a node without a live peer asks in one round, besides the seeds. */
+  private static final int MAX_ASKED_CONTACTS = 8;
+
   record Envelope(Endpoint to, GossipMessage message) {}
 
   enum Change {
+    /** The node is new, or has restarted. It does not count as alive yet. */
+    LEARNED,
     ALIVE,
     SUSPECTED,
     DOWN,
@@ -74,9 +84,13 @@ final class GossipCore {
   private final Set<Endpoint> seeds = new TreeSet<>();
 
   /** Known addresses of nodes, from a source other than gossip. */
-  private final Set<Endpoint> contacts = new TreeSet<>();
+  private List<Endpoint> contacts = List.of();
 
-  private final Map<UUID, PeerState> peers = new TreeMap<>();
+  private final Map<UUID, PeerState> peers = new LinkedHashMap<>();
+
+  /** The peers with a valid description, by its address. Only for lookups, never iterated. */
+  private final Map<Endpoint, List<PeerState>> byAddress = new HashMap<>();
+
   private final Set<UUID> forgotten = new LinkedHashSet<>();
   private final Map<Long, Relay> relays = new LinkedHashMap<>();
   private final List<Envelope> outbox = new ArrayList<>();
@@ -119,6 +133,10 @@ final class GossipCore {
     return peers.values();
   }
 
+  @Nullable PeerState peer(UUID hostId) {
+    return peers.get(hostId);
+  }
+
   double phi(PeerState peer) {
     return peer.detector == null ? 0 : peer.detector.phi(nowNanos);
   }
@@ -134,10 +152,8 @@ final class GossipCore {
   }
 
   /** Replaces the known addresses of nodes that may never have sent a message. */
-  void contacts(Collection<Endpoint> endpoints) {
-    contacts.clear();
-    contacts.addAll(endpoints);
-    contacts.remove(selfMember().endpoint());
+  void contacts(List<Endpoint> endpoints) {
+    contacts = endpoints;
   }
 
   /** Updates this node's description of itself. */
@@ -148,7 +164,7 @@ final class GossipCore {
   /** Tells all live members that this node shuts down, so that they need not detect it. */
   void stop() {
     self.describe(selfMember().withStatus(Member.Status.SHUTDOWN));
-    Delta all = self.deltaFor(new Digest(self.hostId, 0, 0, 0));
+    Delta all = self.whole();
     for (PeerState peer : peers.values()) {
       Member member = peer.member();
       if (peer.isUp() && member != null) {
@@ -163,6 +179,7 @@ final class GossipCore {
     if (peer != null) {
       down(peer);
       peers.remove(hostId);
+      moveAddress(peer, peer.member(), null);
     }
     forgotten.add(hostId);
     if (forgotten.size() > MAX_FORGOTTEN) {
@@ -204,13 +221,13 @@ final class GossipCore {
     if (known != null && sender.generation() < known.generation) {
       // The message is late, or the clock of the sender was set back. Then the sender needs to know
       // the generation that it has to exceed.
-      send(from, new Ack2(sender(), List.of(known.deltaFor(new Digest(known.hostId, 0, 0, 0)))));
+      send(from, new Ack2(sender(), List.of(known.whole())));
       return;
     }
     switch (message) {
       case Syn m -> onSyn(from, m);
       case Ack m -> onAck(from, m);
-      case Ack2 m -> m.deltas().forEach(this::learn);
+      case Ack2 m -> onAck2(from, m);
       case Ping m -> send(from, new PingAck(sender(), m.nonce()));
       case PingAck m -> onPingAck(m);
       case PingRequest m -> onPingRequest(from, m);
@@ -232,33 +249,45 @@ final class GossipCore {
     self.heartbeat++;
     List<Endpoint> up = new ArrayList<>();
     List<Endpoint> down = new ArrayList<>();
-    Set<Endpoint> unheard = new TreeSet<>(seeds);
-    unheard.addAll(contacts);
     for (PeerState peer : peers.values()) {
       Member member = peer.member();
       if (member != null) {
         (peer.isUp() ? up : down).add(member.endpoint());
-        if (peer.isUp()) {
-          unheard.remove(member.endpoint());
-        }
       }
     }
     Syn syn = new Syn(sender(), digests());
     int upCount = up.size();
-    for (int i = 0; i < config.fanout() && !up.isEmpty(); i++) {
-      send(up.remove(random.nextInt(up.size())), syn);
-    }
+    sendToSome(up, config.fanout(), syn);
     // Sometimes contact a member that is down, because it may be back. The chance rises with their
     // number.
     if (!down.isEmpty() && random.nextInt(upCount + 1) < down.size()) {
-      send(down.get(random.nextInt(down.size())), syn);
+      sendToSome(down, 1, syn);
     }
     // An address without a live member may lead to another partition of the cluster.
     if (upCount == 0) {
-      unheard.forEach(endpoint -> send(endpoint, syn));
-    } else if (!unheard.isEmpty() && random.nextInt(upCount + 1) == 0) {
-      List<Endpoint> candidates = List.copyOf(unheard);
-      send(candidates.get(random.nextInt(candidates.size())), syn);
+      seeds.forEach(seed -> send(seed, syn));
+      List<Endpoint> others = unheard(contacts);
+      others.removeAll(seeds);
+      sendToSome(others, MAX_ASKED_CONTACTS, syn);
+    } else if (random.nextInt(upCount + 1) == 0) {
+      Set<Endpoint> all = new TreeSet<>(seeds);
+      all.addAll(contacts);
+      sendToSome(unheard(all), 1, syn);
+    }
+  }
+
+  /** Returns the addresses at which no member is up. */
+  private List<Endpoint> unheard(Collection<Endpoint> addresses) {
+    List<Endpoint> unheard = new ArrayList<>(addresses);
+    unheard.remove(selfMember().endpoint());
+    unheard.removeIf(address -> peersAt(address).stream().anyMatch(PeerState::isUp));
+    return unheard;
+  }
+
+  /** Sends a message to random candidates, and removes them from the list. */
+  private void sendToSome(List<Endpoint> candidates, int count, GossipMessage message) {
+    for (int i = 0; i < count && !candidates.isEmpty(); i++) {
+      send(candidates.remove(random.nextInt(candidates.size())), message);
     }
   }
 
@@ -272,17 +301,17 @@ final class GossipCore {
   private void onSyn(Endpoint from, Syn syn) {
     List<Delta> deltas = new ArrayList<>();
     List<Digest> wanted = new ArrayList<>();
-    Set<UUID> mentioned = new TreeSet<>();
+    Set<UUID> mentioned = HashSet.newHashSet(syn.digests().size());
     for (Digest theirs : syn.digests()) {
       mentioned.add(theirs.hostId());
       compare(theirs, deltas, wanted);
     }
     if (!mentioned.contains(self.hostId)) {
-      deltas.add(self.deltaFor(new Digest(self.hostId, 0, 0, 0)));
+      deltas.add(self.whole());
     }
     for (PeerState peer : peers.values()) {
       if (!mentioned.contains(peer.hostId) && peer.member() != null) {
-        deltas.add(peer.deltaFor(new Digest(peer.hostId, 0, 0, 0)));
+        deltas.add(peer.whole());
       }
     }
     send(from, new Ack(sender(), deltas, wanted));
@@ -333,6 +362,20 @@ final class GossipCore {
     }
   }
 
+  private void onAck2(Endpoint from, Ack2 ack) {
+    boolean wasKnown = isKnown(ack.sender());
+    ack.deltas().forEach(this::learn);
+    if (!wasKnown && isKnown(ack.sender())) {
+      // Tells a starting node of the nodes that have started since its Syn.
+      send(from, new Syn(sender(), digests()));
+    }
+  }
+
+  private boolean isKnown(Sender sender) {
+    PeerState peer = peers.get(sender.hostId());
+    return peer != null && peer.generation == sender.generation();
+  }
+
   private void learn(Delta delta) {
     if (forgotten.contains(delta.hostId())) {
       return;
@@ -359,24 +402,28 @@ final class GossipCore {
     if (delta.generation() < peer.generation) {
       return;
     }
-    boolean wasKnown = peer.member() != null && !isNewLife;
+    Member before = peer.member();
     boolean isNews = peer.merge(delta);
     Member member = peer.member();
     if (member == null) {
       return;
     }
+    if (isNews) {
+      moveAddress(peer, before, member);
+    }
     if (isNewLife) {
       peer.heartbeat = delta.heartbeat();
-      supersede(peer, member);
-      send(member.endpoint(), new Syn(sender(), digests()));
+      supersede(member.endpoint());
+      // The node learns of this one at once, and its answer shows that it is alive.
+      send(member.endpoint(), new Ack(sender(), List.of(self.whole()), List.of(peer.digest())));
     } else {
       advance(peer, delta.heartbeat());
     }
     if (peer.hasShutDown()) {
       down(peer);
     }
-    if (isNews && wasKnown) {
-      events.add(new Event(Change.CHANGED, member));
+    if (isNews) {
+      events.add(new Event(before == null || isNewLife ? Change.LEARNED : Change.CHANGED, member));
     }
   }
 
@@ -423,7 +470,7 @@ final class GossipCore {
       return;
     }
     if (peer.detector == null || peer.liveness == Liveness.DOWN) {
-      if (peer.hasShutDown() || isSuperseded(peer, member)) {
+      if (peer.hasShutDown() || isSuperseded(peer, member.endpoint())) {
         return;
       }
       peer.detector = new PhiAccrual(nowNanos, config.intervalNanos(), config.minDeviationNanos());
@@ -455,7 +502,8 @@ final class GossipCore {
     switch (peer.liveness) {
       case DOWN -> {}
       case ALIVE -> {
-        if (peer.detector.phi(nowNanos) > config.phiThreshold()) {
+        if (peer.detector.isOverdue(nowNanos)
+            && peer.detector.phi(nowNanos) > config.phiThreshold()) {
           peer.liveness = Liveness.SUSPECT;
           peer.suspectSinceNanos = nowNanos;
           events.add(new Event(Change.SUSPECTED, member));
@@ -481,10 +529,7 @@ final class GossipCore {
         helpers.add(helper.endpoint());
       }
     }
-    for (int i = 0; i < config.probeHelpers() && !helpers.isEmpty(); i++) {
-      Endpoint helper = helpers.remove(random.nextInt(helpers.size()));
-      send(helper, new PingRequest(sender(), nonce, suspect.hostId));
-    }
+    sendToSome(helpers, config.probeHelpers(), new PingRequest(sender(), nonce, suspect.hostId));
   }
 
   private void onPingRequest(Endpoint from, PingRequest request) {
@@ -517,31 +562,36 @@ final class GossipCore {
     }
   }
 
-  /** Marks nodes down whose address now belongs to a node that was started later. */
-  private void supersede(PeerState peer, Member member) {
-    for (PeerState other : peers.values()) {
-      Member theirs = other.member();
-      if (theirs != null && other.isUp() && isSuperseded(other, theirs)) {
-        down(other);
+  private List<PeerState> peersAt(Endpoint address) {
+    return byAddress.getOrDefault(address, List.of());
+  }
+
+  /** Updates {@link #byAddress} after the description of a peer has changed. */
+  private void moveAddress(PeerState peer, @Nullable Member before, @Nullable Member after) {
+    if (before != null) {
+      List<PeerState> others = peersAt(before.endpoint());
+      others.remove(peer);
+      if (others.isEmpty()) {
+        byAddress.remove(before.endpoint());
       }
     }
-    if (isSuperseded(peer, member)) {
-      down(peer);
+    if (after != null) {
+      byAddress.computeIfAbsent(after.endpoint(), address -> new ArrayList<>(1)).add(peer);
     }
   }
 
-  private boolean isSuperseded(PeerState peer, Member member) {
-    if (member.endpoint().equals(selfMember().endpoint())) {
-      return true;
-    }
-    for (PeerState other : peers.values()) {
-      Member theirs = other.member();
-      boolean isLater = other.generation > peer.generation;
-      if (isLater && theirs != null && theirs.endpoint().equals(member.endpoint())) {
-        return true;
+  /** Marks the nodes at an address down, except for the one that was started last. */
+  private void supersede(Endpoint address) {
+    for (PeerState peer : peersAt(address)) {
+      if (isSuperseded(peer, address)) {
+        down(peer);
       }
     }
-    return false;
+  }
+
+  private boolean isSuperseded(PeerState peer, Endpoint address) {
+    return address.equals(selfMember().endpoint())
+        || peersAt(address).stream().anyMatch(other -> other.generation > peer.generation);
   }
 
   // ---------------------------------------------------------------------------------------------

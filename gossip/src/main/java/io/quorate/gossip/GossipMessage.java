@@ -1,5 +1,6 @@
 package io.quorate.gossip;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -37,14 +38,18 @@ sealed interface GossipMessage {
       long afterVersion,
       SortedMap<String, Versioned> attributes) {
     public Delta {
-      attributes = new TreeMap<>(attributes);
+      // Most deltas have only a heartbeat.
+      attributes = attributes.isEmpty() ? Collections.emptySortedMap() : new TreeMap<>(attributes);
     }
   }
 
   /** Starts an exchange with digests of all states that the sender knows. */
   record Syn(Sender sender, List<Digest> digests) implements GossipMessage {}
 
-  /** Answers with the states that are newer at the sender, and requests other states. */
+  /**
+   * Answers with the states that are newer at the sender, and requests other states. Sent without a
+   * {@code Syn}, it introduces the sender to a node of which it has just learned.
+   */
   record Ack(Sender sender, List<Delta> deltas, List<Digest> wanted) implements GossipMessage {}
 
   /**

@@ -9,12 +9,15 @@ import io.quorate.gossip.GossipCore.Envelope;
 import io.quorate.gossip.GossipCore.Event;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,8 +27,8 @@ import org.slf4j.LoggerFactory;
  * The members of the cluster and their liveness, as this node sees them. Drives a {@link
  * GossipCore} with the timers of a shard and a transport.
  *
- * <p>All work happens on one shard. Every method may be called from any thread. Queries read an
- * immutable view, which the shard replaces after each change.
+ * <p>All work happens on one shard. Every method may be called from any thread. Queries read two
+ * concurrent collections, in which the shard updates one node at a time.
  */
 public final class Membership {
   private static final Logger log = LoggerFactory.getLogger(Membership.class);
@@ -35,7 +38,7 @@ public final class Membership {
     void send(Endpoint to, byte[] message);
   }
 
-  /** Is told about changes of other nodes. Called on the shard, after the view has changed. */
+  /** Is told about changes of other nodes. Called on the shard, when queries show the change. */
   public interface Listener {
     /** The node is alive, for the first time or again. Also called after a fast restart. */
     void onAlive(Member member);
@@ -51,7 +54,7 @@ public final class Membership {
    * The known state of a node, for operators.
    *
    * @param isSuspect whether it is silent and being probed; it still counts as alive
-   * @param phi the suspicion level at the last round
+   * @param phi the suspicion level
    * @param lines the attributes, each as name, version and value
    */
   public record Report(
@@ -64,8 +67,6 @@ public final class Membership {
       double phi,
       List<String> lines) {}
 
-  private record View(List<Member> members, Set<UUID> alive) {}
-
   private final Environment environment;
   private final Shard shard;
   private final GossipConfig config;
@@ -77,11 +78,9 @@ public final class Membership {
   private @Nullable Timer timer;
   private boolean isRunning;
 
-  /** Written on the shard, read from any thread. */
-  private volatile View view;
-
-  /** Written on the shard, read from any thread. */
-  private volatile Map<UUID, Report> reports = Map.of();
+  // Written on the shard, read from any thread.
+  private final Map<UUID, Member> members = new ConcurrentSkipListMap<>();
+  private final Set<UUID> alive = ConcurrentHashMap.newKeySet(); // never iterated
 
   /**
    * Creates the membership without starting it.
@@ -104,7 +103,8 @@ public final class Membership {
     this.warningLimit = new LogLimit(environment.clock());
     this.core =
         new GossipCore(config, environment.random(), self, generation, environment.clock().nanos());
-    this.view = new View(List.of(self), Set.of(self.hostId()));
+    members.put(self.hostId(), self);
+    alive.add(self.hostId());
   }
 
   /** Adds a listener. To be called before {@link #start}. */
@@ -118,7 +118,6 @@ public final class Membership {
       isRunning = true;
       core.start(seeds, environment.clock().nanos());
       flush();
-      report();
       timer = shard.schedule(config.tickNanos(), this::onTick);
     });
   }
@@ -159,7 +158,7 @@ public final class Membership {
         throw new IllegalArgumentException("the host id of a node cannot change");
       }
       core.updateSelf(description);
-      publish();
+      members.put(description.hostId(), description);
     });
   }
 
@@ -170,6 +169,7 @@ public final class Membership {
         return;
       }
       core.stop();
+      members.put(core.self().hostId, self());
       flush();
       isRunning = false;
       if (timer != null) {
@@ -178,30 +178,36 @@ public final class Membership {
     });
   }
 
-  /** Removes a node that has left the cluster. Its host id is ignored from now on. */
+  /** Removes another node, which has left the cluster. Its host id is ignored from now on. */
   public void forget(UUID hostId) {
     onShard(() -> {
       core.forget(hostId);
+      publish(hostId);
       flush();
-      publish();
     });
   }
 
   /** All known nodes, alive or not, including this one, by host id. */
   public Collection<Member> members() {
-    return view.members();
+    return Collections.unmodifiableCollection(members.values());
   }
 
   /**
    * Returns whether a node counts as alive. This node always does. Cheap enough for each request.
    */
   public boolean isAlive(UUID hostId) {
-    return view.alive().contains(hostId);
+    return alive.contains(hostId);
   }
 
-  /** The known state of all nodes at the last round, by host id. */
-  public Collection<Report> reports() {
-    return reports.values();
+  /** Passes on the known state of all nodes, on the shard: first this node, then by host id. */
+  public void report(Consumer<List<Report>> then) {
+    onShard(() -> {
+      List<Report> reports = new ArrayList<>();
+      core.peers().forEach(peer -> reports.add(describe(peer)));
+      reports.sort(Comparator.comparing(Report::hostId));
+      reports.addFirst(describe(core.self()));
+      then.accept(reports);
+    });
   }
 
   private void onShard(Runnable task) {
@@ -217,28 +223,22 @@ public final class Membership {
       return;
     }
     timer = shard.schedule(config.tickNanos(), this::onTick);
-    long heartbeat = core.self().heartbeat;
+
     core.tick(environment.clock().nanos());
     flush();
-    if (core.self().heartbeat != heartbeat) {
-      report();
-    }
   }
 
-  /** Sends the core's messages, publishes the new view and calls the listeners. */
+  /** Sends the core's messages, publishes the changes and calls the listeners. */
   private void flush() {
     for (Envelope envelope : core.takeMessages()) {
       transport.send(envelope.to(), GossipCodec.encode(envelope.message()));
     }
     List<Event> events = core.takeEvents();
-    if (events.isEmpty()) {
-      return;
-    }
-    publish();
-    report();
+    events.forEach(event -> publish(event.member().hostId()));
     for (Event event : events) {
       Member member = event.member();
       switch (event.change()) {
+        case LEARNED -> {}
         case ALIVE -> {
           log.info("node {} at {} is up", member.hostId(), member.endpoint());
           listeners.forEach(listener -> listener.onAlive(member));
@@ -265,29 +265,20 @@ public final class Membership {
     return self;
   }
 
-  private void publish() {
-    List<Member> members = new ArrayList<>();
-    Set<UUID> alive = new HashSet<>(); // only for lookups, never iterated
-    members.add(self());
-    alive.add(self().hostId());
-    for (PeerState peer : core.peers()) {
-      Member member = peer.member();
-      if (member != null) {
-        members.add(member);
-        if (peer.isUp()) {
-          alive.add(peer.hostId);
-        }
-      }
+  /** Lets queries see the present state of another node. */
+  private void publish(UUID hostId) {
+    PeerState peer = core.peer(hostId);
+    Member member = peer == null ? null : peer.member();
+    if (member == null) {
+      members.remove(hostId);
+    } else {
+      members.put(hostId, member);
     }
-    members.sort((a, b) -> a.hostId().compareTo(b.hostId()));
-    view = new View(List.copyOf(members), alive);
-  }
-
-  private void report() {
-    Map<UUID, Report> all = new LinkedHashMap<>();
-    all.put(core.self().hostId, describe(core.self()));
-    core.peers().forEach(peer -> all.put(peer.hostId, describe(peer)));
-    reports = all;
+    if (peer != null && peer.isUp()) {
+      alive.add(hostId);
+    } else {
+      alive.remove(hostId);
+    }
   }
 
   private Report describe(PeerState peer) {

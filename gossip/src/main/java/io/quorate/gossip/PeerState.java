@@ -3,6 +3,7 @@ package io.quorate.gossip;
 import io.quorate.gossip.GossipMessage.Delta;
 import io.quorate.gossip.GossipMessage.Digest;
 import io.quorate.gossip.GossipMessage.Versioned;
+import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -84,7 +85,18 @@ final class PeerState {
    * Returns the attributes that a receiver lacks; all of them if it knows an earlier generation.
    */
   Delta deltaFor(Digest known) {
-    long after = known.generation() == generation ? known.attributeVersion() : 0;
+    return deltaAfter(known.generation() == generation ? known.attributeVersion() : 0);
+  }
+
+  /** Returns the state with all attributes. */
+  Delta whole() {
+    return deltaAfter(0);
+  }
+
+  private Delta deltaAfter(long after) {
+    if (after >= attributeVersion) {
+      return new Delta(hostId, generation, heartbeat, after, Collections.emptySortedMap());
+    }
     SortedMap<String, Versioned> later = new TreeMap<>();
     attributes.forEach((name, versioned) -> {
       if (versioned.version() > after) {

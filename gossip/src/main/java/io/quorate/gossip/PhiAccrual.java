@@ -48,6 +48,11 @@ final class PhiAccrual {
     return nowNanos - lastNanos;
   }
 
+  /** Returns whether the silence is longer than the mean interval. Until then phi is below 0.31. */
+  boolean isOverdue(long nowNanos) {
+    return silenceNanos(nowNanos) * (double) count > sum;
+  }
+
   double phi(long nowNanos) {
     double mean = sum / count;
     double variance = Math.max(0, sumOfSquares / count - mean * mean);

@@ -4,7 +4,7 @@
  * data they own.
  *
  * <ul>
- *   <li>{@link io.quorate.gossip.Membership}: the driver. Requests read its published view.
+ *   <li>{@link io.quorate.gossip.Membership}: the driver. Requests ask it which nodes are alive.
  *   <li>{@code GossipCore}: the state machine. It reconciles versioned states in three messages,
  *       after van Renesse et al., <i>Efficient Reconciliation and Flow Control for Anti-Entropy
  *       Protocols</i> (2008), like Cassandra's gossiper.
@@ -26,7 +26,8 @@
  *   <li>A node that was paused does not blame the others for the silence.
  * </ul>
  *
- * <p>Threading: all state belongs to one shard. The published view may be read from any thread.
+ * <p>Threading: all state belongs to one shard. The members and their liveness may be read from any
+ * thread.
  */
 @NullMarked
 package io.quorate.gossip;

@@ -168,6 +168,29 @@ class MembershipTest {
     }
   }
 
+  /** Each node once sent a starting node the digests of all nodes, and got them from it. */
+  @Test
+  void theBytesOfARestartGrowAsTheClusterDoes() {
+    assertThat(bytesOfARestart(80)).isLessThan(6 * bytesOfARestart(20));
+  }
+
+  /** Returns the bytes that a restart adds to the gossip of the cluster. */
+  private static long bytesOfARestart(int count) {
+    SimulatedWorld world = new SimulatedWorld(count);
+    Map<Integer, Node> nodes = cluster(world, count);
+    world.runFor(SECOND + 200 * MILLI - world.elapsedNanos() % SECOND); // between two rounds
+    long before = world.links().sentBytes();
+    forgetStories(nodes);
+    Node restarted = node(nodes, 3);
+    restarted.host.kill();
+    restarted.reboot();
+    restarted.membership.contacts(nodes.values().stream().map(node -> node.endpoint).toList());
+    world.runFor(50 * MILLI);
+    assertThat(allSeeAll(nodes)).isTrue();
+    assertThat(node(nodes, count).story).containsExactly("down n3", "up n3");
+    return world.links().sentBytes() - before;
+  }
+
   @Test
   void withTwoNodesTheSurvivorDetectsTheFailureAlone() {
     SimulatedWorld world = new SimulatedWorld(5);
@@ -445,7 +468,10 @@ class MembershipTest {
     world.runFor(5 * SECOND);
 
     assertQuiet(nodes, world.seed());
-    assertThat(node(nodes, 1).membership.reports()).hasSize(3).allMatch(report -> report.phi() < 8);
+    List<Membership.Report> reports = new ArrayList<>();
+    node(nodes, 1).membership.report(reports::addAll);
+    world.runFor(MILLI);
+    assertThat(reports).hasSize(3).allMatch(report -> report.phi() < 8);
   }
 
   @Test

@@ -44,7 +44,7 @@ final class PeerEvents implements Membership.Listener {
   @Override
   public void onDown(Member member) {
     hints.targetDown(member.hostId());
- clock.nodeDown();
+    clock.nodeDown();
     // Drivers coalesce the events of a second and keep the last one, which must not be a removed
     // node's.
     if (servesClients(member)

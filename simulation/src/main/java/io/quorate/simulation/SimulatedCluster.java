@@ -61,7 +61,7 @@ public final class SimulatedCluster {
   private VoterPolicy voterPolicy = VoterPolicy.DEFAULT;
   private int metadataSnapshotEntries = 10_000;
   private int tokens = 8;
- private boolean areVotersTheSeeds;
+  private boolean areVotersTheSeeds;
   private long memtableBytes = BYTES;
 
   /** Short, so that flushes happen during the faults of a simulated minute. */
@@ -98,7 +98,10 @@ public final class SimulatedCluster {
 
   /** Adds a host. Its node is started by {@link #start}, and is no initial voter. */
   public SimulatedHost addHost() {
-    SimulatedHost added = world.addHost(address(world.hosts().size() + 1), SHARDS); hosts.add(added); return added; }
+    SimulatedHost added = world.addHost(address(world.hosts().size() + 1), SHARDS);
+    hosts.add(added);
+    return added;
+  }
 
   private static String address(int number) {
     return "10.0." + number / 250 + "." + number % 250;

@@ -1,31 +1,30 @@
 package io.quorate.simulation;
 
-import java.util.List;
-import java.util.function.Consumer;
-import io.quorate.environment.simulated.SimulatedWorld;
-import io.quorate.metadata.Replication;
-import java.util.UUID;
-import io.quorate.metadata.MetadataChange;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
-import io.quorate.metadata.ClusterMetadata;
-import io.quorate.protocol.ConsistencyLevel;
-import io.quorate.environment.simulated.SimulatedHost;
-import java.util.ArrayList;
-
 import com.sun.management.ThreadMXBean;
+import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.Replication;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.simulation.History.Operation;
+import io.quorate.simulation.History.Outcome;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashMap;
-import java.util.Map;
+import java.util.List;
 import java.util.Locale;
-import java.util.TreeMap;
 import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import io.quorate.simulation.History.Operation;
-import io.quorate.simulation.History.Outcome;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Measures the costs of a node in a cluster of a given size. The cluster has one data centre with
@@ -34,7 +33,8 @@ import io.quorate.simulation.History.Outcome;
  *
  * <p>Times and messages depend only on the seed. CPU time and memory are those of this JVM, divided
  * by the number of nodes. They include the simulator, and leave out sockets and system calls. A
- * simulated task takes no simulated time, so the times show only how long nodes wait for each other.
+ * simulated task takes no simulated time, so the times show only how long nodes wait for each
+ * other.
  */
 public final class SizeSimulation {
   /** The number of nodes that are started with the cluster. They vote in the metadata ring. */

@@ -1,7 +1,5 @@
 package io.quorate.simulation;
 
-import java.util.LongSummaryStatistics;
-import java.util.SplittableRandom;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.simulated.SimulatedHost;
@@ -9,6 +7,8 @@ import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.simulation.FlawedMessaging.Flaw;
 import io.quorate.simulation.History.Outcome;
+import java.util.LongSummaryStatistics;
+import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -100,7 +100,8 @@ class ClusterClockTest {
    */
   @Test
   void inALargeClusterReadsSeeTheLatestWrite() {
-    Run run = new Run(8, Flaw.NONE, new SplittableRandom(8).longs(32, 0, 12 * SECOND_MICROS).toArray());
+    Run run =
+        new Run(8, Flaw.NONE, new SplittableRandom(8).longs(32, 0, 12 * SECOND_MICROS).toArray());
 
     assertThat(run.rewrite(WRITES).lost).isZero();
     assertThat(run.refused).as("by the nodes that are far ahead").isLessThan(WRITES / 4);

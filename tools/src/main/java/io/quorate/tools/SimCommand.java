@@ -1,8 +1,5 @@
 package io.quorate.tools;
 
-import java.util.concurrent.TimeUnit;
-
-import io.quorate.simulation.SizeSimulation;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import com.fasterxml.jackson.jr.ob.JSON;
@@ -12,6 +9,7 @@ import io.quorate.simulation.DeletesSimulation;
 import io.quorate.simulation.ElleHistory;
 import io.quorate.simulation.QueriesSimulation;
 import io.quorate.simulation.ShapeSimulation;
+import io.quorate.simulation.SizeSimulation;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -27,6 +25,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
@@ -128,7 +127,8 @@ public final class SimCommand implements Callable<Integer> {
     if (nodes != null) {
       checkSize(nodes);
     }
-    if (runs > 1 && LoggerFactory.getLogger("io.quorate") instanceof Logger log) { log.setLevel(Level.OFF); // too much for many runs; replay a seed alone to see them
+    if (runs > 1 && LoggerFactory.getLogger("io.quorate") instanceof Logger log) {
+      log.setLevel(Level.OFF); // too much for many runs; replay a seed alone to see them
     }
     int violated = 0;
     ExecutorService workers = Executors.newFixedThreadPool(threads);
@@ -287,7 +287,7 @@ public final class SimCommand implements Callable<Integer> {
     if (!holds) {
       text.append("\n  replay: ./quorate sim --seed ").append(run.seed());
       text.append(scenario == Scenario.CHANGING ? "" : " --scenario " + scenario);
- text.append(nodes == null ? "" : " --nodes " + nodes);
+      text.append(nodes == null ? "" : " --nodes " + nodes);
     }
     return text.toString();
   }

@@ -1,14 +1,13 @@
 package io.quorate.tools;
 
-import java.util.List;
-import java.util.ArrayList;
-
-import java.util.Map;
-import java.util.LinkedHashMap;
-import java.util.Locale;
 import io.quorate.simulation.SizeSimulation;
 import io.quorate.simulation.SizeSimulation.Costs;
 import io.quorate.simulation.SizeSimulation.Phase;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 
 /** The output of {@code quorate sim --nodes}. */
 final class SizeReport {
@@ -32,7 +31,8 @@ final class SizeReport {
       lines.add("");
     }
     lines.add("The phases, in simulated time, with the average costs of a node:");
-    lines.add("  phase             time (s)   CPU (ms)   messages   sent (kB)   messages of the busiest");
+    lines.add(
+        "  phase             time (s)   CPU (ms)   messages   sent (kB)   messages of the busiest");
     verdict
         .costs()
         .forEach((phase, costs) ->

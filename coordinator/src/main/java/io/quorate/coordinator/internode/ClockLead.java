@@ -1,11 +1,9 @@
 package io.quorate.coordinator.internode;
 
-import java.util.SequencedMap;
-import java.util.LinkedHashMap;
 import io.quorate.environment.Endpoint;
 import java.util.Arrays;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
 
 /**
  * Selects the clock that all nodes follow: the fastest one that is not obviously wrong. A clock is
@@ -89,8 +87,9 @@ final class ClockLead {
   ClockLead(long monotonicMicros, long wallMicros) {
     wallLead = wallMicros - monotonicMicros;
     lead = wallLead;
- median = wallLead;
- atMicros = monotonicMicros; }
+    median = wallLead;
+    atMicros = monotonicMicros;
+  }
 
   /** Records the current readings of this node's clocks. */
   void tick(long monotonicMicros, long wallMicros) {
@@ -98,8 +97,8 @@ final class ClockLead {
     wallLead = wallMicros - monotonicMicros;
     lead -= (monotonicMicros - atMicros) / FALL_DIVISOR;
     atMicros = monotonicMicros;
- findMedian();
- update();
+    findMedian();
+    update();
   }
 
   /** Records the clock readings that another node has sent. */
@@ -124,7 +123,8 @@ final class ClockLead {
       // This node followed its own wrong clock until it heard of the others. Start over.
       lead = Long.MIN_VALUE;
       for (Reading reading : others.values()) {
-        if (isWithinLimit(reading)) { lead = Math.max(lead, reading.clusterLead());
+        if (isWithinLimit(reading)) {
+          lead = Math.max(lead, reading.clusterLead());
         }
       }
       lead = Math.max(lead, median);

@@ -1,10 +1,9 @@
 package io.quorate.coordinator.internode;
 
+import io.quorate.environment.Endpoint;
+import io.quorate.metadata.NodeInfo;
 import java.util.ArrayList;
 import java.util.List;
-import io.quorate.metadata.NodeInfo;
-import io.quorate.environment.Endpoint;
-
 
 /**
  * Selects the nodes to which a node sends its clock readings. Their number is bounded, and yet a
@@ -13,7 +12,8 @@ import io.quorate.environment.Endpoint;
  * <p>The live nodes are numbered in the order of their host IDs. Of n nodes, node i sends to the
  * nodes 16 i, 16 i + 1, ..., 16 i + 15, modulo n. This is a generalised de Bruijn graph (Imase and
  * Itoh, IEEE Transactions on Computers, 1981). Each node also hears from 16 nodes. With up to 16
- * nodes each sends to all others. Up to 256 nodes are at most two hops apart, and up to 4,096 three.
+ * nodes each sends to all others. Up to 256 nodes are at most two hops apart, and up to 4,096
+ * three.
  *
  * <p>There is one such graph for the cluster, and one for each data centre. So the path between two
  * nodes of a data centre has no slow link.

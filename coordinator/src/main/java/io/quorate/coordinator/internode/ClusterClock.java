@@ -1,14 +1,14 @@
 package io.quorate.coordinator.internode;
 
-import java.util.List;
-import io.quorate.metadata.ClusterMetadata;
 import io.quorate.coordinator.internode.ClockLead.Clocks;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Shard;
+import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -99,8 +99,8 @@ public final class ClusterClock {
     lead.tick(timestamps.monotonicMicros(), clock.wallMicros());
     follow();
     sendToPeers();
- hasPassedOnAStep = false;
-// Starting nodes wait for each other's readings.
+    hasPassedOnAStep = false;
+    // Starting nodes wait for each other's readings.
     boolean isYoung = clock.nanos() - begunNanos < PATIENCE_NANOS;
     shard.schedule(isYoung ? EXCHANGE_NANOS / 10 : EXCHANGE_NANOS, this::exchange);
   }

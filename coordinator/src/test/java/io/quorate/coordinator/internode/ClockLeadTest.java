@@ -1,8 +1,8 @@
 package io.quorate.coordinator.internode;
 
-import io.quorate.coordinator.internode.ClockLead.Clocks;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.coordinator.internode.ClockLead.Clocks;
 import io.quorate.environment.Endpoint;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -70,7 +70,8 @@ class ClockLeadTest {
         for (int from = 0; from < NODES; from++) {
           if (arrivesAt[to][from] != 0 && at >= arrivesAt[to][from]) {
             long arrived = monotonic(to, arrivesAt[to][from]);
-            leads[to].record(node(from), new Clocks(reading[to][from], wall[to][from], true, false), arrived);
+            leads[to].record(
+                node(from), new Clocks(reading[to][from], wall[to][from], true, false), arrived);
             arrivesAt[to][from] = 0;
           }
         }

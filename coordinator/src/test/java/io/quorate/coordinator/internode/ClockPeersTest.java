@@ -1,16 +1,16 @@
 package io.quorate.coordinator.internode;
 
-import java.util.ArrayList;
-import java.util.UUID;
-import java.util.List;
-import java.util.Set;
-import io.quorate.metadata.NodeInfo;
-import io.quorate.environment.Endpoint;
-
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.Map;
+
+import io.quorate.environment.Endpoint;
+import io.quorate.metadata.NodeInfo;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

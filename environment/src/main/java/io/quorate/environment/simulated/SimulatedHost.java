@@ -31,7 +31,7 @@ public final class SimulatedHost {
   private int diskSlowdown = 1;
   private int labels;
   private int longestQueue;
- private long sentMessages;
+  private long sentMessages;
   private @Nullable SimulatedMessaging messaging;
   private @Nullable Consumer<Throwable> onTaskFailure;
 

@@ -38,7 +38,7 @@ final class SimulatedMessaging implements Messaging {
     int lane = shards.currentOrFirst().index();
     SimulatedLinks links = host.world().links();
     links.countSent(bytes.length);
- host.countSent();
+    host.countSent();
     if (links.loses(host.name(), to.host())) {
       return;
     }

@@ -4,6 +4,7 @@ import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import io.quorate.gossip.Member;
+import io.quorate.gossip.Membership;
 import io.quorate.hintedhandoff.HintStats;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
@@ -82,7 +83,11 @@ final class StatusApi {
     server.get("/v1/info", afterUpdate(this::info));
     server.get("/v1/ring", AdminServer.json(this::ring));
     server.get("/v1/describecluster", AdminServer.json(request -> describeCluster()));
-    server.get("/v1/gossip", AdminServer.json(request -> gossip()));
+    server.get(
+        "/v1/gossip",
+        (request, reply) ->
+            node.membership()
+                .report(reports -> reply.accept(AdminServer.Reply.json(gossip(reports)))));
     server.get(
         "/v1/version",
         AdminServer.json(
@@ -316,8 +321,8 @@ final class StatusApi {
     return lacking;
   }
 
-  private List<GossipState> gossip() {
-    return node.membership().reports().stream()
+  private static List<GossipState> gossip(List<Membership.Report> reports) {
+    return reports.stream()
         .map(report ->
             new GossipState(
                 report.hostId(),
