@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * leadership transfer (section 3.10) and voter changes (section 4.3). It starts by appending a
  * no-op. It ends with the term, or when {@link #isOver} returns true.
  *
+ * <p>A leader with more than {@link #MAX_UNPACED_PEERS} peers <i>paces</i> its learners. They get a
+ * quarter of the heartbeats, and are sent new entries when these are committed.
+ *
  * <p>Owned by its core; not thread-safe.
  */
 final class Leadership {
@@ -33,6 +36,8 @@ final class Leadership {
 
   /** Entries that a new voter may lack when the change starts. It receives them in time. */
   private static final long MAX_LAG_OF_A_NEW_VOTER = 100;
+
+  static final int MAX_UNPACED_PEERS = 32;
 
   private final RaftCore core;
   private final RaftConfig config;
@@ -156,14 +161,22 @@ final class Leadership {
   }
 
   /**
-   * Returns whether a peer answered within the last two heartbeats. An election timeout would be
+   * Returns whether a peer answered one of its last two heartbeats. An election timeout would be
    * too long for this check, because a whole rack can fail within it.
    */
   private boolean answersNow(PeerId peer) {
     Progress progress = peers.get(peer);
     return progress != null
         && progress.hasAnswered
-        && ticks - progress.heardAtTick <= 2L * config.heartbeatTicks();
+        && ticks - progress.heardAtTick <= config.heartbeatTicks() + heartbeatTicks(peer); }
+
+  private boolean isPaced(PeerId peer) {
+    return peers.size() > MAX_UNPACED_PEERS && !log.configuration().isVoter(peer);
+  }
+
+  /** Returns the ticks between the heartbeats of a peer. It gets one between two quorum checks. */
+  private int heartbeatTicks(PeerId peer) {
+    return isPaced(peer) ? config.electionTicks() - config.heartbeatTicks() : config.heartbeatTicks();
   }
 
   /** Starts a leadership transfer. Returns false unless the target is another remaining voter. */
@@ -240,7 +253,11 @@ final class Leadership {
   void sendDue() {
     if (appendsDue) {
       appendsDue = false;
-      peers.forEach(this::sendAppends);
+      peers.forEach((peer, progress) -> {
+        if (!isPaced(peer)) {
+          sendAppends(peer, progress);
+        }
+      });
     }
   }
 
@@ -299,10 +316,19 @@ final class Leadership {
   private void broadcastHeartbeats() {
     heartbeatElapsedTicks = 0;
     peers.forEach((peer, progress) -> {
-      // Not beyond the match index: after it, the peer's log may differ.
-      long commit = Math.min(log.commit(), progress.match());
-      core.send(peer, new Heartbeat(term, commit, reads.round()));
+      if (!isPaced(peer) || ticks >= progress.heartbeatDueTick) {
+        sendHeartbeat(peer, progress);
+      }
     });
+  }
+
+  private void sendHeartbeat(PeerId to, Progress progress) {
+    // Each learner has a phase of its own, so that their heartbeats are spread over the interval.
+    int interval = heartbeatTicks(to);
+    progress.heartbeatDueTick = ticks + interval - Math.floorMod(ticks + to.name().hashCode(), interval);
+    // Not beyond the match index: after it, the peer's log may differ.
+    long commit = Math.min(log.commit(), progress.match());
+    core.send(to, new Heartbeat(term, commit, reads.round(), isPaced(to)));
   }
 
   // ---------------------------------------------------------------------------------------------
@@ -406,8 +432,15 @@ final class Leadership {
     progress.isActive = true;
     progress.hasAnswered = true;
     progress.heardAtTick = ticks;
-    peers.put(from, progress);
-    sendAppend(from, progress, true);
+    peers.put(from, progress); sendAppend(from, progress, true); }
+
+  /** Starts to send the log to a member that has not subscribed yet. */
+  void invite(PeerId learner) {
+    if (!learner.equals(self) && !peers.containsKey(learner)) {
+      Progress progress = new Progress(log.last() + 1, config.maxInflightAppends());
+      peers.put(learner, progress);
+      sendAppend(learner, progress, true);
+    }
   }
 
   // ---------------------------------------------------------------------------------------------

@@ -59,8 +59,9 @@ public sealed interface Message {
    * A heartbeat of the leader.
    *
    * @param readSequence the latest round of the leader's {@code ReadIndex}, echoed in the reply
+   * @param isPaced true if the receiver is one of many learners, which get fewer heartbeats
    */
-  record Heartbeat(long term, long commit, long readSequence) implements ToCore {}
+  record Heartbeat(long term, long commit, long readSequence, boolean isPaced) implements ToCore {}
 
   record HeartbeatReply(long term, long readSequence) implements ToCore {}
 

@@ -77,7 +77,7 @@ final class MessageCodec {
       }
       case AppendAccepted m -> kind(out, 6, m.term(), m.matchIndex());
       case AppendRejected m -> kind(out, 7, m.term(), m.prevIndex(), m.hintIndex(), m.hintTerm());
-      case Heartbeat m -> kind(out, 8, m.term(), m.commit(), m.readSequence());
+      case Heartbeat m -> kind(out, 8, m.term(), m.commit(), m.readSequence()).writeBoolean(m.isPaced());
       case HeartbeatReply m -> kind(out, 9, m.term(), m.readSequence());
       case SnapshotChunk m -> {
         kind(out, 10, m.term(), m.snapshotIndex(), m.snapshotTerm());
@@ -209,7 +209,7 @@ final class MessageCodec {
               in.readLong(), in.readLong(), in.readLong(), in.readLong(), readEntries(in));
       case 6 -> new AppendAccepted(in.readLong(), in.readLong());
       case 7 -> new AppendRejected(in.readLong(), in.readLong(), in.readLong(), in.readLong());
-      case 8 -> new Heartbeat(in.readLong(), in.readLong(), in.readLong());
+      case 8 -> new Heartbeat(in.readLong(), in.readLong(), in.readLong(), in.readBoolean());
       case 9 -> new HeartbeatReply(in.readLong(), in.readLong());
       case 10 ->
           new SnapshotChunk(

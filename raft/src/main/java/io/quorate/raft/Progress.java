@@ -43,6 +43,9 @@ final class Progress {
   /** The tick of the leadership at which the peer last answered. */
   long heardAtTick;
 
+  /** For a paced learner: the tick from which on it gets the next heartbeat. */
+  long heartbeatDueTick;
+
   /** The number of consecutive quorum checks without an answer. */
   int silentChecks;
 

@@ -72,6 +72,9 @@ public class RaftCore {
   /** A read sequence that confirms no read. The first heartbeat round has a higher number. */
   private static final long NO_READ = 0;
 
+  /** The contacts that a member without a leader asks at a time. */
+  private static final int MAX_ASKED_CONTACTS = 8;
+
   private final RaftConfig config;
   private final PeerId self;
   private final Randomness random;
@@ -84,6 +87,9 @@ public class RaftCore {
   private int electionElapsedTicks;
   private long electionCount;
   private int electionTimeoutTicks;
+
+  /** True if the last heartbeat has said that the next ones come at longer intervals. */
+  private boolean isPaced;
 
   /** The votes received in this election, as a candidate or pre-candidate. */
   private final Map<PeerId, Boolean> votes = new TreeMap<>();
@@ -360,9 +366,8 @@ public class RaftCore {
         leading.tick();
         stepDownIfOver(leading);
       }
-      case LEARNER -> {
-        if (electionElapsedTicks >= config.electionTicks()) {
-          electionElapsedTicks = 0;
+      case LEARNER -> { if (electionElapsedTicks >= (isPaced ? 3 : 1) * config.electionTicks()) { electionElapsedTicks = 0;
+ isPaced = false;
           leader = null;
           for (PeerId voter : log.configuration().members()) {
             send(voter, new Subscribe(term, self, log.last()));
@@ -386,15 +391,27 @@ public class RaftCore {
   }
 
   /**
-   * Asks {@code contacts} for the log, because they may know the leader. All voters that this
+   * Asks some of the {@code contacts} for the log, because they may know the leader. All voters that this
    * member knows may have been replaced while it was down. {@link #tick} asks the known voters
    * anyway.
    */
   void ask(Collection<PeerId> contacts) {
-    for (PeerId contact : contacts) {
-      if (!contact.equals(self) && !log.configuration().isVoter(contact)) {
-        send(contact, new Subscribe(term, self, log.last()));
-      }
+    List<PeerId> asked = new ArrayList<>(contacts);
+    asked.removeIf(contact -> contact.equals(self) || log.configuration().isVoter(contact));
+    boolean areFew = asked.size() <= MAX_ASKED_CONTACTS;
+    for (int i = 0; i < Math.min(asked.size(), MAX_ASKED_CONTACTS); i++) {
+      PeerId contact = asked.get(areFew ? i : random.nextInt(asked.size()));
+      send(contact, new Subscribe(term, self, log.last()));
+    }
+  }
+
+  /**
+   * Sends the log to the {@code contacts}, if this member leads and they are so many that the last
+   * leader has paced them. Paced learners would need three election timeouts to miss that leader.
+   */
+  void invite(Collection<PeerId> contacts) {
+    if (leadership != null && contacts.size() > Leadership.MAX_UNPACED_PEERS) {
+      contacts.forEach(leadership::invite);
     }
   }
 
@@ -762,8 +779,8 @@ public class RaftCore {
     }
   }
 
-  private void onHeartbeat(PeerId from, Heartbeat m) {
-    follow(from);
+  private void onHeartbeat(PeerId from, Heartbeat m) { follow(from);
+ isPaced = m.isPaced();
     // If this member has lost its log, the leader's knowledge of it is out of date. Entries after
     // the commit index may come from a deposed leader. Only an append shows where the logs match.
     long known = withholdsVote ? log.commit() : log.last();

@@ -37,7 +37,7 @@ class MessageCodecTest {
                   Entry.of(3, 7, JOINT))),
           new Message.AppendAccepted(3, 6),
           new Message.AppendRejected(3, 6, 4, 2),
-          new Message.Heartbeat(3, 6, 99),
+          new Message.Heartbeat(3, 6, 99, true),
           new Message.HeartbeatReply(3, 99),
           new Message.SnapshotChunk(3, 100, 2, JOINT, 4096, 5000, new byte[] {9, 8}),
           new Message.SnapshotChunkReply(3, 100, 4098),
@@ -109,7 +109,7 @@ class MessageCodecTest {
         List.of(
             new Message.VoteReply(Long.MAX_VALUE, true),
             new Message.Subscribe(3, new PeerId("l1"), -5),
-            new Message.Heartbeat(3, Long.MAX_VALUE, 1),
+            new Message.Heartbeat(3, Long.MAX_VALUE, 1, false),
             new Message.AppendRequest(3, -1, 2, 1, List.of()),
             new Message.AppendRequest(3, 9, 2, 1, List.of(entry)),
             new Message.AppendRequest(2, 4, 2, 1, List.of(entry)),

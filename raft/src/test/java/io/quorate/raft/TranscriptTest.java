@@ -266,7 +266,8 @@ class TranscriptTest {
                     + ", entries="
                     + m.entries().stream().map(Stage::describe).toList()
                     + "]";
-            default -> inFlight.message().toString();
+            case Message.Heartbeat m -> m.toString().replace(", isPaced=false", "");
+ default -> inFlight.message().toString();
           };
       return inFlight.from() + " -> " + inFlight.to() + " " + message;
     }
