@@ -52,6 +52,7 @@ public final class ClusterMetadata {
   private volatile @Nullable Map<UUID, TableMetadata> tablesById;
 
   private final List<NodeInfo> owners;
+  private final SortedMap<UUID, NodeInfo> members;
 
   /** Replicas for reads at ONE. */
   private final Ownership reading;
@@ -80,6 +81,7 @@ public final class ClusterMetadata {
   /**
    * @param before the previous value, whose ownership is reused if it is the same
    */
+  @SuppressWarnings("ReferenceEquality") // a comparison of all nodes would save nothing
   private ClusterMetadata(
       @Nullable ClusterMetadata before,
       long epoch,
@@ -96,12 +98,21 @@ public final class ClusterMetadata {
     this.schemaEpoch = schemaEpoch;
     this.keyspaces = Collections.unmodifiableSortedMap(keyspaces);
     this.topology = topology;
-    this.owners = topology.nodes().values().stream().filter(node -> !node.isWitness()).toList();
+
     this.schemaVersion =
         UUID.nameUUIDFromBytes(("schema " + schemaEpoch).getBytes(StandardCharsets.UTF_8));
-    this.reading = owners(before, Transition.Step.READ_NEW);
-    this.other =
-        topology.transitions().isEmpty() ? null : owners(before, Transition.Step.WRITE_BOTH);
+    if (before != null && before.topology == topology && before.keyspaces == keyspaces) {
+      this.owners = before.owners;
+      this.members = before.members;
+      this.reading = before.reading;
+      this.other = before.other;
+    } else {
+      this.owners = topology.nodes().values().stream().filter(node -> !node.isWitness()).toList();
+      this.members = Collections.unmodifiableSortedMap(topology.members());
+      this.reading = owners(before, Transition.Step.READ_NEW);
+      this.other =
+          topology.transitions().isEmpty() ? null : owners(before, Transition.Step.WRITE_BOTH);
+    }
   }
 
   /**
@@ -197,7 +208,16 @@ public final class ClusterMetadata {
 
   /** Returns all nodes: owners of ranges, joining nodes, and witnesses. */
   public Collection<NodeInfo> members() {
-    return topology.members().values();
+    return members.values();
+  }
+
+  /**
+   * Returns true if no node has changed since earlier metadata. This takes constant time, and so it
+   * may also return false for equal nodes.
+   */
+  @SuppressWarnings("ReferenceEquality")
+  public boolean hasSameNodes(ClusterMetadata earlier) {
+    return topology == earlier.topology;
   }
 
   /** Returns a node or witness of the cluster; null for a joining node. */
@@ -207,7 +227,7 @@ public final class ClusterMetadata {
 
   /** Returns a node of {@link #members}. */
   public @Nullable NodeInfo member(UUID hostId) {
-    return topology.members().get(hostId);
+    return members.get(hostId);
   }
 
   Topology topology() {

@@ -5,60 +5,102 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The ownership of ranges for one set of nodes: their ring, and the replicas of each range in each
- * keyspace. Computed in advance, since each request needs it, and reused when only keyspaces
- * change. Immutable.
+ * keyspace. The ring and the replicas of a range are computed at their first use, and kept while
+ * only keyspaces change. So the replay of many changes computes none of them.
+ *
+ * <p>Safe for concurrent use. Two threads may compute the same value; it is immutable and has only
+ * final fields, so a plain write publishes it safely.
  */
 final class Ownership {
-  private final List<NodeInfo> nodes;
-  private final TokenRing ring;
-  private final Map<Replication, List<List<NodeInfo>>> replicasByReplication = new HashMap<>();
-  private final Map<String, List<List<NodeInfo>>> replicasByKeyspace = new HashMap<>();
+  private final Nodes nodes;
+  private final Map<Replication, Placement> byReplication = new HashMap<>();
+  private final Map<String, Placement> byKeyspace = new HashMap<>();
+
+  private static final class Nodes {
+    final List<NodeInfo> all;
+    private @Nullable TokenRing ring;
+
+    Nodes(Collection<NodeInfo> all) {
+      this.all = List.copyOf(all);
+    }
+
+    TokenRing ring() {
+      TokenRing known = ring;
+      if (known == null) {
+        known = new TokenRing(all);
+        ring = known;
+      }
+      return known;
+    }
+  }
+
+  /** The replicas of each range for one replication. */
+  private static final class Placement {
+    private final Replication replication;
+    private @Nullable List<NodeInfo> @Nullable [] byRange;
+
+    Placement(Replication replication) {
+      this.replication = replication;
+    }
+
+    @SuppressWarnings({"unchecked", "rawtypes"}) // Java has no arrays of generic types
+    List<NodeInfo> replicas(TokenRing ring, int range) {
+      @Nullable List<NodeInfo>[] known = byRange;
+      if (known == null) {
+        known = new List[ring.rangeCount()];
+        byRange = known;
+      }
+      List<NodeInfo> replicas = known[range];
+      if (replicas == null) {
+        replicas = ring.replicas(replication, range);
+        known[range] = replicas;
+      }
+      return replicas;
+    }
+  }
 
   Ownership(Collection<NodeInfo> nodes, Collection<KeyspaceMetadata> keyspaces) {
-    this(List.copyOf(nodes), new TokenRing(nodes), Map.of(), keyspaces);
+    this(new Nodes(nodes), Map.of(), keyspaces);
   }
 
   private Ownership(
-      List<NodeInfo> nodes,
-      TokenRing ring,
-      Map<Replication, List<List<NodeInfo>>> known,
-      Collection<KeyspaceMetadata> keyspaces) {
+      Nodes nodes, Map<Replication, Placement> known, Collection<KeyspaceMetadata> keyspaces) {
     this.nodes = nodes;
-    this.ring = ring;
     for (KeyspaceMetadata keyspace : keyspaces) {
-      List<List<NodeInfo>> replicas =
-          replicasByReplication.computeIfAbsent(
+      Placement placement =
+          byReplication.computeIfAbsent(
               keyspace.replication(),
-              replication -> {
-                List<List<NodeInfo>> before = known.get(replication);
-                return before == null ? ring.replicas(replication) : before;
-              });
-      replicasByKeyspace.put(keyspace.name(), replicas);
+              replication -> known.getOrDefault(replication, new Placement(replication)));
+      byKeyspace.put(keyspace.name(), placement);
     }
   }
 
   /** Returns the ownership of the same nodes for other keyspaces. */
   Ownership in(Collection<KeyspaceMetadata> keyspaces) {
-    return new Ownership(nodes, ring, replicasByReplication, keyspaces);
+    return new Ownership(nodes, byReplication, keyspaces);
   }
 
   boolean isOf(Collection<NodeInfo> others) {
-    return nodes.equals(List.copyOf(others));
+    return nodes.all.size() == others.size() && nodes.all.equals(List.copyOf(others));
   }
 
   TokenRing ring() {
-    return ring;
+    return nodes.ring();
   }
 
   /**
    * Returns the replicas of a token in a keyspace, primary first; none if the keyspace is unknown.
    */
   List<NodeInfo> replicas(String keyspace, long token) {
-    List<List<NodeInfo>> replicas = replicasByKeyspace.get(keyspace);
-    return replicas == null || replicas.isEmpty() ? List.of() : replicas.get(ring.rangeOf(token));
+    Placement placement = byKeyspace.get(keyspace);
+    TokenRing ring = ring();
+    return placement == null || ring.isEmpty()
+        ? List.of()
+        : placement.replicas(ring, ring.rangeOf(token));
   }
 
   /** Returns whether two lists have the same nodes in the same order, ignoring their attributes. */
@@ -76,6 +118,7 @@ final class Ownership {
 
   /** Returns whether all ranges of a keyspace have the same replicas in both, on the same ring. */
   boolean isSameIn(String keyspace, Ownership other) {
+    TokenRing ring = ring();
     for (int range = 0; range < ring.rangeCount(); range++) {
       long token = ring.token(range);
       if (!isSame(replicas(keyspace, token), other.replicas(keyspace, token))) {

@@ -2,6 +2,7 @@ package io.quorate.metadata;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
@@ -49,6 +50,10 @@ final class ReplicaShares {
   private final boolean[] rackSeen;
   private int foundCount;
   private final double[] changed;
+  private final double[] slope;
+
+  /** The nodes that may have a value in {@code changed} or {@code slope}: a few of a large ring. */
+  private final BitSet touched = new BitSet();
 
   /**
    * @param nodes nodes of one data centre, with their current or future tokens
@@ -86,6 +91,7 @@ final class ReplicaShares {
     this.found = new int[all.size()];
     this.rackSeen = new boolean[rackCount];
     this.changed = new double[all.size()];
+    this.slope = new double[all.size()];
     List<Position> positions = new ArrayList<>();
     for (int node = 0; node < all.size(); node++) {
       for (long token : all.get(node).tokens()) {
@@ -284,7 +290,7 @@ final class ReplicaShares {
   /** Returns the best size of the piece that a node takes from the beginning of a range. */
   private double tryIn(int range, int node, double part) {
     int count = owners.length;
-    Arrays.fill(changed, 0);
+
     // Earlier ranges whose walk passes this position: the node may become their replica.
     for (int back = 1; back < count; back++) {
       int other = (range - back + count) % count;
@@ -292,34 +298,29 @@ final class ReplicaShares {
         break;
       }
       walk(other, -1, -1);
-      change(-sizes[other]);
+      addToFound(changed, -sizes[other]);
       walk(other < range ? other : other + 1, range, node);
-      change(sizes[other]);
+      addToFound(changed, sizes[other]);
     }
     // The piece that is split off: its effect is proportional to its size.
-    double[] slope = new double[changed.length];
     walk(range, -1, -1);
-    for (int i = 0; i < foundCount; i++) {
-      slope[found[i]]--;
-    }
+    addToFound(slope, -1);
     walk(range, range, node);
-    for (int i = 0; i < foundCount; i++) {
-      slope[found[i]]++;
-    }
+    addToFound(slope, 1);
     double linear = 0;
     double square = 0;
     double fixed = 0;
-    for (int i = 0; i < changed.length; i++) {
-      if (changed[i] == 0 && slope[i] == 0) {
-        continue;
-      }
+    for (int i = touched.nextSetBit(0); i >= 0; i = touched.nextSetBit(i + 1)) {
       double before = excess(i, node, part);
       double after = before + changed[i] / wanted[i];
       double rise = slope[i] / wanted[i];
       fixed += after * after - before * before;
       linear += after * rise;
       square += rise * rise;
+      changed[i] = 0;
+      slope[i] = 0;
     }
+    touched.clear();
     int loser = owners[range];
     if (loser != node) {
       for (int i : new int[] {node, loser}) {
@@ -337,9 +338,10 @@ final class ReplicaShares {
     return cut;
   }
 
-  private void change(double size) {
+  private void addToFound(double[] byNode, double amount) {
     for (int i = 0; i < foundCount; i++) {
-      changed[found[i]] += size;
+      byNode[found[i]] += amount;
+      touched.set(found[i]);
     }
   }
 

@@ -19,8 +19,7 @@ import java.util.UUID;
  * node with token {@code t} owns the range that ends at {@code t}, inclusive, and starts after the
  * previous token.
  *
- * <p>Immutable. Replicas are computed once for all ranges and all replication strategies in use,
- * since each request needs them.
+ * <p>Immutable.
  */
 public final class TokenRing {
   private final long[] tokens;
@@ -120,14 +119,18 @@ public final class TokenRing {
   public List<List<NodeInfo>> replicas(Replication replication) {
     List<List<NodeInfo>> replicas = new ArrayList<>(tokens.length);
     for (int range = 0; range < tokens.length; range++) {
-      replicas.add(
-          switch (replication) {
-            case Replication.Simple simple -> next(range, simple.factor());
-            case Replication.NetworkTopology topology -> spread(range, topology);
-            case Replication.Local local -> List.of();
-          });
+      replicas.add(replicas(replication, range));
     }
     return replicas;
+  }
+
+  /** Returns the replicas of a range, primary first. */
+  List<NodeInfo> replicas(Replication replication, int range) {
+    return switch (replication) {
+      case Replication.Simple simple -> next(range, simple.factor());
+      case Replication.NetworkTopology topology -> spread(range, topology);
+      case Replication.Local local -> List.of();
+    };
   }
 
   private List<NodeInfo> next(int range, int factor) {
