@@ -181,7 +181,7 @@ final class Assembly {
     this.ring = ring;
 
     KnownAddresses known = new KnownAddresses(config);
-    ring.onMetadata(known::metadataChanged);
+    ring.onNodes(known::metadataChanged);
     this.internode =
         new Internode(environment, () -> ring.metadata().epoch(), known, known::isNode);
     this.membership = membership(known);

@@ -101,7 +101,10 @@ public final class RunningNode {
     node.hints().targetAlive(node.hostId()); // gossip reports only the other nodes
     node.hints()
         .open(failure -> life.fail("cannot use the hints directory: " + failure.getMessage()));
-    node.ring().onMetadata(this::followMetadata);
+    node.ring().onNodes(this::followNodes);
+    node.ring()
+        .onMetadata(metadata ->
+            node.membership().updateSelf(self -> self.withSchemaVersion(metadata.schemaVersion())));
     node.votingRight().follow();
 
     node.raft().start();
@@ -121,12 +124,8 @@ public final class RunningNode {
             node.internode().receiver());
   }
 
-  /**
-   * Publishes the schema version by gossip, keeps the addresses of the other nodes, and forgets the
-   * nodes that were removed.
-   */
-  private void followMetadata(ClusterMetadata metadata) {
-    node.membership().updateSelf(self -> self.withSchemaVersion(metadata.schemaVersion()));
+  /** Gives gossip the addresses of the other nodes, and forgets the nodes that were removed. */
+  private void followNodes(ClusterMetadata metadata) {
     node.membership().contacts(metadata.nodes().stream().map(NodeInfo::internode).toList());
     for (UUID gone : metadata.removed()) {
       if (!gone.equals(node.hostId()) && forgotten.add(gone)) {

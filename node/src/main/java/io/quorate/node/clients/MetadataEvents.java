@@ -26,6 +26,16 @@ public final class MetadataEvents {
 
   static List<Response.Event> between(ClusterMetadata old, ClusterMetadata now) {
     List<Response.Event> events = new ArrayList<>();
+    if (!now.hasSameNodes(old)) {
+      nodes(old, now, events);
+    }
+    if (!old.schemaVersion().equals(now.schemaVersion())) {
+      schema(old, now, events);
+    }
+    return events;
+  }
+
+  private static void nodes(ClusterMetadata old, ClusterMetadata now, List<Response.Event> events) {
     Set<Endpoint> unchanged = new HashSet<>(); // only for lookups, never iterated
     for (NodeInfo node : now.nodes()) {
       if (hasAtSameAddress(old, node)) {
@@ -51,10 +61,6 @@ public final class MetadataEvents {
         }
       }
     }
-    if (!old.schemaVersion().equals(now.schemaVersion())) {
-      schema(old, now, events);
-    }
-    return events;
   }
 
   /** Returns whether the metadata contain the node with the same address for clients. */

@@ -57,6 +57,7 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
   private final Environment environment;
   private final Shard shard;
   private final List<Consumer<ClusterMetadata>> listeners = new CopyOnWriteArrayList<>();
+  private final List<Consumer<ClusterMetadata>> nodeListeners = new CopyOnWriteArrayList<>();
   private final Set<Waiter> waiters = new LinkedHashSet<>();
   private final Preparation preparation;
 
@@ -122,6 +123,11 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
   @Override
   public void onMetadata(Consumer<ClusterMetadata> onNewer) {
     listeners.add(onNewer);
+  }
+
+  /** As {@link #onMetadata}, but skips most metadata in which no node has changed. */
+  public void onNodes(Consumer<ClusterMetadata> onNewer) {
+    nodeListeners.add(onNewer);
   }
 
   @Override
@@ -343,7 +349,11 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
   }
 
   private void publish(ClusterMetadata newer) {
+    boolean hasSameNodes = newer.hasSameNodes(metadata);
     metadata = newer;
+    if (!hasSameNodes) {
+      nodeListeners.forEach(listener -> listener.accept(newer));
+    }
     listeners.forEach(listener -> listener.accept(newer));
     List<Waiter> reached =
         waiters.stream().filter(waiter -> waiter.epoch <= newer.epoch()).toList();

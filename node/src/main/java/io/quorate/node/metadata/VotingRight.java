@@ -81,7 +81,7 @@ public final class VotingRight {
 
   /** Starts to update the right to vote when the metadata change. */
   public void follow() {
-    ring.onMetadata(metadata -> shard.execute(this::updateVote));
+    ring.onNodes(metadata -> shard.execute(this::updateVote));
     isEligible = record.isMember();
     updateVote();
   }
