@@ -168,7 +168,8 @@ final class Leadership {
     Progress progress = peers.get(peer);
     return progress != null
         && progress.hasAnswered
-        && ticks - progress.heardAtTick <= config.heartbeatTicks() + heartbeatTicks(peer); }
+        && ticks - progress.heardAtTick <= config.heartbeatTicks() + heartbeatTicks(peer);
+  }
 
   private boolean isPaced(PeerId peer) {
     return peers.size() > MAX_UNPACED_PEERS && !log.configuration().isVoter(peer);
@@ -176,7 +177,9 @@ final class Leadership {
 
   /** Returns the ticks between the heartbeats of a peer. It gets one between two quorum checks. */
   private int heartbeatTicks(PeerId peer) {
-    return isPaced(peer) ? config.electionTicks() - config.heartbeatTicks() : config.heartbeatTicks();
+    return isPaced(peer)
+        ? config.electionTicks() - config.heartbeatTicks()
+        : config.heartbeatTicks();
   }
 
   /** Starts a leadership transfer. Returns false unless the target is another remaining voter. */
@@ -325,7 +328,8 @@ final class Leadership {
   private void sendHeartbeat(PeerId to, Progress progress) {
     // Each learner has a phase of its own, so that their heartbeats are spread over the interval.
     int interval = heartbeatTicks(to);
-    progress.heartbeatDueTick = ticks + interval - Math.floorMod(ticks + to.name().hashCode(), interval);
+    progress.heartbeatDueTick =
+        ticks + interval - Math.floorMod(ticks + to.name().hashCode(), interval);
     // Not beyond the match index: after it, the peer's log may differ.
     long commit = Math.min(log.commit(), progress.match());
     core.send(to, new Heartbeat(term, commit, reads.round(), isPaced(to)));
@@ -432,7 +436,9 @@ final class Leadership {
     progress.isActive = true;
     progress.hasAnswered = true;
     progress.heardAtTick = ticks;
-    peers.put(from, progress); sendAppend(from, progress, true); }
+    peers.put(from, progress);
+    sendAppend(from, progress, true);
+  }
 
   /** Starts to send the log to a member that has not subscribed yet. */
   void invite(PeerId learner) {

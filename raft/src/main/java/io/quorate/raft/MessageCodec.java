@@ -77,7 +77,8 @@ final class MessageCodec {
       }
       case AppendAccepted m -> kind(out, 6, m.term(), m.matchIndex());
       case AppendRejected m -> kind(out, 7, m.term(), m.prevIndex(), m.hintIndex(), m.hintTerm());
-      case Heartbeat m -> kind(out, 8, m.term(), m.commit(), m.readSequence()).writeBoolean(m.isPaced());
+      case Heartbeat m ->
+          kind(out, 8, m.term(), m.commit(), m.readSequence()).writeBoolean(m.isPaced());
       case HeartbeatReply m -> kind(out, 9, m.term(), m.readSequence());
       case SnapshotChunk m -> {
         kind(out, 10, m.term(), m.snapshotIndex(), m.snapshotTerm());

@@ -366,8 +366,10 @@ public class RaftCore {
         leading.tick();
         stepDownIfOver(leading);
       }
-      case LEARNER -> { if (electionElapsedTicks >= (isPaced ? 3 : 1) * config.electionTicks()) { electionElapsedTicks = 0;
- isPaced = false;
+      case LEARNER -> {
+        if (electionElapsedTicks >= (isPaced ? 3 : 1) * config.electionTicks()) {
+          electionElapsedTicks = 0;
+          isPaced = false;
           leader = null;
           for (PeerId voter : log.configuration().members()) {
             send(voter, new Subscribe(term, self, log.last()));
@@ -391,9 +393,9 @@ public class RaftCore {
   }
 
   /**
-   * Asks some of the {@code contacts} for the log, because they may know the leader. All voters that this
-   * member knows may have been replaced while it was down. {@link #tick} asks the known voters
-   * anyway.
+   * Asks some of the {@code contacts} for the log, because they may know the leader. All voters
+   * that this member knows may have been replaced while it was down. {@link #tick} asks the known
+   * voters anyway.
    */
   void ask(Collection<PeerId> contacts) {
     List<PeerId> asked = new ArrayList<>(contacts);
@@ -779,8 +781,9 @@ public class RaftCore {
     }
   }
 
-  private void onHeartbeat(PeerId from, Heartbeat m) { follow(from);
- isPaced = m.isPaced();
+  private void onHeartbeat(PeerId from, Heartbeat m) {
+    follow(from);
+    isPaced = m.isPaced();
     // If this member has lost its log, the leader's knowledge of it is out of date. Entries after
     // the commit index may come from a deposed leader. Only an append shows where the logs match.
     long known = withholdsVote ? log.commit() : log.last();

@@ -131,7 +131,8 @@ public final class RaftNode {
 
   /**
    * Sets further members to ask for the log when no leader is known. The voters that this member
-   * knows are asked anyway. A new leader of many learners offers them its log. Call this before {@link #start}.
+   * knows are asked anyway. A new leader of many learners offers them its log. Call this before
+   * {@link #start}.
    *
    * @param others called on the shard
    */
@@ -695,8 +696,10 @@ public final class RaftNode {
     listener.leaderChanged(knownLeader, knownTerm);
     if (knownLeader != null) {
       leaderlessTicks = 0;
- if (running.isLeader()) { running.invite(contacts.get()); }
- proposals.offerAgain(running, tick);
+      if (running.isLeader()) {
+        running.invite(contacts.get());
+      }
+      proposals.offerAgain(running, tick);
       reads.askAgain(running.term(), tick);
       pumpSoon();
     }

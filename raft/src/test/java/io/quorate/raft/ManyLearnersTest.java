@@ -1,13 +1,13 @@
 package io.quorate.raft;
 
-import java.util.ArrayList;
-import java.util.Set;
-import java.util.List;
-
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.BeforeEach;
+
 import io.quorate.raft.SimulatedRing.Member;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 
 /** If this fails, the leader of a large cluster is busy with its learners, or they fall behind. */
 class ManyLearnersTest {

@@ -267,7 +267,7 @@ class TranscriptTest {
                     + m.entries().stream().map(Stage::describe).toList()
                     + "]";
             case Message.Heartbeat m -> m.toString().replace(", isPaced=false", "");
- default -> inFlight.message().toString();
+            default -> inFlight.message().toString();
           };
       return inFlight.from() + " -> " + inFlight.to() + " " + message;
     }

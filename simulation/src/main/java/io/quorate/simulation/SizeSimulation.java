@@ -5,6 +5,7 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.RepairRound;
 import io.quorate.metadata.Replication;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.simulation.History.Operation;
@@ -41,6 +42,8 @@ public final class SizeSimulation {
   public static final int MIN_NODES = 5;
 
   private static final int ADDED_NODES = 10;
+  private static final int JOINING_NODES = 8;
+  private static final long START_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
   private static final int RACKS = 3;
   private static final int ROWS = 200;
   private static final int TOKENS = 16;
@@ -58,8 +61,10 @@ public final class SizeSimulation {
 
   /** The phases of a run, in their order. */
   public enum Phase {
-    /** The nodes join a cluster without tables, one after the other. */
+    /** The nodes join a cluster without tables, a few at a time. */
     FORM,
+    /** The first repair round of a table with a few rows. There is one round every hour. */
+    REPAIR_ROUND,
     /** Nothing happens for ten seconds. */
     IDLE,
     /** A table is created. The phase ends when all nodes have it. */
@@ -120,7 +125,7 @@ public final class SizeSimulation {
    * Runs a cluster.
    *
    * @param nodes at least {@link #MIN_NODES}
-   * @param last the last phase to run
+   * @param last the last phase to run: {@code IDLE} or a later one
    * @param progress gets a line when a phase begins, and after each 50 nodes that have joined
    */
   public static Verdict run(long seed, int nodes, Phase last, Consumer<String> progress) {
@@ -132,6 +137,8 @@ public final class SizeSimulation {
       long emptyHeapBytes = usedHeapBytes();
       measure(Phase.FORM);
       writeRows();
+      await("no repair round has begun", () -> !isRoundDone(cluster.hosts().getFirst()));
+      measure(Phase.REPAIR_ROUND);
       world.runFor(SETTLE_NANOS);
       heapBytes = (usedHeapBytes() - emptyHeapBytes) / nodes;
       EnumSet.range(Phase.IDLE, last).forEach(this::measure);
@@ -152,6 +159,7 @@ public final class SizeSimulation {
     long allocatedBytes = THREADS.getCurrentThreadAllocatedBytes();
     switch (phase) {
       case FORM -> form();
+      case REPAIR_ROUND -> awaitAll("the repair round has not ended", this::isRoundDone);
       case IDLE -> world.runFor(IDLE_NANOS);
       case CREATE_TABLE -> createTable();
       case NODE_FAILS -> failNode();
@@ -191,8 +199,9 @@ public final class SizeSimulation {
       startNewNode();
       int started = cluster.hosts().size();
       await(
-          "node " + started + " did not join",
-          () -> metadata(cluster.hosts().getFirst()).nodes().size() == started);
+          "the cluster does not grow to " + started + " nodes",
+          () -> metadata(cluster.hosts().getFirst()).nodes().size() > started - JOINING_NODES);
+      world.runFor(START_EVERY_NANOS);
       if (started % 50 == 0) {
         progress.accept(started + " nodes");
       }
@@ -276,6 +285,10 @@ public final class SizeSimulation {
 
   private ClusterMetadata metadata(SimulatedHost host) {
     return cluster.node(host).coordinator().metadata();
+  }
+
+  private boolean isRoundDone(SimulatedHost host) {
+    return metadata(host).repairRounds().newest().step() == RepairRound.Step.DONE;
   }
 
   private boolean isAlive(SimulatedHost observer, UUID hostId) {

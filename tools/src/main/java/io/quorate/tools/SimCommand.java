@@ -127,8 +127,9 @@ public final class SimCommand implements Callable<Integer> {
     if (nodes != null) {
       checkSize(nodes);
     }
-    if (runs > 1 && LoggerFactory.getLogger("io.quorate") instanceof Logger log) {
-      log.setLevel(Level.OFF); // too much for many runs; replay a seed alone to see them
+    if ((runs > 1 || nodes != null)
+        && LoggerFactory.getLogger("io.quorate") instanceof Logger log) {
+      log.setLevel(Level.OFF); // too much for many runs or nodes
     }
     int violated = 0;
     ExecutorService workers = Executors.newFixedThreadPool(threads);

@@ -18,12 +18,21 @@ final class SizeReport {
     List<String> lines = new ArrayList<>();
     Costs idle = verdict.costs().get(Phase.IDLE);
     if (idle != null) {
-      lines.add(text("An idle node, one of %,d:", nodes));
-      lines.add(text("  CPU        %.2f %% of a core", idle.cpuMillis() / idle.seconds() / 10));
-      lines.add(text("  heap       %.1f MB", verdict.heapBytes() / 1e6));
-      lines.add(text("  allocates  %,.0f kB/s", idle.allocatedBytes() / idle.seconds() / 1e3));
+      lines.add(String.format(Locale.ROOT, "An idle node, one of %,d:", nodes));
       lines.add(
-          text(
+          String.format(
+              Locale.ROOT,
+              "  CPU        %.2f %% of a core",
+              idle.cpuMillis() / idle.seconds() / 10));
+      lines.add(String.format(Locale.ROOT, "  heap       %.1f MB", verdict.heapBytes() / 1e6));
+      lines.add(
+          String.format(
+              Locale.ROOT,
+              "  allocates  %,.0f kB/s",
+              idle.allocatedBytes() / idle.seconds() / 1e3));
+      lines.add(
+          String.format(
+              Locale.ROOT,
               "  sends      %,.0f messages/s, %,.1f kB/s; the busiest node %,.0f messages/s",
               idle.messages() / idle.seconds(),
               idle.sentBytes() / idle.seconds() / 1e3,
@@ -37,7 +46,8 @@ final class SizeReport {
         .costs()
         .forEach((phase, costs) ->
             lines.add(
-                text(
+                String.format(
+                    Locale.ROOT,
                     "  %-15s %,10.2f %,10.1f %,10.0f %,11.0f %,25d",
                     name(phase).replace('_', ' '),
                     costs.seconds(),
@@ -70,9 +80,5 @@ final class SizeReport {
 
   private static String name(Phase phase) {
     return phase.name().toLowerCase(Locale.ROOT);
-  }
-
-  private static String text(String format, Object... values) {
-    return String.format(Locale.ROOT, format, values);
   }
 }

@@ -1,0 +1,42 @@
+package io.quorate.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.simulation.SizeSimulation.Costs;
+import io.quorate.simulation.SizeSimulation.Phase;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/**
+ * If this fails, the nodes of a large cluster are busy with each other, although no client works.
+ */
+class SizeSimulationTest {
+  /** More than the nodes that exchange their clocks with all others. */
+  private static final int SMALL = 20;
+
+  private static final int FACTOR = 3;
+
+  private static Map<Phase, Costs> costs(int nodes, Phase last) {
+    SizeSimulation.Verdict verdict = SizeSimulation.run(2, nodes, last, step -> {});
+    assertThat(verdict.violations()).isEmpty();
+    return verdict.costs();
+  }
+
+  @Test
+  void anIdleNodeSendsAsManyMessagesInALargerCluster() {
+    Costs small = costs(SMALL, Phase.IDLE).get(Phase.IDLE);
+    Costs large = costs(FACTOR * SMALL, Phase.IDLE).get(Phase.IDLE);
+
+    assertThat(large.messages()).isLessThan(1.1 * small.messages());
+    assertThat(large.busiestMessages()).isLessThan(small.busiestMessages());
+    // Each gossip message has a digest of each node.
+    assertThat(large.sentBytes()).isLessThan(FACTOR * small.sentBytes());
+    assertThat(large.allocatedBytes()).isLessThan(FACTOR * small.allocatedBytes());
+  }
+
+  @Test
+  void allPhasesEndAndNoRowIsLost() {
+    assertThat(costs(SizeSimulation.MIN_NODES, Phase.ADD_TEN_NODES))
+        .containsOnlyKeys(Phase.values());
+  }
+}
