@@ -6,6 +6,7 @@ import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.RepairRound;
+import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.Replication;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.simulation.History.Operation;
@@ -63,7 +64,7 @@ public final class SizeSimulation {
   public enum Phase {
     /** The nodes join a cluster without tables, a few at a time. */
     FORM,
-    /** The first repair round of a table with a few rows. There is one round every hour. */
+    /** The hourly repair round, of a table with a few rows. */
     REPAIR_ROUND,
     /** Nothing happens for ten seconds. */
     IDLE,
@@ -137,7 +138,11 @@ public final class SizeSimulation {
       long emptyHeapBytes = usedHeapBytes();
       measure(Phase.FORM);
       writeRows();
-      await("no repair round has begun", () -> !isRoundDone(cluster.hosts().getFirst()));
+      SimulatedHost first = cluster.hosts().getFirst();
+      // A new cluster has two rounds in a row, and then one every hour.
+      await(
+          "no second repair round has begun",
+          () -> rounds(first).compared() > 0 && !isRoundDone(first));
       measure(Phase.REPAIR_ROUND);
       world.runFor(SETTLE_NANOS);
       heapBytes = (usedHeapBytes() - emptyHeapBytes) / nodes;
@@ -288,7 +293,11 @@ public final class SizeSimulation {
   }
 
   private boolean isRoundDone(SimulatedHost host) {
-    return metadata(host).repairRounds().newest().step() == RepairRound.Step.DONE;
+    return rounds(host).newest().step() == RepairRound.Step.DONE;
+  }
+
+  private RepairRounds rounds(SimulatedHost host) {
+    return metadata(host).repairRounds();
   }
 
   private boolean isAlive(SimulatedHost observer, UUID hostId) {
