@@ -562,14 +562,32 @@ public final class SimulatedReplicas {
   public SimulatedReplicas(
       long seed, int nodes, Replication replication, IntFunction<String> datacenter)
       throws IOException {
+    this(
+        seed,
+        nodes,
+        replication,
+        datacenter,
+        node -> List.of(Long.MIN_VALUE / 2 + (Long.MAX_VALUE / nodes * (node - 1)) * 2));
+  }
+
+  /**
+   * @param tokens returns the tokens of each node
+   */
+  public SimulatedReplicas(
+      long seed,
+      int nodes,
+      Replication replication,
+      IntFunction<String> datacenter,
+      IntFunction<List<Long>> tokens)
+      throws IOException {
     world = new SimulatedWorld(seed);
     Map<SimulatedHost, NodeInfo> hosts = new LinkedHashMap<>();
     for (int i = 1; i <= nodes; i++) {
       Endpoint endpoint = new Endpoint("n" + i, 7000);
-      long token = Long.MIN_VALUE / 2 + (Long.MAX_VALUE / nodes * (i - 1)) * 2;
+
       NodeInfo info =
           new NodeInfo(
-              new UUID(0, i), endpoint, endpoint, datacenter.apply(i), "r", "v", List.of(token));
+              new UUID(0, i), endpoint, endpoint, datacenter.apply(i), "r", "v", tokens.apply(i));
       hosts.put(world.addHost(endpoint.host(), 2), info);
       change(new MetadataChange.RegisterNode(info));
     }

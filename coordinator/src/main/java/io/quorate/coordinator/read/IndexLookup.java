@@ -24,16 +24,24 @@ import io.quorate.sstable.index.Candidates;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.TokenRange;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the candidates for one condition in the indexes of the replicas. The range is split into
  * pieces that have the same replicas, and each piece needs as many answers as the level says. A
- * node gets one request for all pieces, so a search of the whole ring takes one round trip.
+ * node gets one request for all pieces, so a search of a small ring takes one round trip.
+ *
+ * <p>In a large ring, the first round trip covers 256 pieces: a common value needs no more, and
+ * most nodes are not asked. The number of candidates shows how many pieces the next round trip has
+ * to cover. So the search for a rare value takes two round trips with 256 nodes of 16 tokens, and
+ * five with 1,000.
  *
  * <p>The result is the union of the answers. A replica may have missed the write that made a row
  * match. With R + W > N, another replica that was asked has it.
@@ -41,19 +49,36 @@ import org.jspecify.annotations.Nullable;
  * <p>Owned by the calling shard.
  */
 final class IndexLookup extends TimeoutWheel.Entry {
-  /** Limits the work of planning in a large cluster. The next lookup continues after them. */
-  private static final int MAX_PIECES = 256;
+  private static final int FIRST_PIECES = 256;
+
+  /** Limits the memory of a round trip, and the time for which its planning takes the shard. */
+  private static final int MAX_PIECES = 4_096;
+
+  /** The candidates that are kept, as a multiple of those that one node may send. */
+  private static final int KEPT_ANSWERS = 4;
 
   private final Replicas replicas;
   private final CoordinationTrace trace;
   private final ClusterMetadata metadata;
+  private final Search search;
   private final ConsistencyLevel level;
   private final long deadlineNanos;
   private final long timeoutNanos;
   private final Answer<Candidates, RequestFailure> answer;
   private final List<Piece> pieces = new ArrayList<>();
-  private final SortedSet<RangePosition> found = new TreeSet<>();
+  private final NavigableSet<RangePosition> found = new TreeSet<>();
+
+  /** The search of this round trip. */
   private IndexCommand command;
+
+  /** The position at which a further round trip can begin; null if there can be none. */
+  private @Nullable RangePosition rest;
+
+  /** The number of pieces of the earlier round trips. */
+  private int earlierPieces;
+
+  /** The number of first pieces that are known to have enough answers. */
+  private int completePieces;
 
   /** The position up to which all answers are complete; null for the end of the range. */
   private @Nullable RangePosition reached;
@@ -69,6 +94,13 @@ final class IndexLookup extends TimeoutWheel.Entry {
   private boolean areSlow;
   private int refusals;
   private boolean done;
+
+  /**
+   * The search of all round trips.
+   *
+   * @param wanted the number of candidates after which no further round trip begins
+   */
+  record Search(String keyspace, IndexCommand command, int wanted, RequestContext context) {}
 
   /**
    * Tokens with the same replicas.
@@ -89,12 +121,13 @@ final class IndexLookup extends TimeoutWheel.Entry {
   private IndexLookup(
       Replicas replicas,
       ClusterMetadata metadata,
-      IndexCommand command,
-      RequestContext context,
+      Search search,
       Answer<Candidates, RequestFailure> answer) {
+    RequestContext context = search.context;
     this.replicas = replicas;
     this.metadata = metadata;
-    this.command = command;
+    this.search = search;
+    this.command = search.command;
     this.level = context.level();
     this.deadlineNanos = context.deadlineNanos();
     this.trace = CoordinationTrace.of(context);
@@ -102,22 +135,17 @@ final class IndexLookup extends TimeoutWheel.Entry {
     this.answer = answer;
   }
 
-  static void start(
-      Replicas replicas,
-      String keyspace,
-      IndexCommand command,
-      RequestContext context,
-      Answer<Candidates, RequestFailure> answer) {
+  static void start(Replicas replicas, Search search, Answer<Candidates, RequestFailure> answer) {
     Replanning.start(
         replicas,
-        context.deadlineNanos(),
+        search.context.deadlineNanos(),
         answer,
         (metadata, planned) ->
-            new IndexLookup(replicas, metadata, command, context, planned).start(keyspace));
+            new IndexLookup(replicas, metadata, search, planned).start(FIRST_PIECES));
   }
 
-  private void start(String keyspace) {
-    Optional<RequestFailure> unavailable = split(keyspace);
+  private void start(int mostPieces) {
+    Optional<RequestFailure> unavailable = split(search.keyspace, mostPieces);
     if (pieces.isEmpty()) {
       answer.failed(unavailable.orElseThrow());
     } else {
@@ -131,14 +159,15 @@ final class IndexLookup extends TimeoutWheel.Entry {
    *
    * @return the failure for that piece
    */
-  private Optional<RequestFailure> split(String keyspace) {
+  private Optional<RequestFailure> split(String keyspace, int mostPieces) {
     long first = command.from().token();
     while (true) {
       RequestQuorum quorum =
           RequestQuorum.ofRead(metadata, keyspace, first, level, replicas.localDatacenter());
       Optional<RequestFailure> unavailable = quorum.unavailable(replicas::isAlive);
-      if (unavailable.isPresent() || pieces.size() == MAX_PIECES) {
+      if (unavailable.isPresent() || pieces.size() == mostPieces) {
         reached = RangePosition.startOf(first);
+        rest = unavailable.isPresent() ? null : reached;
         command = command.within(command.from(), first - 1, command.limit());
         return unavailable;
       }
@@ -167,7 +196,7 @@ final class IndexLookup extends TimeoutWheel.Entry {
 
   /** Asks further replicas until each piece can reach the level by those that should answer. */
   private void ask() {
-    List<Request> requests = new ArrayList<>();
+    Map<UUID, Request> requests = new LinkedHashMap<>();
     for (Piece piece : pieces) {
       List<NodeInfo> counted = new ArrayList<>(areSlow ? piece.answered : piece.asked);
       for (NodeInfo next = piece.quorum.next(counted, piece.spare);
@@ -178,21 +207,15 @@ final class IndexLookup extends TimeoutWheel.Entry {
         requestTo(next, requests).pieces.add(piece);
       }
     }
-    for (Request request : requests) {
+    for (Request request : requests.values()) {
       if (!done) {
         send(request);
       }
     }
   }
 
-  private static Request requestTo(NodeInfo node, List<Request> requests) {
-    for (Request request : requests) {
-      if (request.node.hostId().equals(node.hostId())) {
-        return request;
-      }
-    }
-    requests.add(new Request(node, new ArrayList<>()));
-    return requests.getLast();
+  private static Request requestTo(NodeInfo node, Map<UUID, Request> requests) {
+    return requests.computeIfAbsent(node.hostId(), hostId -> new Request(node, new ArrayList<>()));
   }
 
   private void send(Request request) {
@@ -202,7 +225,7 @@ final class IndexLookup extends TimeoutWheel.Entry {
     long first = tokens.getFirst().first();
     RangePosition from =
         first == command.from().token() ? command.from() : RangePosition.startOf(first);
-    IndexRequest search =
+    IndexRequest ofNode =
         new IndexRequest(
             command.within(from, tokens.getLast().last(), command.limit()),
             tokens,
@@ -213,7 +236,7 @@ final class IndexLookup extends TimeoutWheel.Entry {
         Answer.of(
             candidates -> addAnswer(request, candidates),
             refusal -> handleRefusal(request, refusal.why()));
-    trace.asksIndex(node, search.command());
+    trace.asksIndex(node, ofNode.command());
     if (!replicas.isLocal(node)) {
       Internode internode = replicas.internode();
       ByteBuf message =
@@ -224,12 +247,12 @@ final class IndexLookup extends TimeoutWheel.Entry {
               new ReplicaResponse<>(node, trace, IndexRequest::readCandidates, taker),
               deadlineNanos,
               metadata.epoch());
-      search.write(message);
+      ofNode.write(message);
       internode.send(node.internode(), message);
     } else if (replicas.isStale(metadata.epoch())) {
       taker.failed(Replicas.STALE);
     } else {
-      replicas.local().search(search, taker);
+      replicas.local().search(ofNode, taker);
     }
   }
 
@@ -239,24 +262,51 @@ final class IndexLookup extends TimeoutWheel.Entry {
       return;
     }
     found.addAll(candidates.positions());
-    RangePosition end = candidates.reached();
-    if (end != null && (reached == null || end.compareTo(reached) < 0)) {
-      reached = end;
+    endAt(candidates.reached());
+    while (found.size() > KEPT_ANSWERS * command.limit()) {
+      found.pollLast();
+      endAt(found.last());
     }
     request.pieces.forEach(piece -> piece.answered.add(request.node));
     if (firstOpen() == null) {
       finish();
       Candidates all = new Candidates(List.of(), reached);
-      answer.succeeded(new Candidates(found.stream().takeWhile(all::covers).toList(), reached));
+      found.removeIf(position -> !all.covers(position));
+      if (rest != null && found.size() < search.wanted) {
+        searchOn(rest);
+      } else {
+        answer.succeeded(new Candidates(List.copyOf(found), reached));
+      }
     }
+  }
+
+  /** Records that candidates after a position may be missing. */
+  private void endAt(@Nullable RangePosition end) {
+    if (end != null && (reached == null || end.compareTo(reached) < 0)) {
+      reached = end;
+      rest = null;
+    }
+  }
+
+  /** Begins a round trip that probably finds twice the number of missing candidates. */
+  private void searchOn(RangePosition from) {
+    IndexLookup next = new IndexLookup(replicas, metadata, search, answer);
+    next.command = command.within(from, search.command.lastToken(), command.limit());
+    next.found.addAll(found);
+    next.earlierPieces = earlierPieces + pieces.size();
+    long needed =
+        found.isEmpty()
+            ? MAX_PIECES
+            : 2L * (search.wanted - found.size()) * next.earlierPieces / found.size();
+    next.start(Math.clamp(needed, FIRST_PIECES, MAX_PIECES));
   }
 
   /** Returns the first piece that needs more answers; null if there is none. */
   private @Nullable Piece firstOpen() {
-    for (Piece piece : pieces) {
-      boolean isNeeded = reached == null || piece.tokens.first() <= reached.token();
-      if (isNeeded && !piece.quorum.isReachedBy(piece.answered)) {
-        return piece;
+    for (; completePieces < pieces.size(); completePieces++) {
+      Piece piece = pieces.get(completePieces);
+      if (!piece.quorum.isReachedBy(piece.answered)) {
+        return reached == null || piece.tokens.first() <= reached.token() ? piece : null;
       }
     }
     return null;

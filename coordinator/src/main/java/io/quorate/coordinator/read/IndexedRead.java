@@ -150,9 +150,11 @@ public final class IndexedRead {
             Math.clamp(range.rowLimit(), LEAST_LIMIT, IndexCommand.MAX_LIMIT));
     IndexLookup.start(
         replicas,
-        range.table().keyspace(),
-        command,
-        context,
+        new IndexLookup.Search(
+            range.table().keyspace(),
+            command,
+            Math.min(range.rowLimit(), command.limit()),
+            context),
         Answer.of(
             candidates -> {
               lists.add(candidates, condition.index().isOfPartitions());

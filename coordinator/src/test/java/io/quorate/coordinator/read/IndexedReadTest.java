@@ -37,10 +37,14 @@ import io.quorate.sstable.row.RowReader;
 import io.quorate.sstable.row.Slice;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** If this breaks, a query through an index misses rows that a quorum has, or returns old ones. */
 class IndexedReadTest {
@@ -120,6 +124,51 @@ class IndexedReadTest {
     assertThat(nodes.messages - before).isBetween(4L, 10L);
     assertThat(rows(peer(1), QUORUM, is(V, 1))).hasSize(150).doesNotHaveDuplicates();
     assertThat(rows(peer(4), ONE, is(V, 0))).hasSize(150).doesNotHaveDuplicates();
+  }
+
+  /** Twelve nodes whose ring has about as many pieces as that of 250 nodes with 16 tokens. */
+  private void startLargeRing() throws IOException {
+    nodes =
+        new SimulatedReplicas(
+            1,
+            12,
+            new Replication.Simple(3),
+            node -> "dc",
+            node -> new SplittableRandom(node).longs(400).boxed().toList());
+    nodes.peers.forEach(peer -> peer.useIndexes(List.copyOf(INDEXES)));
+  }
+
+  @Test
+  void aRareValueInALargeRingTakesTwoRoundTrips() throws IOException {
+    startLargeRing();
+    IntStream.range(0, 3).forEach(key -> write(key, V, 5, owners(key)));
+    long before = nodes.messages;
+
+    assertThat(rows(peer(1), QUORUM, is(V, 9))).isEmpty();
+
+    assertThat(nodes.messages - before).as("requests and answers").isEqualTo(2 * 2 * 11);
+    assertThat(rows(peer(1), QUORUM, is(V, 5))).hasSize(3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {30, 300, 3_000})
+  void aLargeRingReturnsEachRowOnce(int count) throws IOException {
+    startLargeRing();
+    // The last owner lacks the row, so that the answers differ.
+    IntStream.range(0, count).forEach(key -> write(key, V, 5, Arrays.copyOf(owners(key), 2)));
+
+    assertThat(rows(peer(1), QUORUM, is(V, 5))).hasSize(count).doesNotHaveDuplicates();
+  }
+
+  /** The nodes together send more candidates than the coordinator keeps. */
+  @Test
+  void candidatesThatWereDroppedAreSearchedAgain() throws IOException {
+    nodes = start(12, 1);
+    IntStream.range(0, 1_200).forEach(key -> write(key, V, 5, owners(key)));
+    IntStream.range(0, 1_200).forEach(key -> write(key, W, key < 1_190 ? key : -1, owners(key)));
+
+    assertThat(rows(peer(1), ONE, is(V, 5))).hasSize(1_200).doesNotHaveDuplicates();
+    assertThat(rows(peer(1), ONE, is(V, 5), is(W, -1))).hasSize(10);
   }
 
   @Test
