@@ -21,6 +21,7 @@ import io.quorate.raft.SafetyChecker;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -82,13 +83,15 @@ class OwnershipStepsTest {
       throws IOException {
     byte[] first = MetadataCodec.encode(one);
     byte[] second = MetadataCodec.encode(other);
-    // The transitions are the last section: a tag, a count, the list, and the end of the record.
+    // The section of the transitions has a tag, a count and the list. That of the repair rounds
+    // follows: a tag, the number of the round, and the name of its step.
     int list = MetadataCodec.encode(cluster()).length + Integer.BYTES;
+    int end = new String(first, StandardCharsets.ISO_8859_1).indexOf("\0\4DONE") - Long.BYTES - 1;
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     DataOutputStream out = new DataOutputStream(bytes);
     out.write(second, 0, list - Integer.BYTES);
     out.writeInt(2);
-    out.write(first, list, first.length - 1 - list);
+    out.write(first, list, end - list);
     out.write(second, list, second.length - list);
     return MetadataCodec.decode(bytes.toByteArray());
   }
