@@ -225,7 +225,8 @@ final class RoundRules {
       }
     }
     fence = newest.number();
-    horizonSeconds = Math.max(0, equalSeconds - newest.marginSeconds());
+    // The margin grows with the interval of the rounds, which can change.
+horizonSeconds = Math.max(horizonSeconds, equalSeconds - newest.marginSeconds());
     leastBeforeMicros = newest.leastMicros();
     unreported = Math.max(0, unreported - 1);
     newest = newest.at(Step.COMPARING, epoch, participants);
