@@ -202,7 +202,7 @@ public final class ClusterMetadata {
   }
 
   /** Returns the nodes that own ranges, by host ID. */
-  public Collection<NodeInfo> nodes() {
+  public List<NodeInfo> nodes() {
     return owners;
   }
 

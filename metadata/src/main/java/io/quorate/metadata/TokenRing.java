@@ -1,5 +1,6 @@
 package io.quorate.metadata;
 
+import io.quorate.environment.Endpoint;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -13,6 +14,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The token ring, and the replicas that follow from it (Dynamo, SOSP 2007, sections 4.2 and 4.3). A
@@ -27,6 +29,8 @@ public final class TokenRing {
   private final Map<String, Set<String>> racksByDatacenter = new TreeMap<>();
   private final Map<String, Integer> nodesByDatacenter = new TreeMap<>();
 
+  private final Map<Endpoint, NodeInfo> nodesByAddress = new HashMap<>();
+
   private record Entry(long token, NodeInfo owner) {}
 
   public TokenRing(Collection<NodeInfo> nodes) {
@@ -40,6 +44,7 @@ public final class TokenRing {
           .computeIfAbsent(node.datacenter(), datacenter -> new LinkedHashSet<>())
           .add(node.rack());
       nodesByDatacenter.merge(node.datacenter(), 1, Integer::sum);
+      nodesByAddress.put(node.internode(), node);
     }
     entries.sort(
         Comparator.comparingLong(Entry::token).thenComparing(entry -> entry.owner.hostId()));
@@ -64,6 +69,11 @@ public final class TokenRing {
   /** Returns the node whose token ends a range. */
   public NodeInfo owner(int range) {
     return owners[range];
+  }
+
+  /** Returns the node with an address for other nodes; null if there is none. */
+  public @Nullable NodeInfo nodeAt(Endpoint internode) {
+    return nodesByAddress.get(internode);
   }
 
   /** Returns the share of all tokens that is in a range. */

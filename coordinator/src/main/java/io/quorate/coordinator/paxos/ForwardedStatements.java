@@ -114,12 +114,9 @@ public final class ForwardedStatements {
   }
 
   private String datacenterOf(Endpoint coordinator) {
-    for (NodeInfo node : ring.metadata().nodes()) {
-      if (node.internode().equals(coordinator)) {
-        return node.datacenter();
-      }
-    }
-    return replicas.localDatacenter(); // this node does not know the new one yet
+    NodeInfo node = ring.metadata().ring().nodeAt(coordinator);
+    // This node may not know a new coordinator yet.
+    return node == null ? replicas.localDatacenter() : node.datacenter();
   }
 
   /**

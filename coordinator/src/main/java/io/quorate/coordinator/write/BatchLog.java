@@ -71,6 +71,10 @@ public final class BatchLog {
   private static final int COPY_PATIENCE = 3;
 
   private final UUID hostId;
+
+  /** The candidates for a copy, in other racks and in this rack. No batch has time to ask more. */
+  private static final int MAX_CANDIDATES = 10;
+
   private final Environment environment;
   private final MetadataRing ring;
   private final Internode internode;
@@ -143,9 +147,11 @@ public final class BatchLog {
     }
     ClusterMetadata metadata = ring.metadata();
     NodeInfo self = metadata.node(hostId);
-    List<NodeInfo> others = self == null ? List.of() : others(metadata, self);
-    List<NodeInfo> candidates = self == null ? List.of() : candidates(others, self.rack());
-    if (candidates.isEmpty() && !others.isEmpty() && level != ConsistencyLevel.ANY) {
+    List<NodeInfo> candidates = self == null ? List.of() : candidates(metadata, self);
+    if (candidates.isEmpty()
+        && self != null
+        && level != ConsistencyLevel.ANY
+        && metadata.nodes().stream().anyMatch(mayStoreCopy(metadata, self))) {
       answer.failed(noOtherNode());
       return;
     }
@@ -157,29 +163,36 @@ public final class BatchLog {
     new LoggedBatch(this, internode, entry, candidates, deadlineNanos, answer, send).start();
   }
 
-  /** Returns the other nodes of this data centre, except those that are leaving. */
-  private static List<NodeInfo> others(ClusterMetadata metadata, NodeInfo self) {
+  /** Selects the other nodes of this data centre, except those that are leaving. */
+  private static Predicate<NodeInfo> mayStoreCopy(ClusterMetadata metadata, NodeInfo self) {
     SortedSet<UUID> leaving = new TreeSet<>();
     metadata.transitions().forEach(transition -> leaving.addAll(transition.leaving()));
-    return metadata.nodes().stream()
-        .filter(node -> node.datacenter().equals(self.datacenter()))
-        .filter(node -> !node.hostId().equals(self.hostId()) && !leaving.contains(node.hostId()))
-        .toList();
+    return node ->
+        node.datacenter().equals(self.datacenter())
+            && !node.hostId().equals(self.hostId())
+            && !leaving.contains(node.hostId());
   }
 
   /**
-   * Returns the live nodes that can store a copy: first the nodes of other racks, then those of
-   * this rack. The order within each group is random, but slow nodes come last.
+   * Returns live nodes that can store a copy: first nodes of other racks, then nodes of this rack.
+   * The nodes of each group and their order are random, but slow nodes come last.
    */
-  private List<NodeInfo> candidates(List<NodeInfo> others, String ownRack) {
+  private List<NodeInfo> candidates(ClusterMetadata metadata, NodeInfo self) {
+    Predicate<NodeInfo> mayStoreCopy = mayStoreCopy(metadata, self);
     List<NodeInfo> elsewhere = new ArrayList<>();
     List<NodeInfo> sameRack = new ArrayList<>();
-    long now = environment.clock().nanos();
-    for (NodeInfo node : others) {
-      if (replicas.isAlive(node.hostId())) {
-        (node.rack().equals(ownRack) ? sameRack : elsewhere).add(node);
+    List<NodeInfo> nodes = metadata.nodes();
+    int first = nodes.size() > MAX_CANDIDATES ? environment.random().nextInt(nodes.size()) : 0;
+    for (int i = 0; i < nodes.size() && elsewhere.size() < MAX_CANDIDATES; i++) {
+      NodeInfo node = nodes.get((first + i) % nodes.size());
+      List<NodeInfo> group = node.rack().equals(self.rack()) ? sameRack : elsewhere;
+      if (group.size() < MAX_CANDIDATES
+          && mayStoreCopy.test(node)
+          && replicas.isAlive(node.hostId())) {
+        group.add(node);
       }
     }
+    long now = environment.clock().nanos();
     for (List<NodeInfo> some : List.of(elsewhere, sameRack)) {
       Collections.rotate(some, some.isEmpty() ? 0 : environment.random().nextInt(some.size()));
       some.sort(Comparator.comparing(node -> internode.slowReplicas().contains(node, now)));

@@ -308,13 +308,14 @@ final class StatusApi {
     for (NodeInfo knowing : metadata.members()) {
       for (String feature : knowing.features()) {
         if (!metadata.features().contains(feature)) {
-          lacking.putIfAbsent(
+          lacking.computeIfAbsent(
               feature,
-              metadata.members().stream()
-                  .filter(node -> !node.features().contains(feature))
-                  .map(NodeInfo::internode)
-                  .sorted()
-                  .toList());
+              name ->
+                  metadata.members().stream()
+                      .filter(node -> !node.features().contains(feature))
+                      .map(NodeInfo::internode)
+                      .sorted()
+                      .toList());
         }
       }
     }

@@ -39,11 +39,12 @@ public record Overview(AdministeredNode node, Map<UUID, Heard> answers, Set<UUID
   public ClusterOverview describe() {
     ClusterMetadata metadata = node.metadata();
     Map<UUID, Double> owned = metadata.ring().shares();
+    long newestIndex = newestIndex();
     return new ClusterOverview(
         node.config().clusterName(),
         node.self().internode(),
         problems(metadata),
-        members(metadata).stream().map(info -> node(metadata, info, owned)).toList(),
+        members(metadata).stream().map(info -> node(metadata, info, owned, newestIndex)).toList(),
         tables(metadata),
         Math.max(0, tableCount() - MAX_TABLES),
         tasks(metadata),
@@ -59,7 +60,8 @@ public record Overview(AdministeredNode node, Map<UUID, Heard> answers, Set<UUID
     return heard == null ? null : heard.metrics();
   }
 
-  private NodeOverview node(ClusterMetadata metadata, NodeInfo info, Map<UUID, Double> owned) {
+  private NodeOverview node(
+      ClusterMetadata metadata, NodeInfo info, Map<UUID, Double> owned, long newestIndex) {
     Heard heard = answers.get(info.hostId());
     ReportedMetrics metrics = metricsOf(info);
     return new NodeOverview(
@@ -76,7 +78,7 @@ public record Overview(AdministeredNode node, Map<UUID, Heard> answers, Set<UUID
                 metrics.load(),
                 metrics.problems().size(),
                 metrics.tasks().size(),
-                newestIndex() - metrics.appliedIndex()),
+                newestIndex - metrics.appliedIndex()),
         owned.getOrDefault(info.hostId(), 0.0));
   }
 
