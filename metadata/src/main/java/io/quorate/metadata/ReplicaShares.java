@@ -27,6 +27,9 @@ final class ReplicaShares {
   /** When a range is split, both parts have at least this share of it. */
   private static final double SMALLEST_PIECE = 1.0 / 32;
 
+  /** The number of ranges in which a token is tried. In a larger ring, these are a sample. */
+  private static final int MAX_TRIED_RANGES = 1_024;
+
   private final int factor;
   private final int[] rackOf;
   private final int rackCount;
@@ -45,10 +48,14 @@ final class ReplicaShares {
   private final double[] held;
   private final double[] first;
 
+  /** The number of calls of {@link #best}. Each takes another sample. */
+  private int searches;
+
   // Scratch space: the result of a walk, and the changes of a try.
   private final int[] found;
   private final boolean[] rackSeen;
   private int foundCount;
+
   private final double[] changed;
   private final double[] slope;
 
@@ -271,7 +278,8 @@ final class ReplicaShares {
     double least = Double.POSITIVE_INFINITY;
     int bestRange = 0;
     double bestSize = 0;
-    for (int range = 0; range < tokens.length; range++) {
+    int stride = Math.ceilDiv(tokens.length, MAX_TRIED_RANGES);
+    for (int range = searches++ % stride; range < tokens.length; range += stride) {
       double size = tryIn(range, node, part);
       if (tried < least) {
         least = tried;

@@ -83,6 +83,14 @@ class TokenAllocationTest {
     }
   }
 
+  /** In a ring of more than 1,024 ranges, a token is tried only in a sample of them. */
+  @Test
+  void aLargeClusterIsBalancedWithinTenPercent() {
+    List<NodeInfo> nodes = cluster(135, 3, node -> "r" + node % 3);
+
+    assertThat(unevenness(nodes, held(nodes, 3))).isLessThan(1.10);
+  }
+
   /** Each of three racks stores all rows once, so nodes in a smaller rack store more. */
   @Test
   void withThreeRacksEachRackIsBalanced() {
