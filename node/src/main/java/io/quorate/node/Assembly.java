@@ -11,8 +11,10 @@ import io.quorate.coordinator.paxos.ForwardedStatements;
 import io.quorate.coordinator.paxos.PaxosBarrier;
 import io.quorate.coordinator.paxos.SerialService;
 import io.quorate.coordinator.quorum.Replicas;
+import io.quorate.coordinator.repair.FileService;
 import io.quorate.coordinator.repair.RangeFetch;
 import io.quorate.coordinator.repair.RepairService;
+import io.quorate.coordinator.repair.StreamPace;
 import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.replica.PurgeHorizon;
 import io.quorate.coordinator.replica.ReplicaService;
@@ -59,6 +61,7 @@ import io.quorate.node.metadata.VotingRight;
 import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.node.monitor.StorageWatch;
 import io.quorate.node.monitor.Tasks;
+import io.quorate.node.ownership.Cleanup;
 import io.quorate.node.ownership.Joining;
 import io.quorate.node.ownership.Rebuild;
 import io.quorate.node.ownership.StreamingFactory;
@@ -274,7 +277,10 @@ final class Assembly {
             internode,
             local,
             serial.acceptor(),
-            throttle);
+            throttle,
+            new StreamPace(
+                environment.clock(), () -> clients.requestMicros((kind, level) -> true)));
+    FileService.serve(environment.shards(), fetches, requests);
     StreamingFactory streamings = streamings(fetches);
     Transitions transitions =
         new Transitions(environment, shard, self.hostId(), ring, streamings, events);
@@ -314,6 +320,7 @@ final class Assembly {
                 counters::beginParts,
                 opened.tasks()::add),
             new DamagedRegisters(roundServices, fetches),
+            new Cleanup(environment.clock(), shard, self.hostId(), life, ring, engine),
             canaries);
 
     AdministeredNode node =
@@ -402,7 +409,13 @@ final class Assembly {
         engine,
         fetches,
         config.dataDirectory(),
-        table -> ring.metadata().table(table) != null,
+        self.hostId(),
+        ring::metadata,
+        // A restore to a point in time needs all rows since the last snapshot in the archive.
+        // A joining node has no snapshot yet.
+        () ->
+            config.commitLogArchiveDirectory() == null
+                || ring.metadata().node(self.hostId()) == null,
         table -> isDurable(ring.metadata(), table),
         environment.background().serial("streaming"),
         opened.tasks()::add);

@@ -124,6 +124,7 @@ public final class Node {
               purgeHorizon,
               watch.reports());
       engine.maintenance().configure(config.compaction());
+      engine.transfers().configure(config.transferSizes());
       // The first requests would wait for both, and time out on a busy machine.
       if (!config.isWitness()) {
         environment.background().inParallel(List.of(engine::prepareFirstWrite, Rehearsal::parse));

@@ -307,12 +307,6 @@ public final class RunningNode {
       }
     }
 
-    /** Cleanups that were started earlier would delete rows that this node is about to own. */
-    @Override
-    public void beforeStep() {
-      node.tasks().cancelAll(StorageTask.Kind.CLEANUP);
-    }
-
     /** Hands this node's vote, batches and hints over to other nodes. */
     @Override
     public void beforeLeaving(Runnable then) {

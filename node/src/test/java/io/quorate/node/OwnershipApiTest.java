@@ -112,7 +112,7 @@ class OwnershipApiTest {
             return isChanging(1);
           });
       refused(4, "/v1/decommission", "another change of ownership is under way");
-      refused(1, "/v1/cleanup?keyspace=app", "ownership is changing");
+
       assertThat(ask("GET", 1, "/v1/transition").body()).contains("\"status\":\"DOWN\"");
       assertThat(ask("GET", 1, "/v1/status").body()).contains("\"state\":\"LEAVING\"");
       refused(1, "/v1/transition/skip?node=" + SUBNET + ".3", "cancel the change");

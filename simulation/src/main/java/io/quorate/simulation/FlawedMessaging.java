@@ -12,6 +12,7 @@ import io.quorate.metadata.Transition;
 import io.quorate.node.RunningNode;
 import io.quorate.sstable.row.Mutation;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -31,6 +32,7 @@ final class FlawedMessaging implements Messaging {
   private static final int READ_RANGE = 4;
   private static final int HINT = 8;
   private static final int READ_REGISTERS = 14;
+  private static final int OFFER_FILES = 32;
   private static final int ID_AT = 2;
   private static final int EPOCH_AT = 10;
   private static final int REQUEST_HEADER_BYTES = 22;
@@ -110,6 +112,12 @@ final class FlawedMessaging implements Messaging {
       int verb = message.getByte(1);
       if (flaw == Flaw.FETCHES_NOTHING && verb == READ_RANGE) {
         answer(to, message, new byte[5]); // an end of range without partitions
+        message.release();
+        return;
+      }
+      if (flaw == Flaw.FETCHES_NOTHING && verb == OFFER_FILES) {
+        // All tokens have to be fetched as rows.
+        answer(to, message, ByteBuffer.allocate(24).putLong(8, Long.MAX_VALUE).array());
         message.release();
         return;
       }

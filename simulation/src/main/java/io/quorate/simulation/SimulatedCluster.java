@@ -20,6 +20,7 @@ import io.quorate.node.state.NodeState;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.maintenance.CompactionOptions;
 import io.quorate.sstable.row.RowSizes;
+import io.quorate.sstable.transfer.TransferSizes;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -45,6 +46,7 @@ public final class SimulatedCluster {
   private static final int COMMIT_LOG_SEGMENT_BYTES = 256 << 10;
 
   private RowSizes rowSizes;
+  private TransferSizes transferSizes;
 
   private final SimulatedWorld world;
   private final List<SimulatedHost> hosts = new ArrayList<>();
@@ -85,6 +87,9 @@ public final class SimulatedCluster {
   public SimulatedCluster(SimulatedWorld world, int nodeCount) {
     // With odd seeds, a row of a few cells is stored in pieces and read in parts.
     this.rowSizes = world.seed() % 2 == 0 ? RowSizes.DEFAULT : new RowSizes(48, 24, 64, 1 << 20);
+    // With most seeds, even a few rows are streamed as files, in several parts and chunks.
+    this.transferSizes =
+        world.seed() % 5 == 0 ? TransferSizes.DEFAULT : new TransferSizes(0, 64 << 10, 2 << 10);
     this.world = world;
     int voterCount = nodeCount >= 5 ? 5 : Math.min(3, nodeCount);
     for (int i = 1; i <= nodeCount; i++) {
@@ -193,6 +198,11 @@ public final class SimulatedCluster {
   /** Sets the sizes at which nodes that start from now on split rows. */
   public void setRowSizes(RowSizes sizes) {
     rowSizes = sizes;
+  }
+
+  /** Sets the sizes by which nodes that start from now on stream files. */
+  public void setTransferSizes(TransferSizes sizes) {
+    transferSizes = sizes;
   }
 
   /** Sets the age at which memtables are flushed. Call this before a node starts. */
@@ -326,6 +336,7 @@ public final class SimulatedCluster {
         memtableMaxAgeMillis,
         BYTES,
         rowSizes,
+        transferSizes,
         CompactionOptions.DEFAULT,
         RequestLimits.ofHeap(4 * BYTES),
         2_000,

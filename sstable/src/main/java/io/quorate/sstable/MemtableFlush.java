@@ -9,6 +9,7 @@ import io.quorate.sstable.memtable.Memtable;
 import io.quorate.sstable.table.StorageEvents;
 import io.quorate.sstable.table.Table;
 import io.quorate.sstable.table.TableFiles;
+import io.quorate.sstable.transfer.FileTransfers;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -19,7 +20,9 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Safe for concurrent use.
  */
-final class MemtableFlush {
+final class MemtableFlush implements FileTransfers.Flushes {
   /** The largest number of rows in a step. They take about two milliseconds. */
   private static final int MOST_STEP_ROWS = 4_096;
 
@@ -131,8 +134,19 @@ final class MemtableFlush {
     return failure;
   }
 
-  /** Flushes the memtables of a table. */
-  void flushTable(UUID tableId, Answer<Done, IOException> answer) {
+  @Override
+  public void memtableBytes(UUID tableId, LongConsumer answer) {
+    AtomicLong bytes = new AtomicLong();
+    shards.onEach(
+        shard -> {
+          TableShard table = shard.table(tableId);
+          bytes.addAndGet(table == null ? 0 : table.memoryBytes());
+        },
+        () -> answer.accept(bytes.get()));
+  }
+
+  @Override
+  public void flushTable(UUID tableId, Answer<Done, IOException> answer) {
     flushChosen(shard -> Stream.ofNullable(shard.table(tableId)).toList(), answer);
   }
 
@@ -213,7 +227,8 @@ final class MemtableFlush {
   }
 
   /** Runs a task on the flush thread after all flushes that have begun. */
-  void runAfterFlushes(Runnable task) {
+  @Override
+  public void runAfterFlushes(Runnable task) {
     thread.execute(() -> run(new Work(null, task)));
   }
 

@@ -23,6 +23,7 @@ import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.Partitioner;
 import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.row.RowSizes;
+import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.table.Arrivals;
 import io.quorate.sstable.table.PurgeLimit;
 import io.quorate.sstable.table.PurgeRule;
@@ -36,11 +37,14 @@ import io.quorate.sstable.table.TableManifest;
 import io.quorate.sstable.table.TableSettings;
 import io.quorate.sstable.table.Truncations;
 import io.quorate.sstable.table.Version;
+import io.quorate.sstable.transfer.FileTransfers;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 /**
  * The front of the storage engine of one node: writes, reads, and the life of tables.
@@ -80,6 +84,7 @@ public final class StorageEngine {
   private final Compaction compaction;
   private final MemtableFlush flush;
   private final Snapshots snapshots;
+  private final FileTransfers transfers;
   private final CommitLog commitLog;
   private final EngineStatus status;
   private final RepairState repairState;
@@ -121,6 +126,7 @@ public final class StorageEngine {
             directory.resolve("snapshots"),
             events);
 
+    transfers = new FileTransfers(environment, files, flush, compaction);
     Recovery recovery = new Recovery(environment, directory, options, events, files);
     recovery.openTables();
     Recovery.Outcome recovered = recovery.replayLog();
@@ -407,14 +413,10 @@ public final class StorageEngine {
         return;
       }
       files.truncations().forget(tableId);
+      Runnable drop = () -> flush.runAfterFlushes(() -> drop(table, answer));
       shards.onEach(
           shard -> shard.removeTable(tableId),
-          () ->
-              compaction.stop(
-                  table,
-                  () ->
-                      // After the flushes that have begun.
-                      flush.runAfterFlushes(() -> drop(table, answer))));
+          () -> transfers.stop(table, () -> compaction.stop(table, drop)));
     });
   }
 
@@ -490,6 +492,33 @@ public final class StorageEngine {
     return snapshots;
   }
 
+  /** The SSTables that leave for other nodes, and those that arrive. */
+  public FileTransfers transfers() {
+    return transfers;
+  }
+
+  /**
+   * Tells whether a table has rows or tombstones in some ranges. It reads about one block of each
+   * SSTable for each range that the SSTable spans.
+   */
+  public void hasEntriesIn(UUID tableId, List<TokenRange> ranges, Consumer<Boolean> answer) {
+    AtomicBoolean isInMemory = new AtomicBoolean();
+    Runnable searchFiles =
+        () -> {
+          Table table = files.tables().get(tableId);
+          answer.accept(
+              isInMemory.get() || (table != null && !files.withEntriesIn(table, ranges).isEmpty()));
+        };
+    shards.onEach(
+        shard -> {
+          TableShard memtables = shard.table(tableId);
+          if (memtables != null && memtables.hasEntriesIn(ranges)) {
+            isInMemory.set(true);
+          }
+        },
+        () -> files.execute(searchFiles));
+  }
+
   public RepairState repairState() {
     return repairState;
   }
@@ -514,7 +543,8 @@ public final class StorageEngine {
     // After the flushes: without tables, their end would release segments that are still needed.
     Runnable forget = () -> shards.onEach(EngineShard::forgetTables, last);
     Runnable afterLog = () -> flush.stop(forget);
-    shards.drainLog(() -> compaction.stop(null, () -> commitLog.close(afterLog)));
+    Runnable afterTransfers = () -> compaction.stop(null, () -> commitLog.close(afterLog));
+    shards.drainLog(() -> transfers.stop(null, afterTransfers));
   }
 
   private void closeFiles(Runnable done) {

@@ -4,6 +4,7 @@ import io.quorate.sstable.commitlog.LogAppender;
 import io.quorate.sstable.memtable.Memtable;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.RowSizes;
+import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.table.Table;
 import io.quorate.sstable.table.TableCounters;
 import java.util.ArrayList;
@@ -72,6 +73,12 @@ final class TableShard {
       bytes += memtable.memoryBytes();
     }
     return bytes;
+  }
+
+  /** Returns whether the memtables have an entry in some ranges. */
+  boolean hasEntriesIn(List<TokenRange> ranges) {
+    return active.hasEntriesIn(ranges)
+        || frozen.stream().anyMatch(memtable -> memtable.hasEntriesIn(ranges));
   }
 
   /** The first segment of the commit log that holds writes of these memtables. */

@@ -22,6 +22,7 @@ import io.quorate.sstable.row.RandomFragments;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.RowKeys;
 import io.quorate.sstable.row.RowSizes;
+import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.table.ReadFailure;
 import io.quorate.sstable.table.StorageTask;
 import io.quorate.sstable.table.TableSettings;
@@ -39,6 +40,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** If this breaks, a query through an index misses rows, or reads far more than it returns. */
 class SecondaryIndexTest {
@@ -254,6 +256,36 @@ class SecondaryIndexTest {
     fixture.reopen();
     use(List.of(OF_ROWS));
     assertThatScrubRecoversAll();
+  }
+
+  /** A cleanup makes the same slices as streaming does. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2, 3, 4, 5})
+  void aSliceHasThePostingsOfItsRowsAndNoOthers(int seed) throws IOException {
+    start(256 << 10, ReadEffort.DEFAULT);
+    use(BOTH);
+    for (int i = 0; i < 2_000; i++) {
+      put("key" + i / 4, i % 4 - 1, i % 90 + ".");
+    }
+    flush();
+    fixture.succeed(done -> fixture.engine.maintenance().compact(TABLE, done));
+
+    long[] bounds = new Random(seed).longs(4).sorted().toArray();
+    long last = seed == 0 ? bounds[0] + (1L << 58) : bounds[1]; // too few rows for blocks
+    List<TokenRange> owned =
+        List.of(
+            new TokenRange(bounds[0], last), new TokenRange(bounds[2], bounds[seed == 0 ? 2 : 3]));
+    fixture.succeed(done -> fixture.engine.maintenance().cleanup(TABLE, () -> owned, done));
+    words.keySet().removeIf(position -> !TokenRange.anyContains(owned, position.token()));
+
+    assertThat(isBuilt()).isTrue();
+    fixture.succeed(done -> fixture.engine.maintenance().verify(TABLE, done));
+    for (SecondaryIndex index : BOTH) {
+      for (int word = 0; word < 90; word++) {
+        assertThat(search(index, TermRange.of(bytes(word + ".")), 7))
+            .isEqualTo(matching(index, (word + ".")::equals));
+      }
+    }
   }
 
   private Path oneFileWithSeveralSegments() throws IOException {

@@ -362,7 +362,7 @@ class SetAsideTest {
     assertThat(faults).isZero();
     assertThat(node.engine.maintenance().stats().completed()).isPositive();
     assertThat(problems()).contains("compaction is paused", "injected");
-    assertThat(node.fail(done -> node.engine.maintenance().cleanup(TABLE, List.of(), done)))
+    assertThat(node.fail(done -> node.engine.maintenance().cleanup(TABLE, List::of, done)))
         .hasMessageContaining("are set aside");
     failOn(key -> false);
     assertThat(node.value(BAD)).isEqualTo("acknowledged");

@@ -86,6 +86,7 @@ class ArchitectureTest {
           "io.quorate.sstable.compaction",
           "io.quorate.sstable.table",
           "io.quorate.sstable.maintenance",
+          "io.quorate.sstable.transfer",
           "io.quorate.sstable");
 
   /** The packages of the coordinator, in the same order. */
@@ -159,7 +160,12 @@ class ArchitectureTest {
           "io.quorate.sstable.maintenance.SnapshotExport",
           "io.quorate.sstable.maintenance.SnapshotImport",
           "io.quorate.sstable.maintenance.SnapshotManifest",
-          "io.quorate.sstable.maintenance.Snapshots");
+          "io.quorate.sstable.maintenance.Snapshots",
+          "io.quorate.sstable.transfer.Chunk",
+          "io.quorate.sstable.transfer.FileTransfers",
+          "io.quorate.sstable.transfer.IncomingFiles",
+          "io.quorate.sstable.transfer.Offer",
+          "io.quorate.sstable.transfer.TransferSizes");
 
   /** Classes and methods that access clocks, threads, sockets, files or randomness. */
   private static final Set<String> WORLD =

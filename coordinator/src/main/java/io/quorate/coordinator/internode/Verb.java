@@ -25,7 +25,10 @@ public enum Verb {
   CLOCK(21),
   METRICS(22),
   CANARY(23),
-  SEARCH_INDEX(25);
+  SEARCH_INDEX(25),
+  OFFER_FILES(32),
+  READ_FILES(33),
+  RELEASE_FILES(34);
 
   private static final @Nullable Verb[] BY_CODE = new Verb[64];
 

@@ -35,12 +35,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies a token range of one table from another node to this one. Reads pages of rows and
- * tombstones by range reads and applies them as writes. The next page is requested only when the
- * previous one has been applied, which bounds memory, and within the rate limit. Applying a page
- * twice has no effect, so a fetch can restart at any position that was reported. A node that has
- * most of the rows can write only those that it lacks, which saves disk space. Partitions for which
- * the memtables have no room are applied again after a pause, without the rest of their page.
+ * Copies a token range of one table from another node to this one, row by row. It serves where a
+ * {@link FileFetch} does not: for registers, for refills, and for few or missing rows.
+ *
+ * <p>Reads pages of rows and tombstones by range reads and applies them as writes. The next page is
+ * requested only when the previous one has been applied, which bounds memory, and within the rate
+ * limit. Applying a page twice has no effect, so a fetch can restart at any position that was
+ * reported. A node that has most of the rows can write only those that it lacks, which saves disk
+ * space. Partitions for which the memtables have no room are applied again after a pause, without
+ * the rest of their page.
  *
  * <p>Owned by the shard on which it was started.
  */
@@ -97,7 +100,13 @@ public final class RangeFetch {
       Internode internode,
       LocalReplica local,
       Acceptor acceptor,
-      Throttle throttle) {}
+      Throttle throttle,
+      StreamPace pace) {
+    /** Pays for fetched bytes. Returns the pause before the next request. */
+    long pauseNanos(long bytes) {
+      return Math.max(throttle.pauseNanos(bytes), pace.pauseNanos(bytes));
+    }
+  }
 
   private final Clock clock;
   private final Shard shard;
@@ -109,7 +118,7 @@ public final class RangeFetch {
   private final boolean ofRegisters;
   private final boolean onlyMissing;
   private final long lastToken;
-  private final Throttle throttle;
+  private final Services node;
   private final Listener listener;
   private final Backoff backoff;
   private List<UUID> registerTables;
@@ -147,7 +156,7 @@ public final class RangeFetch {
     this.ofRegisters = ofRegisters;
     this.onlyMissing = onlyMissing;
     this.lastToken = lastToken;
-    this.throttle = node.throttle;
+    this.node = node;
     this.listener = listener;
     this.backoff = Backoff.afterRefusal(node.random);
   }
@@ -367,7 +376,7 @@ public final class RangeFetch {
     listener.reached(next == null ? RangePosition.startOf(lastToken) : next, bytes);
     // The last page is paid for, too. Otherwise many small fetches would have no limit.
     Runnable then = next == null ? this::end : () -> start(next);
-    long pause = throttle.pauseNanos(bytes);
+    long pause = node.pauseNanos(bytes);
     if (pause > 0) {
       shard.schedule(pause, then);
     } else {

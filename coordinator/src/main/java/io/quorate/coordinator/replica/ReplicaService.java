@@ -143,19 +143,31 @@ public final class ReplicaService {
   }
 
   private void search(long epoch, long deadline, IndexRequest request, Reply reply) {
-    UUID table = request.command().tableId();
     Runnable search =
+        () -> local.search(request, new Encoded<>(reply, IndexRequest::writeCandidates));
+    runWhenOwned(request.command().tableId(), request.owned(), epoch, deadline, reply, search);
+  }
+
+  /** Runs a request if this node owns some ranges of a table that is in the schema. */
+  public void runWhenOwned(
+      UUID table,
+      List<TokenRange> ranges,
+      long epoch,
+      long deadlineNanos,
+      Reply reply,
+      Runnable request) {
+    Runnable checked =
         () -> {
           boolean isCurrent = epoch == ring.metadata().epoch();
-          for (TokenRange range : isCurrent ? List.<TokenRange>of() : request.owned()) {
+          for (TokenRange range : isCurrent ? List.<TokenRange>of() : ranges) {
             if (!isOwnedElseRefuse(
                 new Target(table, range.first(), range.last(), 0, false), epoch, reply)) {
               return;
             }
           }
-          local.search(request, new Encoded<>(reply, IndexRequest::writeCandidates));
+          request.run();
         };
-    whenApplied(epoch, deadline, request.owned().size(), reply, search);
+    whenApplied(epoch, deadlineNanos, ranges.size(), reply, checked);
   }
 
   /** Runs a request if this node owns all its tokens. */

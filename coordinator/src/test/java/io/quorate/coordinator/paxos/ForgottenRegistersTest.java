@@ -8,9 +8,11 @@ import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.paxos.PaxosRequest.Accept;
 import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.repair.RangeFetch;
+import io.quorate.coordinator.repair.StreamPace;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
+import io.quorate.environment.Histogram;
 import io.quorate.environment.Throttle;
 import io.quorate.environment.simulated.RecordedAnswer;
 import io.quorate.metadata.MetadataChange;
@@ -195,7 +197,8 @@ class ForgottenRegistersTest {
                     next.internode,
                     next.local,
                     next.serial.acceptor(),
-                    new Throttle(next.environment.clock(), 0)),
+                    new Throttle(next.environment.clock(), 0),
+                    new StreamPace(next.environment.clock(), () -> Histogram.EMPTY)),
                 old.info,
                 tables.getFirst(),
                 true,

@@ -15,6 +15,7 @@ import io.quorate.node.api.TaskAnswers.Task;
 import io.quorate.node.api.TaskAnswers.Work;
 import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.node.monitor.Tasks;
+import io.quorate.node.ownership.Cleanup;
 import io.quorate.sstable.maintenance.CompactionOptions;
 import io.quorate.sstable.maintenance.Maintenance;
 import io.quorate.sstable.row.TokenRange;
@@ -26,6 +27,7 @@ import java.util.Locale;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Compaction and other tasks on SSTables.
@@ -155,19 +157,14 @@ final class MaintenanceApi {
     return limit();
   }
 
-  /** Returns the token ranges of which this node is a replica. */
-  private List<TokenRange> owned(String keyspace) {
+  /** Returns the source of the tokens whose rows this node keeps. */
+  private Supplier<List<TokenRange>> owned(String keyspace) {
     ClusterMetadata metadata = node.metadata();
     UUID self = node.hostId();
     if (metadata.node(self) == null || !node.life().isNormal()) {
       throw new IllegalArgumentException("this node has not joined the ring");
     }
-    if (metadata.isChanging()) {
-      // A cleanup would delete rows that this node is about to own.
-      throw new IllegalArgumentException(
-          "ownership is changing (see 'nodetool cluster status'): run cleanup afterwards");
-    }
-    return metadata.ownedTokens(self, keyspace);
+    return () -> Cleanup.keptTokens(node.metadata(), self, keyspace);
   }
 
   private interface Action {

@@ -8,6 +8,7 @@ import io.quorate.node.metadata.VoterPolicy;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.maintenance.CompactionOptions;
 import io.quorate.sstable.row.RowSizes;
+import io.quorate.sstable.transfer.TransferSizes;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -242,6 +243,7 @@ public final class ConfigFile {
         values.number("memtable_max_age_ms", 3_600_000, 1_000, 604_800_000),
         values.number("block_cache_bytes", machine.blockCacheBytes(), 1 << 20, Long.MAX_VALUE),
         RowSizes.DEFAULT,
+        TransferSizes.DEFAULT,
         compaction(cores),
         requestLimits(heapBytes),
         values.number("read_request_timeout_ms", 5_000, 10, 3_600_000),

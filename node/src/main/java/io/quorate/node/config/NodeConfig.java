@@ -5,6 +5,7 @@ import io.quorate.node.metadata.VoterPolicy;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.maintenance.CompactionOptions;
 import io.quorate.sstable.row.RowSizes;
+import io.quorate.sstable.transfer.TransferSizes;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param memtableMaxAgeMillis age at which memtables are flushed, so that old segments can be
  *     deleted
  * @param rowSizes the sizes at which rows are split; not a setting, but small in simulations
+ * @param transferSizes the sizes by which streaming divides its work; no setting either
  * @param slowQueryMillis duration from which requests are logged as slow; 0 for none
  * @param canaryIntervalMillis pause between two rows that test the cluster; 0 for none
  * @param repairIntervalMillis pause between two repair rounds, which make the replicas equal
@@ -67,6 +69,7 @@ public record NodeConfig(
     long memtableMaxAgeMillis,
     long blockCacheBytes,
     RowSizes rowSizes,
+    TransferSizes transferSizes,
     CompactionOptions compaction,
     RequestLimits requestLimits,
     long readTimeoutMillis,

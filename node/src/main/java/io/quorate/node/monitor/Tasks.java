@@ -77,15 +77,6 @@ public final class Tasks {
     sweptNanos = clock.nanos();
   }
 
-  /** Cancels the running tasks of a kind. */
-  public void cancelAll(StorageTask.Kind kind) {
-    for (Task task : all()) {
-      if (task.work().kind() == kind && !task.isOver()) {
-        task.work().cancel();
-      }
-    }
-  }
-
   /** Returns all known tasks, oldest first. */
   public List<Task> all() {
     return locked(() -> List.copyOf(tasks.values()));

@@ -1,5 +1,6 @@
 package io.quorate.node.ownership;
 
+import io.quorate.coordinator.repair.FileFetch;
 import io.quorate.coordinator.repair.RangeFetch;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.Randomness;
@@ -11,6 +12,7 @@ import io.quorate.metadata.Receivers.Fetch;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.metadata.Transition;
 import io.quorate.sstable.row.RangePosition;
+import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.table.StorageTask;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -18,22 +20,27 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches the rows that this node will own from their current owners. The work is split into pieces
- * of one range of one table from one source, a few of which run concurrently. A piece that fails
- * continues after a pause. Completed pieces are recorded in a {@link StreamingLog}, so that they
- * survive a restart.
+ * Fetches the rows that this node will own from their current owners. The work is split into
+ * <em>pieces</em>: one range of one table from one source. The pieces of the same table and source
+ * are fetched together, as files, part by part ({@link FileFetch}). A few such fetches run
+ * concurrently, and one that fails continues after a pause. The fetched tokens are recorded in a
+ * {@link StreamingLog}, so a restart repeats only the parts that were on their way.
  *
- * <p>A piece is recorded when its rows are durable. Some tables do not use the commit log, or sync
- * it only periodically. Such a table is flushed once a minute, and its pieces are recorded after
- * the flush. At the end all tables are flushed.
+ * <p>Some pieces are fetched as rows instead ({@link RangeFetch}), and recorded when their rows are
+ * durable. Some tables do not use the commit log, or sync it only periodically. Such a table is
+ * flushed once a minute, and its pieces are recorded after the flush. At the end all tables are
+ * flushed.
  *
  * <p>The registers of conditional updates are fetched before the rows. A register tells which
  * updates its node has applied; so the rows that are fetched later have these updates. In the other
@@ -44,11 +51,16 @@ import org.slf4j.LoggerFactory;
 public final class Streaming {
   private static final Logger log = LoggerFactory.getLogger(Streaming.class);
 
-  /** Number of pieces that are fetched concurrently. */
+  /** Number of fetches that run concurrently. */
   static final int CONCURRENCY = 2;
 
   /** Time between two flushes of a table. A restart repeats at most the pieces of this time. */
   static final long FLUSH_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  /** The registers come first. The pieces of a fetch are in the order of their tokens. */
+  private static final Comparator<Piece> ORDER =
+      Comparator.comparing((Piece piece) -> !piece.ofRegisters())
+          .thenComparingLong(Piece::firstToken);
 
   /**
    * One range from one source: the rows of one table, or the registers of conditional updates. The
@@ -73,10 +85,21 @@ public final class Streaming {
       return new Piece(source, keyspace, others, ofRegisters, firstToken, lastToken, onlyMissing);
     }
 
-    /** Returns a name that identifies the piece across restarts. */
-    String name() {
-      String what = ofRegisters ? "registers of " + keyspace : table().toString();
-      return source.hostId() + " " + firstToken + " " + lastToken + " " + what;
+    TokenRange tokens() {
+      return new TokenRange(firstToken, lastToken);
+    }
+
+    Piece within(long first, long last) {
+      return new Piece(source, keyspace, tables, ofRegisters, first, last, onlyMissing);
+    }
+
+    /** Returns a name for the data of the piece, whatever its source and its tokens. */
+    String content() {
+      return ofRegisters ? "registers of " + keyspace : table().toString();
+    }
+
+    StreamingLog.Entry entry() {
+      return new StreamingLog.Entry(source.hostId(), tokens(), content());
     }
   }
 
@@ -92,20 +115,30 @@ public final class Streaming {
     }
   }
 
-  /** The fetch of one piece; see {@link RangeFetch}. */
-  interface PieceFetch {
-    void start(RangePosition from);
-
-    void stop();
-  }
-
-  /** Creates the fetch of one piece. */
+  /** Starts fetches. Each method returns the action that stops its fetch. */
   interface Fetches {
-    PieceFetch fetch(Piece piece, RangeFetch.Listener listener);
+    Runnable rows(Piece piece, RangePosition from, RangeFetch.Listener listener);
+
+    /**
+     * @param pieces of one table and one source, in the order of their tokens
+     * @param failures see {@link FileFetch#start}
+     */
+    Runnable files(List<Piece> pieces, int failures, FileFetch.Listener listener);
   }
 
   /** The tables of this node, which receive the rows. */
   interface Tables {
+    /**
+     * Makes the tables ready for a fetch.
+     *
+     * @param untouched the tokens of which nothing was fetched so far
+     * @param then runs on the shard, unless {@code isStopped} becomes true
+     */
+    void prepare(List<Piece> untouched, BooleanSupplier isStopped, Runnable then);
+
+    /** Returns whether this node takes files. Otherwise all rows must pass its commit log. */
+    boolean takeFiles();
+
     /** Returns whether a table still exists; dropped tables are skipped. */
     boolean exists(UUID table);
 
@@ -129,17 +162,14 @@ public final class Streaming {
   private final StreamingLog doneLog;
   private final Runnable finished;
   private final StorageTask task;
-  private final ArrayDeque<Piece> waiting = new ArrayDeque<>();
-  private final List<PieceFetch> running = new ArrayList<>();
+  private final ArrayDeque<Fetching> waiting = new ArrayDeque<>();
+  private final List<Fetching> running = new ArrayList<>();
   private final Backoff backoff;
 
-  /** The names of completed pieces whose rows may not be durable yet, by table. */
-  private final Map<UUID, List<String>> unflushed = new HashMap<>();
+  /** The completed pieces whose rows may not be durable yet, by table. */
+  private final Map<UUID, List<StreamingLog.Entry>> unflushed = new HashMap<>();
 
   private final int pieces;
-
-  /** The pieces that were started and are not complete. */
-  private int active;
 
   /** The pieces with registers that are not complete. */
   private int openRegisters;
@@ -168,15 +198,43 @@ public final class Streaming {
     this.finished = finished;
     this.task = task;
     this.backoff = Backoff.afterFailure(random);
-    Set<String> done = doneLog.done();
-    all.stream()
-        .filter(piece -> done.isEmpty() || !done.contains(piece.name()))
-        .sorted(Comparator.comparing(piece -> !piece.ofRegisters()))
-        .forEach(waiting::add);
-    openRegisters = (int) waiting.stream().filter(Piece::ofRegisters).count();
+    List<Piece> left = all.stream().flatMap(this::remainder).toList();
+    Map<List<UUID>, Fetching> byTableAndSource = new HashMap<>();
+    for (Piece piece : left.stream().sorted(ORDER).toList()) {
+      if (piece.ofRegisters() || piece.onlyMissing() || !tables.takeFiles()) {
+        newFetching(false).left.add(piece);
+      } else {
+        byTableAndSource
+            .computeIfAbsent(
+                List.of(piece.table(), piece.source().hostId()), key -> newFetching(true))
+            .left
+            .add(piece);
+      }
+    }
+    this.openRegisters = (int) left.stream().filter(Piece::ofRegisters).count();
     this.pieces = all.size();
-    this.donePieces = pieces - waiting.size();
+    this.donePieces = pieces - left.size();
     this.progress = new Progress(donePieces, pieces, 0, null);
+  }
+
+  /**
+   * Returns a piece without the tokens at its start that were fetched before; nothing if all were.
+   */
+  private Stream<Piece> remainder(Piece piece) {
+    return without(piece, doneLog.tokens(piece.content(), piece.source().hostId()::equals))
+        .limit(1)
+        .map(first -> piece.within(first.firstToken(), piece.lastToken()));
+  }
+
+  private static Stream<Piece> without(Piece piece, List<TokenRange> tokens) {
+    return TokenRange.intersection(List.of(piece.tokens()), TokenRange.complement(tokens)).stream()
+        .map(range -> piece.within(range.first(), range.last()));
+  }
+
+  private Fetching newFetching(boolean takesFiles) {
+    Fetching added = new Fetching(takesFiles);
+    waiting.add(added);
+    return added;
   }
 
   /** Returns the pieces that a node has to fetch for a transition. */
@@ -224,7 +282,12 @@ public final class Streaming {
 
   void start() {
     task.begin(0);
-    startNext();
+    List<Piece> untouched =
+        waiting.stream()
+            .flatMap(fetching -> fetching.left.stream())
+            .flatMap(piece -> without(piece, doneLog.tokens(piece.content(), source -> true)))
+            .toList();
+    tables.prepare(untouched, () -> stopped, this::startNext);
   }
 
   /** Safe for concurrent use. */
@@ -247,109 +310,158 @@ public final class Streaming {
       task.end(StorageTask.State.CANCELLED, why);
     }
     stopped = true;
-    running.forEach(PieceFetch::stop);
+    running.forEach(fetching -> fetching.stop.run());
     running.clear();
   }
 
   private void startNext() {
     while (!stopped
-        && active < CONCURRENCY
+        && running.size() < CONCURRENCY
         && !waiting.isEmpty()
-        && (openRegisters == 0 || waiting.getFirst().ofRegisters())) {
-      active++;
-      Piece piece = waiting.removeFirst();
-      fetchOrSkip(piece, RangePosition.startOf(piece.firstToken()));
+        && (openRegisters == 0 || waiting.getFirst().left.getFirst().ofRegisters())) {
+      Fetching next = waiting.removeFirst();
+      running.add(next);
+      next.proceed();
     }
     if (!stopped && donePieces == pieces) {
       end();
     }
   }
 
-  private void fetchOrSkip(Piece piece, RangePosition from) {
-    List<UUID> existing = piece.tables().stream().filter(tables::exists).toList();
-    if (existing.isEmpty()) {
-      countDone(piece);
-      return;
+  /** The fetch of a piece as rows, or that of the pieces of one table from one source. */
+  private final class Fetching implements RangeFetch.Listener, FileFetch.Listener {
+    /** The pieces that are not complete. The first one has lost the tokens that were fetched. */
+    private final ArrayDeque<Piece> left = new ArrayDeque<>();
+
+    /** The tokens up to this one are fetched as rows; null if none are. */
+    private @Nullable Long lastRowToken;
+
+    /** The position of a fetch of rows within the first piece; null at its start. */
+    private @Nullable RangePosition reached;
+
+    private int failures;
+    private Runnable stop = () -> {};
+
+    Fetching(boolean takesFiles) {
+      lastRowToken = takesFiles ? null : Long.MAX_VALUE;
     }
-    Fetching fetching = new Fetching(piece, from);
-    fetching.fetch = fetches.fetch(piece.with(existing), fetching);
-    running.add(fetching.fetch);
-    fetching.fetch.start(from);
-  }
 
-  private void countDone(Piece piece) {
-    active--;
-    openRegisters -= piece.ofRegisters() ? 1 : 0;
-    donePieces++;
-    progress = new Progress(donePieces, pieces, progress.bytes(), null);
-  }
+    /** Starts the next request, or leaves the running fetches if nothing is left. */
+    void proceed() {
+      while (!left.isEmpty() && left.getFirst().tables().stream().noneMatch(tables::exists)) {
+        countDone(left.removeFirst());
+      }
+      if (left.isEmpty()) {
+        running.remove(this);
+      } else if (lastRowToken == null || lastRowToken < left.getFirst().firstToken()) {
+        stop = fetches.files(List.copyOf(left), failures, this);
+      } else {
+        Piece piece = rowPiece();
+        stop =
+            fetches.rows(
+                piece.with(piece.tables().stream().filter(tables::exists).toList()),
+                reached == null ? RangePosition.startOf(piece.firstToken()) : reached,
+                this);
+      }
+    }
 
-  private final class Fetching implements RangeFetch.Listener {
-    private final Piece piece;
-    private RangePosition reached;
-    private @Nullable PieceFetch fetch;
+    private Piece rowPiece() {
+      Piece first = left.getFirst();
+      long last = Math.min(first.lastToken(), Objects.requireNonNull(lastRowToken));
+      return first.within(first.firstToken(), last);
+    }
 
-    Fetching(Piece piece, RangePosition from) {
-      this.piece = piece;
-      this.reached = from;
+    private void resume() {
+      if (!stopped) {
+        proceed();
+        startNext();
+      }
+    }
+
+    /** Takes the tokens up to a certain one from the pieces, and continues with the others. */
+    private void fetched(long lastToken, Consumer<Piece> record) {
+      while (!left.isEmpty() && left.getFirst().firstToken() <= lastToken) {
+        Piece piece = left.removeFirst();
+        record.accept(piece.within(piece.firstToken(), Math.min(piece.lastToken(), lastToken)));
+        if (piece.lastToken() <= lastToken) {
+          countDone(piece);
+        } else {
+          left.addFirst(piece.within(lastToken + 1, piece.lastToken()));
+        }
+      }
+      reached = null;
+      failures = 0;
+      resume();
     }
 
     @Override
-    public void reached(RangePosition position, long bytes) {
-      reached = position;
+    public void received(long bytes) {
       task.advance(bytes);
       progress = new Progress(donePieces, pieces, progress.bytes() + bytes, null);
     }
 
     @Override
+    public void installed(long lastToken) {
+      fetched(lastToken, piece -> doneLog.add(List.of(piece.entry())));
+    }
+
+    @Override
+    public void needsRows(long lastToken) {
+      lastRowToken = lastToken;
+      resume();
+    }
+
+    @Override
+    public void reached(RangePosition position, long bytes) {
+      reached = position;
+      received(bytes);
+    }
+
+    @Override
     public void done() {
-      running.remove(fetch);
-      record(piece);
-      countDone(piece);
-      startNext();
+      fetched(rowPiece().lastToken(), Streaming.this::recordRows);
     }
 
     @Override
     public void failed(String why) {
-      running.remove(fetch);
-      log.warn("fetching rows of table {} failed; retrying: {}", piece.table(), why);
+      failures++;
+      log.warn("fetching rows of table {} failed; retrying: {}", left.getFirst().table(), why);
       progress = new Progress(donePieces, pieces, progress.bytes(), why);
-      shard.schedule(backoff.nextNanos(), this::retry);
-    }
-
-    private void retry() {
-      if (!stopped) {
-        fetchOrSkip(piece, reached);
-        startNext();
-      }
+      shard.schedule(backoff.nextNanos(), this::resume);
     }
   }
 
-  /** Records a completed piece when its rows are durable. Registers always are. */
-  private void record(Piece piece) {
+  private void countDone(Piece piece) {
+    openRegisters -= piece.ofRegisters() ? 1 : 0;
+    donePieces++;
+    progress = new Progress(donePieces, pieces, progress.bytes(), null);
+  }
+
+  /** Records a piece that was fetched as rows, when they are durable. Registers always are. */
+  private void recordRows(Piece piece) {
     UUID table = piece.table();
     if (piece.ofRegisters() || tables.isDurable(table)) {
-      doneLog.add(List.of(piece.name()));
+      doneLog.add(List.of(piece.entry()));
       return;
     }
-    List<String> names =
-        unflushed.computeIfAbsent(
+    unflushed
+        .computeIfAbsent(
             table,
             first -> {
               shard.schedule(FLUSH_EVERY_NANOS, () -> flush(table));
               return new ArrayList<>();
-            });
-    names.add(piece.name());
+            })
+        .add(piece.entry());
   }
 
   private void flush(UUID table) {
-    List<String> names = unflushed.remove(table);
-    if (!stopped && names != null) {
+    List<StreamingLog.Entry> entries = unflushed.remove(table);
+    if (!stopped && entries != null) {
       tables.flush(
           table,
           () -> {
             if (!stopped) {
-              doneLog.add(names);
+              doneLog.add(entries);
             }
           });
     }

@@ -1,5 +1,6 @@
 package io.quorate.node.ownership;
 
+import io.quorate.coordinator.repair.FileFetch;
 import io.quorate.coordinator.repair.RangeFetch;
 import io.quorate.coordinator.replica.PurgeHorizon;
 import io.quorate.environment.Answer;
@@ -18,25 +19,25 @@ import io.quorate.sstable.table.StorageTask;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
-import java.util.Comparator;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Creates {@link Streaming} instances.
  *
- * @param tables returns whether a table still exists
+ * @param metadata returns the present metadata
+ * @param takesFiles returns whether rows may bypass the commit log
  * @param durable returns whether a write to a table is durable when it is acknowledged
  * @param notes executes the writes of {@link StreamingLog} in order
  * @param tasks receives the task of each {@link Streaming}
@@ -47,7 +48,9 @@ public record StreamingFactory(
     StorageEngine engine,
     RangeFetch.Services fetches,
     Path dataDirectory,
-    Predicate<UUID> tables,
+    UUID hostId,
+    Supplier<ClusterMetadata> metadata,
+    BooleanSupplier takesFiles,
     Predicate<UUID> durable,
     Executor notes,
     Consumer<StorageTask> tasks) {
@@ -57,13 +60,13 @@ public record StreamingFactory(
   private static final long MARGIN_SECONDS = 600;
 
   /** Deletes the logs of transitions that are complete or cancelled. */
-  void deleteObsoleteLogs(ClusterMetadata metadata) {
+  void deleteObsoleteLogs(ClusterMetadata now) {
     StreamingLog.deleteObsolete(
         environment.files(),
         notes,
         dataDirectory,
-        metadata.epoch(),
-        metadata.transitions().stream().map(Transition::number).toList());
+        now.epoch(),
+        now.transitions().stream().map(Transition::number).toList());
   }
 
   /** Deletes the log of a fetch that has finished, then runs {@code then} on the shard. */
@@ -72,102 +75,115 @@ public record StreamingFactory(
         environment.files(), notes, dataDirectory.resolve(file), () -> shard.execute(then));
   }
 
-  /**
-   * Removes the rows that this node still has from a time when it owned the tokens before. They may
-   * have been deleted since, and the tombstones purged.
-   *
-   * @param metadata before this node owns the tokens
-   * @param pieces to be fetched afterwards
-   * @param then runs on the shard
-   */
-  void removeOutdated(
-      UUID hostId, ClusterMetadata metadata, List<Streaming.Piece> pieces, Runnable then) {
-    Map<UUID, SortedSet<TokenRange>> tokens = new TreeMap<>();
-    for (Streaming.Piece piece : pieces) {
-      boolean isOwner =
-          metadata.replicas(piece.keyspace(), piece.firstToken()).stream()
-              .anyMatch(replica -> replica.hostId().equals(hostId));
-      if (!piece.ofRegisters() && !isOwner) {
-        tokens
-            .computeIfAbsent(
-                piece.table(), id -> new TreeSet<>(Comparator.comparingLong(TokenRange::first)))
-            .add(new TokenRange(piece.firstToken(), piece.lastToken()));
-      }
-    }
-    removeNext(
-        metadata,
-        new ArrayDeque<>(tokens.entrySet()),
-        Backoff.afterFailure(environment.random()),
-        then);
-  }
-
-  private void removeNext(
-      ClusterMetadata metadata,
-      ArrayDeque<Map.Entry<UUID, SortedSet<TokenRange>>> waiting,
-      Backoff backoff,
-      Runnable then) {
-    Map.Entry<UUID, SortedSet<TokenRange>> next = waiting.peek();
-    if (next == null) {
-      then.run();
-      return;
-    }
-    TableMetadata table = Objects.requireNonNull(metadata.table(next.getKey()));
-    long now = environment.clock().wallSeconds();
-    long before =
-        CompactionSettings.purgesByAge(table.options().compaction())
-            ? now - MARGIN_SECONDS
-            : PurgeHorizon.purgedBeforeSeconds(metadata, table, now);
-    Runnable again = () -> removeNext(metadata, waiting, backoff, then);
-    Answer<Done, IOException> removed =
-        Answer.of(
-            done ->
-                shard.execute(() -> {
-                  waiting.poll();
-                  again.run();
-                }),
-            failure -> {
-              log.warn("cannot remove outdated rows of {} yet: {}", table, failure.getMessage());
-              shard.execute(() -> shard.schedule(backoff.nextNanos(), again));
-            });
-    List<TokenRange> tokens = List.copyOf(next.getValue());
-    long beforeMicros = TimeUnit.SECONDS.toMicros(before);
-    engine.flush(
-        table.id(),
-        Answer.of(
-            flushed -> engine.maintenance().removeOld(table.id(), tokens, beforeMicros, removed),
-            removed::failed));
-  }
-
-  private RangeFetch fetch(Streaming.Piece piece, RangeFetch.Listener listener) {
-    return new RangeFetch(
-            fetches,
-            piece.source(),
-            piece.table(),
-            piece.ofRegisters(),
-            piece.onlyMissing(),
-            piece.lastToken(),
-            listener)
-        .withRegistersOf(piece.tables());
-  }
-
-  private record FromNode(RangeFetch fetch) implements Streaming.PieceFetch {
+  private final class FromNodes implements Streaming.Fetches {
     @Override
-    public void start(RangePosition from) {
+    public Runnable rows(Streaming.Piece piece, RangePosition from, RangeFetch.Listener listener) {
+      RangeFetch fetch =
+          new RangeFetch(
+                  fetches,
+                  piece.source(),
+                  piece.table(),
+                  piece.ofRegisters(),
+                  piece.onlyMissing(),
+                  piece.lastToken(),
+                  listener)
+              .withRegistersOf(piece.tables());
       fetch.start(from);
+      return fetch::stop;
     }
 
     @Override
-    public void stop() {
-      fetch.stop();
+    public Runnable files(List<Streaming.Piece> pieces, int failures, FileFetch.Listener listener) {
+      Streaming.Piece first = pieces.getFirst();
+      List<TokenRange> ranges = pieces.stream().map(Streaming.Piece::tokens).toList();
+      FileFetch fetch = new FileFetch(fetches, first.source(), first.table(), ranges, listener);
+      fetch.start(failures);
+      return fetch::stop;
     }
   }
 
   private final class NodeTables implements Streaming.Tables {
     private final Backoff backoff = Backoff.afterFailure(environment.random());
 
+    /**
+     * Removes the rows that this node still has from a time when it owned the tokens before. They
+     * may have been deleted since, and the tombstones purged.
+     */
+    @Override
+    public void prepare(List<Streaming.Piece> untouched, BooleanSupplier isStopped, Runnable then) {
+      ClusterMetadata now = metadata.get();
+      Map<UUID, List<TokenRange>> tokens = new TreeMap<>();
+      for (Streaming.Piece piece : untouched) {
+        boolean isOwner =
+            now.replicas(piece.keyspace(), piece.firstToken()).stream()
+                .anyMatch(replica -> replica.hostId().equals(hostId));
+        if (!piece.ofRegisters() && !isOwner) {
+          tokens.computeIfAbsent(piece.table(), id -> new ArrayList<>()).add(piece.tokens());
+        }
+      }
+      ArrayDeque<Map.Entry<UUID, List<TokenRange>>> waiting = new ArrayDeque<>(tokens.entrySet());
+      engine
+          .maintenance()
+          .cancelCleanups(() -> shard.execute(() -> removeNext(waiting, isStopped, then)));
+    }
+
+    private void removeNext(
+        ArrayDeque<Map.Entry<UUID, List<TokenRange>>> waiting,
+        BooleanSupplier isStopped,
+        Runnable then) {
+      if (isStopped.getAsBoolean()) {
+        return;
+      }
+      Map.Entry<UUID, List<TokenRange>> next = waiting.peek();
+      if (next == null) {
+        then.run();
+        return;
+      }
+      UUID table = next.getKey();
+      Runnable again = () -> removeNext(waiting, isStopped, then);
+      Answer<Done, IOException> removed =
+          Answer.of(
+              done -> {
+                waiting.poll();
+                again.run();
+              },
+              failure -> {
+                log.warn(
+                    "cannot remove outdated rows of table {} yet: {}", table, failure.getMessage());
+                shard.schedule(backoff.nextNanos(), again);
+              });
+      removeOutdated(table, TokenRange.union(next.getValue()), removed.on(shard));
+    }
+
+    private void removeOutdated(
+        UUID id, List<TokenRange> tokens, Answer<Done, IOException> removed) {
+      ClusterMetadata now = metadata.get();
+      TableMetadata table = now.table(id);
+      if (table == null) {
+        removed.succeeded(Done.DONE);
+        return;
+      }
+      long nowSeconds = environment.clock().wallSeconds();
+      long beforeSeconds =
+          CompactionSettings.purgesByAge(table.options().compaction())
+              ? nowSeconds - MARGIN_SECONDS
+              : PurgeHorizon.purgedBeforeSeconds(now, table, nowSeconds);
+      long beforeMicros = TimeUnit.SECONDS.toMicros(beforeSeconds);
+      engine.flush(
+          id,
+          Answer.of(
+              flushed -> engine.maintenance().removeOld(id, tokens, beforeMicros, removed),
+              removed::failed));
+    }
+
+    @Override
+    public boolean takeFiles() {
+      return takesFiles.getAsBoolean();
+    }
+
     @Override
     public boolean exists(UUID table) {
-      return tables.test(table);
+      return metadata.get().table(table) != null;
     }
 
     @Override
@@ -217,7 +233,7 @@ public record StreamingFactory(
         environment.random(),
         pieces,
         new NodeTables(),
-        (piece, listener) -> new FromNode(fetch(piece, listener)),
+        new FromNodes(),
         StreamingLog.open(environment.files(), notes, dataDirectory.resolve(file), number),
         finished,
         task);

@@ -2,17 +2,19 @@ package io.quorate.node.ownership;
 
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.FileSystem.StoredFile;
+import io.quorate.sstable.row.TokenRange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,7 +27,8 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  * File := Line*
- * Line := crc32c of the rest of the line, hex | ' ' | number of the transition | ' ' | piece | '\n'
+ * Line := crc32c of the rest of the line, hex | ' ' | number of the transition | ' ' | Piece | '\n'
+ * Piece := host id of the source | ' ' | first token | ' ' | last token | ' ' | content
  * </pre>
  *
  * <p>Safe for concurrent use. At most one write waits for a slow disk. It stores all pieces that
@@ -39,16 +42,35 @@ final class StreamingLog {
   private final Executor background;
   private final Path file;
   private final long transition;
-  private final Set<String> done = new LinkedHashSet<>();
+
+  /** The entries that the file had when it was opened, by their content. */
+  private final Map<String, List<Entry>> done = new LinkedHashMap<>();
 
   /** The pieces that the next write stores. Guarded by this object. */
-  private List<String> unwritten = new ArrayList<>();
+  private List<Entry> unwritten = new ArrayList<>();
 
   /** True after a failed write. Later pieces would follow a gap. Owned by the background thread. */
   private boolean hasFailed;
 
   /** The size of the file; -1 until this object has written it. Owned by the background thread. */
   private long sizeBytes = -1;
+
+  /**
+   * Tokens that were fetched from a source.
+   *
+   * @param content names a table, or the registers of a keyspace
+   */
+  record Entry(UUID source, TokenRange tokens, String content) {
+    private String text() {
+      return source + " " + tokens.first() + " " + tokens.last() + " " + content;
+    }
+
+    private static Entry parse(String text) {
+      String[] fields = text.split(" ", 4);
+      TokenRange tokens = new TokenRange(Long.parseLong(fields[1]), Long.parseLong(fields[2]));
+      return new Entry(UUID.fromString(fields[0]), tokens, fields[3]);
+    }
+  }
 
   private StreamingLog(FileSystem files, Executor background, Path file, long transition) {
     this.files = files;
@@ -133,7 +155,8 @@ final class StreamingLog {
       if (fields.length < 3 || !line.equals(line(fields[2]))) {
         return;
       }
-      done.add(fields[2]);
+      Entry entry = Entry.parse(fields[2]);
+      done.computeIfAbsent(entry.content(), content -> new ArrayList<>()).add(entry);
     }
   }
 
@@ -144,21 +167,24 @@ final class StreamingLog {
     return Long.toHexString(crc.getValue()) + " " + body;
   }
 
-  /** Returns the pieces that the file had when it was opened. */
-  Set<String> done() {
-    return Collections.unmodifiableSet(done);
+  /** Returns the tokens that had been fetched from some sources when the file was opened. */
+  List<TokenRange> tokens(String content, Predicate<UUID> sources) {
+    return done.getOrDefault(content, List.of()).stream()
+        .filter(entry -> sources.test(entry.source()))
+        .map(Entry::tokens)
+        .toList();
   }
 
   /** Records pieces. If that fails, they are merely fetched again after a restart. */
-  synchronized void add(Collection<String> pieces) {
+  synchronized void add(Collection<Entry> pieces) {
     boolean isWritePlanned = !unwritten.isEmpty();
     if (unwritten.addAll(pieces) && !isWritePlanned) {
       background.execute(this::write);
     }
   }
 
-  private synchronized List<String> takeUnwritten() {
-    List<String> taken = unwritten;
+  private synchronized List<Entry> takeUnwritten() {
+    List<Entry> taken = unwritten;
     unwritten = new ArrayList<>();
     return taken;
   }
@@ -170,7 +196,7 @@ final class StreamingLog {
     }
     try {
       if (sizeBytes < 0) { // removes the lines that were ignored, and a torn end
-        byte[] earlier = lines(done);
+        byte[] earlier = lines(done.values().stream().flatMap(List::stream).toList());
         files.replace(file, earlier);
         sizeBytes = earlier.length;
       }
@@ -187,9 +213,9 @@ final class StreamingLog {
     }
   }
 
-  private byte[] lines(Collection<String> pieces) {
+  private byte[] lines(List<Entry> pieces) {
     StringBuilder text = new StringBuilder();
-    pieces.forEach(piece -> text.append(line(piece)).append('\n'));
+    pieces.forEach(piece -> text.append(line(piece.text())).append('\n'));
     return text.toString().getBytes(StandardCharsets.UTF_8);
   }
 }

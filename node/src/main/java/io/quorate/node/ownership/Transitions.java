@@ -45,8 +45,6 @@ public final class Transitions implements NodeService {
 
   /** Receives the steps of a change of ownership that affect the whole node. */
   public interface Owner {
-    /** This node is about to acknowledge a step, after which it may own more rows. */
-    void beforeStep();
 
     /**
      * This node is about to leave the cluster.
@@ -122,7 +120,7 @@ public final class Transitions implements NodeService {
 
   private void acknowledge(Step step) {
     if (acknowledging.put(step.transition(), step.step()) != step.step()) {
-      owner.beforeStep();
+
       // Pass all shards twice, since a request that was planned with the previous step may be
       // handed from one shard to another. Then wait until the step is durable: otherwise this node
       // could use the previous step again after a power loss.
@@ -171,19 +169,7 @@ public final class Transitions implements NodeService {
               () -> proposeFetched(number),
               transition.describe());
       streaming.put(number, begun);
-      if (begun.progress().donePieces() > 0) {
-        begun.start(); // after a restart
-      } else {
-        streamings.removeOutdated(
-            hostId,
-            metadata,
-            pieces,
-            () -> {
-              if (streaming.get(number) == begun) {
-                begun.start();
-              }
-            });
-      }
+      begun.start();
     }
   }
 

@@ -14,6 +14,7 @@ import io.quorate.node.metadata.VoterPolicy;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.maintenance.CompactionOptions;
 import io.quorate.sstable.row.RowSizes;
+import io.quorate.sstable.transfer.TransferSizes;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -139,6 +140,7 @@ class ConfigFileTest {
             3_600_000,
             512L << 20,
             RowSizes.DEFAULT,
+            TransferSizes.DEFAULT,
             new CompactionOptions(2, 64L << 20, 0.8, CompactionOptions.DEFAULT.stepEntries()),
             new RequestLimits(
                 (512L << 20) / 6, 16 << 20, 16 << 20, 4_096, 60_000, Guardrails.DEFAULT),
@@ -193,6 +195,7 @@ class ConfigFileTest {
                 60_000,
                 4L << 20,
                 RowSizes.DEFAULT,
+                TransferSizes.DEFAULT,
                 new CompactionOptions(3, 7L << 20, 0.25, CompactionOptions.DEFAULT.stepEntries()),
                 new RequestLimits(
                     8 << 20,

@@ -6,10 +6,13 @@ import io.quorate.environment.FileSystem;
 import io.quorate.environment.simulated.SimulatedFileSystem;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.sstable.row.TokenRange;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -19,6 +22,18 @@ import org.junit.jupiter.api.Test;
 class StreamingLogTest {
   private static final Path DATA = Path.of("/data");
   private static final Path FILE = DATA.resolve("rebuild");
+
+  /** Returns entries for single tokens. */
+  private static List<StreamingLog.Entry> pieces(long... tokens) {
+    return LongStream.of(tokens)
+        .mapToObj(token ->
+            new StreamingLog.Entry(new UUID(0, 9), new TokenRange(token, token), "a table"))
+        .toList();
+  }
+
+  private static List<Long> done(StreamingLog log) {
+    return log.tokens("a table", source -> true).stream().map(TokenRange::first).toList();
+  }
 
   @Test
   void onlyFilesOfEndedTransitionsAreDeleted() throws IOException {
@@ -43,31 +58,31 @@ class StreamingLogTest {
     List<Runnable> waiting = new ArrayList<>();
     StreamingLog log = StreamingLog.open(files, waiting::add, FILE, 5);
     for (int piece = 0; piece < 1_000; piece++) {
-      log.add(List.of("piece " + piece));
+      log.add(pieces(piece));
     }
     assertThat(waiting.size()).isOne();
     waiting.getFirst().run();
-    assertThat(open(files, 5).done()).hasSize(1_000);
+    assertThat(done(open(files, 5))).hasSize(1_000);
   }
 
   @Test
   void onlyTheLinesBeforeDamageOrAFailedWriteCount() throws IOException {
     SimulatedFileSystem files = new SimulatedWorld(1).addHost("10.0.0.1", 1).disk();
     files.createDirectories(DATA);
-    open(files, 5).add(List.of("piece a", "piece b", "piece c"));
+    open(files, 5).add(pieces(1, 2, 3));
     files.flipBit(FILE, 8 * (files.size(FILE) / 2));
-    assertThat(open(files, 5).done()).containsExactly("piece a");
+    assertThat(done(open(files, 5))).containsExactly(1L);
 
     StreamingLog continued = open(files, 5);
-    continued.add(List.of("piece d"));
-    continued.add(List.of("piece e"));
+    continued.add(pieces(4));
+    continued.add(pieces(5));
     files.readOnly(true);
-    continued.add(List.of("piece f"));
+    continued.add(pieces(6));
     files.readOnly(false);
-    continued.add(List.of("piece g"));
+    continued.add(pieces(7));
     files.losePower();
-    assertThat(open(files, 5).done()).containsExactly("piece a", "piece d", "piece e");
-    assertThat(open(files, 6).done()).isEmpty();
+    assertThat(done(open(files, 5))).containsExactly(1L, 4L, 5L);
+    assertThat(done(open(files, 6))).isEmpty();
   }
 
   private static StreamingLog open(FileSystem files, long transition) {

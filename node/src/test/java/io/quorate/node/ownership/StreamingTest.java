@@ -2,6 +2,7 @@ package io.quorate.node.ownership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.coordinator.repair.FileFetch;
 import io.quorate.coordinator.repair.RangeFetch;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
@@ -18,7 +19,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -35,6 +38,19 @@ class StreamingTest {
   /** Tables of which only the first has durable writes. */
   private static final class FirstIsDurable implements Streaming.Tables {
     private final List<UUID> flushed = new ArrayList<>();
+    private List<Piece> untouched = List.of();
+    private boolean takeFiles;
+
+    @Override
+    public void prepare(List<Piece> pieces, BooleanSupplier isStopped, Runnable then) {
+      untouched = pieces;
+      then.run();
+    }
+
+    @Override
+    public boolean takeFiles() {
+      return takeFiles;
+    }
 
     @Override
     public boolean exists(UUID table) {
@@ -65,6 +81,8 @@ class StreamingTest {
   /** The pieces that are being fetched. */
   private final Map<Piece, RangeFetch.Listener> running = new LinkedHashMap<>();
 
+  private List<Piece> ofFiles = List.of();
+  private FileFetch.Listener fileListener;
   private final List<String> ended = new ArrayList<>();
 
   private static Piece piece(int table, boolean ofRegisters) {
@@ -73,16 +91,27 @@ class StreamingTest {
     return new Piece(source, "ks" + table, List.of(new UUID(0, table)), ofRegisters, 0, 100, false);
   }
 
-  private Streaming.PieceFetch fetch(Piece piece, RangeFetch.Listener listener) {
-    return new Streaming.PieceFetch() {
-      @Override
-      public void start(RangePosition from) {
-        running.put(piece, listener);
-      }
+  private final class Recorded implements Streaming.Fetches {
+    @Override
+    public Runnable rows(Piece piece, RangePosition from, RangeFetch.Listener listener) {
+      running.put(piece, listener);
+      return () -> {};
+    }
 
-      @Override
-      public void stop() {}
-    };
+    @Override
+    public Runnable files(List<Piece> pieces, int failures, FileFetch.Listener listener) {
+      ofFiles = pieces;
+      fileListener = listener;
+      return () -> {};
+    }
+  }
+
+  /** Returns the pieces that a restarted node would not fetch again. */
+  private List<Piece> recorded(Piece... pieces) {
+    StreamingLog log = log();
+    return Stream.of(pieces)
+        .filter(piece -> log.tokens(piece.content(), source -> true).contains(piece.tokens()))
+        .toList();
   }
 
   private void complete(Piece piece) {
@@ -101,7 +130,7 @@ class StreamingTest {
             environment.random(),
             List.of(pieces),
             tables,
-            this::fetch,
+            new Recorded(),
             log(),
             () -> ended.add("all"),
             new StorageTask(StorageTask.Kind.STREAM, "join"));
@@ -126,18 +155,45 @@ class StreamingTest {
   /** A crash loses the memtables of a table that does not use the commit log. */
   @Test
   void aPieceIsRecordedWhenItsRowsAreDurable() throws IOException {
-    start(piece(2, true), piece(2, false), piece(1, false), piece(3, false));
+    Piece[] all = {piece(2, true), piece(2, false), piece(1, false), piece(3, false)};
+    start(all);
     complete(piece(2, true));
     complete(piece(2, false));
     complete(piece(1, false));
-    assertThat(log().done())
-        .containsExactlyInAnyOrder(piece(2, true).name(), piece(1, false).name());
+    assertThat(recorded(all)).containsExactlyInAnyOrder(piece(2, true), piece(1, false));
 
     world.runFor(2 * Streaming.FLUSH_EVERY_NANOS);
     assertThat(tables.flushed).containsExactly(new UUID(0, 2));
-    assertThat(log().done())
-        .containsExactlyInAnyOrder(
-            piece(2, true).name(), piece(1, false).name(), piece(2, false).name());
+    assertThat(recorded(all))
+        .containsExactlyInAnyOrder(piece(2, true), piece(1, false), piece(2, false));
+  }
+
+  @Test
+  void aRestartContinuesAfterTheLastPartOfFiles() throws IOException {
+    tables.takeFiles = true;
+    Piece low = piece(2, false);
+    Piece high = low.within(200, 300);
+    start(high, low);
+    assertThat(ofFiles).containsExactly(low, high);
+    fileListener.installed(250);
+
+    // Other pieces than before, as after a change of the sources.
+    Piece longer = low.within(200, 400);
+    assertThat(start(low, longer).progress().donePieces()).isEqualTo(1);
+    assertThat(ofFiles).containsExactly(low.within(251, 400));
+    assertThat(tables.untouched).containsExactly(low.within(251, 400));
+  }
+
+  @Test
+  void filesFollowAPartThatWasFetchedAsRows() throws IOException {
+    tables.takeFiles = true;
+    Piece piece = piece(1, false);
+    start(piece);
+    fileListener.needsRows(40);
+    complete(piece.within(0, 40));
+    assertThat(ofFiles).containsExactly(piece.within(41, 100));
+    fileListener.installed(100);
+    assertThat(ended).containsExactly("all");
   }
 
   /** The next fetch reads the log, which must not claim more than that fetch has seen. */
@@ -147,7 +203,7 @@ class StreamingTest {
     complete(piece(2, false));
     streaming.stop("cancelled");
     world.runFor(2 * Streaming.FLUSH_EVERY_NANOS);
-    assertThat(log().done()).isEmpty();
+    assertThat(recorded(piece(2, false))).isEmpty();
   }
 
   /** Each of these pieces once took three frames of the stack, whose overflow stops the node. */

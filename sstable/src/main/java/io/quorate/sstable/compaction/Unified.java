@@ -52,6 +52,9 @@ record Unified(
   private static final Pattern FAN = Pattern.compile("([TL])([2-9]|[1-9][0-9]{1,3})");
   private static final int MOST_SHARDS = 1 << 16;
 
+  /** An SSTable is tiny if this number of them is smaller than {@code leastBytes}. */
+  private static final int MANY_TINY = 32;
+
   /** The SSTables that are merged besides those that overlap at one token. */
   enum Inclusion {
     /** No others. */
@@ -124,7 +127,22 @@ record Unified(
       }
     });
     due.sort(Comparator.comparingInt(Due::depth).reversed());
-    return due.stream().map(Due::plan).toList();
+    return due.isEmpty() ? tiny(tables) : due.stream().map(Due::plan).toList();
+  }
+
+  /**
+   * Merges many tiny SSTables, although they do not overlap. A node gets them when it fetches a
+   * small table from many nodes. Neighbours are merged, so that the result overlaps few others.
+   */
+  private List<CompactionPlan> tiny(List<CompactionCandidate> tables) {
+    List<CompactionCandidate> tiny =
+        tables.stream()
+            .filter(table -> !table.busy() && table.bytes() < leastBytes / MANY_TINY)
+            .sorted(Comparator.comparingLong(CompactionCandidate::minToken))
+            .toList();
+    return tiny.size() < MANY_TINY
+        ? List.of()
+        : List.of(CompactionPlan.intoOne(tiny.subList(0, Math.clamp(mostTables, 2, MANY_TINY))));
   }
 
   /**

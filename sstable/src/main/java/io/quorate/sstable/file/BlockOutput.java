@@ -1,24 +1,21 @@
 package io.quorate.sstable.file;
 
-import io.quorate.environment.FileSystem.StoredFile;
 import io.quorate.sstable.row.ByteWriter;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Appends stored blocks to a new file, many at a time. Not thread-safe. */
+/** Appends stored blocks to a new SSTable, many at a time. Not thread-safe. */
 final class BlockOutput {
   private static final int WRITE_BYTES = 256 << 10;
 
-  /** The disk begins to write each time this much was added, so that the final sync is short. */
-  private static final int SYNC_BYTES = 4 << 20;
-
-  private final StoredFile file;
+  private final SSTableSink sink;
   private final ByteWriter waiting = new ByteWriter(WRITE_BYTES + (64 << 10));
+  private final Map<String, Extent> sections = new LinkedHashMap<>();
   private long writtenBytes;
 
-  BlockOutput(StoredFile file) {
-    this.file = file;
+  BlockOutput(SSTableSink sink) {
+    this.sink = sink;
   }
 
   /** Returns the position of the next block. */
@@ -28,11 +25,23 @@ final class BlockOutput {
 
   Extent append(ByteWriter content, BlockCompression compression) throws IOException {
     long position = position();
-    int length = StoredBlock.append(waiting, content.bytes(), content.length(), compression);
+    StoredBlock.append(waiting, content.bytes(), content.length(), compression);
+    return appended(position);
+  }
+
+  /** Appends a stored block of another SSTable as it is. */
+  Extent appendStored(byte[] bytes, int offset, int length) throws IOException {
+    long position = position();
+    waiting.put(bytes, offset, length);
+    return appended(position);
+  }
+
+  private Extent appended(long position) throws IOException {
+    Extent block = new Extent(position, (int) (position() - position));
     if (waiting.length() >= WRITE_BYTES) {
       writeWaiting();
     }
-    return new Extent(position, length);
+    return block;
   }
 
   /** Appends a page of an index or a filter. It is not compressed, so that it is cheap to load. */
@@ -40,19 +49,23 @@ final class BlockOutput {
     return append(content, BlockCompression.NONE);
   }
 
-  /** Ends the file with the table of contents and the footer. Does not sync it. */
-  void finish(Map<String, Extent> sections) throws IOException {
+  /** Appends a section, which the table of contents will list under its name. */
+  void appendSection(String name, ByteWriter content) throws IOException {
+    sections.put(name, append(content, BlockCompression.NONE));
+  }
+
+  /** Ends the SSTable with its statistics, the table of contents and the footer. */
+  void finish(SSTableStatistics statistics) throws IOException {
+    ByteWriter encoded = new ByteWriter(4 << 10);
+    statistics.write(encoded);
+    appendSection(Sections.STATISTICS, encoded);
     Sections.writeEnd(sections, position(), waiting);
     writeWaiting();
   }
 
   private void writeWaiting() throws IOException {
-    file.write(ByteBuffer.wrap(waiting.bytes(), 0, waiting.length()), writtenBytes);
-    long before = writtenBytes;
+    sink.append(waiting.bytes(), waiting.length());
     writtenBytes += waiting.length();
     waiting.clear();
-    if (before / SYNC_BYTES < writtenBytes / SYNC_BYTES) {
-      file.beginSync();
-    }
   }
 }

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.function.IntConsumer;
 
 /**
- * Reads the stored data blocks of an SSTable, many at a time. They are kept until another block is
+ * Reads the stored blocks of an SSTable, many at a time. They are kept until another block is
  * needed. Not thread-safe.
  */
 final class BlockStretch {
@@ -49,11 +49,24 @@ final class BlockStretch {
 
   /** The verified content of a block. The caller may change it; it is valid until the next call. */
   ByteWriter content(long position, int length) throws IOException {
+    int offset = load(position, length);
+    StoredBlock.content(path, position, stored, offset, length, content);
+    return content;
+  }
+
+  /** Verifies a block, and appends it to another SSTable without decompressing it. */
+  Extent copy(long position, int length, BlockOutput out) throws IOException {
+    int offset = load(position, length);
+    StoredBlock.verify(path, position, stored, offset, length);
+    return out.appendStored(stored, offset, length);
+  }
+
+  /** Brings a block into {@link #stored}, and returns its offset there. */
+  private int load(long position, int length) throws IOException {
     if (position < storedPosition || position + length > storedPosition + storedLength) {
       readAhead(position, length);
     }
-    StoredBlock.content(path, position, stored, (int) (position - storedPosition), length, content);
-    return content;
+    return (int) (position - storedPosition);
   }
 
   private void readAhead(long position, int least) throws IOException {

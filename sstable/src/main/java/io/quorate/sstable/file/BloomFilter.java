@@ -2,6 +2,8 @@ package io.quorate.sstable.file;
 
 import io.quorate.environment.CorruptFileException;
 import io.quorate.sstable.row.ByteReader;
+import io.quorate.sstable.row.ByteWriter;
+import io.quorate.sstable.row.TokenSet;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLongArray;
 
@@ -168,6 +170,32 @@ final class BloomFilter {
         StoredBlock.read(
             file.path(), file.file(), pagePosition(group, run), storedLength(group, run));
       }
+    }
+  }
+
+  int groupCount() {
+    return runCounts.length;
+  }
+
+  /** Returns the section of a filter with the same probes, to which groups can be copied. */
+  ByteWriter emptySection() {
+    ByteWriter section = new ByteWriter(64);
+    section.putByte(probes);
+    return section;
+  }
+
+  /** Copies the pages of a group to another SSTable, unless the group has none of its tokens. */
+  void copyGroup(
+      int group, TokenSet tokens, BlockStretch pages, BlockOutput out, ByteWriter section)
+      throws IOException {
+    if (!tokens.meets(group == 0 ? Long.MIN_VALUE : lastTokens[group - 1] + 1, lastTokens[group])) {
+      return;
+    }
+    section.putLong(lastTokens[group]);
+    section.putLong(out.position());
+    section.putInt(runCounts[group]);
+    for (int run = 0; run < runCounts[group]; run += PAGE_RUNS) {
+      pages.copy(pagePosition(group, run), storedLength(group, run), out);
     }
   }
 

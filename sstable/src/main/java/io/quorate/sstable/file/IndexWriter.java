@@ -39,6 +39,10 @@ final class IndexWriter {
     this.pages = pages;
   }
 
+  boolean isEmpty() {
+    return blockCount == 0;
+  }
+
   /**
    * Adds the next block.
    *

@@ -4,6 +4,7 @@ import io.quorate.environment.Histogram;
 import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.MalformedException;
+import java.util.Arrays;
 
 /**
  * The sizes of the partitions in an SSTable.
@@ -17,6 +18,17 @@ import io.quorate.sstable.row.MalformedException;
  * @param cells number of cells, deleted ones included
  */
 public record PartitionSizes(Histogram bytes, Histogram cells) {
+
+  /** Returns the sizes of a share of the partitions. */
+  PartitionSizes times(double share) {
+    return new PartitionSizes(times(bytes, share), times(cells, share));
+  }
+
+  private static Histogram times(Histogram histogram, double share) {
+    long[] counts = new long[histogram.length()];
+    Arrays.setAll(counts, bucket -> Math.round(histogram.count(bucket) * share));
+    return new Histogram(counts);
+  }
 
   void write(ByteWriter out) {
     write(out, bytes);

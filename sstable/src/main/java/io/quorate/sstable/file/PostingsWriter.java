@@ -5,7 +5,6 @@ import io.quorate.sstable.memtable.PostingSorter;
 import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.RowReader;
 import java.io.IOException;
-import java.util.Arrays;
 
 /**
  * Writes the postings of one index into the SSTable that has their rows. Rows arrive in the order
@@ -18,37 +17,24 @@ import java.util.Arrays;
  * segment's index, and its divider is the segment's last candidate. A segment that lacks postings
  * of its rows has no index, and its entry has the stored length 0.
  *
- * <p>The blocks have the searchable form that {@link BlockUnpacker} draws. Not thread-safe.
+ * <p>Not thread-safe.
  */
 final class PostingsWriter {
-  private static final int BLOCK_BYTES = 4 << 10;
+  static final Extent INCOMPLETE = new Extent(0, 0);
 
-  private static final Extent INCOMPLETE = new Extent(0, 0);
-
-  private final BlockOutput out;
-  private final BlockCompression compression;
   private final long segmentBytes;
   private final IndexWriter directory;
-
+  private final PostingBlocks blocks;
   private PostingSorter postings;
-
-  /** The index of the segment that is being written. */
-  private IndexWriter index;
-
-  private final ByteWriter block = new ByteWriter(2 * BLOCK_BYTES);
-  private final ByteWriter restarts = new ByteWriter(64);
-  private final ByteWriter lastKey = new ByteWriter(64);
-  private int blockEntries;
 
   /**
    * @param segmentBytes the memory for sorting
    */
   PostingsWriter(
       SecondaryIndex secondary, long segmentBytes, BlockOutput out, BlockCompression compression) {
-    this.out = out;
-    this.compression = compression;
+
     this.directory = new IndexWriter(out::appendPage);
-    this.index = new IndexWriter(out::appendPage);
+    this.blocks = new PostingBlocks(out, compression);
     this.segmentBytes = segmentBytes;
     this.postings = new PostingSorter(secondary);
   }
@@ -83,47 +69,8 @@ final class PostingsWriter {
 
   /** Writes the postings of a segment, and returns the place of the root of their index. */
   private Extent writeBlocks() throws IOException {
-    postings.drain(this::addEntry);
-    if (blockEntries > 0) {
-      lastKey.putByte(0);
-      endBlock(lastKey.bytes(), 0, lastKey.length());
-      lastKey.clear();
-    }
-    Extent root = out.appendPage(index.finish());
-    index = new IndexWriter(out::appendPage);
-    return root;
-  }
-
-  private void addEntry(byte[] key, int offset, int length, int termLength) throws IOException {
-    int shared =
-        Arrays.mismatch(lastKey.bytes(), 0, lastKey.length(), key, offset, offset + length);
-    if (shared < 0) {
-      return; // a list has the same element twice, or a partition the same term in each row
-    }
-    if (block.length() >= BLOCK_BYTES) {
-      endBlock(key, offset, shared + 1);
-    }
-    if (BlockUnpacker.isRestart(blockEntries++)) {
-      restarts.putInt(block.length());
-      shared = 0;
-    }
-    int rest = length - shared;
-    block.putUvarint(shared);
-    block.putUvarint(rest);
-    block.putUvarint(1);
-    block.put(key, offset + shared, rest);
-    block.putByte(termLength);
-    lastKey.setLength(shared);
-    lastKey.put(key, offset + shared, rest);
-  }
-
-  private void endBlock(byte[] divider, int offset, int length) throws IOException {
-    block.put(restarts.bytes(), 0, restarts.length());
-    block.putInt(restarts.length() / Integer.BYTES);
-    index.add(out.append(block, compression), Arrays.copyOfRange(divider, offset, offset + length));
-    block.clear();
-    restarts.clear();
-    blockEntries = 0;
+    postings.drain(blocks::add);
+    return blocks.endSegment();
   }
 
   String sectionName() {

@@ -10,11 +10,14 @@ import io.quorate.sstable.row.MalformedException;
 import io.quorate.sstable.row.Partitioner;
 import io.quorate.sstable.row.RowKeys;
 import io.quorate.sstable.row.TokenRange;
+import io.quorate.sstable.row.TokenSet;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
@@ -38,7 +41,7 @@ public final class SSTable {
   private final long fileBytes;
   private final boolean lacksEncryption;
   private final SSTableStatistics statistics;
-  private final TokenSamples tokens;
+  private final TokenSamples samples;
   private final BloomFilter filter;
 
   /** The root of the index of the data blocks. */
@@ -65,7 +68,7 @@ public final class SSTable {
 
     Sections sections = Sections.read(path, blocks.file());
     this.statistics = SSTableStatistics.read(sections.content(Sections.STATISTICS));
-    this.tokens = new TokenSamples(sections.content(Sections.TOKENS), statistics.maxToken());
+    this.samples = new TokenSamples(sections.content(Sections.TOKENS), statistics.maxToken());
     this.filter = new BloomFilter(blocks, sections.content(Sections.FILTER));
     this.index = IndexPage.checked(path, sections.content(Sections.INDEX));
     for (String name : sections.names()) {
@@ -145,7 +148,7 @@ public final class SSTable {
   public long indexBytes() {
     return index.length
         + filter.memoryBytes()
-        + tokens.memoryBytes()
+        + samples.memoryBytes()
         + postings.values().stream().mapToLong(root -> root.length).sum();
   }
 
@@ -163,8 +166,32 @@ public final class SSTable {
 
   /** Estimates the share of the data that is in a range of tokens. Reads no block. */
   public double shareOf(TokenRange range) {
-    double upToEnd = range.last() == Long.MAX_VALUE ? 1 : tokens.shareBelow(range.last() + 1);
-    return upToEnd - tokens.shareBelow(range.first());
+    double upToEnd = range.last() == Long.MAX_VALUE ? 1 : samples.shareBelow(range.last() + 1);
+    return upToEnd - samples.shareBelow(range.first());
+  }
+
+  /** Estimates the bytes of the file that are in ranges, which must not overlap. Reads no block. */
+  public long bytesIn(List<TokenRange> ranges) {
+    return Math.round(fileBytes * ranges.stream().mapToDouble(this::shareOf).sum());
+  }
+
+  /** Returns a range that has all tokens of the SSTable. */
+  public TokenRange tokens() {
+    return new TokenRange(statistics.minToken(), statistics.maxToken());
+  }
+
+  /** Returns whether one of some ranges meets the {@link #tokens} of the SSTable. */
+  public boolean spans(List<TokenRange> ranges) {
+    return TokenRange.anyMeets(ranges, statistics.minToken(), statistics.maxToken());
+  }
+
+  /**
+   * Returns whether the SSTable has an entry in some ranges. Reads about one block for each range.
+   * The caller holds a reference.
+   */
+  public boolean hasEntriesIn(List<TokenRange> ranges) throws IOException {
+    return new TokenSet(TokenRange.intersection(ranges, List.of(tokens())))
+        .seek(cursor(new BlockBuffers()), Long.MIN_VALUE);
   }
 
   /** Returns whether a new file would have the same settings. */
@@ -261,7 +288,20 @@ public final class SSTable {
         lost);
   }
 
-  private IndexCursor uncachedIndex() {
+  BlockFile blocks() {
+    return blocks;
+  }
+
+  BloomFilter filter() {
+    return filter;
+  }
+
+  /** Returns the root of the directory of a secondary index that the file has. */
+  byte[] postings(String signature) {
+    return Objects.requireNonNull(postings.get(signature));
+  }
+
+  IndexCursor uncachedIndex() {
     return new IndexCursor(index, new UncachedPages(path(), blocks.file()));
   }
 

@@ -8,9 +8,11 @@ import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.RowKeys;
 import io.quorate.sstable.row.RowReader;
 import io.quorate.sstable.row.Slice;
+import io.quorate.sstable.row.TokenSet;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.LongUnaryOperator;
 
 /**
  * Statistics of an SSTable. Reads use them to skip the SSTable without reading its data.
@@ -143,6 +145,43 @@ public record SSTableStatistics(
   /** Returns whether a purge leaves nothing of this SSTable. */
   public boolean isDroppedBy(Purge purge) {
     return purge.drops(maxTimestampMicros, expiries.lastWriteSeconds(), maxLocalSeconds);
+  }
+
+  /**
+   * Returns the statistics of a part of the SSTable, without reading it. The bounds of timestamps,
+   * rows and columns still hold. Counts and sizes are estimated.
+   *
+   * @param share the part's share of the data, 0 to 1
+   */
+  SSTableStatistics ofSlice(TokenSet tokens, long firstToken, long lastToken, double share) {
+    LongUnaryOperator part = count -> count == 0 ? 0 : Math.max(1, Math.round(count * share));
+    return new SSTableStatistics(
+        part.applyAsLong(entryCount),
+        part.applyAsLong(partitionCount),
+        part.applyAsLong(tombstoneCount),
+        part.applyAsLong(dataBytes),
+        minTimestampMicros,
+        maxTimestampMicros,
+        minLocalSeconds,
+        maxLocalSeconds,
+        firstToken,
+        lastToken,
+        hasHeads,
+        hasPartitionDeletions,
+        hasStatics,
+        hasRowDeletions,
+        hasComplexColumns,
+        columnIds,
+        minRow,
+        maxRow,
+        written,
+        dropTimes, // only its shares are used
+        new Expiries(
+            expiries.lastWriteSeconds(),
+            expiries.longestLifetimeSeconds(),
+            part.applyAsLong(expiries.expiringBytes())),
+        partitionSizes.times(share),
+        outliers.stream().filter(outlier -> tokens.contains(outlier.place().token())).toList());
   }
 
   void write(ByteWriter out) {

@@ -91,8 +91,9 @@ final class StoredBlock {
     }
   }
 
-  private static BlockCompression verify(
-      Path file, long position, byte[] stored, int offset, int length) throws IOException {
+  /** Verifies the checksum and the trailer of a stored block, and returns its compression. */
+  static BlockCompression verify(Path file, long position, byte[] stored, int offset, int length)
+      throws IOException {
     if (length < TRAILER_BYTES) {
       throw new CorruptFileException(file, "block of " + length + " bytes at " + position);
     }

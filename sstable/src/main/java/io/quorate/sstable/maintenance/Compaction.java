@@ -38,6 +38,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,8 +112,8 @@ public final class Compaction {
       long sinceNanos,
       @Nullable MaintenanceRequest request) {}
 
-  /** Waits until no job runs on a table, or on any table when it is null. */
-  private record Stop(@Nullable Table table, Runnable then) {}
+  /** Waits until certain jobs have ended. */
+  private record Stop(Predicate<Running> awaited, Runnable then) {}
 
   /** The memtables of the shards, whose data a purged tombstone may cover. */
   public interface Memtables {
@@ -174,7 +176,9 @@ public final class Compaction {
 
   /** Returns the tombstones of a table that can be purged now. */
   PurgeRule.Horizon horizon(Table table) {
-    return purgeRule.horizon(table.id(), table.settings(), clock.wallSeconds());
+    return purgeRule
+        .horizon(table.id(), table.settings(), clock.wallSeconds())
+        .except(table.keptTombstones());
   }
 
   boolean isSetAside(long fileNumber) {
@@ -370,14 +374,29 @@ public final class Compaction {
           each.task.cancel();
         }
       }
-      stops.add(new Stop(table, then));
+      stops.add(new Stop(each -> table == null || each.job.table == table, then));
+      endStops();
+    });
+  }
+
+  /**
+   * Cancels the requests of a kind that have made their jobs. May be called on any thread.
+   *
+   * @param then runs when none of these jobs can take effect any more
+   */
+  void cancel(StorageTask.Kind kind, Runnable then) {
+    thread.execute(() -> {
+      Stream.concat(running.stream(), ready.stream())
+          .filter(each -> each.task.kind() == kind)
+          .forEach(each -> each.task.cancel());
+      stops.add(new Stop(each -> each.task.kind() == kind && each.task.isCancelled(), then));
       endStops();
     });
   }
 
   private void endStops() {
     for (Stop stop : List.copyOf(stops)) {
-      if (running.stream().noneMatch(r -> stop.table == null || r.job.table == stop.table)) {
+      if (running.stream().noneMatch(stop.awaited)) {
         stops.remove(stop);
         stop.then.run();
       }

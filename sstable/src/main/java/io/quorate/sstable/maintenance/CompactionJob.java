@@ -4,6 +4,7 @@ import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.table.StorageTask;
 import io.quorate.sstable.table.Table;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +16,12 @@ import org.jspecify.annotations.Nullable;
 abstract class CompactionJob {
   /** A step ends after it has read this much, or after a number of entries. */
   private static final int STEP_BYTES = 256 << 10;
+
+  /** The most jobs, and thus new manifests, for rewriting the small SSTables of a table. */
+  private static final int MOST_SMALL_JOBS = 16;
+
+  /** Beside so much data, the cost of a new manifest does not matter. */
+  private static final long SMALL_BYTES = 64 << 20;
 
   final Table table;
   final List<SSTable> inputs;
@@ -28,6 +35,28 @@ abstract class CompactionJob {
     this.table = table;
     this.inputs = inputs;
     this.task = task;
+  }
+
+  /**
+   * Divides SSTables that are rewritten one by one among jobs. Each job ends by writing the list of
+   * all SSTables. So if there are many small ones, a job takes several of them.
+   */
+  static List<List<SSTable>> groups(Compaction compaction, List<SSTable> inputs) {
+    List<List<SSTable>> groups = new ArrayList<>();
+    int most = Math.ceilDiv(inputs.size(), MOST_SMALL_JOBS);
+    for (int next = 0; next < inputs.size(); ) {
+      int first = next;
+      long bytes = 0;
+      do {
+        bytes += inputs.get(next++).fileBytes();
+      } while (next < inputs.size()
+          && next - first < most
+          && !compaction.isSetAside(inputs.get(next - 1).number())
+          && !compaction.isSetAside(inputs.get(next).number())
+          && bytes + inputs.get(next).fileBytes() <= SMALL_BYTES);
+      groups.add(inputs.subList(first, next));
+    }
+    return groups;
   }
 
   /** Returns the numbers of the files that the job reads. */

@@ -5,7 +5,6 @@ import io.quorate.environment.Done;
 import io.quorate.sstable.compaction.CompactionPlan;
 import io.quorate.sstable.compaction.CompactionStrategy;
 import io.quorate.sstable.file.SSTable;
-import io.quorate.sstable.file.SSTableStatistics;
 import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.table.Attempts;
@@ -19,6 +18,7 @@ import io.quorate.sstable.table.Version;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +26,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Supplier;
 
 /**
  * Work on SSTables that an administrator can ask for. A request waits until no other job runs on
@@ -109,20 +110,38 @@ public final class Maintenance {
   /**
    * Removes the rows of partitions that this node does not own.
    *
-   * @param owned tokens whose rows are kept. Rows that are written in the meantime are kept, too
+   * @param owned returns the tokens that this node owns at the moment; called on any thread
    */
   public StorageTask cleanup(
-      UUID tableId, List<TokenRange> owned, Answer<Done, IOException> answer) {
-    List<TokenRange> kept = List.copyOf(owned);
-    return rewriteEach(
-        StorageTask.Kind.CLEANUP,
-        tableId,
-        answer,
-        (table, sstable) -> {
-          SSTableStatistics statistics = sstable.statistics();
-          return !TokenRange.allContain(kept, statistics.minToken(), statistics.maxToken());
-        },
-        kept);
+      UUID tableId, Supplier<List<TokenRange>> owned, Answer<Done, IOException> answer) {
+    return request(
+        StorageTask.Kind.CLEANUP, tableId, answer, (table, task) -> cleanup(table, owned, task));
+  }
+
+  private List<CompactionJob> cleanup(
+      Table table, Supplier<List<TokenRange>> owned, StorageTask task) {
+    // In this order: a later SSTable may have rows of tokens that the node has just gained.
+    Set<SSTable> earlier = Set.copyOf(table.version().tables());
+    List<TokenRange> kept = TokenRange.union(owned.get());
+    List<SSTable> inputs =
+        files.withEntriesIn(table, TokenRange.complement(kept)).stream()
+            .filter(earlier::contains)
+            // Jobs that need little space come first. They make room for the others.
+            .sorted(Comparator.comparingLong(sstable -> sstable.bytesIn(kept)))
+            .toList();
+    return CompactionJob.groups(compaction, inputs).stream()
+        .<CompactionJob>map(group -> new CleanupJob(files, table, group, kept, task))
+        .toList();
+  }
+
+  /**
+   * Cancels the cleanups that have begun. Called before this node fetches rows: it would not fetch
+   * a row that it still has, and that such a cleanup is about to remove.
+   *
+   * @param then runs on a background thread, when they have ended
+   */
+  public void cancelCleanups(Runnable then) {
+    compaction.cancel(StorageTask.Kind.CLEANUP, then);
   }
 
   /**
@@ -136,18 +155,12 @@ public final class Maintenance {
         answer,
         (table, sstable) ->
             !sstable.isWrittenAs(table.settings().sstable())
-                || sstable.indexes().stream().anyMatch(index -> table.index(index) == null),
-        List.of(TokenRange.ALL));
+                || sstable.indexes().stream().anyMatch(index -> table.index(index) == null));
   }
 
   /** Rewrites SSTables that lack a secondary index. */
   void buildIndexes(UUID tableId, Answer<Done, IOException> answer) {
-    rewriteEach(
-        StorageTask.Kind.INDEX_BUILD,
-        tableId,
-        answer,
-        compaction::needsIndexBuild,
-        List.of(TokenRange.ALL));
+    rewriteEach(StorageTask.Kind.INDEX_BUILD, tableId, answer, compaction::needsIndexBuild);
   }
 
   /** Restores the writes that flushes have put into the quarantine. */
@@ -167,8 +180,7 @@ public final class Maintenance {
         StorageTask.Kind.ENCRYPTION,
         tableId,
         answer,
-        (table, sstable) -> sstable.lacksEncryption(),
-        List.of(TokenRange.ALL));
+        (table, sstable) -> sstable.lacksEncryption());
   }
 
   /**
@@ -193,7 +205,8 @@ public final class Maintenance {
               }
             },
             answer::failed);
-    Runnable rewrite = () -> rewriteWithoutOld(tableId, tokens, beforeMicros, removed);
+    Runnable rewrite =
+        () -> files.execute(() -> rewriteWithoutOld(tableId, tokens, beforeMicros, removed));
     if (quarantined.isEmpty()) {
       rewrite.run();
     } else {
@@ -203,8 +216,8 @@ public final class Maintenance {
 
   private void rewriteWithoutOld(
       UUID tableId, List<TokenRange> tokens, long beforeMicros, Answer<Done, IOException> answer) {
-    if (files.version(tableId).tables().stream()
-        .noneMatch(sstable -> hasOld(sstable, tokens, beforeMicros))) {
+    Table present = files.tables().get(tableId);
+    if (present == null || withOld(present, tokens, beforeMicros).isEmpty()) {
       answer.succeeded(Done.DONE);
       return;
     }
@@ -217,18 +230,15 @@ public final class Maintenance {
             RewriteJob.ofEach(
                 compaction,
                 table,
-                table.version().tables().stream()
-                    .filter(sstable -> hasOld(sstable, tokens, beforeMicros))
-                    .toList(),
-                token -> true,
+                withOld(table, tokens, beforeMicros),
                 token -> TokenRange.anyContains(tokens, token) ? old : Purge.NONE,
                 task));
   }
 
-  private static boolean hasOld(SSTable sstable, List<TokenRange> tokens, long beforeMicros) {
-    SSTableStatistics statistics = sstable.statistics();
-    return statistics.minTimestampMicros() < beforeMicros
-        && TokenRange.anyMeets(tokens, statistics.minToken(), statistics.maxToken());
+  private List<SSTable> withOld(Table table, List<TokenRange> tokens, long beforeMicros) {
+    return files.withEntriesIn(table, tokens).stream()
+        .filter(sstable -> sstable.statistics().minTimestampMicros() < beforeMicros)
+        .toList();
   }
 
   private interface Choice {
@@ -236,11 +246,7 @@ public final class Maintenance {
   }
 
   private StorageTask rewriteEach(
-      StorageTask.Kind kind,
-      UUID tableId,
-      Answer<Done, IOException> answer,
-      Choice choice,
-      List<TokenRange> kept) {
+      StorageTask.Kind kind, UUID tableId, Answer<Done, IOException> answer, Choice choice) {
     return request(
         kind,
         tableId,
@@ -252,7 +258,6 @@ public final class Maintenance {
                 table.version().tables().stream()
                     .filter(sstable -> choice.isDue(table, sstable))
                     .toList(),
-                token -> TokenRange.anyContains(kept, token),
                 null,
                 task));
   }

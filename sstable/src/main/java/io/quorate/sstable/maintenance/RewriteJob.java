@@ -21,7 +21,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
-import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,12 +28,6 @@ import org.jspecify.annotations.Nullable;
  * verified when it is read, so that damage is not copied.
  */
 final class RewriteJob extends CompactionJob {
-  /** The most jobs, and thus new manifests, for rewriting the small SSTables of a table. */
-  private static final int MOST_SMALL_JOBS = 16;
-
-  /** Beside so much data, the cost of a new manifest does not matter. */
-  private static final long SMALL_BYTES = 64 << 20;
-
   private final Compaction compaction;
   private final TableFiles files;
   private final int generation;
@@ -46,7 +39,6 @@ final class RewriteJob extends CompactionJob {
   private final List<SSTable> written = new ArrayList<>();
 
   private final boolean purging;
-  private final LongPredicate keeps;
 
   /** The data that is left out although it was not purged; null if there is none. */
   private final @Nullable LongFunction<Purge> leftOut;
@@ -68,41 +60,29 @@ final class RewriteJob extends CompactionJob {
       StorageTask task) {
     SSTableSeries out =
         compaction.files().newTables(table, plan.level(), plan.boundaries(), plan.outputBytes());
-    return new RewriteJob(
-        compaction, table, List.of(new Part(inputs, out)), true, token -> true, null, task);
+    return new RewriteJob(compaction, table, List.of(new Part(inputs, out)), true, null, task);
   }
 
   /**
-   * Rewrites each SSTable alone, on its level, without purging. Each job ends by writing the list
-   * of all SSTables. So if there are many small ones, a job takes several of them.
+   * Rewrites each SSTable alone, on its level, without purging.
    *
-   * @param keeps selects the tokens whose rows are kept
    * @param leftOut selects data that is left out, by the token of its partition; null for none
    */
   static List<CompactionJob> ofEach(
       Compaction compaction,
       Table table,
       List<SSTable> inputs,
-      LongPredicate keeps,
       @Nullable LongFunction<Purge> leftOut,
       StorageTask task) {
     List<CompactionJob> jobs = new ArrayList<>();
-    int mostParts = Math.ceilDiv(inputs.size(), MOST_SMALL_JOBS);
-    for (int next = 0; next < inputs.size(); ) {
+    for (List<SSTable> group : groups(compaction, inputs)) {
       List<Part> parts = new ArrayList<>();
-      long bytes = 0;
-      do {
-        SSTable input = inputs.get(next++);
-        bytes += input.fileBytes();
+      for (SSTable input : group) {
         SSTableSeries out =
             compaction.files().newTables(table, input.level(), List.of(), Long.MAX_VALUE);
         parts.add(new Part(List.of(input), out));
-      } while (next < inputs.size()
-          && parts.size() < mostParts
-          && !compaction.isSetAside(inputs.get(next - 1).number())
-          && !compaction.isSetAside(inputs.get(next).number())
-          && bytes + inputs.get(next).fileBytes() <= SMALL_BYTES);
-      jobs.add(new RewriteJob(compaction, table, parts, false, keeps, leftOut, task));
+      }
+      jobs.add(new RewriteJob(compaction, table, parts, false, leftOut, task));
     }
     return jobs;
   }
@@ -115,7 +95,6 @@ final class RewriteJob extends CompactionJob {
       Table table,
       List<Part> parts,
       boolean purging,
-      LongPredicate keeps,
       @Nullable LongFunction<Purge> leftOut,
       StorageTask task) {
     super(table, parts.stream().flatMap(part -> part.inputs.stream()).toList(), task);
@@ -124,7 +103,7 @@ final class RewriteJob extends CompactionJob {
     this.generation = table.generation();
     this.parts = new ArrayDeque<>(parts);
     this.purging = purging;
-    this.keeps = keeps;
+
     this.leftOut = leftOut;
   }
 
@@ -190,7 +169,7 @@ final class RewriteJob extends CompactionJob {
               part.out,
               purging ? compaction.nowSeconds() : RowMerger.NEVER_SECONDS,
               leftOut == null ? purge : leftOut,
-              keeps,
+              token -> true,
               leftOut != null);
       copy = begun;
     }
@@ -212,13 +191,7 @@ final class RewriteJob extends CompactionJob {
   void complete() throws IOException {
     List<SSTable> added = List.copyOf(written);
     written.clear();
-    if (table.replace(generation, inputs, added)) {
-      writtenBytes = added.stream().mapToLong(SSTable::fileBytes).sum();
-      files.retire(inputs);
-    } else {
-      // An input was truncated, dropped or quarantined in the meantime.
-      files.discard(added);
-    }
+    writtenBytes = files.replace(table, generation, inputs, added);
   }
 
   @Override

@@ -24,7 +24,9 @@ import io.quorate.sstable.row.RowReader;
 import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.row.StoreKey;
 import io.quorate.sstable.row.TokenRange;
+import io.quorate.sstable.row.TokenSet;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -335,6 +337,15 @@ public final class Memtable {
   /** A cursor over all entries in order. Valid until the next {@link #put}. */
   public EntryCursor cursor() {
     return tree.cursor().of(this);
+  }
+
+  /** Returns whether the memtable has an entry in some ranges. */
+  public boolean hasEntriesIn(List<TokenRange> ranges) {
+    try {
+      return new TokenSet(ranges).seek(cursor(), Long.MIN_VALUE);
+    } catch (IOException e) {
+      throw new UncheckedIOException("a memtable reads no file", e);
+    }
   }
 
   /** Like {@link #cursor}, but faster when all entries are read. */

@@ -66,6 +66,11 @@ public record TokenRange(long first, long last) {
     return both;
   }
 
+  /** Returns the same tokens in order, as ranges that neither overlap nor touch. */
+  public static List<TokenRange> union(List<TokenRange> ranges) {
+    return complement(complement(ranges));
+  }
+
   /** Returns the tokens that are in none of the ranges, in order. */
   public static List<TokenRange> complement(List<TokenRange> ranges) {
     List<TokenRange> gaps = new ArrayList<>();

@@ -1,6 +1,8 @@
 package io.quorate.sstable.table;
 
 import io.quorate.sstable.row.Purge;
+import io.quorate.sstable.row.TokenRange;
+import java.util.List;
 import java.util.UUID;
 
 /**
@@ -31,6 +33,25 @@ public interface PurgeRule {
 
     /** Returns the tombstones that can be purged in all partitions. */
     Purge everywhere();
+
+    /** Returns a horizon that purges nothing in some ranges. */
+    default Horizon except(List<TokenRange> ranges) {
+      if (ranges.isEmpty()) {
+        return this;
+      }
+      Horizon elsewhere = this;
+      return new Horizon() {
+        @Override
+        public Purge at(long token) {
+          return TokenRange.anyContains(ranges, token) ? Purge.NONE : elsewhere.at(token);
+        }
+
+        @Override
+        public Purge everywhere() {
+          return Purge.NONE;
+        }
+      };
+    }
 
     /** The same tombstones for all tokens. */
     static Horizon of(Purge all) {

@@ -2,6 +2,7 @@ package io.quorate.sstable.table;
 
 import io.quorate.environment.FileSystem;
 import io.quorate.sstable.file.BlockCache;
+import io.quorate.sstable.file.NewFile;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableWriter;
 import io.quorate.sstable.index.SecondaryIndex;
@@ -9,6 +10,7 @@ import io.quorate.sstable.row.Partitioner;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +37,7 @@ public final class SSTableSeries {
   private final List<SSTable> finished = new ArrayList<>();
   private int nextBoundary;
   private long number;
+  private @Nullable NewFile file;
   private @Nullable SSTableWriter writer;
   private boolean writesIndexes = true;
 
@@ -103,13 +106,9 @@ public final class SSTableSeries {
     SSTableWriter open = writer;
     if (open == null) {
       number = numbers.getAsLong();
+      file = new NewFile(files, table.pathOf(number));
       open =
-          new SSTableWriter(
-              files,
-              table.pathOf(number),
-              table.settings().sstable(),
-              partitioner,
-              nowSeconds.getAsLong());
+          new SSTableWriter(file, table.settings().sstable(), partitioner, nowSeconds.getAsLong());
       writer = open;
       List<SecondaryIndex> indexes = writesIndexes ? table.indexes() : List.of();
       for (SecondaryIndex index : indexes) {
@@ -126,7 +125,9 @@ public final class SSTableSeries {
 
   private void finishWriter(SSTableWriter open) throws IOException {
     open.finish();
+    Objects.requireNonNull(file).finish();
     finished.add(SSTable.open(files, table.pathOf(number), number, level, cache, partitioner));
+    file = null;
     writer = null;
   }
 
@@ -142,7 +143,8 @@ public final class SSTableSeries {
 
   /** Deletes all SSTables that {@link #finish} has not returned. */
   public void abandon() throws IOException {
-    SSTableWriter open = writer;
+    NewFile open = file;
+    file = null;
     writer = null;
     if (open != null) {
       open.abandon();

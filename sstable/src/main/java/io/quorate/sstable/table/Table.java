@@ -6,6 +6,7 @@ import io.quorate.sstable.file.PartitionSizes;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.index.SecondaryIndex;
 import io.quorate.sstable.row.Outlier;
+import io.quorate.sstable.row.TokenRange;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -49,6 +50,9 @@ public final class Table {
 
   /** The counters of each shard. */
   private final List<TableCounters> counters = new CopyOnWriteArrayList<>();
+
+  /** The tokens for which SSTables of another node are on their way. */
+  private final List<TokenRange> incoming = new CopyOnWriteArrayList<>();
 
   /** The outliers of a version, which are added up only once. */
   private record Summed(Version version, List<Outlier> outliers) {}
@@ -345,14 +349,35 @@ public final class Table {
 
   /** Returns the current SSTables, with a reference to each. The caller must release them. */
   public List<SSTable> retainAll() {
+    return retainVersion().tables();
+  }
+
+  /** Like {@link #retainAll}, and tells which SSTables were damaged at the same moment. */
+  public Version retainVersion() {
     editing.lock();
     try {
-      List<SSTable> tables = version.tables();
-      tables.forEach(SSTable::retain);
-      return tables;
+      version.tables().forEach(SSTable::retain);
+      return version;
     } finally {
       editing.unlock();
     }
+  }
+
+  /**
+   * Keeps the tombstones of some tokens until {@link #releaseTombstones} is called. SSTables of
+   * another node are on their way, and may have the data that these tombstones delete.
+   */
+  public void keepTombstones(TokenRange tokens) {
+    incoming.add(tokens);
+  }
+
+  public void releaseTombstones(TokenRange tokens) {
+    incoming.remove(tokens);
+  }
+
+  /** Returns the tokens whose tombstones must not be purged now. */
+  public List<TokenRange> keptTombstones() {
+    return List.copyOf(incoming);
   }
 
   /** Publishes a version that contains new SSTables. */

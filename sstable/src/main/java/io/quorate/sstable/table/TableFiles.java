@@ -6,9 +6,13 @@ import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileSystem;
 import io.quorate.sstable.file.BlockCache;
+import io.quorate.sstable.file.NewFile;
 import io.quorate.sstable.file.SSTable;
+import io.quorate.sstable.file.SSTableSink;
+import io.quorate.sstable.file.SSTableSlice;
 import io.quorate.sstable.row.Partitioner;
 import io.quorate.sstable.row.RowSizes;
+import io.quorate.sstable.row.TokenRange;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -17,6 +21,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +50,7 @@ public final class TableFiles {
   private final Attempts attempts;
   private final BugReports bugs;
   private final Map<UUID, Table> tables = new ConcurrentSkipListMap<>();
+  private volatile boolean isClosed;
 
   /**
    * The memory and the disk space that the tables may use.
@@ -197,6 +203,51 @@ public final class TableFiles {
     return SSTable.open(files, path, number, 0, cache, partitioner);
   }
 
+  /** Creates the file of a new SSTable, whose number comes from {@link #numbers}. */
+  public NewFile newFile(Table table, long number) throws IOException {
+    return new NewFile(files, table.pathOf(number));
+  }
+
+  /** Completes the file of a new SSTable, and opens it. The caller adds it to the table. */
+  public SSTable finish(NewFile file, Table table, long number, int level) throws IOException {
+    file.finish();
+    return SSTable.open(files, table.pathOf(number), number, level, cache, partitioner);
+  }
+
+  /** Begins a slice of an SSTable; see {@link SSTableSlice#of}. */
+  public SSTableSlice slice(
+      Table table,
+      SSTable source,
+      List<TokenRange> ranges,
+      SSTableSink sink,
+      IntConsumer bytesRead) {
+    return SSTableSlice.of(source, ranges, table.indexes(), sortBytes, sink, bytesRead);
+  }
+
+  /**
+   * Returns the SSTables of a table that have entries in some ranges. One that cannot be read
+   * counts too, so that the work on it meets and reports the damage or the bug. Blocks.
+   */
+  public List<SSTable> withEntriesIn(Table table, List<TokenRange> ranges) {
+    if (isClosed) {
+      return List.of();
+    }
+    List<SSTable> all = table.retainAll();
+    try {
+      return all.stream().filter(sstable -> mayHaveEntriesIn(sstable, ranges)).toList();
+    } finally {
+      release(all);
+    }
+  }
+
+  private static boolean mayHaveEntriesIn(SSTable sstable, List<TokenRange> ranges) {
+    try {
+      return sstable.hasEntriesIn(ranges);
+    } catch (IOException | RuntimeException e) {
+      return true;
+    }
+  }
+
   /** Opens an SSTable of another directory, for a scan. */
   public SSTable openElsewhere(Path path, long number) throws IOException {
     // A cache of its own: an SSTable of this engine may have the same number.
@@ -239,10 +290,36 @@ public final class TableFiles {
     }
   }
 
+  /**
+   * Replaces SSTables of a table by new ones, and deletes the old ones. If one of them was
+   * truncated, dropped or quarantined in the meantime, the new ones are deleted instead.
+   *
+   * @param generation the generation of the table when the new SSTables were begun
+   * @return the size of the SSTables that the table has got
+   */
+  public long replace(Table table, int generation, List<SSTable> old, List<SSTable> added)
+      throws IOException {
+    if (!table.replace(generation, old, added)) {
+      discard(added);
+      return 0;
+    }
+    retire(old);
+    return added.stream().mapToLong(SSTable::fileBytes).sum();
+  }
+
   /** Deletes SSTables that no manifest has listed. */
   public void discard(List<SSTable> unlisted) {
     unlisted.forEach(SSTable::obsolete);
     release(unlisted);
+  }
+
+  /** Deletes an incomplete SSTable. If that fails, the next start deletes it. */
+  public void discard(NewFile incomplete) {
+    try {
+      incomplete.abandon();
+    } catch (IOException e) {
+      events.backgroundWorkFailed("removing an incomplete SSTable", e);
+    }
   }
 
   public void retire(List<SSTable> removed) {
@@ -282,6 +359,7 @@ public final class TableFiles {
 
   /** Closes all SSTables. Called on the admin thread. */
   public void close() {
+    isClosed = true;
     tables.values().forEach(table -> release(table.version().tables()));
     cache.close();
     attempts.close();

@@ -76,13 +76,15 @@ class SSTableTest {
                 rows.bodyBytes(), rows.bodyOffset(), rows.bodyOffset() + rows.bodyLength()));
       }
     }
-    SSTableWriter writer = new SSTableWriter(files, FILE, settings, PARTITIONER, 5);
+    NewFile file = new NewFile(files, FILE);
+    SSTableWriter writer = new SSTableWriter(file, settings, PARTITIONER, 5);
     for (Map.Entry<byte[], byte[]> entry : entries.entrySet()) {
       byte[] storeKey = entry.getKey();
       byte[] value = entry.getValue();
       writer.add(storeKey, 0, storeKey.length, false, value, 0, value.length);
     }
     writer.finish();
+    file.finish();
     return entries;
   }
 
@@ -124,7 +126,8 @@ class SSTableTest {
     byte[] body = write(new Random(1), 1, settings(new Random(1))).firstEntry().getValue();
     files.delete(FILE);
     SSTableSettings settings = new SSTableSettings(BlockCompression.NONE, 256, 0.01);
-    SSTableWriter writer = new SSTableWriter(files, FILE, settings, PARTITIONER, 5);
+    NewFile file = new NewFile(files, FILE);
+    SSTableWriter writer = new SSTableWriter(file, settings, PARTITIONER, 5);
     ByteWriter key = new ByteWriter(16);
     for (long token = 0; token < 2L * count; token += 2) {
       key.clear();
@@ -136,6 +139,7 @@ class SSTableTest {
       writer.add(key.bytes(), 0, key.length(), false, value, 0, value.length);
     }
     writer.finish();
+    file.finish();
   }
 
   @Test

@@ -435,7 +435,7 @@ class MaintenanceTest {
     flushTables(fixture, 2, 100);
     List<TokenRange> owned =
         List.of(new TokenRange(Long.MIN_VALUE, -1L << 62), new TokenRange(0, 1L << 61));
-    fixture.succeed(done -> fixture.engine.maintenance().cleanup(TABLE, owned, done));
+    fixture.succeed(done -> fixture.engine.maintenance().cleanup(TABLE, () -> owned, done));
     int kept = 0;
     for (int table = 0; table < 2; table++) {
       for (int row = 0; row < 100; row++) {
@@ -446,7 +446,7 @@ class MaintenanceTest {
       }
     }
     assertThat(kept).isBetween(20, 150);
-    fixture.succeed(done -> fixture.engine.maintenance().cleanup(TABLE, List.of(), done));
+    fixture.succeed(done -> fixture.engine.maintenance().cleanup(TABLE, List::of, done));
     assertThat(fixture.stats(TABLE).tableCount()).as("nothing is owned any more").isZero();
   }
 

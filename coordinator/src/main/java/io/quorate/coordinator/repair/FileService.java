@@ -1,0 +1,84 @@
+package io.quorate.coordinator.repair;
+
+import io.netty.buffer.ByteBuf;
+import io.quorate.coordinator.internode.Internode;
+import io.quorate.coordinator.internode.Internode.Reply;
+import io.quorate.coordinator.internode.Internode.Status;
+import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.repair.FileCodec.Read;
+import io.quorate.coordinator.repair.FileCodec.Sent;
+import io.quorate.coordinator.repair.FileCodec.Wanted;
+import io.quorate.coordinator.replica.ReplicaService;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Shards;
+import io.quorate.metadata.InternalTable;
+import io.quorate.sstable.transfer.Chunk;
+import io.quorate.sstable.transfer.FileTransfers;
+import java.io.IOException;
+import java.util.function.Function;
+
+/** Answers the requests of a {@link FileFetch} on another node. Safe for use from every shard. */
+public final class FileService {
+  private final Shards shards;
+  private final FileTransfers transfers;
+  private final StreamPace pace;
+
+  private FileService(Shards shards, FileTransfers transfers, StreamPace pace) {
+    this.shards = shards;
+    this.transfers = transfers;
+    this.pace = pace;
+  }
+
+  /** Registers the message handlers. To be called before the messaging starts. */
+  public static void serve(Shards shards, RangeFetch.Services node, ReplicaService requests) {
+    FileTransfers transfers = node.local().engine().transfers();
+    FileService service = new FileService(shards, transfers, node.pace());
+    Internode internode = node.internode();
+    internode.onRequest(
+        Verb.OFFER_FILES,
+        Wanted::read,
+        (from, epoch, deadline, wanted, reply) ->
+            requests.runWhenOwned(
+                wanted.table(),
+                wanted.ranges(),
+                epoch,
+                deadline,
+                reply,
+                () -> service.offer(wanted, reply)));
+    internode.onRequest(
+        Verb.READ_FILES,
+        Read::read,
+        (from, epoch, deadline, read, reply) -> service.read(read, reply));
+    internode.onOneWay(Verb.RELEASE_FILES, ByteBuf::readLong, (from, id) -> transfers.release(id));
+  }
+
+  private void offer(Wanted wanted, Reply reply) {
+    if (InternalTable.of(wanted.table()) != null) {
+      reply.failed("the files of an internal table are not sent");
+      return;
+    }
+    transfers.offer(
+        wanted.table(),
+        wanted.ranges(),
+        answer(
+            reply, offer -> FileCodec.writeOffer(reply.begin(Status.OK, 3 * Long.BYTES), offer)));
+  }
+
+  private void read(Read read, Reply reply) {
+    transfers.read(read.id(), read.number(), answer(reply, chunk -> encode(chunk, reply)));
+  }
+
+  private ByteBuf encode(Chunk chunk, Reply reply) {
+    int bytes = chunk.bytes().length;
+    return new Sent(pace.pauseNanos(bytes), chunk)
+        .write(reply.begin(Status.OK, FileCodec.CHUNK_HEADER_BYTES + bytes));
+  }
+
+  /** Returns an answer that sends its result from the calling shard. */
+  private <T> Answer<T, IOException> answer(Reply reply, Function<T, ByteBuf> response) {
+    return Answer.<T, IOException>of(
+            value -> reply.send(response.apply(value)),
+            failure -> reply.failed(String.valueOf(failure.getMessage())))
+        .on(shards.currentOrFirst());
+  }
+}

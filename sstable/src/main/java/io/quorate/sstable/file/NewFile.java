@@ -1,0 +1,62 @@
+package io.quorate.sstable.file;
+
+import io.quorate.environment.FileSystem;
+import io.quorate.environment.FileSystem.StoredFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * The file of a new SSTable. It has a temporary name until {@link #finish} has synced it. Used on a
+ * background thread; not thread-safe.
+ */
+public final class NewFile implements SSTableSink {
+  /** The disk begins to write each time this much was added, so that the final sync is short. */
+  private static final int SYNC_BYTES = 4 << 20;
+
+  private final FileSystem files;
+  private final Path path;
+  private final Path temporary;
+  private final StoredFile file;
+  private long sizeBytes;
+
+  public NewFile(FileSystem files, Path path) throws IOException {
+    this.files = files;
+    this.path = path;
+    this.temporary = path.resolveSibling(path.getFileName() + ".tmp");
+    if (files.exists(temporary)) {
+      files.delete(temporary);
+    }
+    this.file = files.open(temporary, FileSystem.Mode.CREATE);
+  }
+
+  @Override
+  public void append(byte[] bytes, int length) throws IOException {
+    file.write(ByteBuffer.wrap(bytes, 0, length), sizeBytes);
+    long before = sizeBytes;
+    sizeBytes += length;
+    if (before / SYNC_BYTES < sizeBytes / SYNC_BYTES) {
+      file.beginSync();
+    }
+  }
+
+  /** Syncs the file and gives it its final name. */
+  public void finish() throws IOException {
+    file.sync();
+    file.close();
+    files.rename(temporary, path);
+    files.syncDirectory(Objects.requireNonNull(path.getParent(), "a table has a directory"));
+  }
+
+  /** Deletes the file, under either name. */
+  public void abandon() throws IOException {
+    file.close();
+    for (Path name : List.of(temporary, path)) {
+      if (files.exists(name)) {
+        files.delete(name);
+      }
+    }
+  }
+}

@@ -1,0 +1,367 @@
+package io.quorate.sstable.transfer;
+
+import io.quorate.environment.Answer;
+import io.quorate.environment.CorruptFileException;
+import io.quorate.environment.Done;
+import io.quorate.environment.Environment;
+import io.quorate.sstable.file.SSTable;
+import io.quorate.sstable.maintenance.Compaction;
+import io.quorate.sstable.row.TokenRange;
+import io.quorate.sstable.table.Attempts;
+import io.quorate.sstable.table.SetAsideWork;
+import io.quorate.sstable.table.Table;
+import io.quorate.sstable.table.TableFiles;
+import io.quorate.sstable.table.TableManifest;
+import io.quorate.sstable.table.Version;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives SSTables to other nodes, and takes theirs. The unit is a <em>part</em>: the slices of all
+ * SSTables of a table for some token ranges. The receiver asks for its ranges, and the source
+ * {@linkplain #offer offers} the first of them, up to a certain size.
+ *
+ * <p>A part is fetched as rows if it is small, or if the source cannot make files of it: its disk
+ * is too full for a flush, or one of the SSTables is set aside.
+ *
+ * <p>Safe for concurrent use. Answers are called on any thread.
+ */
+public final class FileTransfers {
+  /** The most parts that this node offers at once. Each takes a few megabytes of memory. */
+  private static final int MAX_OFFERS = 16;
+
+  /** A part is given up when the receiver has not asked for it for so long. */
+  private static final long LEASE_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  private final Environment environment;
+  private final TableFiles files;
+  private final Flushes flushes;
+  private final Compaction compaction;
+  private final Executor thread;
+  private volatile TransferSizes sizes = TransferSizes.DEFAULT;
+
+  // Owned by the thread.
+  private final Map<Long, OutgoingFiles> outgoing = new TreeMap<>();
+  private final Set<IncomingFiles> incoming = new LinkedHashSet<>();
+  private boolean isStopped;
+
+  /** The memtables of the node, and the thread that flushes them. */
+  public interface Flushes {
+    /** Gives the memory that the memtables of a table take. */
+    void memtableBytes(UUID tableId, LongConsumer answer);
+
+    void flushTable(UUID tableId, Answer<Done, IOException> answer);
+
+    /** Runs a task on the thread on which flushes and truncations end. */
+    void runAfterFlushes(Runnable task);
+  }
+
+  public FileTransfers(
+      Environment environment, TableFiles files, Flushes flushes, Compaction compaction) {
+    this.environment = environment;
+    this.files = files;
+    this.flushes = flushes;
+    this.compaction = compaction;
+    this.thread = environment.background().serial("file-transfer");
+  }
+
+  public void configure(TransferSizes next) {
+    sizes = next;
+  }
+
+  // ---- the source ----
+
+  /**
+   * Prepares the next part of a table. Its files have all writes that this node has applied so far.
+   *
+   * @param wanted at least one range
+   */
+  public void offer(UUID tableId, List<TokenRange> wanted, Answer<Offer, IOException> answer) {
+    List<TokenRange> ranges = TokenRange.union(wanted);
+    flushes.memtableBytes(
+        tableId,
+        memtableBytes ->
+            thread.execute(() -> flushIfLarge(tableId, ranges, memtableBytes, answer)));
+  }
+
+  private void flushIfLarge(
+      UUID tableId,
+      List<TokenRange> ranges,
+      long memtableBytes,
+      Answer<Offer, IOException> answer) {
+    double shareOfRing =
+        ranges.stream()
+            .mapToDouble(range -> ((double) range.last() - range.first()) / 0x1p64)
+            .sum();
+    long storedBytes = bytesIn(files.version(tableId).tables(), ranges);
+    if (storedBytes + shareOfRing * memtableBytes < sizes.leastBytes()) {
+      answer.succeeded(new Offer(Offer.ROWS, ranges.getLast().last(), storedBytes));
+    } else if (outgoing.size() >= MAX_OFFERS) {
+      answer.failed(busy());
+    } else {
+      flushes.flushTable(
+          tableId,
+          Answer.of(
+              done -> thread.execute(() -> offer(tableId, ranges, true, answer)),
+              failure -> thread.execute(() -> offer(tableId, ranges, false, answer))));
+    }
+  }
+
+  private static IOException busy() {
+    return new IOException("it already sends files for " + MAX_OFFERS + " other fetches");
+  }
+
+  private void offer(
+      UUID tableId, List<TokenRange> ranges, boolean isFlushed, Answer<Offer, IOException> answer) {
+    Table table = files.tables().get(tableId);
+    if (table == null || isStopped) {
+      answer.failed(new IOException("there is no table " + tableId));
+      return;
+    }
+    Version version = table.retainVersion();
+    Offer offer;
+    try {
+      offer = choose(table, version, ranges, isFlushed);
+    } catch (IOException e) {
+      failed(table, e, answer);
+      return;
+    } finally {
+      files.release(version.tables());
+    }
+    answer.succeeded(offer);
+  }
+
+  private Offer choose(Table table, Version version, List<TokenRange> ranges, boolean isFlushed)
+      throws IOException {
+    long lastToken = endOfPart(version.tables(), ranges);
+    List<TokenRange> part =
+        TokenRange.intersection(ranges, List.of(new TokenRange(Long.MIN_VALUE, lastToken)));
+    for (TokenRange range : part) {
+      TableManifest.Listed damaged = version.damagedBetween(range.first(), range.last());
+      if (damaged != null) {
+        throw new IOException(table.refusal(damaged).message());
+      }
+    }
+    List<SSTable> sstables = new ArrayList<>();
+    for (SSTable sstable : version.tables()) {
+      try {
+        if (isSetAside(sstable) ? sstable.spans(part) : sstable.hasEntriesIn(part)) {
+          sstables.add(sstable);
+        }
+      } catch (RuntimeException bug) {
+        throw setAside(table, sstable.number(), bug);
+      }
+    }
+    long bytes = bytesIn(sstables, part);
+    if (!isFlushed || sstables.stream().anyMatch(this::isSetAside)) {
+      return new Offer(Offer.ROWS, lastToken, bytes);
+    }
+    if (outgoing.size() >= MAX_OFFERS) {
+      throw busy();
+    }
+    // At random, so that no request of a receiver fits a part after a restart.
+    long id = environment.random().nextLong() | 1;
+    sstables.forEach(SSTable::retain);
+    OutgoingFiles offered = new OutgoingFiles(files, table, sstables, part, sizes.chunkBytes());
+    offered.usedNanos = environment.clock().nanos();
+    outgoing.put(id, offered);
+    expire(id);
+    return new Offer(id, lastToken, bytes);
+  }
+
+  private boolean isSetAside(SSTable sstable) {
+    return files.attempts().isSetAside(Attempts.ofFile(sstable.number()));
+  }
+
+  /** Returns the last token of the first part of some ranges. */
+  private long endOfPart(List<SSTable> sstables, List<TokenRange> ranges) {
+    long bytes = 0;
+    for (TokenRange range : ranges) {
+      long room = sizes.partBytes() - bytes;
+      bytes += bytesIn(sstables, List.of(range));
+      if (bytes > sizes.partBytes()) {
+        return lastTokenWithin(sstables, range, room);
+      } else if (bytes >= sizes.rangeBytes()) {
+        return range.last();
+      }
+    }
+    return ranges.getLast().last();
+  }
+
+  /** Returns the token of a range at which its data reaches a size. */
+  private static long lastTokenWithin(List<SSTable> sstables, TokenRange range, long bytes) {
+    long low = range.first();
+    long high = range.last();
+    while (low < high) {
+      long middle = low + ((high - low) >>> 1);
+      if (bytesIn(sstables, List.of(new TokenRange(range.first(), middle))) < bytes) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
+  }
+
+  private static long bytesIn(List<SSTable> sstables, List<TokenRange> ranges) {
+    return sstables.stream().mapToLong(sstable -> sstable.bytesIn(ranges)).sum();
+  }
+
+  /** Gives a part up if its lease has ended, or else looks again at that time. */
+  private void expire(long id) {
+    OutgoingFiles offered = outgoing.get(id);
+    if (offered == null) {
+      return;
+    }
+    long leftNanos = offered.usedNanos + LEASE_NANOS - environment.clock().nanos();
+    if (leftNanos > 0) {
+      environment.shards().get(0).schedule(leftNanos, () -> thread.execute(() -> expire(id)));
+    } else {
+      close(id);
+    }
+  }
+
+  /**
+   * Reads a chunk of an offered part.
+   *
+   * @param number counts from 0. The last chunk can be read again
+   */
+  public void read(long id, long number, Answer<Chunk, IOException> answer) {
+    thread.execute(() -> {
+      OutgoingFiles offered = outgoing.get(id);
+      if (offered == null) {
+        answer.failed(new IOException("it has restarted, or has given up the files"));
+        return;
+      }
+      offered.usedNanos = environment.clock().nanos();
+      Chunk chunk;
+      try {
+        chunk = readOrSetAside(offered, number);
+      } catch (IOException e) {
+        close(id);
+        failed(offered.table, e, answer);
+        return;
+      }
+      if (chunk == null) {
+        answer.failed(new IOException("chunk " + number + " is out of order"));
+      } else {
+        answer.succeeded(chunk);
+      }
+    });
+  }
+
+  private @Nullable Chunk readOrSetAside(OutgoingFiles offered, long number) throws IOException {
+    try {
+      return offered.chunk(number);
+    } catch (RuntimeException bug) {
+      throw setAside(offered.table, offered.currentFileNumber(), bug);
+    }
+  }
+
+  /** Reading a file changes nothing, so a bug in it need not end the node. */
+  private IOException setAside(Table table, long number, RuntimeException bug) {
+    files.attempts().fail(Attempts.ofFile(number));
+    String what = table.pathOf(number) + " cannot be sent: " + bug;
+    files.bugs().report(new SetAsideWork(table.id(), null, what), bug);
+    return new IOException(what, bug);
+  }
+
+  private void failed(Table table, IOException failure, Answer<?, IOException> answer) {
+    if (failure instanceof CorruptFileException damage) {
+      files.quarantine(table, damage);
+    }
+    answer.failed(failure);
+  }
+
+  /** Gives up an offered part, which the receiver needs no more. */
+  public void release(long id) {
+    thread.execute(() -> close(id));
+  }
+
+  private void close(long id) {
+    OutgoingFiles offered = outgoing.remove(id);
+    if (offered != null) {
+      offered.close();
+    }
+  }
+
+  // ---- the receiver ----
+
+  /**
+   * Prepares for a part of another node. Called before that node is asked for it.
+   *
+   * @param tokens include those of the part
+   * @param epoch an epoch of the metadata that the other node will have applied. The part is
+   *     refused if the table is truncated under a later one
+   * @return null if there is no such table
+   */
+  public @Nullable IncomingFiles receive(UUID tableId, TokenRange tokens, long epoch) {
+    Table table = files.tables().get(tableId);
+    if (table == null) {
+      return null;
+    }
+    IncomingFiles part = new IncomingFiles(this, files, table, tokens, epoch);
+    thread.execute(() -> {
+      incoming.add(part);
+      if (isStopped || files.tables().get(tableId) != table) {
+        part.close();
+      }
+    });
+    return part;
+  }
+
+  void execute(Runnable task) {
+    thread.execute(task);
+  }
+
+  void forget(IncomingFiles part) {
+    incoming.remove(part);
+  }
+
+  void install(IncomingFiles part, Answer<Done, IOException> answer) {
+    forget(part);
+    flushes.runAfterFlushes(() -> {
+      try {
+        part.install();
+      } catch (IOException e) {
+        answer.failed(e);
+        return;
+      }
+      compaction.consider(part.table);
+      answer.succeeded(Done.DONE);
+    });
+  }
+
+  /**
+   * Ends the transfers of a table that is being dropped, or those of all tables if it is null.
+   *
+   * @param then runs when they use no file any more
+   */
+  public void stop(@Nullable Table table, Runnable then) {
+    thread.execute(() -> {
+      isStopped |= table == null;
+      new TreeMap<>(outgoing)
+          .forEach((id, offered) -> {
+            if (table == null || offered.table == table) {
+              close(id);
+            }
+          });
+      for (IncomingFiles part : List.copyOf(incoming)) {
+        if (table == null || part.table == table) {
+          part.close();
+        }
+      }
+      then.run();
+    });
+  }
+}

@@ -1,0 +1,153 @@
+package io.quorate.sstable.transfer;
+
+import io.quorate.environment.Answer;
+import io.quorate.environment.Done;
+import io.quorate.sstable.file.NewFile;
+import io.quorate.sstable.file.SSTable;
+import io.quorate.sstable.row.TokenRange;
+import io.quorate.sstable.table.Table;
+import io.quorate.sstable.table.TableFiles;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A part on the node that fetches it. Its chunks are written to new SSTables, which enter the table
+ * together with the last chunk. Until then no manifest lists them, so a start deletes them.
+ *
+ * <p>The methods may be called on any thread. The state is owned by the thread of the transfers.
+ */
+public final class IncomingFiles {
+  final Table table;
+
+  private final FileTransfers transfers;
+  private final TableFiles files;
+  private final TokenRange tokens;
+  private final long epoch;
+  private final CRC32C crc = new CRC32C();
+  private final List<SSTable> complete = new ArrayList<>();
+  private @Nullable NewFile file;
+  private long number;
+  private boolean isOver;
+
+  IncomingFiles(
+      FileTransfers transfers, TableFiles files, Table table, TokenRange tokens, long epoch) {
+    this.transfers = transfers;
+    this.files = files;
+    this.table = table;
+    this.tokens = tokens;
+    this.epoch = epoch;
+    table.keepTombstones(tokens);
+  }
+
+  /**
+   * Writes the next chunk. After the last chunk, the answer means that the table has the part,
+   * durably. After a failure, the part is abandoned.
+   *
+   * @param partBytes the estimated size of this chunk and all later ones
+   * @param answer called on a background thread
+   */
+  public void write(Chunk chunk, long partBytes, Answer<Done, IOException> answer) {
+    transfers.execute(() -> {
+      try {
+        write(chunk, partBytes);
+      } catch (IOException e) {
+        close();
+        answer.failed(e);
+        return;
+      }
+      if (chunk.endsPart()) {
+        isOver = true;
+        transfers.install(this, answer);
+      } else {
+        answer.succeeded(Done.DONE);
+      }
+    });
+  }
+
+  private void write(Chunk chunk, long partBytes) throws IOException {
+    if (isOver) {
+      throw new IOException("the fetch was given up, or the table was dropped");
+    }
+    byte[] bytes = chunk.bytes();
+    crc.update(bytes);
+    if ((int) crc.getValue() != chunk.crc()) {
+      throw new IOException("the checksum of a fetched file is wrong");
+    }
+    if (bytes.length == 0) {
+      return;
+    }
+    requireSpace(Math.max(partBytes, bytes.length));
+    if (file == null) {
+      number = files.numbers().next();
+      file = files.newFile(table, number);
+    }
+    file.append(bytes, bytes.length);
+    if (chunk.endsFile()) {
+      complete.add(files.finish(file, table, number, chunk.level()));
+      file = null;
+      crc.reset();
+    }
+  }
+
+  /** Fails early, so that a part that does not fit does not fill the disk again and again. */
+  private void requireSpace(long bytes) throws IOException {
+    long free = files.usableBytes(table.directory());
+    if (free < bytes) {
+      throw new IOException(
+          table.directory() + ": No space left on device: " + bytes + " bytes, " + free + " free");
+    }
+  }
+
+  /** Adds the SSTables to the table. Called on the thread on which truncations end. */
+  void install() throws IOException {
+    try {
+      if (files.truncations().epochOf(table.id()) > epoch) {
+        throw new IOException("the table was truncated meanwhile");
+      }
+      for (SSTable sstable : complete) {
+        files.arrivals().add(table.id(), sstable.statistics().minTimestampMicros());
+        if (overlapsItsLevel(sstable)) {
+          sstable.moveTo(0);
+        }
+      }
+      List<SSTable> added = List.copyOf(complete);
+      complete.clear();
+      if (!added.isEmpty()) {
+        files.replace(table, table.generation(), List.of(), added);
+      }
+    } finally {
+      files.discard(complete);
+      table.releaseTombstones(tokens);
+    }
+  }
+
+  /** Leveled compaction keeps the SSTables of each level apart, except for level 0. */
+  private boolean overlapsItsLevel(SSTable added) {
+    return added.level() > 0
+        && table.version().tables().stream()
+            .anyMatch(
+                other -> other.level() == added.level() && other.spans(List.of(added.tokens())));
+  }
+
+  /** Deletes the files, unless the last chunk was written. */
+  public void abandon() {
+    transfers.execute(this::close);
+  }
+
+  /** As {@link #abandon}, on the thread of the transfers. */
+  void close() {
+    if (isOver) {
+      return;
+    }
+    isOver = true;
+    transfers.forget(this);
+    table.releaseTombstones(tokens);
+    files.discard(complete);
+    if (file != null) {
+      files.discard(file);
+    }
+  }
+}
