@@ -268,7 +268,7 @@ groups:
         annotations:
           summary: "Compaction on {{ $labels.instance }} does not keep up with writes"
           description: >-
-            Raise its limit with 'nodetool setcompactionthroughput' if the disk has time left;
+            Raise its limit with 'nodetool settings set compaction_throughput' if the disk has time left;
             otherwise add nodes.
       - alert: QuorateArchiveWaiting
         expr: quorate_archive_waiting_segments > 0

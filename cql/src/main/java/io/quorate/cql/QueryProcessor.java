@@ -48,6 +48,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,7 +71,7 @@ public final class QueryProcessor {
   private final Shards shards;
   private final Executor largeRequests;
   private final int maxStatementLength;
-  private final Timeouts timeouts;
+  private final Supplier<Timeouts> timeouts;
   private final ExecutionContext.NodeServices services;
   private final Reads reads;
   private final Writes writes;
@@ -88,6 +89,7 @@ public final class QueryProcessor {
    * @param largeRequests a thread for work that would block a shard for too long
    * @param maxStatementLength the largest total length of the statements in a request, in
    *     characters
+   * @param timeouts returns the present values, like {@code guardrails}. Called for each request
    */
   public QueryProcessor(
       Coordinator coordinator,
@@ -98,8 +100,8 @@ public final class QueryProcessor {
       Clock clock,
       Randomness random,
       int maxStatementLength,
-      Timeouts timeouts,
-      Guardrails guardrails,
+      Supplier<Timeouts> timeouts,
+      Supplier<Guardrails> guardrails,
       LargeData largeData) {
     this.coordinator = coordinator;
     this.system = system;
@@ -394,7 +396,7 @@ public final class QueryProcessor {
         values,
         isBatch,
         context,
-        context.deadlineNanos(timeouts.writeMillis()),
+        context.deadlineNanos(timeouts.get().writeMillis()),
         answer);
   }
 
@@ -472,10 +474,10 @@ public final class QueryProcessor {
           answer.accept(Descriptions.describe(describe, schema, context));
       case ParsedStatement.SchemaStatement change ->
           schemaChanges.run(
-              change, schema, client, context.deadlineNanos(timeouts.schemaMillis()), answer);
+              change, schema, client, context.deadlineNanos(timeouts.get().schemaMillis()), answer);
       case ParsedStatement.RoleChange change ->
           roleChanges.run(
-              change, schema, client, context.deadlineNanos(timeouts.schemaMillis()), answer);
+              change, schema, client, context.deadlineNanos(timeouts.get().schemaMillis()), answer);
       case ParsedStatement.RoleListing listing ->
           answer.accept(new RoleListings(schema, context.access()).list(listing));
       case ParsedStatement.Select select -> throw planned();

@@ -64,7 +64,7 @@ public final class Cql {
 
   Cql(Guardrails guardrails) {
     this.guardrails = guardrails;
-    this.largeData = new LargeData(guardrails.storedData(), table -> outliers);
+    this.largeData = new LargeData(guardrails::storedData, table -> outliers);
     processor = processor(() -> wallSeconds);
     coordinator.decoder = processor::decode;
     run(
@@ -98,15 +98,16 @@ public final class Cql {
             coordinator,
             "test cluster",
             (table, tokens) -> new SizeEstimate(0, 0),
-            table -> outliers),
+            table -> outliers,
+            List::of),
         shards.shards(),
         Runnable::run,
         new Passwords(shards.shards(), Runnable::run, randomness),
         clock,
         randomness,
         8 << 20,
-        Timeouts.DEFAULT,
-        guardrails,
+        () -> Timeouts.DEFAULT,
+        () -> guardrails,
         largeData);
   }
 

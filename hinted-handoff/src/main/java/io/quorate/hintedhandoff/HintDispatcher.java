@@ -44,6 +44,7 @@ public final class HintDispatcher {
   private final Shard shard;
   private final HintStore store;
   private final HintConfig config;
+  private volatile long bytesPerSecond;
   private final HintSender sender;
 
   private final Set<UUID> alive = new TreeSet<>();
@@ -64,6 +65,7 @@ public final class HintDispatcher {
     this.shard = shard;
     this.store = store;
     this.config = config;
+    this.bytesPerSecond = config.bytesPerSecond();
     this.sender = sender;
   }
 
@@ -170,9 +172,14 @@ public final class HintDispatcher {
     }
   }
 
+  /** Changes the rate of the delivery to each target; 0 for no limit. Safe for any thread. */
+  public void limitTo(long newBytesPerSecond) {
+    bytesPerSecond = newBytesPerSecond;
+  }
+
   /** The delivery to one target, until no hint is left or it is aborted. */
   private final class Delivery {
-    private final Throttle throttle = new Throttle(store.clock(), config.bytesPerSecond());
+    private final Throttle throttle = new Throttle(store.clock(), bytesPerSecond);
     final UUID target;
     long arrived;
 
@@ -283,6 +290,7 @@ public final class HintDispatcher {
         finish();
         return;
       }
+      throttle.limitTo(bytesPerSecond);
       long pauseNanos = throttle.pauseNanos(current.bytes());
       if (pauseNanos == 0) {
         readNext();

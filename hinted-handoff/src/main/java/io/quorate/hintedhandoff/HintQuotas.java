@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class HintQuotas {
   private final HintConfig config;
+  private volatile long windowNanos;
   private final AtomicLong buffered = new AtomicLong();
   private final AtomicLong total = new AtomicLong();
   private final Map<UUID, AtomicLong> byTarget = new ConcurrentHashMap<>();
@@ -21,12 +22,17 @@ final class HintQuotas {
 
   HintQuotas(HintConfig config) {
     this.config = config;
+    this.windowNanos = config.windowNanos();
+  }
+
+  void setWindow(long nanos) {
+    windowNanos = nanos;
   }
 
   /** Returns {@code STORED} if a hint would be accepted, otherwise the reason. Changes nothing. */
   HintOutcome admits(UUID target, long bytes, long nowNanos) {
     Long since = downSinceNanos.get(target);
-    if (since != null && nowNanos - since > config.windowNanos()) {
+    if (since != null && nowNanos - since > windowNanos) {
       return HintOutcome.WINDOW_OVER;
     }
     if (ofTarget(target).get() + bytes > config.maxBytesPerTarget()) {

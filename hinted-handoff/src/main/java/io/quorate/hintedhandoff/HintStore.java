@@ -459,6 +459,11 @@ public final class HintStore {
   // ---------------------------------------------------------------------------------------------
   // State of the targets
 
+  /** Changes the longest downtime for which hints are stored. Safe for any thread. */
+  public void setWindow(long nanos) {
+    quotas.setWindow(nanos);
+  }
+
   /** Records that a target is down, which starts its window. */
   public void targetDown(UUID target) {
     quotas.down(target, environment.clock().nanos());

@@ -23,9 +23,9 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Schema, roles, nodes and ownership at one epoch. Immutable: a change returns a new value, so
- * readers see either the old or the new one. The epoch grows by one with each change that takes
- * effect.
+ * Schema, roles, settings, nodes and ownership at one epoch. Immutable: a change returns a new
+ * value, so readers see either the old or the new one. The epoch grows by one with each change that
+ * takes effect.
  */
 public final class ClusterMetadata {
   /** The metadata of a node that has not contacted any other yet. */
@@ -37,7 +37,8 @@ public final class ClusterMetadata {
           Topology.EMPTY,
           Collections.emptySortedSet(),
           RepairRounds.NONE,
-          Roles.NONE);
+          Roles.NONE,
+          ClusterSettings.NONE);
 
   private final long epoch;
   private final long schemaEpoch;
@@ -46,6 +47,7 @@ public final class ClusterMetadata {
   private final SortedSet<String> features;
   private final RepairRounds repairRounds;
   private final Roles roles;
+  private final ClusterSettings settings;
   private final UUID schemaVersion;
 
   /** Computed at the first use, so that a replay of many changes does not compute it for each. */
@@ -74,8 +76,9 @@ public final class ClusterMetadata {
       Topology topology,
       SortedSet<String> features,
       RepairRounds repairRounds,
-      Roles roles) {
-    this(null, epoch, schemaEpoch, keyspaces, topology, features, repairRounds, roles);
+      Roles roles,
+      ClusterSettings settings) {
+    this(null, epoch, schemaEpoch, keyspaces, topology, features, repairRounds, roles, settings);
   }
 
   /**
@@ -90,9 +93,11 @@ public final class ClusterMetadata {
       Topology topology,
       SortedSet<String> features,
       RepairRounds repairRounds,
-      Roles roles) {
+      Roles roles,
+      ClusterSettings settings) {
     this.repairRounds = repairRounds;
     this.roles = roles;
+    this.settings = settings;
     this.features = Collections.unmodifiableSortedSet(features);
     this.epoch = epoch;
     this.schemaEpoch = schemaEpoch;
@@ -276,7 +281,8 @@ public final class ClusterMetadata {
     Topology ended =
         new Topology(
             topology.nodesAfter(), List.of(), topology.ownershipEpoch(), topology.removed());
-    return new ClusterMetadata(epoch, schemaEpoch, keyspaces, ended, features, repairRounds, roles);
+    return new ClusterMetadata(
+        epoch, schemaEpoch, keyspaces, ended, features, repairRounds, roles, settings);
   }
 
   /**
@@ -290,6 +296,11 @@ public final class ClusterMetadata {
   /** Returns the roles. The object stays the same until the roles change. */
   public Roles roles() {
     return roles;
+  }
+
+  /** Returns the settings of the cluster. The object stays the same until they change. */
+  public ClusterSettings settings() {
+    return settings;
   }
 
   /** Returns the repair rounds, which decide when tombstones are purged. */
@@ -522,6 +533,7 @@ public final class ClusterMetadata {
           topology(topology.streamed(done.transition(), done.hostId(), epoch + 1));
       case MetadataChange.CancelTransition cancel -> cancel(cancel.transition());
       case MetadataChange.RoundChange round -> change(round);
+      case MetadataChange.ChangeSetting setting -> changeSetting(setting);
       case MetadataChange.CreateAs create -> createAs(create);
       case MetadataChange.ChangeRoles ofRoles -> changeRoles(ofRoles);
     };
@@ -534,6 +546,27 @@ public final class ClusterMetadata {
             .metadata()
             .with(roles.withCreator(create.creator(), create.created(), epoch + 1), epoch + 1)
         : outcome;
+  }
+
+  private ChangeOutcome changeSetting(MetadataChange.ChangeSetting change) {
+    String refusal = settings.refusal(change);
+    if (refusal != null) {
+      return new ChangeOutcome.Invalid(refusal);
+    }
+    ClusterSettings changed = settings.with(change, epoch + 1);
+    return changed.equals(settings)
+        ? new ChangeOutcome.Unchanged()
+        : new ChangeOutcome.Applied(
+            new ClusterMetadata(
+                this,
+                epoch + 1,
+                schemaEpoch,
+                keyspaces,
+                topology,
+                features,
+                repairRounds,
+                roles,
+                changed));
   }
 
   private ChangeOutcome changeRoles(MetadataChange.ChangeRoles change) {
@@ -556,7 +589,15 @@ public final class ClusterMetadata {
   private ChangeOutcome with(Roles changed, long newEpoch) {
     return new ChangeOutcome.Applied(
         new ClusterMetadata(
-            this, newEpoch, schemaEpoch, keyspaces, topology, features, repairRounds, changed));
+            this,
+            newEpoch,
+            schemaEpoch,
+            keyspaces,
+            topology,
+            features,
+            repairRounds,
+            changed,
+            settings));
   }
 
   private @Nullable String lacking(NodeInfo node) {
@@ -586,7 +627,15 @@ public final class ClusterMetadata {
     more.add(feature);
     return new ChangeOutcome.Applied(
         new ClusterMetadata(
-            this, epoch + 1, schemaEpoch, keyspaces, topology, more, repairRounds, roles));
+            this,
+            epoch + 1,
+            schemaEpoch,
+            keyspaces,
+            topology,
+            more,
+            repairRounds,
+            roles,
+            settings));
   }
 
   private ChangeOutcome change(MetadataChange.RoundChange change) {
@@ -598,7 +647,7 @@ public final class ClusterMetadata {
 
   private ClusterMetadata with(RepairRounds rounds, long newEpoch) {
     return new ClusterMetadata(
-        this, newEpoch, schemaEpoch, keyspaces, topology, features, rounds, roles);
+        this, newEpoch, schemaEpoch, keyspaces, topology, features, rounds, roles, settings);
   }
 
   /** Lets the repair rounds follow a change of the topology or of the keyspaces. */
@@ -635,7 +684,8 @@ public final class ClusterMetadata {
                   changed.topology(),
                   features,
                   repairRounds,
-                  roles));
+                  roles,
+                  settings));
       case Topology.Outcome.Unchanged unchanged -> new ChangeOutcome.Unchanged();
       case Topology.Outcome.Conflict conflict -> new ChangeOutcome.Conflict();
       case Topology.Outcome.Refused refused -> new ChangeOutcome.Invalid(refused.why());
@@ -665,7 +715,15 @@ public final class ClusterMetadata {
     changed.put(keyspace.name(), keyspace);
     return new ChangeOutcome.Applied(
         new ClusterMetadata(
-            this, epoch + 1, schemaEpoch, changed, topology, features, repairRounds, roles));
+            this,
+            epoch + 1,
+            schemaEpoch,
+            changed,
+            topology,
+            features,
+            repairRounds,
+            roles,
+            settings));
   }
 
   /** Cancels a transition. An altered keyspace gets its previous replication. */
@@ -697,7 +755,7 @@ public final class ClusterMetadata {
             : roles;
     return followedByRounds(
         new ClusterMetadata(
-            this, epoch + 1, epoch + 1, changed, owned, features, repairRounds, kept));
+            this, epoch + 1, epoch + 1, changed, owned, features, repairRounds, kept, settings));
   }
 
   /** Returns whether a change drops a keyspace or a table. No change also creates one. */

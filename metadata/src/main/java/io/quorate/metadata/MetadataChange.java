@@ -202,6 +202,13 @@ public sealed interface MetadataChange {
     }
   }
 
+  /**
+   * Sets one of the {@link ClusterSettings}.
+   *
+   * @param text null to reset it
+   */
+  record ChangeSetting(String key, @Nullable String text) implements MetadataChange {}
+
   /** A change of {@link RepairRounds}. */
   sealed interface RoundChange extends MetadataChange {}
 

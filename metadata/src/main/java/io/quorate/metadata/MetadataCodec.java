@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  *               | [1] list of keyspace | [2] list of node | [3] list of removed host ids
  *               | [4] list of transition | [5] list of features | [6] map of table id to the epoch
  *                 of its truncation | [7] {@link RoundsCodec repair rounds} | [8] {@link RolesCodec roles}
- *               | [9] map of table id to its lifetime limit | 0 u8
+ *               | [9] map of table id to its lifetime limit
+ *               | [12] map of key to (text | epoch i64) of a setting | 0 u8
  *   node       := components of {@link NodeInfo} in their order | 0 u8
  *   transition := number i64 | kind | step | awaited | receivers | others
  *               | [1] node | [2] replaced host id | [3] keyspace | its previous replication | 0 u8
@@ -56,6 +57,7 @@ public final class MetadataCodec {
   private static final int ROUNDS = 7;
   private static final int ROLES = 8;
   private static final int LIFETIME_LIMITS = 9;
+  private static final int SETTINGS = 12;
 
   private static final int NODE = 1;
   private static final int REPLACED = 2;
@@ -91,6 +93,7 @@ public final class MetadataCodec {
       case MetadataChange.CreateAs c -> 22;
       case MetadataChange.ChangeRoles c -> 23;
       case MetadataChange.RaiseLifetimeLimit c -> 24;
+      case MetadataChange.ChangeSetting c -> 25;
     };
   }
 
@@ -188,6 +191,13 @@ public final class MetadataCodec {
         out.writeUuid(c.hostId());
       }
       case MetadataChange.ResetRounds c -> {}
+      case MetadataChange.ChangeSetting c -> {
+        out.writeUTF(c.key());
+        out.writeBoolean(c.text() != null);
+        if (c.text() != null) {
+          out.writeUTF(c.text());
+        }
+      }
       case MetadataChange.CreateAs c -> {
         out.writeUTF(c.creator());
         writeChange(out, c.creation());
@@ -248,6 +258,8 @@ public final class MetadataCodec {
           new MetadataChange.ChangeRoles(
               in.readLong(), in.readList(RolesCodec::readRole), in.readTexts());
       case 24 -> new MetadataChange.RaiseLifetimeLimit(in.readUuid(), in.readLong());
+      case 25 ->
+          new MetadataChange.ChangeSetting(in.readText(), in.readBoolean() ? in.readText() : null);
       default -> throw MetadataInput.unknown("kind " + code + " of change");
     };
   }
@@ -295,7 +307,22 @@ public final class MetadataCodec {
       RolesCodec.write(out, metadata.roles());
     }
     writeByTable(out, LIFETIME_LIMITS, metadata, KeyspaceMetadata::lifetimeLimits);
+    if (!metadata.settings().equals(ClusterSettings.NONE)) {
+      out.beginSection(SETTINGS);
+      out.writeMap(
+          metadata.settings().values(), MetadataOutput::writeUTF, MetadataCodec::writeSetting);
+    }
     out.endRecord();
+  }
+
+  private static void writeSetting(MetadataOutput out, ClusterSettings.Value value)
+      throws IOException {
+    out.writeUTF(value.text());
+    out.writeLong(value.epoch());
+  }
+
+  private static ClusterSettings.Value readSetting(MetadataInput in) throws IOException {
+    return new ClusterSettings.Value(in.readText(), in.readLong());
   }
 
   /**
@@ -344,6 +371,10 @@ public final class MetadataCodec {
       keyspaces.replaceAll(
           (name, keyspace) -> keyspace.withLifetimeLimits(ofTables(keyspace, all)));
     }
+    ClusterSettings settings =
+        in.beginSection(SETTINGS)
+            ? new ClusterSettings(in.readMap(MetadataInput::readText, MetadataCodec::readSetting))
+            : ClusterSettings.NONE;
     return in.endRecord(
         new ClusterMetadata(
             epoch,
@@ -352,7 +383,8 @@ public final class MetadataCodec {
             new Topology(nodes, transitions, ownershipEpoch, removed),
             features,
             rounds,
-            roles));
+            roles,
+            settings));
   }
 
   private static SortedMap<UUID, Long> ofTables(KeyspaceMetadata keyspace, Map<UUID, Long> all) {

@@ -5,6 +5,7 @@
  *   <li>{@link io.quorate.metadata.ClusterMetadata}: the value; {@code apply} returns the next one.
  *   <li>{@link io.quorate.metadata.MetadataChange}: a command of the metadata ring's log. {@link
  *       io.quorate.metadata.ChangeOutcome}: its result.
+ *   <li>{@link io.quorate.metadata.ClusterSettings}: settings that were changed at run time.
  *   <li>{@link io.quorate.metadata.Feature}: names of features that the previous release lacks.
  *   <li>{@link io.quorate.metadata.MetadataCodec}: the encoding in the log, in snapshots and in
  *       backups. {@code SchemaCodec}, {@code TypeCodec}, {@code RolesCodec} and {@code RoundsCodec}

@@ -400,7 +400,8 @@ class OverlapsTest {
           new Topology(topology.nodes(), transitions, epoch, topology.removed()),
           now.features(),
           now.repairRounds(),
-          now.roles());
+          now.roles(),
+          ClusterSettings.NONE);
     }
 
     /**

@@ -23,6 +23,7 @@ import io.quorate.coordinator.tracing.Tracing;
 import io.quorate.coordinator.write.BatchLog;
 import io.quorate.coordinator.write.HintDelivery;
 import io.quorate.cql.QueryProcessor;
+import io.quorate.cql.request.Guardrails;
 import io.quorate.cql.request.LargeData;
 import io.quorate.cql.request.Timeouts;
 import io.quorate.cql.roles.Passwords;
@@ -47,7 +48,9 @@ import io.quorate.node.canary.Canaries;
 import io.quorate.node.clients.Clients;
 import io.quorate.node.clients.Queries;
 import io.quorate.node.config.AccessConfig;
+import io.quorate.node.config.LogLevels;
 import io.quorate.node.config.NodeConfig;
+import io.quorate.node.config.NodeSettings;
 import io.quorate.node.config.ReleaseVersion;
 import io.quorate.node.keys.Encryption;
 import io.quorate.node.keys.KeyReloader;
@@ -110,7 +113,11 @@ final class Assembly {
 
   private final Environment environment;
   private final Shard shard;
+
+  /** The configuration at the start. Parts that follow changes use {@link #settings}. */
   private final NodeConfig config;
+
+  private final NodeSettings settings;
   private final Lifecycle life;
   private final Opened opened;
   private final NodeIdentity identity;
@@ -166,6 +173,7 @@ final class Assembly {
     this.environment = environment;
     this.shard = environment.shards().get(0);
     this.config = config;
+    this.settings = new NodeSettings(environment.clock(), config);
     this.life = life;
     this.opened = opened;
     this.identity = opened.identity();
@@ -182,6 +190,7 @@ final class Assembly {
             features);
     RaftMetadataRing ring = new RaftMetadataRing(environment, shard, preparation());
     this.ring = ring;
+    ring.onMetadata(settings::metadataChanged);
 
     KnownAddresses known = new KnownAddresses(config);
     ring.onNodes(known::metadataChanged);
@@ -255,15 +264,14 @@ final class Assembly {
     Tracing tracing =
         new Tracing(
             self.hostId(), identity.generation(), environment.clock(), environment.random());
-    LargeData largeData =
-        new LargeData(config.requestLimits().guardrails().storedData(), engine.status()::outliers);
+    LargeData largeData = new LargeData(() -> guardrails().storedData(), engine.status()::outliers);
     QueryProcessor processor =
         queryProcessor(coordinator, new TraceLookup(replicas, tracing), passwords, largeData);
     processor.rehearse();
     ForwardedStatements.serve(replicas, requests, serial, processor::decode);
     Queries queries = new Queries(environment, ring, processor, authenticator, audit);
     Clients clients =
-        new Clients(environment, config, self.nativeTransport(), queries, requestMemory, tracing);
+        new Clients(environment, settings, self.nativeTransport(), queries, requestMemory, tracing);
     ring.onMetadata(clients::metadataChanged);
     membership.addListener(new PeerEvents(ring, membership, hints, clock, clients));
 
@@ -297,7 +305,7 @@ final class Assembly {
             membership::isAlive,
             config.dataDirectory(),
             opened.lastRound(),
-            config.streamBytesPerSecond(),
+            () -> settings.current().streamBytesPerSecond(),
             events::refused);
     long canaryNanos = TimeUnit.MILLISECONDS.toNanos(config.canaryIntervalMillis());
     Canaries canaries = new Canaries(environment, shard, coordinator, internode, life, canaryNanos);
@@ -323,9 +331,16 @@ final class Assembly {
             new Cleanup(environment.clock(), shard, self.hostId(), life, ring, engine),
             canaries);
 
+    settings.follow(NodeConfig::compaction, engine.maintenance()::configure);
+    settings.follow(NodeConfig::streamBytesPerSecond, throttle::limitTo);
+    settings.follow(
+        now -> now, now -> hints.configure(now.hintWindowMillis(), now.hintBytesPerSecond()));
+    settings.follow(now -> now.diagnostics().traceProbability(), tracing::setProbability);
+    settings.follow(now -> now.diagnostics().logLevels(), new LogLevels()::apply);
+
     AdministeredNode node =
         new AdministeredNode(
-            config,
+            settings,
             life,
             self,
             identity.generation(),
@@ -433,8 +448,8 @@ final class Assembly {
         hints,
         batchLog,
         lacking,
-        TimeUnit.MILLISECONDS.toNanos(config.writeTimeoutMillis()),
-        TimeUnit.MILLISECONDS.toNanos(config.repairIntervalMillis()));
+        settings::writeEndNanos,
+        () -> settings.current().repairIntervalMillis());
   }
 
   /** Returns whether a write to a table is on the disk of this node when it is acknowledged. */
@@ -462,37 +477,42 @@ final class Assembly {
             traces,
             config.clusterName(),
             engine.status()::estimateSize,
-            engine.status()::outliers),
+            engine.status()::outliers,
+            settings::all),
         environment.shards(),
         environment.background().serial("large-requests"),
         passwords,
         environment.clock(),
         environment.random(),
         config.requestLimits().maxStatementLength(),
-        new Timeouts(
-            config.readTimeoutMillis(),
-            config.rangeTimeoutMillis(),
-            config.writeTimeoutMillis(),
-            Timeouts.DEFAULT.truncateMillis(),
-            config.metadataTimeoutMillis()),
-        config.requestLimits().guardrails(),
+        settings.derived(Assembly::timeouts),
+        this::guardrails,
         largeData);
+  }
+
+  private Guardrails guardrails() {
+    return settings.current().requestLimits().guardrails();
+  }
+
+  private static Timeouts timeouts(NodeConfig config) {
+    return new Timeouts(
+        config.readTimeoutMillis(),
+        config.rangeTimeoutMillis(),
+        config.writeTimeoutMillis(),
+        Timeouts.DEFAULT.truncateMillis(),
+        config.metadataTimeoutMillis());
   }
 
   private HintedHandoff hints(LocalReplica local) {
     HintDelivery delivery =
         new HintDelivery(
             self.hostId(), environment.clock(), ring, internode, local, membership::isAlive);
-    HintConfig hintConfig =
-        HintConfig.DEFAULT.withTimes(
-            TimeUnit.MILLISECONDS.toNanos(config.hintWindowMillis()),
-            HintConfig.DEFAULT.ttlSeconds());
     HintedHandoff hints =
         new HintedHandoff(
             Encryption.forData(environment, opened.encryption()),
             shard,
             config.dataDirectory().resolve("hints"),
-            hintConfig,
+            HintConfig.DEFAULT,
             delivery,
             target -> lacking.add(target, ring.metadata().epoch()));
     HintDelivery.registerHandler(internode, hints);

@@ -366,9 +366,8 @@ public final class RunningNode {
           node.membership().stop();
           node.engine().drain(Answer.ended(gone));
         };
-    // Writes that have been acknowledged may still wait for a replica and then create a hint,
-    // possibly after they were planned again.
-    long waitNanos = TimeUnit.MILLISECONDS.toNanos(2 * config.writeTimeoutMillis());
+    // Writes that have been acknowledged may still wait for a replica and then create a hint.
+    long waitNanos = node.settings().writeEndNanos();
     node.clients()
         .drain(() -> shard.schedule(waitNanos, () -> handOver(LAST_HAND_OVER_NANOS, last)));
   }

@@ -10,7 +10,7 @@
  * node.api         the JSON of the admin port, as records
  * node.clients     the server for CQL clients
  * node.keys        certificates for TLS, and keys for encryption at rest
- * node.config      quorate.yaml
+ * node.config      quorate.yaml, and changes of its settings at run time
  * node.access      logins, and the audit log
  * node.repair      anti-entropy: hints, and repair rounds
  * node.canary      rows with which the node tests the cluster

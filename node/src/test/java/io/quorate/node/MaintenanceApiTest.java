@@ -118,8 +118,7 @@ class MaintenanceApiTest {
       assertThat(ask("GET", "/v1/tasks/x").statusCode()).isEqualTo(400);
       assertThat(ask("POST", "/v1/compact?keyspace=nope").statusCode()).isEqualTo(400);
 
-      assertThat(post("/v1/compactionthroughput?mib=5"))
-          .containsEntry("throughput_bytes_per_second", 5 << 20);
+      post("/v1/settings/set?name=compaction_throughput&value=5");
       assertThat(JSON.std.mapFrom(ask("GET", "/v1/compactionstats").body()))
           .containsEntry("failed", 0)
           .containsEntry("throughput_bytes_per_second", 5 << 20);

@@ -377,7 +377,7 @@ public final class DeletesSimulation {
   private void checkEqual(SimulatedHost host) {
     List<TableRepair.Report> reports = new ArrayList<>();
 
-    TableRepair.Scope all = TableRepair.Scope.ofAll(DeletedRows.TABLE_ID, true, 0);
+    TableRepair.Scope all = TableRepair.Scope.ofAll(DeletedRows.TABLE_ID, true, () -> 0);
     cluster.node(host).parts().repairs().add(all, false, () -> false, token -> {}, reports::add);
     world.runUntil(() -> !reports.isEmpty(), TimeUnit.SECONDS.toNanos(60));
     if (reports.isEmpty()) {

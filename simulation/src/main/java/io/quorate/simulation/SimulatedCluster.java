@@ -8,9 +8,12 @@ import io.quorate.environment.Shard;
 import io.quorate.environment.encrypted.KeySource;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.hintedhandoff.HintConfig;
 import io.quorate.metadata.Feature;
 import io.quorate.node.Node;
 import io.quorate.node.RunningNode;
+import io.quorate.node.config.ConfigSource;
+import io.quorate.node.config.Diagnostics;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.node.config.RequestLimits;
 import io.quorate.node.config.SecurityConfig;
@@ -351,7 +354,10 @@ public final class SimulatedCluster {
         Path.of("/backups"),
         Set.of(),
         replaced.get(address),
-        security.withEncryptionKeys(encryptionKeys));
+        security.withEncryptionKeys(encryptionKeys),
+        HintConfig.DEFAULT.bytesPerSecond(),
+        Diagnostics.NONE,
+        ConfigSource.NONE);
   }
 
   /** The seeds of a node. For a later node these are all nodes, because the first may be gone. */

@@ -127,7 +127,7 @@ class ExpiryDuringAbsenceTest {
         .parts()
         .repairs()
         .add(
-            TableRepair.Scope.ofAll(table().id(), false, 0),
+            TableRepair.Scope.ofAll(table().id(), false, () -> 0),
             false,
             () -> false,
             token -> {},

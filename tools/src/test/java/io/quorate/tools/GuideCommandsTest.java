@@ -36,6 +36,7 @@ class GuideCommandsTest {
           "scrub",
           "verify",
           "upgradesstables",
+          "settings list",
           "setlogginglevel",
           "settraceprobability");
 

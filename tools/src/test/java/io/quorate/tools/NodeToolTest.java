@@ -241,11 +241,12 @@ class NodeToolTest {
   void theLevelOfALoggerCanBeChangedAndSetBack() {
     String before = tool("getlogginglevels");
     assertThat(before).contains("ROOT");
-    assertThat(tool("setlogginglevel io.quorate.raft debug")).contains("io.quorate.raft  DEBUG");
+    assertThat(tool("setlogginglevel io.quorate.raft debug"))
+        .containsPattern("io\\.quorate\\.raft +DEBUG");
     assertThat(tool("getlogginglevels")).containsPattern("io\\.quorate\\.raft +DEBUG");
     // The name in a line of the log.
     assertThat(tool("setlogginglevel RunningNode TRACE"))
-        .contains("io.quorate.node.RunningNode  TRACE");
+        .containsPattern("io\\.quorate\\.node\\.RunningNode +TRACE");
     assertThat(fails(1, "setlogginglevel io.quorate.raft loud")).contains("'loud' is no level");
     assertThat(fails(1, "setlogginglevel Nothing INFO")).contains("there is no logger 'Nothing'");
     assertThat(tool("setlogginglevel io.quorate.raft")).doesNotContain("DEBUG");
@@ -274,6 +275,27 @@ class NodeToolTest {
   }
 
   @Test
+  void settingsAreListedChangedAndReset() throws IOException {
+    assertThat(tool("settings set wide_aggregations fail"))
+        .isEqualTo("wide_aggregations is fail for the whole cluster.\n");
+    try {
+      assertThat(tool("settings set --local --all-nodes wide_aggregations allow"))
+          .contains("allow (local)");
+      assertThat(tool("settings list --changed"))
+          .containsPattern("wide_aggregations +allow +local +warn\n")
+          .contains("wide_aggregations is fail for the cluster, but not on this node.");
+      fitsInto80Columns(tool("settings list"));
+      assertThat(json("settings list --changed").elements())
+          .anyMatch(setting -> setting.text("value").equals("allow"));
+    } finally {
+      assertThat(tool("settings reset wide_aggregations"))
+          .isEqualTo("wide_aggregations is warn on this node, which is the default.\n");
+    }
+    assertThat(fails(1, "settings set shards 4")).contains("shards cannot change at run time");
+    assertThat(fails(2, "settings set --all-nodes stream_throughput 4")).contains("needs --local");
+  }
+
+  @Test
   void aShareOfTheRequestsCanBeTraced() throws Exception {
     assertThat(tool("gettraceprobability")).isEqualTo("Current trace probability: 0.0\n");
     assertThat(tool("settraceprobability 1")).isEqualTo("Current trace probability: 1.0\n");
@@ -284,7 +306,7 @@ class NodeToolTest {
     } finally {
       assertThat(tool("settraceprobability 0")).isEqualTo("Current trace probability: 0.0\n");
     }
-    for (String wrong : List.of("2", "all", "1e-3")) {
+    for (String wrong : List.of("2", "all", ".nan")) {
       assertThat(fails(1, "settraceprobability " + wrong)).contains("a number from 0 to 1");
     }
   }

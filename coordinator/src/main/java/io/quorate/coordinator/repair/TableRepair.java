@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -134,8 +135,8 @@ public final class TableRepair {
    * @param tokens the ranges to repair, in order
    * @param onlyFirstReplica whether to repair only the rows whose first replica is this node
    * @param absent replicas that are left out, as if they were none
-   * @param bytesPerSecond highest rate at which a replica reads for this repair, within the budget
-   *     of its node; 0 for no limit
+   * @param bytesPerSecond returns the highest rate at which a replica reads for this repair, within
+   *     the budget of its node; 0 for no limit
    */
   public record Scope(
       UUID table,
@@ -143,10 +144,10 @@ public final class TableRepair {
       boolean onlyFirstReplica,
       Kind kind,
       Set<UUID> absent,
-      long bytesPerSecond) {
+      LongSupplier bytesPerSecond) {
 
     /** A repair of all data. */
-    public static Scope ofAll(UUID table, boolean onlyFirstReplica, long bytesPerSecond) {
+    public static Scope ofAll(UUID table, boolean onlyFirstReplica, LongSupplier bytesPerSecond) {
       return new Scope(
           table,
           List.of(TokenRange.ALL),
@@ -195,7 +196,7 @@ public final class TableRepair {
       Listener listener) {
     this.clock = environment.clock();
     this.backoff = Backoff.ofBackgroundWork(environment.random());
-    this.ofScope = new Throttle(clock, scope.bytesPerSecond);
+    this.ofScope = new Throttle(clock, 0);
     this.ofNode = ofNode;
     this.shard = environment.shards().currentOrFirst();
     this.ring = cluster.ring();
@@ -380,7 +381,8 @@ public final class TableRepair {
       List<NodeInfo> catchingUp = scope.onlyLacking() ? replicas : List.of();
       Purge purged = PurgeHorizon.purged(metadata, table, tokens.first(), catchingUp, now);
       Purge leftOut = new Purge(purged.beforeSeconds(), purged.belowTimestampMicros(), since);
-      Request request = new Request(scope.table, tokens, now, leftOut, scope.bytesPerSecond);
+      Request request =
+          new Request(scope.table, tokens, now, leftOut, scope.bytesPerSecond.getAsLong());
       long deadline = clock.nanos() + TIMEOUT_NANOS;
       open = replicas.size();
       for (NodeInfo replica : replicas) {
@@ -456,9 +458,8 @@ public final class TableRepair {
     }
 
     private long pieceBytes() {
-      return scope.bytesPerSecond == 0
-          ? PIECE_BYTES
-          : Math.min(PIECE_BYTES, PIECE_SECONDS * scope.bytesPerSecond);
+      long rate = scope.bytesPerSecond.getAsLong();
+      return rate == 0 ? PIECE_BYTES : Math.min(PIECE_BYTES, PIECE_SECONDS * rate);
     }
 
     private void tryAgain(ReplicaRefusal why) {
@@ -526,6 +527,7 @@ public final class TableRepair {
                 RangePosition next = rows.next();
                 Runnable following = next == null ? then : () -> read(next, last, then);
                 long bytes = rows.sizeBytes();
+                ofScope.limitTo(scope.bytesPerSecond.getAsLong());
                 shard.schedule(
                     Math.max(ofScope.pauseNanos(bytes), ofNode.pauseNanos(bytes)), following);
               },

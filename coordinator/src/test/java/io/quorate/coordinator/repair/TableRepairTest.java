@@ -62,7 +62,12 @@ class TableRepairTest {
 
   private TableRepair.Scope scope(TokenRange... tokens) {
     return new TableRepair.Scope(
-        SimulatedReplicas.TABLE_ID, List.of(tokens), false, TableRepair.Kind.COMPLETE, Set.of(), 0);
+        SimulatedReplicas.TABLE_ID,
+        List.of(tokens),
+        false,
+        TableRepair.Kind.COMPLETE,
+        Set.of(),
+        () -> 0);
   }
 
   private TableRepair.Report repair(Peer at) {
@@ -187,7 +192,7 @@ class TableRepairTest {
             false,
             TableRepair.Kind.LACKING,
             Set.of(),
-            0);
+            () -> 0);
     first.onShard(() -> first.repairs.repair(lacking, progress));
     nodes.run(TimeUnit.SECONDS.toNanos(10));
     assertThat(progress.reports.getFirst().comparedBytes()).as("no replica lacks any").isZero();

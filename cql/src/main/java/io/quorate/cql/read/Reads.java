@@ -16,6 +16,7 @@ import io.quorate.protocol.Md5;
 import io.quorate.protocol.Response;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +31,7 @@ public final class Reads {
   private static final int SEARCHES_PER_SHARD = 16;
 
   private final Shards shards;
-  private final Timeouts timeouts;
+  private final Supplier<Timeouts> timeouts;
 
   /** One queue per shard, by index. */
   private final List<ScanQueue> scans;
@@ -38,7 +39,7 @@ public final class Reads {
   /** The same for scans through indexes. Most are short, and must not wait for the long ones. */
   private final List<ScanQueue> searches;
 
-  public Reads(Shards shards, Timeouts timeouts) {
+  public Reads(Shards shards, Supplier<Timeouts> timeouts) {
     this.shards = shards;
     this.timeouts = timeouts;
     this.scans = shards.all().stream().map(shard -> new ScanQueue(shard, SCANS_PER_SHARD)).toList();
@@ -71,7 +72,7 @@ public final class Reads {
       scan(plan, context, knownMetadata, client);
       return;
     }
-    long deadlineNanos = context.deadlineNanos(timeouts.readMillis());
+    long deadlineNanos = context.deadlineNanos(timeouts.get().readMillis());
     Shard here = shards.currentOrFirst();
     if (keys.size() != 1
         || !context.coordinator().answersAlone(plan.table(), keys.getFirst().token(), level)) {
@@ -92,7 +93,11 @@ public final class Reads {
   public void read(SelectPlan plan, VirtualTable table, ExecutionContext context) {
     plan.checkLimits(context);
     VirtualExecution.start(
-        plan, table, context, context.deadlineNanos(timeouts.readMillis()), context.receiver());
+        plan,
+        table,
+        context,
+        context.deadlineNanos(timeouts.get().readMillis()),
+        context.receiver());
   }
 
   private static void checkSerialRead(ExecutionContext context, boolean isOfOnePartition) {
@@ -108,7 +113,7 @@ public final class Reads {
       SelectPlan plan, ExecutionContext context, @Nullable Md5 knownMetadata, ClientState client) {
     ResponseReceiver answer = context.receiver();
     context.refuseCausality("A read without a partition key");
-    long deadlineNanos = context.deadlineNanos(timeouts.rangeMillis());
+    long deadlineNanos = context.deadlineNanos(timeouts.get().rangeMillis());
     Shard here = shards.currentOrFirst();
     (plan.restrictions().usesIndex() ? searches : scans)
         .get(here.index())

@@ -16,6 +16,7 @@ import io.quorate.protocol.QueryParameters;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,7 +57,7 @@ public final class ExecutionContext implements ScalarFunction.Context {
       Clock clock,
       Randomness random,
       TimeUuids timeUuids,
-      Guardrails guardrails,
+      Supplier<Guardrails> guardrails,
       LargeData largeData) {}
 
   /**
@@ -270,7 +271,7 @@ public final class ExecutionContext implements ScalarFunction.Context {
   }
 
   public Guardrails guardrails() {
-    return node.guardrails();
+    return node.guardrails().get();
   }
 
   public LargeData largeData() {

@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * The guardrails for stored data. They warn a client that writes to a partition, row or collection
@@ -30,7 +31,7 @@ public final class LargeData {
   /** Drivers log each warning. So a busy partition must not cause one for each write. */
   private static final long WARNING_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private final Thresholds thresholds;
+  private final Supplier<Thresholds> thresholds;
   private final Function<UUID, List<Outlier>> stored;
   private volatile Known known = Known.NOTHING;
 
@@ -122,7 +123,7 @@ public final class LargeData {
   /**
    * @param stored returns the outliers of a table on this node; called on any thread
    */
-  public LargeData(Thresholds thresholds, Function<UUID, List<Outlier>> stored) {
+  public LargeData(Supplier<Thresholds> thresholds, Function<UUID, List<Outlier>> stored) {
     this.thresholds = thresholds;
     this.stored = stored;
   }
@@ -157,7 +158,7 @@ public final class LargeData {
   private void addViolations(TableMetadata table, List<Violation> violations) {
     List<Outlier> outliers = stored.apply(table.id());
     for (Guardrail guardrail : Guardrail.values()) {
-      long threshold = thresholds.of(guardrail);
+      long threshold = thresholds.get().of(guardrail);
       for (Outlier outlier : outliers) {
         if (threshold > 0
             && outlier.place().kind() == guardrail.kind

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** All virtual tables, by name. Immutable, safe for concurrent use. */
@@ -41,7 +42,8 @@ public final class SystemTables {
       Traces traces,
       String clusterName,
       Sizes sizes,
-      Function<UUID, List<Outlier>> outliers) {
+      Function<UUID, List<Outlier>> outliers,
+      Supplier<List<SettingsTable.Setting>> settings) {
     this.clusterName = clusterName;
     Map<String, VirtualTable> sorted = new TreeMap<>();
     for (VirtualTable table : new NodeTables(cluster, clusterName).all()) {
@@ -51,8 +53,10 @@ public final class SystemTables {
     for (VirtualTable table : new EstimateTables(cluster, sizes).all()) {
       sorted.put(table.metadata().toString(), table);
     }
-    VirtualTable large = LargeDataTable.of(cluster, outliers);
-    sorted.put(large.metadata().toString(), large);
+    for (VirtualTable table :
+        List.of(LargeDataTable.of(cluster, outliers), SettingsTable.of(settings))) {
+      sorted.put(table.metadata().toString(), table);
+    }
     for (VirtualTable table : new TraceTables(cluster, traces).all()) {
       sorted.put(table.metadata().toString(), table);
     }

@@ -16,6 +16,7 @@ import io.quorate.protocol.Response;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  * Each method answers through the receiver of its context. Immutable.
  */
 public final class Writes {
-  private final Timeouts timeouts;
+  private final Supplier<Timeouts> timeouts;
 
-  public Writes(Timeouts timeouts) {
+  public Writes(Supplier<Timeouts> timeouts) {
     this.timeouts = timeouts;
   }
 
@@ -34,7 +35,7 @@ public final class Writes {
     if (plan.readsLists()) {
       ReadBeforeWrite.start(
           List.of(new BoundModification(plan, context)),
-          context.deadlineNanos(timeouts.writeMillis()),
+          context.deadlineNanos(timeouts.get().writeMillis()),
           context.receiver(),
           mutations -> send(mutations, false, context));
     } else {
@@ -57,7 +58,7 @@ public final class Writes {
     }
     if (parts.stream().anyMatch(part -> part.plan().readsLists())) {
       ReadBeforeWrite.start(
-          parts, context.deadlineNanos(timeouts.writeMillis()), context.receiver(), write);
+          parts, context.deadlineNanos(timeouts.get().writeMillis()), context.receiver(), write);
       return;
     }
     List<TableMutation> mutations = new ArrayList<>();
@@ -96,7 +97,7 @@ public final class Writes {
   }
 
   public void truncate(TableMetadata table, ExecutionContext context) {
-    long deadlineNanos = context.deadlineNanos(timeouts.truncateMillis());
+    long deadlineNanos = context.deadlineNanos(timeouts.get().truncateMillis());
     context.coordinator().truncate(table, deadlineNanos, new WriteAnswer(context.receiver()));
   }
 
@@ -116,7 +117,7 @@ public final class Writes {
     }
     List<TableMutation> merged = BatchMerge.byPartition(mutations);
     answer.begins(merged.size() > 1 ? RequestKind.BATCH : RequestKind.WRITE, level);
-    long deadlineNanos = context.deadlineNanos(timeouts.writeMillis());
+    long deadlineNanos = context.deadlineNanos(timeouts.get().writeMillis());
     if (merged.isEmpty()) {
       answer.accept(Response.VoidResult.INSTANCE);
     } else if (merged.size() == 1) {
@@ -145,7 +146,7 @@ public final class Writes {
         .coordinator()
         .writeCounters(
             BatchMerge.withoutDeletedIncrements(mutations, context.work()),
-            context.request(level, context.deadlineNanos(timeouts.writeMillis())),
+            context.request(level, context.deadlineNanos(timeouts.get().writeMillis())),
             new WriteAnswer(answer));
   }
 

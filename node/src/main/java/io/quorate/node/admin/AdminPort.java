@@ -39,8 +39,7 @@ public final class AdminPort {
     new OverviewApi(environment, node, problems).addTo(server);
     new ClientsApi(environment, node).addTo(server);
     new ThreadsApi(environment, node).addTo(server);
-    new LoggingApi().addTo(server);
-    new TracingApi(node).addTo(server);
+    new SettingsApi(environment.clock(), node).addTo(server);
     new TablesApi(node).addTo(server);
     new PartitionsApi(node).addTo(server);
     new HistogramsApi(node).addTo(server);

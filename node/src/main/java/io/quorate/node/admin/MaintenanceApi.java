@@ -9,7 +9,6 @@ import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
 import io.quorate.node.api.TaskAnswers.Compactions;
 import io.quorate.node.api.TaskAnswers.EndedCompaction;
-import io.quorate.node.api.TaskAnswers.RateLimit;
 import io.quorate.node.api.TaskAnswers.StartedTasks;
 import io.quorate.node.api.TaskAnswers.Task;
 import io.quorate.node.api.TaskAnswers.Work;
@@ -27,6 +26,7 @@ import java.util.Locale;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -34,7 +34,7 @@ import java.util.function.Supplier;
  *
  * <pre>
  *   GET  /v1/tasks  /v1/tasks/&lt;id&gt;  /v1/compactionstats  /v1/compactionhistory
- *   POST /v1/tasks/cancel?id=  /v1/compactionthroughput?mib=
+ *   POST /v1/tasks/cancel?id=
  *   POST /v1/compact  /v1/cleanup  /v1/scrub  /v1/verify  /v1/upgradesstables
  *        ?keyspace=&amp;table=&amp;wait=   with wait=false answers at once with the IDs of the tasks
  *   POST /v1/repair  the same, and primary=true for rows whose first replica is this node
@@ -55,7 +55,7 @@ final class MaintenanceApi {
     server.post("/v1/tasks/cancel", AdminServer.json(this::cancel));
     server.get("/v1/compactionstats", AdminServer.json(request -> stats()));
     server.get("/v1/compactionhistory", AdminServer.json(request -> history()));
-    server.post("/v1/compactionthroughput", AdminServer.json(this::setThroughput));
+
     server.post(
         "/v1/compact",
         each((table, ended) -> maintenance().compact(table.id(), Answer.ended(ended))));
@@ -76,7 +76,7 @@ final class MaintenanceApi {
 
   private void repair(Request request, Consumer<Reply> reply) {
     boolean onlyFirstReplica = request.isTrue("primary");
-    long bytesPerSecond = node.config().streamBytesPerSecond();
+    LongSupplier bytesPerSecond = () -> node.config().streamBytesPerSecond();
     each((table, ended) -> node.repairs().add(table.id(), onlyFirstReplica, bytesPerSecond, ended))
         .handle(request, reply);
   }
@@ -125,12 +125,12 @@ final class MaintenanceApi {
   }
 
   private Compactions stats() {
+    CompactionOptions options = node.config().compaction();
     return new Compactions(
-        maintenance().stats(), limit(), tasks().stream().filter(task -> !task.isOver()).toList());
-  }
-
-  private RateLimit limit() {
-    return new RateLimit(maintenance().options().bytesPerSecond());
+        maintenance().stats(),
+        options.bytesPerSecond(),
+        options.isAutomatic(),
+        tasks().stream().filter(task -> !task.isOver()).toList());
   }
 
   private List<EndedCompaction> history() {
@@ -145,16 +145,6 @@ final class MaintenanceApi {
                 entry.inputBytes(),
                 entry.writtenBytes()))
         .toList();
-  }
-
-  private RateLimit setThroughput(Request request) {
-    String text = request.parameter("mib");
-    if (text == null || !text.matches("[0-9]{1,9}")) {
-      throw new IllegalArgumentException("'mib' must be a number of MiB a second; 0 is no limit");
-    }
-    CompactionOptions options = maintenance().options();
-    maintenance().configure(options.withBytesPerSecond(Long.parseLong(text) << 20));
-    return limit();
   }
 
   /** Returns the source of the tokens whose rows this node keeps. */

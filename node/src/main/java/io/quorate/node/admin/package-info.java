@@ -20,8 +20,7 @@
  *       ConsolePage}).
  *   <li>{@code ClientsApi}: the connections of CQL clients, and their port.
  *   <li>{@code ThreadsApi}: shards, background threads and the work that waits for them.
- *   <li>{@code LoggingApi}: the levels of the log.
- *   <li>{@code TracingApi}: the share of requests that are traced.
+ *   <li>{@code SettingsApi}: the settings that can change at run time.
  *   <li>{@code TablesApi}: the tables on this node.
  *   <li>{@code PartitionsApi}: the most used partitions.
  *   <li>{@code HistogramsApi}: the distribution of latencies, and of the sizes of partitions.

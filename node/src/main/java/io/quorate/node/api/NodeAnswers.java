@@ -1,5 +1,6 @@
 package io.quorate.node.api;
 
+import io.quorate.cql.system.SettingsTable.Setting;
 import io.quorate.environment.Background;
 import io.quorate.node.api.Json.Inline;
 import io.quorate.node.clients.ConnectedClient;
@@ -61,8 +62,13 @@ public interface NodeAnswers {
 
   record ShardRequests(int connections, int runningRequests, int waitingRequests) {}
 
-  /** {@code /v1/traceprobability}. */
-  record TraceProbability(double traceProbability) {}
+  /**
+   * {@code /v1/settings/set} and {@code /v1/settings/reset}.
+   *
+   * @param setting its state on the answering node; null for a setting of another release
+   * @param warning names the nodes that have not confirmed a change for the cluster
+   */
+  record ChangedSetting(@Nullable Setting setting, @Nullable String warning) {}
 
   /** {@code /v1/encryption}. */
   record EncryptionStatus(boolean enabled, @Inline @Nullable KeyUse use) {}

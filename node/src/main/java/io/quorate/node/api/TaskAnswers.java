@@ -30,11 +30,16 @@ public interface TaskAnswers {
   /** The work on a table or snapshot. The total is 0 while it is unknown. */
   record Work(String kind, String what, String state, long doneBytes, long totalBytes) {}
 
-  /** {@code /v1/compactionstats}. */
-  record Compactions(@Inline CompactionStats stats, @Inline RateLimit limit, List<Task> tasks) {}
-
-  /** {@code /v1/compactionthroughput}; 0 is no limit. */
-  record RateLimit(long throughputBytesPerSecond) {}
+  /**
+   * {@code /v1/compactionstats}.
+   *
+   * @param throughputBytesPerSecond 0 is no limit
+   */
+  record Compactions(
+      @Inline CompactionStats stats,
+      long throughputBytesPerSecond,
+      boolean automatic,
+      List<Task> tasks) {}
 
   /** An element of {@code /v1/compactionhistory}. */
   record EndedCompaction(

@@ -9,6 +9,7 @@ import io.quorate.environment.MemoryBudget;
 import io.quorate.gossip.Member;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.node.config.NodeConfig;
+import io.quorate.node.config.NodeSettings;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Response;
 import io.quorate.protocol.Response.StatusEvent.Status;
@@ -36,14 +37,15 @@ public final class Clients {
    */
   public Clients(
       Environment environment,
-      NodeConfig config,
+      NodeSettings settings,
       Endpoint ownAddress,
       Queries queries,
       MemoryBudget requestMemory,
       Tracing tracing) {
-    this.config = config;
+    this.config = settings.current();
     this.ownAddress = ownAddress;
     this.requestMemory = requestMemory;
+    SlowQueryLog slowQueries = new SlowQueryLog(environment.shards(), config.slowQueryMillis());
     this.cql =
         new CqlServer(
             environment,
@@ -51,7 +53,9 @@ public final class Clients {
             requestMemory,
             config.requestLimits(),
             new RequestTracer(tracing),
-            new SlowQueryLog(environment.shards(), config.slowQueryMillis()));
+            slowQueries);
+    settings.follow(NodeConfig::slowQueryMillis, slowQueries::setThreshold);
+    settings.follow(NodeConfig::requestLimits, cql::limit);
     this.events = new AddressEvents(environment.shards().get(0), cql::broadcast);
   }
 

@@ -55,7 +55,7 @@ public final class CqlServer {
   private final MemoryBudget memory;
   private final List<ShardStats> stats;
   private final LoadGate gate;
-  private final RequestLimits limits;
+  private volatile RequestLimits limits;
   private final RequestTracer tracer;
   private final SlowQueryLog slowQueries;
   private final LogLimit refusalLog;
@@ -63,9 +63,6 @@ public final class CqlServer {
 
   /** The connections that are not admitted yet, oldest first. */
   private final List<Set<CqlConnection>> waitingByShard = new ArrayList<>();
-
-  /** Half of the permitted connections may wait for their STARTUP. */
-  private final int maxWaitingOfShard;
 
   private final AtomicInteger connectionCount = new AtomicInteger();
 
@@ -112,12 +109,17 @@ public final class CqlServer {
     this.slowQueries = slowQueries;
     this.refusalLog = new LogLimit(environment.clock());
     this.stats = environment.shards().all().stream().map(shard -> new ShardStats()).toList();
-    this.maxWaitingOfShard = Math.max(LEAST_WAITING, limits.maxConnections() / 2 / stats.size());
+
     this.gate = new LoadGate(environment.clock(), environment.shards().all(), stats);
     for (int i = 0; i < environment.shards().count(); i++) {
       connectionsByShard.add(new LinkedHashSet<>());
       waitingByShard.add(new LinkedHashSet<>());
     }
+  }
+
+  /** Changes the limits for new connections. */
+  void limit(RequestLimits next) {
+    limits = next;
   }
 
   /** Opens the port, if it is closed. */
@@ -144,6 +146,8 @@ public final class CqlServer {
   private Handler accept(Connection connection) {
     Set<CqlConnection> siblings = connectionsByShard.get(connection.shard().index());
     Set<CqlConnection> waiting = waitingByShard.get(connection.shard().index());
+    // Half of the permitted connections may wait for their STARTUP.
+    int maxWaitingOfShard = Math.max(LEAST_WAITING, limits.maxConnections() / 2 / stats.size());
     boolean isFull = connectionCount.incrementAndGet() > limits.maxConnections();
     if (isFull || waiting.size() >= maxWaitingOfShard) {
       isFull &= !endOldest(waiting);

@@ -74,8 +74,7 @@ final class SlowQueryLog {
   }
 
   private final Shards shards;
-  private final long thresholdMillis;
-  private final long thresholdNanos;
+  private volatile long thresholdNanos;
   private List<Slow> slowest = new ArrayList<>();
 
   /** Number of slow requests since the last report. */
@@ -86,14 +85,20 @@ final class SlowQueryLog {
    */
   SlowQueryLog(Shards shards, long thresholdMillis) {
     this.shards = shards;
-    this.thresholdMillis = thresholdMillis;
-    this.thresholdNanos =
-        thresholdMillis == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(thresholdMillis);
+    setThreshold(thresholdMillis);
+  }
+
+  /**
+   * @param millis duration from which a request is slow; 0 to log none
+   */
+  void setThreshold(long millis) {
+    thresholdNanos = TimeUnit.MILLISECONDS.toNanos(millis);
   }
 
   /** Returns whether a request that has taken this long is logged. */
   boolean isSlow(long nanos) {
-    return nanos >= thresholdNanos;
+    long threshold = thresholdNanos;
+    return threshold > 0 && nanos >= threshold;
   }
 
   /**
@@ -159,7 +164,7 @@ final class SlowQueryLog {
     reported.sort(Comparator.comparingLong((Slow slow) -> slow.maxNanos).reversed());
     log.warn(
         "requests that took {} ms or more in the last {} s: {}; the slowest are:",
-        thresholdMillis,
+        TimeUnit.NANOSECONDS.toMillis(thresholdNanos),
         PERIOD_SECONDS,
         total);
     reported.stream().limit(SHOWN).forEach(slow -> log.warn("slow request, {}", slow));

@@ -63,6 +63,7 @@ public final class ConfigFile {
                   "concurrent_compactors",
                   "compaction_throughput",
                   "compaction_max_space_share",
+                  "auto_compaction",
                   "request_memory_bytes",
                   "native_transport_max_frame_bytes",
                   "native_transport_max_concurrent_connections",
@@ -73,6 +74,8 @@ public final class ConfigFile {
                   "write_request_timeout_ms",
                   "metadata_request_timeout_ms",
                   "slow_query_log_timeout",
+                  "trace_probability",
+                  "log_levels",
                   "batch_size_warn_bytes",
                   "batch_size_fail_bytes",
                   "unlogged_batch_warn_partitions",
@@ -91,6 +94,7 @@ public final class ConfigFile {
                   "canary_interval",
                   "repair_interval",
                   "max_hint_window_ms",
+                  "hint_throughput",
                   "stream_throughput",
                   "backup_directory",
                   "admin_host_names",
@@ -113,6 +117,9 @@ public final class ConfigFile {
                   "audit_keyspaces",
                   "audit_roles")));
 
+  /** Takes the place of the file name in the messages about a change at run time. */
+  private static final String INVALID = "invalid setting";
+
   private static final long MAX_CANARY_INTERVAL_MILLIS = 60_000;
 
   private final String source;
@@ -130,9 +137,29 @@ public final class ConfigFile {
    * @throws ConfigException with a message of one line
    */
   public static NodeConfig parse(String source, String yaml, Path directory, Machine machine) {
-    ConfigValues values =
-        new ConfigValues(source, load(source, yaml), directory, machine.variables());
-    return new ConfigFile(source, values).read(machine);
+    return parse(source, load(source, yaml), directory, machine);
+  }
+
+  private static NodeConfig parse(
+      String source, Map<String, Object> given, Path directory, Machine machine) {
+    ConfigValues values = new ConfigValues(source, given, directory, machine.variables());
+    ConfigSource again =
+        new ConfigSource(
+            given, values.defaults(), changed -> parse(INVALID, changed, directory, machine));
+    return new ConfigFile(source, values).read(machine, again);
+  }
+
+  /**
+   * Parses the value of one key. Lists are refused: deeply nested ones would overflow the stack.
+   */
+  static Object value(String key, String text) {
+    boolean isPlain =
+        text.chars().noneMatch(c -> Character.isISOControl(c) || c == '[' || c == '{');
+    Object value = isPlain ? load(INVALID, key + ": " + text).get(key) : null;
+    if (value == null) {
+      throw new ConfigException(INVALID + ": " + key + " needs a single value, in one line");
+    }
+    return value;
   }
 
   private static Map<String, Object> load(String source, String yaml) {
@@ -185,7 +212,7 @@ public final class ConfigFile {
         : "; did you mean '" + nearest + "'?";
   }
 
-  private NodeConfig read(Machine machine) {
+  private NodeConfig read(Machine machine, ConfigSource again) {
     long heapBytes = machine.heapBytes();
     int cores = machine.cores();
     String listen = values.name("listen_address", "127.0.0.1");
@@ -258,7 +285,10 @@ public final class ConfigFile {
         values.path("backup_directory", "backups"),
         adminHostNames(listen, broadcast),
         replaced,
-        SecurityConfig.read(values, listen));
+        SecurityConfig.read(values, listen),
+        values.number("hint_throughput", 32, 0, 1 << 30) << 20,
+        Diagnostics.read(values),
+        again);
   }
 
   /** Returns whether an address stands for all addresses of a machine. */
@@ -317,10 +347,9 @@ public final class ConfigFile {
   }
 
   private Guardrails.Reaction reaction(String key, Guardrails.Reaction usual) {
-    return values.has(key)
-        ? Guardrails.Reaction.valueOf(
-            values.oneOf(key, "allow", "warn", "fail").toUpperCase(Locale.ROOT))
-        : usual;
+    String name =
+        values.choice(key, usual.name().toLowerCase(Locale.ROOT), "allow", "warn", "fail");
+    return Guardrails.Reaction.valueOf(name.toUpperCase(Locale.ROOT));
   }
 
   /** Returns the accepted host names in lower case. */
@@ -371,7 +400,8 @@ public final class ConfigFile {
         (int) values.number("concurrent_compactors", Math.max(2, cores / 2), 1, 256),
         values.number("compaction_throughput", 64, 0, 1 << 30) << 20,
         values.share("compaction_max_space_share", CompactionOptions.DEFAULT.maxSpaceShare()),
-        CompactionOptions.DEFAULT.stepEntries());
+        CompactionOptions.DEFAULT.stepEntries(),
+        values.flag("auto_compaction", true));
   }
 
   private SyncMode sync() {

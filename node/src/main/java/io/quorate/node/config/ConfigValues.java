@@ -5,6 +5,7 @@ import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,8 +21,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConfigValues {
   private static final int MAX_NAME_BYTES = 255;
+  private static final List<String> SIZE_UNITS = List.of("B", "KiB", "MiB", "GiB");
   private static final Pattern SIZE = Pattern.compile("([0-9]{1,9})(B|KiB|MiB|GiB)");
   private static final Pattern DURATION = Pattern.compile("([0-9]{1,9})(ms|s|m)");
+
+  /** The default of each key that was read, written as in the file. */
+  private final Map<String, String> defaults = new HashMap<>();
 
   private final String source;
   private final Map<String, Object> values;
@@ -46,6 +51,10 @@ final class ConfigValues {
     return directory;
   }
 
+  Map<String, String> defaults() {
+    return Collections.unmodifiableMap(defaults);
+  }
+
   boolean has(String key) {
     return values.containsKey(key);
   }
@@ -61,7 +70,7 @@ final class ConfigValues {
   }
 
   boolean flag(String key, boolean otherwise) {
-    return has(key) ? Boolean.parseBoolean(oneOf(key, "true", "false")) : otherwise;
+    return Boolean.parseBoolean(choice(key, String.valueOf(otherwise), "true", "false"));
   }
 
   /** Returns a path; null if the key is missing or has the value {@code none}. */
@@ -98,7 +107,12 @@ final class ConfigValues {
 
   /** Returns one of the allowed values; the first one is the default. */
   String oneOf(String key, String... allowed) {
-    String value = text(key, allowed[0]);
+    return choice(key, allowed[0], allowed);
+  }
+
+  /** Returns one of the allowed values. */
+  String choice(String key, String otherwise, String... allowed) {
+    String value = text(key, otherwise);
     if (!List.of(allowed).contains(value)) {
       throw new ConfigException(
           source + ": " + key + " is '" + value + "'; allowed are " + String.join(", ", allowed));
@@ -108,6 +122,7 @@ final class ConfigValues {
 
   /** Returns a number above 0 and up to 1. */
   double share(String key, double otherwise) {
+    defaults.put(key, String.valueOf(otherwise));
     @Nullable Object value = get(key);
     if (value == null) {
       return otherwise;
@@ -120,7 +135,18 @@ final class ConfigValues {
         source + ": " + key + " is '" + value + "'; a number above 0 and up to 1 is expected");
   }
 
+  /** Returns a number from 0 to 1. The default is 0. */
+  double probability(String key) {
+    defaults.put(key, "0");
+    Object value = values.getOrDefault(key, 0);
+    if (value instanceof Number number && number.doubleValue() >= 0 && number.doubleValue() <= 1) {
+      return number.doubleValue();
+    }
+    throw error(key + " is '" + value + "'; a number from 0 to 1 is expected, such as 0.001");
+  }
+
   String text(String key, String otherwise) {
+    defaults.put(key, otherwise);
     Object value = get(key);
     if (value == null) {
       return otherwise;
@@ -154,6 +180,7 @@ final class ConfigValues {
   }
 
   long number(String key, long otherwise, long least, long most) {
+    defaults.put(key, String.valueOf(otherwise));
     @Nullable Object value = get(key);
     if (value == null) {
       return otherwise;
@@ -194,6 +221,8 @@ final class ConfigValues {
 
   /** Returns a size in bytes, written as in cassandra.yaml: {@code 100MiB}. */
   long size(String key, long otherwise) {
+    int unit = otherwise == 0 ? 0 : Math.min(3, Long.numberOfTrailingZeros(otherwise) / 10);
+    defaults.put(key, (otherwise >> (10 * unit)) + SIZE_UNITS.get(unit));
     @Nullable Object value = get(key);
     if (value == null) {
       return otherwise;
@@ -206,7 +235,6 @@ final class ConfigValues {
               + value
               + "'; a size with its unit is expected, such as 512KiB or 100MiB; 0B is none");
     }
-    return Long.parseLong(parts.group(1))
-        << (10 * List.of("B", "KiB", "MiB", "GiB").indexOf(parts.group(2)));
+    return Long.parseLong(parts.group(1)) << (10 * SIZE_UNITS.indexOf(parts.group(2)));
   }
 }

@@ -42,6 +42,8 @@ import org.jspecify.annotations.Nullable;
  * @param backupDirectory the only directory for exports and imports of snapshots
  * @param adminHostNames accepted host names of the admin server; addresses are always accepted
  * @param replaceNode host ID or address of a dead node that this node replaces; null for none
+ * @param hintBytesPerSecond rate limit for the delivery of hints to each node; 0 for none
+ * @param source the file that these values come from, for {@link NodeSettings}
  */
 public record NodeConfig(
     String clusterName,
@@ -84,7 +86,10 @@ public record NodeConfig(
     Path backupDirectory,
     Set<String> adminHostNames,
     @Nullable String replaceNode,
-    SecurityConfig security) {
+    SecurityConfig security,
+    long hintBytesPerSecond,
+    Diagnostics diagnostics,
+    ConfigSource source) {
 
   /** Returns whether this node is a cluster of its own, and opens no port for other nodes. */
   public boolean isAlone() {

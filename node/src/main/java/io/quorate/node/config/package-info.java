@@ -6,6 +6,10 @@
  *       parses the value of each key.
  *   <li>{@link io.quorate.node.config.NodeConfig}: the result. Its parts are {@code RequestLimits},
  *       and {@code SecurityConfig} with {@code AccessConfig} and {@code TlsConfig}.
+ *   <li>{@link io.quorate.node.config.NodeSettings}: the configuration of a running node, with the
+ *       changes at run time. {@code ConfigSource} parses the file again for each change.
+ *   <li>{@code Diagnostics}: the settings for traces and for the log. {@code LogLevels} applies the
+ *       latter.
  *   <li>{@code SecretSource}: the place where a secret is stored.
  *   <li>{@code Machine}: the processors and the memory, from which defaults are computed.
  *   <li>{@code Spelling}: suggests the right name for a misspelt key or command.
@@ -13,7 +17,7 @@
  *   <li>{@code ReleaseVersion}: the versions that a node reports.
  * </ul>
  *
- * <p>A configuration is immutable.
+ * <p>A configuration is immutable. {@code NodeSettings} replaces the whole object.
  */
 @NullMarked
 package io.quorate.node.config;

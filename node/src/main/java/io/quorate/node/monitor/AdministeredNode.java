@@ -16,6 +16,7 @@ import io.quorate.node.api.TaskAnswers.Work;
 import io.quorate.node.canary.CanaryReport;
 import io.quorate.node.clients.Clients;
 import io.quorate.node.config.NodeConfig;
+import io.quorate.node.config.NodeSettings;
 import io.quorate.node.keys.Encryption;
 import io.quorate.node.keys.KeyReloader;
 import io.quorate.node.metadata.MetadataRecovery;
@@ -44,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * @param authenticator null if the node needs no login
  */
 public record AdministeredNode(
-    NodeConfig config,
+    NodeSettings settings,
     Lifecycle life,
     NodeInfo self,
     long generation,
@@ -74,6 +75,11 @@ public record AdministeredNode(
     @Nullable Authenticator authenticator,
     AuditLog audit) {
 
+  /** Returns the configuration, with the changes at run time. */
+  public NodeConfig config() {
+    return settings.current();
+  }
+
   public ClusterMetadata metadata() {
     return ring.metadata();
   }
@@ -88,7 +94,7 @@ public record AdministeredNode(
 
   /** Returns whether the node has joined the cluster, and serves clients unless it is a witness. */
   public boolean isServing() {
-    return life.isNormal() && (config.isWitness() || clients.isListening());
+    return life.isNormal() && (config().isWitness() || clients.isListening());
   }
 
   /** Records that the other replicas may lack rows that were imported here. */

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
@@ -47,6 +48,17 @@ public final class HintedHandoff implements Hints {
     this.delivery = delivery;
     this.store = new HintStore(environment, directory, config, lost);
     this.dispatcher = new HintDispatcher(shard, store, config, delivery::send);
+  }
+
+  /**
+   * Changes the limits.
+   *
+   * @param windowMillis the longest downtime for which hints are stored
+   * @param bytesPerSecond the rate of the delivery to each node; 0 for no limit
+   */
+  public void configure(long windowMillis, long bytesPerSecond) {
+    store.setWindow(TimeUnit.MILLISECONDS.toNanos(windowMillis));
+    dispatcher.limitTo(bytesPerSecond);
   }
 
   /**

@@ -64,10 +64,9 @@ final class RoundClosing {
     node.passShards(() ->
         node.ring()
             .whenDurable(() ->
-                // A refused write is planned again. Each of the two attempts can take the timeout.
                 node.shard()
                     .schedule(
-                        2 * node.writeTimeoutNanos(),
+                        node.writeEndNanos().getAsLong(),
                         () ->
                             node.hints()
                                 .mark(

@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /**
  * The second step of a repair round on one node: compares the rows whose first replica is this
@@ -55,8 +56,8 @@ final class RoundComparison {
   private final Backoff backoff;
 
   /**
-   * @param bytesPerSecond rate at which each replica reads the data of the first part; 0 for no
-   *     limit
+   * @param bytesPerSecond returns the rate at which each replica reads the data of the first part;
+   *     0 for no limit
    * @param isObsolete returns whether the comparison is no longer needed
    * @param done called on the shard when all rows have been compared
    */
@@ -69,7 +70,7 @@ final class RoundComparison {
       TableRepairs repairs,
       RepairCounters counters,
       ComparisonLog progress,
-      long bytesPerSecond,
+      LongSupplier bytesPerSecond,
       BooleanSupplier isObsolete,
       Runnable done) {
     this.shard = shard;
@@ -92,7 +93,8 @@ final class RoundComparison {
           List<TokenRange> remaining = TokenRange.intersection(own, progress.remaining(id));
           lacking.addFirst(new Scope(id, remaining, true, Kind.LACKING, absent, bytesPerSecond));
         }
-        checks.addLast(new Scope(id, checked, true, Kind.CHECK, absent, CHECK_BYTES_PER_SECOND));
+        checks.addLast(
+            new Scope(id, checked, true, Kind.CHECK, absent, () -> CHECK_BYTES_PER_SECOND));
       }
     }
   }

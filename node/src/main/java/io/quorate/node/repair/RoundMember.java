@@ -25,6 +25,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -65,7 +66,7 @@ public final class RoundMember implements NodeService {
   private final TableRepairs repairs;
   private final Predicate<UUID> alive;
   private final Path dataDirectory;
-  private final long bytesPerSecond;
+  private final LongSupplier streamBytesPerSecond;
   private final Executor files;
   private final RepairCounters counters = new RepairCounters();
 
@@ -102,8 +103,8 @@ public final class RoundMember implements NodeService {
   /**
    * @param last the last round that this node closed before its start
    * @param alive returns whether another node is considered alive
-   * @param bytesPerSecond rate limit for streaming; 0 for none. A comparison uses at most a quarter
-   *     of it
+   * @param streamBytesPerSecond returns the rate limit for streaming; 0 for none. A comparison uses
+   *     at most a quarter of it
    * @param fail receives the reason if this node must not serve any more
    */
   public RoundMember(
@@ -112,7 +113,7 @@ public final class RoundMember implements NodeService {
       Predicate<UUID> alive,
       Path dataDirectory,
       ClosedRound last,
-      long bytesPerSecond,
+      LongSupplier streamBytesPerSecond,
       Consumer<String> fail) {
     this.node = node;
     this.fail = fail;
@@ -120,7 +121,7 @@ public final class RoundMember implements NodeService {
     this.alive = alive;
     this.dataDirectory = dataDirectory;
     this.last = last;
-    this.bytesPerSecond = bytesPerSecond == 0 ? 0 : Math.max(1, bytesPerSecond / RATE_SHARE);
+    this.streamBytesPerSecond = streamBytesPerSecond;
     this.files = node.environment().background().serial("repair-rounds");
     this.tablesSinceNanos = node.environment().clock().nanos();
   }
@@ -344,7 +345,7 @@ public final class RoundMember implements NodeService {
             repairs,
             counters,
             progress,
-            bytesPerSecond,
+            () -> Math.ceilDiv(streamBytesPerSecond.getAsLong(), RATE_SHARE),
             isObsolete,
             () ->
                 node.propose(

@@ -18,14 +18,15 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /**
  * The services of a node that repair rounds use.
  *
  * @param shard the metadata ring's shard
  * @param hostId the id of this node
- * @param writeTimeoutNanos time limit of a write
- * @param intervalNanos regular pause between two rounds
+ * @param writeEndNanos returns the time within which all writes in progress end
+ * @param intervalMillis returns the regular pause between two rounds
  */
 public record RoundServices(
     Environment environment,
@@ -38,16 +39,20 @@ public record RoundServices(
     HintedHandoff hints,
     BatchLog batches,
     LackingNodes lacking,
-    long writeTimeoutNanos,
-    long intervalNanos) {
+    LongSupplier writeEndNanos,
+    LongSupplier intervalMillis) {
   /** The longest time for which a round waits for a node that is down or stuck. */
   static final long MAX_PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(10);
 
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+  long intervalNanos() {
+    return TimeUnit.MILLISECONDS.toNanos(intervalMillis.getAsLong());
+  }
+
   /** Returns the time after which a round continues without a node. */
   long patienceNanos() {
-    return Math.min(MAX_PATIENCE_NANOS, intervalNanos);
+    return Math.min(MAX_PATIENCE_NANOS, intervalNanos());
   }
 
   /** Returns whether this node has damaged rows that it can fetch from other replicas. */

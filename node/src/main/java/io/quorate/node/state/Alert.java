@@ -121,7 +121,7 @@ public enum Alert {
   COMPACTION_BEHIND(
       "QuorateCompactionBehind",
       false,
-      "Raise its limit with 'nodetool setcompactionthroughput' if the disk has time left; otherwise"
+      "Raise its limit with 'nodetool settings set compaction_throughput' if the disk has time left; otherwise"
           + " add nodes."),
   ARCHIVE_WAITING(
       "QuorateArchiveWaiting",

@@ -17,7 +17,10 @@ import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.transfer.TransferSizes;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import org.assertj.core.api.RecursiveComparisonAssert;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -98,6 +101,10 @@ class ConfigFileTest {
       superuser_password_file: /run/password
       encryption_key_file: /run/keys
       encryption_key_command: none
+      auto_compaction: false
+      hint_throughput: 5
+      trace_probability: 0.5
+      log_levels: io.quorate.raft=debug, ROOT=WARN
       audit_log: true
       audit_directory: /var/audit
       audit_max_bytes: 8388608
@@ -108,6 +115,10 @@ class ConfigFileTest {
   private static NodeConfig parse(String yaml) {
     return ConfigFile.parse(
         "q.yaml", yaml, Path.of("/etc/quorate"), new Machine(512L << 20, 4L << 30, 2));
+  }
+
+  static RecursiveComparisonAssert<?> assertThatValues(NodeConfig config) {
+    return assertThat(config).usingRecursiveComparison().ignoringFields("source");
   }
 
   @Test
@@ -156,10 +167,13 @@ class ConfigFileTest {
             Path.of("/etc/quorate/backups"),
             Set.of("localhost", "127.0.0.1"),
             null,
-            SecurityConfig.OPEN);
-    assertThat(parse("")).isEqualTo(expected);
-    assertThat(parse("# nothing but a comment\n")).isEqualTo(expected);
-    assertThat(parse("rack:\n")).as("a key without a value").isEqualTo(expected);
+            SecurityConfig.OPEN,
+            32L << 20,
+            Diagnostics.NONE,
+            ConfigSource.NONE);
+    assertThatValues(parse("")).isEqualTo(expected);
+    assertThatValues(parse("# nothing but a comment\n")).isEqualTo(expected);
+    assertThatValues(parse("rack:\n")).as("a key without a value").isEqualTo(expected);
   }
 
   @Test
@@ -167,7 +181,7 @@ class ConfigFileTest {
     for (String key : ConfigFile.KEYS) {
       assertThat(EVERY_KEY).contains(key + ": ");
     }
-    assertThat(parse(EVERY_KEY))
+    assertThatValues(parse(EVERY_KEY))
         .isEqualTo(
             new NodeConfig(
                 "orders",
@@ -196,7 +210,8 @@ class ConfigFileTest {
                 4L << 20,
                 RowSizes.DEFAULT,
                 TransferSizes.DEFAULT,
-                new CompactionOptions(3, 7L << 20, 0.25, CompactionOptions.DEFAULT.stepEntries()),
+                new CompactionOptions(
+                    3, 7L << 20, 0.25, CompactionOptions.DEFAULT.stepEntries(), false),
                 new RequestLimits(
                     8 << 20,
                     65_536,
@@ -242,7 +257,11 @@ class ConfigFileTest {
                         TlsMode.REQUIRED,
                         TlsMode.OFF,
                         TlsMode.OPTIONAL),
-                    new KeySource.InFile(Path.of("/run/keys")))));
+                    new KeySource.InFile(Path.of("/run/keys"))),
+                5L << 20,
+                new Diagnostics(
+                    0.5, new TreeMap<>(Map.of("io.quorate.raft", "DEBUG", "ROOT", "WARN"))),
+                ConfigSource.NONE));
   }
 
   @Test

@@ -63,7 +63,9 @@ class DocumentationTest {
     defaults.forEach((key, text) -> {
       String value = text.startsWith("`") ? text.replace("`", "") : IN_WORDS.get(text);
       assertThat(value).as("the default of %s: %s", key, text).isNotNull();
-      assertThat(parse(key + ": " + value)).as("%s: %s", key, value).isEqualTo(unchanged);
+      ConfigFileTest.assertThatValues(parse(key + ": " + value))
+          .as("%s: %s", key, value)
+          .isEqualTo(unchanged);
     });
   }
 

@@ -235,6 +235,10 @@ public final class Compaction {
     throughput.set(next.bytesPerSecond());
     thread.execute(() -> {
       options = next;
+      if (!next.isAutomatic()) {
+        // Paused jobs would keep their space, and block the requests for their tables.
+        running.stream().filter(each -> each.request == null).forEach(each -> each.task.cancel());
+      }
       schedule();
     });
   }
@@ -449,6 +453,9 @@ public final class Compaction {
 
   /** The most urgent due job of the next table; null when nothing is due. */
   private @Nullable Running nextDue() {
+    if (!options.isAutomatic()) {
+      return null;
+    }
     for (Table table : List.copyOf(considered)) {
       considered.remove(table);
       Due due = due(table);

@@ -8,9 +8,10 @@ package io.quorate.sstable.maintenance;
  *     raises it while much work waits
  * @param maxSpaceShare share of the free disk space that all of them may use, above 0, up to 1
  * @param stepEntries number of entries after which a compaction pauses for other work
+ * @param isAutomatic whether compactions begin when they are due. Requested work runs in any case
  */
 public record CompactionOptions(
-    int threads, long bytesPerSecond, double maxSpaceShare, int stepEntries) {
+    int threads, long bytesPerSecond, double maxSpaceShare, int stepEntries, boolean isAutomatic) {
   public static final CompactionOptions DEFAULT =
       new CompactionOptions(1, 64L << 20, 0.8, 16 << 10);
 
@@ -23,7 +24,13 @@ public record CompactionOptions(
     }
   }
 
+  /** Creates options with automatic compactions. */
+  public CompactionOptions(
+      int threads, long bytesPerSecond, double maxSpaceShare, int stepEntries) {
+    this(threads, bytesPerSecond, maxSpaceShare, stepEntries, true);
+  }
+
   public CompactionOptions withBytesPerSecond(long bytes) {
-    return new CompactionOptions(threads, bytes, maxSpaceShare, stepEntries);
+    return new CompactionOptions(threads, bytes, maxSpaceShare, stepEntries, isAutomatic);
   }
 }

@@ -96,6 +96,29 @@ class MaintenanceTest {
   }
 
   @Test
+  void aPauseEndsAutomaticCompactionsButNotRequestedOnes() throws IOException {
+    EngineFixture fixture = tiered();
+    Maintenance maintenance = fixture.engine.maintenance();
+    maintenance.configure(new CompactionOptions(1, 1 << 10, 0.8, 10));
+    flushTables(fixture, 4, 200);
+    StorageTask running = last(fixture);
+    maintenance.configure(new CompactionOptions(1, 0, 0.8, 10, false));
+    fixture.world.runFor(600 * SECOND);
+    assertThat(running.state()).isEqualTo(StorageTask.State.CANCELLED);
+    assertThat(maintenance.stats().completed()).isZero();
+
+    fixture.succeed(done -> maintenance.compact(TABLE, done));
+    flushTables(fixture, 4, 200);
+    fixture.world.runFor(600 * SECOND);
+    assertThat(maintenance.stats().completed()).isEqualTo(1);
+
+    maintenance.configure(new CompactionOptions(1, 0, 0.8, 10));
+    fixture.world.runFor(10 * SECOND);
+    assertThat(maintenance.stats().completed()).isEqualTo(2);
+    checkRows(fixture, 4, 200);
+  }
+
+  @Test
   void aCompactionOnAFullDiskKeepsItsInputsAndIsRetriedRarely() throws IOException {
     EngineFixture fixture = tiered();
     flushTables(fixture, 3, 200);

@@ -81,7 +81,7 @@ public final class CassandraCommands {
     add(
         all,
         "enablehandoff disablehandoff statushandoff pausehandoff resumehandoff listpendinghints"
-            + " enablehintsfordc disablehintsfordc sethintedhandoffthrottlekb",
+            + " enablehintsfordc disablehintsfordc",
         "hints are always kept and delivered; 'info' shows how many are pending");
     add(
         all,
@@ -101,8 +101,7 @@ public final class CassandraCommands {
     add(all, "forcecompact", "'compact' merges the files of a whole table");
     add(
         all,
-        "enableautocompaction disableautocompaction statusautocompaction getcompactionthreshold"
-            + " setcompactionthreshold",
+        "getcompactionthreshold setcompactionthreshold",
         "'compaction' is a property of the table: see ALTER TABLE and docs/compaction.md");
     add(all, "stop", "'tasks list' shows the running tasks, and 'tasks cancel ID' ends one");
     add(
@@ -133,23 +132,22 @@ public final class CassandraCommands {
 
   private static void settings(Map<String, String> all) {
     add(all, "getcompactionthroughput", "'compactionstats' shows the limit");
-    add(
-        all,
-        "getconcurrentcompactors setconcurrentcompactors",
-        "'concurrent_compactors' in quorate.yaml is their number");
+    add(all, "getconcurrentcompactors setconcurrentcompactors", setting("concurrent_compactors"));
     add(
         all,
         "getstreamthroughput setstreamthroughput getinterdcstreamthroughput"
             + " setinterdcstreamthroughput",
-        "'stream_throughput' in quorate.yaml is the limit");
-    add(
-        all,
-        "getmaxhintwindow setmaxhintwindow",
-        "'max_hint_window_ms' in quorate.yaml is the longest time");
+        setting("stream_throughput"));
+    add(all, "getmaxhintwindow setmaxhintwindow", setting("max_hint_window_ms"));
     add(
         all,
         "gettimeout settimeout",
-        "the keys in quorate.yaml that end in '_request_timeout_ms' are the timeouts");
+        "'settings list' shows the timeouts, and 'settings set' changes them");
+    add(
+        all,
+        "enableautocompaction disableautocompaction statusautocompaction",
+        setting("auto_compaction"));
+    add(all, "sethintedhandoffthrottlekb", setting("hint_throughput"));
     add(
         all,
         "getconcurrency setconcurrency",
@@ -171,6 +169,10 @@ public final class CassandraCommands {
         all,
         "enableoldprotocolversions disableoldprotocolversions",
         "versions 4 and 5 of the native protocol are always accepted");
+  }
+
+  private static String setting(String key) {
+    return "'settings list' shows " + key + ", and 'settings set " + key + " VALUE' changes it";
   }
 
   private static void missing(Map<String, String> all) {

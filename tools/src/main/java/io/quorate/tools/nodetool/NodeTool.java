@@ -8,7 +8,6 @@ import io.quorate.node.api.NodeAnswers.ClientList;
 import io.quorate.node.api.NodeAnswers.DeletedHints;
 import io.quorate.node.api.NodeAnswers.InfoAnswer;
 import io.quorate.node.api.NodeAnswers.Threads;
-import io.quorate.node.api.NodeAnswers.TraceProbability;
 import io.quorate.node.api.NodeAnswers.Versions;
 import io.quorate.node.api.OwnershipAnswers.Begun;
 import io.quorate.node.api.OwnershipAnswers.Changes;
@@ -28,9 +27,9 @@ import io.quorate.node.api.TableAnswers.TableInfo;
 import io.quorate.node.api.TableAnswers.TopPartitions;
 import io.quorate.node.api.TaskAnswers.Compactions;
 import io.quorate.node.api.TaskAnswers.EndedCompaction;
-import io.quorate.node.api.TaskAnswers.RateLimit;
 import io.quorate.node.api.TaskAnswers.StartedTasks;
 import io.quorate.node.api.TaskAnswers.Task;
+import io.quorate.node.config.LogLevels;
 import io.quorate.sstable.maintenance.SnapshotImport.Imported;
 import io.quorate.tools.AdminClient;
 import io.quorate.tools.ClientCredentials;
@@ -47,6 +46,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +71,7 @@ import picocli.CommandLine.Spec;
       RestoreCommand.class,
       RepairCommand.class,
       TaskCommands.class,
+      SettingsCommands.class,
       ClusterCommands.class,
       MetadataCommands.class,
       EncryptionCommands.class,
@@ -339,7 +341,7 @@ public final class NodeTool implements Callable<Integer> {
 
   @Command(
       description = {
-        "Changes what a node logs, until it restarts.",
+        "Changes what a node logs, until it restarts: sets log_levels with --local.",
         "Without LEVEL, sets the logger back. Without arguments, sets all loggers back."
       })
   int setlogginglevel(
@@ -355,34 +357,37 @@ public final class NodeTool implements Callable<Integer> {
               paramLabel = "LEVEL",
               description = "ALL, TRACE, DEBUG, INFO, WARN, ERROR or OFF")
           @Nullable String level) {
-    Map<String, String> parameters = new LinkedHashMap<>();
+    String levels = null;
     if (logger != null) {
-      parameters.put("logger", logger);
+      SortedMap<String, String> wanted =
+          new TreeMap<>(LogLevels.parse(SettingsCommands.value(node(), "log_levels")));
+      wanted.keySet().removeIf(name -> name.equals(logger) || name.endsWith("." + logger));
+      if (level != null) {
+        wanted.put(logger, level);
+      }
+      levels = LogLevels.format(wanted);
     }
-    if (level != null) {
-      parameters.put("level", level);
-    }
-    return act("/v1/loglevels", parameters, Map.class, ServiceReports::loggingLevels);
+    SettingsCommands.post(node(), "log_levels", levels, true);
+    return getlogginglevels();
   }
 
   @Command(description = "Shows the share of requests that a node traces unasked.")
   int gettraceprobability() {
-    return show("/v1/traceprobability", TraceProbability.class, ServiceReports::traceProbability);
+    double share = Double.parseDouble(SettingsCommands.value(node(), "trace_probability"));
+    return print(
+        Map.of("trace_probability", share), any -> "Current trace probability: " + share + "\n");
   }
 
   @Command(
       description = {
-        "Traces a random share of the requests to a node, until it restarts.",
+        "Traces a share of the requests to a node: sets trace_probability with --local.",
         "Read the traces from the tables system_traces.sessions and events."
       })
   int settraceprobability(
       @Parameters(paramLabel = "PROBABILITY", description = "from 0 to 1, such as 0.001")
           String probability) {
-    return act(
-        "/v1/traceprobability",
-        Map.of("value", probability),
-        TraceProbability.class,
-        ServiceReports::traceProbability);
+    SettingsCommands.post(node(), "trace_probability", probability, true);
+    return gettraceprobability();
   }
 
   @Command(
@@ -465,14 +470,13 @@ public final class NodeTool implements Callable<Integer> {
     return show("/v1/compactionhistory", EndedCompaction[].class, ServiceReports::compactions);
   }
 
-  @Command(description = "Limits the read rate of compaction, until the node restarts.")
+  @Command(
+      description = "Limits the read rate of compaction: sets compaction_throughput with --local.")
   int setcompactionthroughput(
       @Parameters(paramLabel = "MIB_PER_SECOND", description = "0 for no limit") long mib) {
-    return act(
-        "/v1/compactionthroughput",
-        Map.of("mib", Long.toString(mib)),
-        RateLimit.class,
-        answer -> "compaction throughput: " + Reports.throughput(answer) + "\n");
+    return print(
+        SettingsCommands.post(node(), "compaction_throughput", Long.toString(mib), true),
+        SettingsCommands::changed);
   }
 
   private static String tableCount(String done, int tables) {

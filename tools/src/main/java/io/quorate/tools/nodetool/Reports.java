@@ -10,7 +10,6 @@ import io.quorate.node.api.TableAnswers.Endpoints;
 import io.quorate.node.api.TableAnswers.TableInfo;
 import io.quorate.node.api.TableAnswers.TableSize;
 import io.quorate.node.api.TaskAnswers.Compactions;
-import io.quorate.node.api.TaskAnswers.RateLimit;
 import io.quorate.node.api.TaskAnswers.Task;
 import io.quorate.node.keys.TlsStatus;
 import io.quorate.sstable.maintenance.CompactionStats;
@@ -289,14 +288,13 @@ final class Reports {
     lines.add("Failed", Amounts.count(stats.failed()));
     lines.add("Read", Amounts.bytes(stats.readBytes()));
     lines.add("Written", Amounts.bytes(stats.writtenBytes()));
-    lines.add("Throughput", throughput(answer.limit()));
+    long limit = answer.throughputBytesPerSecond();
+    lines.add("Throughput", limit == 0 ? "no limit" : Amounts.bytes(limit) + "/s");
+    if (!answer.automatic()) {
+      lines.add("Paused", "auto_compaction is false; see 'nodetool settings list'");
+    }
     List<Task> tasks = answer.tasks();
     return lines + (tasks.isEmpty() ? "" : "\n" + tasks(tasks));
-  }
-
-  static String throughput(RateLimit answer) {
-    long bytes = answer.throughputBytesPerSecond();
-    return bytes == 0 ? "no limit" : Amounts.bytes(bytes) + "/s";
   }
 
   static String endpoints(Endpoints answer) {

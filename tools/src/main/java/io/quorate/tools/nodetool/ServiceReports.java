@@ -7,7 +7,6 @@ import io.quorate.node.api.NodeAnswers.ClientList;
 import io.quorate.node.api.NodeAnswers.ShardLoad;
 import io.quorate.node.api.NodeAnswers.ShardRequests;
 import io.quorate.node.api.NodeAnswers.Threads;
-import io.quorate.node.api.NodeAnswers.TraceProbability;
 import io.quorate.node.api.TaskAnswers.EndedCompaction;
 import io.quorate.node.clients.ConnectedClient;
 import io.quorate.tools.Amounts;
@@ -62,10 +61,6 @@ final class ServiceReports {
             client.driver()));
     String total = SnapshotReports.count(connections.size(), "open connection") + "\n";
     return table.isEmpty() ? total : table + "\n" + total;
-  }
-
-  static String traceProbability(TraceProbability answer) {
-    return "Current trace probability: " + answer.traceProbability() + "\n";
   }
 
   static String threads(Threads answer) {

@@ -4,8 +4,8 @@
  * <ul>
  *   <li>{@link io.quorate.tools.nodetool.NodeTool}: the root command and most commands for one
  *       node.
- *   <li>{@code ClusterCommands}, {@code MetadataCommands}, {@code TaskCommands}: groups of
- *       subcommands.
+ *   <li>{@code ClusterCommands}, {@code MetadataCommands}, {@code TaskCommands}, {@code
+ *       SettingsCommands}: groups of subcommands.
  *   <li>{@code ClusterStatus}: asks all nodes for the state of the others. {@code StatusReport}
  *       formats it.
  *   <li>{@code TopCommand}: the whole cluster on one screen. {@code TopReport} formats it.

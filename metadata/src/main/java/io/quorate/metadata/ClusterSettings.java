@@ -1,0 +1,54 @@
+package io.quorate.metadata;
+
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keys of {@code quorate.yaml} that an operator has set for the whole cluster. The metadata
+ * only store the texts. The node that proposes a value validates it, because {@code apply} must
+ * give the same result in all releases, whichever keys they know. Immutable.
+ */
+public record ClusterSettings(SortedMap<String, Value> values) {
+  public static final ClusterSettings NONE = new ClusterSettings(new TreeMap<>());
+
+  /** The longest key or value, in characters. */
+  public static final int MAX_LENGTH = 2_000;
+
+  private static final int MAX_KEYS = 500;
+
+  /**
+   * @param text the value, as in {@code quorate.yaml}
+   * @param epoch epoch of the change. So a node notices when the same text is set again
+   */
+  public record Value(String text, long epoch) {}
+
+  public ClusterSettings {
+    values = Collections.unmodifiableSortedMap(new TreeMap<>(values));
+  }
+
+  /** Returns the reason why a change is refused; null if it is not. */
+  @Nullable String refusal(MetadataChange.ChangeSetting change) {
+    String text = change.text();
+    if (text == null) {
+      return null;
+    }
+    if (Math.max(change.key().length(), text.length()) > MAX_LENGTH) {
+      return "a setting can have at most " + MAX_LENGTH + " characters";
+    }
+    return values.size() >= MAX_KEYS && !values.containsKey(change.key())
+        ? "a cluster can have at most " + MAX_KEYS + " settings"
+        : null;
+  }
+
+  ClusterSettings with(MetadataChange.ChangeSetting change, long epoch) {
+    SortedMap<String, Value> changed = new TreeMap<>(values);
+    if (change.text() == null) {
+      changed.remove(change.key());
+    } else {
+      changed.put(change.key(), new Value(change.text(), epoch));
+    }
+    return new ClusterSettings(changed);
+  }
+}

@@ -1,0 +1,104 @@
+package io.quorate.node.admin;
+
+import io.quorate.cql.system.SettingsTable.Setting;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Clock;
+import io.quorate.metadata.ChangeOutcome;
+import io.quorate.metadata.MetadataChange.ChangeSetting;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.node.admin.AdminServer.Reply;
+import io.quorate.node.admin.AdminServer.Request;
+import io.quorate.node.api.NodeAnswers.ChangedSetting;
+import io.quorate.node.config.LogLevels;
+import io.quorate.node.config.NodeSettings;
+import io.quorate.node.monitor.AdministeredNode;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@link NodeSettings} that can change at run time.
+ *
+ * <pre>
+ *   GET  /v1/settings
+ *   POST /v1/settings/set?name=&amp;value=&amp;local=   with local=true for this node only
+ *   POST /v1/settings/reset?name=&amp;local=
+ *   GET  /v1/loglevels                          all loggers with a level, whatever its origin
+ * </pre>
+ */
+final class SettingsApi {
+  /** Not {@code metadata_request_timeout_ms}: a value that is too short could not be reset. */
+  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private final Clock clock;
+  private final AdministeredNode node;
+
+  SettingsApi(Clock clock, AdministeredNode node) {
+    this.clock = clock;
+    this.node = node;
+  }
+
+  void addTo(AdminServer server) {
+    server.get("/v1/settings", AdminServer.json(request -> node.settings().all()));
+    server.post(
+        "/v1/settings/set", (request, reply) -> change(request, request.required("value"), reply));
+    server.post("/v1/settings/reset", (request, reply) -> change(request, null, reply));
+    server.get("/v1/loglevels", AdminServer.json(request -> LogLevels.present()));
+  }
+
+  private void change(Request request, @Nullable String text, Consumer<Reply> reply) {
+    String key = request.required("name");
+    if (request.isTrue("local")) {
+      node.settings().setLocally(key, text);
+      reply.accept(changed(key, null));
+      return;
+    }
+    // A setting of another release can be reset, although this node does not know it.
+    if (text == null && !node.metadata().settings().values().containsKey(key)) {
+      NodeSettings.checkKey(key);
+    }
+    node.ring()
+        .change(
+            new ChangeSetting(key, text == null ? null : node.settings().checked(key, text)),
+            clock.nanos() + PATIENCE_NANOS,
+            Answer.of(
+                outcome -> {
+                  if (outcome instanceof ChangeOutcome.Invalid invalid) {
+                    reply.accept(Reply.error(409, invalid.message()));
+                  } else {
+                    awaitNodes(key, reply);
+                  }
+                },
+                failure ->
+                    reply.accept(
+                        Reply.error(
+                            503,
+                            failure.message()
+                                + ". The options --local --all-nodes need no metadata ring"))));
+  }
+
+  private void awaitNodes(String key, Consumer<Reply> reply) {
+    node.coordinator()
+        .awaitAdoption(
+            clock.nanos() + PATIENCE_NANOS,
+            Answer.of(
+                down -> reply.accept(changed(key, down.isEmpty() ? null : later(down))),
+                failure -> reply.accept(changed(key, failure.message()))));
+  }
+
+  private static String later(List<NodeInfo> down) {
+    return "These nodes are down, and follow when they are back: "
+        + down.stream().map(each -> each.internode().host()).collect(Collectors.joining(", "));
+  }
+
+  private Reply changed(String key, @Nullable String warning) {
+    Setting now =
+        node.settings().all().stream()
+            .filter(each -> each.name().equals(key))
+            .findAny()
+            .orElse(null);
+    return Reply.json(new ChangedSetting(now, warning));
+  }
+}

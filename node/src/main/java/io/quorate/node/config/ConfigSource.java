@@ -1,0 +1,61 @@
+package io.quorate.node.config;
+
+import io.quorate.node.config.ConfigFile.ConfigException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The content of a node's {@code quorate.yaml} at its start. A change at run time parses it again,
+ * with some values replaced. So both are validated by the same code. Immutable.
+ */
+public final class ConfigSource {
+  /** The source of a configuration that a program has built. No setting of it can change. */
+  public static final ConfigSource NONE =
+      new ConfigSource(
+          Map.of(),
+          Map.of(),
+          changes -> {
+            throw new ConfigException("this node was not configured by a file");
+          });
+
+  private final Map<String, Object> given;
+  private final Map<String, String> defaults;
+  private final Function<Map<String, Object>, NodeConfig> parser;
+
+  /**
+   * @param given the values in the file
+   * @param defaults the defaults of the keys. Complete when the file has been parsed
+   * @param parser parses other values
+   */
+  ConfigSource(
+      Map<String, Object> given,
+      Map<String, String> defaults,
+      Function<Map<String, Object>, NodeConfig> parser) {
+    this.given = given;
+    this.defaults = defaults;
+    this.parser = parser;
+  }
+
+  boolean isInFile(String key) {
+    return given.containsKey(key);
+  }
+
+  /** Returns the value of a key in the file, or else its default; null if neither is known. */
+  @Nullable String configured(String key) {
+    return isInFile(key) ? String.valueOf(given.get(key)) : defaults.get(key);
+  }
+
+  /**
+   * Returns the configuration with other values for some keys.
+   *
+   * @param changes the values, as YAML
+   * @throws ConfigException if a value is invalid
+   */
+  NodeConfig with(Map<String, String> changes) {
+    Map<String, Object> values = new LinkedHashMap<>(given);
+    changes.forEach((key, text) -> values.put(key, ConfigFile.value(key, text)));
+    return parser.apply(values);
+  }
+}

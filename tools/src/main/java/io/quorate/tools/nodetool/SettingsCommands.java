@@ -1,0 +1,199 @@
+package io.quorate.tools.nodetool;
+
+import io.quorate.cql.system.SettingsTable.Setting;
+import io.quorate.node.api.ClusterAnswers.NodeStatus;
+import io.quorate.node.api.ClusterAnswers.Status;
+import io.quorate.node.api.NodeAnswers.ChangedSetting;
+import io.quorate.tools.AdminClient;
+import io.quorate.tools.CommandFailed;
+import io.quorate.tools.TextTable;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+
+/** {@code nodetool settings}: the keys of {@code quorate.yaml} that can change at run time. */
+@Command(name = "settings", description = "Settings that change at run time: list, set, reset.")
+final class SettingsCommands extends CommandGroup {
+  private static final String PATH = "/v1/settings";
+
+  /** A longer value gets lines of its own, so that the table has at most 80 columns. */
+  private static final int VALUE_WIDTH = 11;
+
+  private static final int OTHERS_MILLIS = 5_000;
+
+  /** The nodes for which a setting changes. */
+  static final class Scope {
+    @Option(
+        names = "--local",
+        description = "only for the contacted node, until it restarts; needs no metadata ring")
+    private boolean isLocal;
+
+    @Option(names = "--all-nodes", description = "with --local: contact each node that answers")
+    private boolean isForAllNodes;
+  }
+
+  /** The result of a local change at one of all nodes. */
+  record AtNode(String address, @Nullable Setting setting, @Nullable String failure) {}
+
+  @Command(description = "Shows the settings of a node, and where their values come from.")
+  int list(
+      @Option(names = "--changed", description = "only those that were set at run time")
+          boolean onlyChanged) {
+    List<Setting> shown =
+        Stream.of(nodetool().node().get(PATH, Setting[].class))
+            .filter(each -> !onlyChanged || each.cluster() != null || each.origin().equals("local"))
+            .toList();
+    return nodetool().print(shown, SettingsCommands::table);
+  }
+
+  @Command(description = "Sets a value for the whole cluster. It replaces that of quorate.yaml.")
+  int set(
+      @Parameters(index = "0", paramLabel = "KEY") String key,
+      @Parameters(index = "1", paramLabel = "VALUE", description = "as in quorate.yaml")
+          String value,
+      @Mixin Scope scope) {
+    return change(key, value, scope);
+  }
+
+  @Command(description = "Ends the value that 'set' with the same options has given to a setting.")
+  int reset(@Parameters(paramLabel = "KEY") String key, @Mixin Scope scope) {
+    return change(key, null, scope);
+  }
+
+  private int change(String key, @Nullable String value, Scope scope) {
+    if (scope.isForAllNodes && !scope.isLocal) {
+      throw new ParameterException(
+          commandLine(), "--all-nodes needs --local; without both, all nodes follow the change");
+    }
+    return scope.isForAllNodes
+        ? changeAtEachNode(key, value)
+        : nodetool()
+            .print(post(nodetool().node(), key, value, scope.isLocal), SettingsCommands::changed);
+  }
+
+  /**
+   * @param value null to reset the setting
+   */
+  static ChangedSetting post(
+      AdminClient node, String key, @Nullable String value, boolean isLocal) {
+    Map<String, String> parameters = new LinkedHashMap<>();
+    parameters.put("name", key);
+    if (value != null) {
+      parameters.put("value", value);
+    }
+    parameters.put("local", Boolean.toString(isLocal));
+    return node.post(PATH + (value == null ? "/reset" : "/set"), parameters, ChangedSetting.class);
+  }
+
+  /** Returns the present value of a setting on a node. */
+  static String value(AdminClient node, String key) {
+    return Stream.of(node.get(PATH, Setting[].class))
+        .filter(each -> each.name().equals(key))
+        .map(Setting::value)
+        .findAny()
+        .orElseThrow(() -> new CommandFailed("the node has no setting " + key));
+  }
+
+  private int changeAtEachNode(String key, @Nullable String value) {
+    AdminClient contacted = nodetool().node();
+    // An invalid value ends the command here, with one message.
+    Setting own = post(contacted, key, value, true).setting();
+    Status status = contacted.get("/v1/status", Status.class);
+    List<CompletableFuture<AtNode>> asked = new ArrayList<>();
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (NodeStatus node : status.nodes()) {
+        String host = node.address().host();
+        asked.add(
+            node.hostId().equals(status.hostId())
+                ? CompletableFuture.completedFuture(new AtNode(host, own, null))
+                : CompletableFuture.supplyAsync(
+                    () -> changeAt(contacted, host, key, value), threads));
+      }
+    }
+    List<AtNode> results = asked.stream().map(CompletableFuture::join).toList();
+    nodetool().print(results, SettingsCommands::atNodes);
+    return results.stream().allMatch(each -> each.failure() == null)
+        ? CommandLine.ExitCode.OK
+        : CommandLine.ExitCode.SOFTWARE;
+  }
+
+  private static AtNode changeAt(
+      AdminClient contacted, String host, String key, @Nullable String value) {
+    try {
+      return new AtNode(
+          host, post(contacted.at(host, OTHERS_MILLIS), key, value, true).setting(), null);
+    } catch (CommandFailed failure) {
+      return new AtNode(host, null, failure.getMessage());
+    }
+  }
+
+  private static String atNodes(List<AtNode> results) {
+    Reports.Lines lines = new Reports.Lines();
+    for (AtNode each : results) {
+      Setting setting = each.setting();
+      lines.add(
+          each.address(),
+          setting == null
+              ? "failed: " + each.failure()
+              : setting.value() + " (" + setting.origin() + ")");
+    }
+    return lines.toString();
+  }
+
+  static String changed(ChangedSetting answer) {
+    Setting setting = answer.setting();
+    String text =
+        setting == null
+            ? "The setting was reset."
+            : setting.name() + " is " + setting.value() + " " + origin(setting) + ".";
+    String warning = answer.warning();
+    return Reports.wrapped(0, text)
+        + "\n"
+        + (warning == null ? "" : Reports.wrapped(0, warning) + "\n");
+  }
+
+  private static String origin(Setting setting) {
+    return switch (setting.origin()) {
+      case "local" -> "on this node, until it restarts";
+      case "cluster" -> "for the whole cluster";
+      case "file" -> "on this node, as in its quorate.yaml";
+      default -> "on this node, which is the default";
+    };
+  }
+
+  private static String table(List<Setting> settings) {
+    if (settings.isEmpty()) {
+      return "No setting was changed at run time.\n";
+    }
+    TextTable table = new TextTable("Setting", "Value", "Origin", "Configured");
+    StringBuilder notes = new StringBuilder();
+    for (Setting each : settings) {
+      table.row(
+          each.name(),
+          Reports.cut(each.value(), VALUE_WIDTH),
+          each.origin(),
+          Reports.cut(each.configured(), VALUE_WIDTH));
+      if (each.value().length() > VALUE_WIDTH) {
+        notes.append(Reports.wrapped(0, each.name() + " is " + each.value() + ".")).append('\n');
+      }
+      if (each.cluster() != null && !each.origin().equals("cluster")) {
+        String note =
+            each.name() + " is " + each.cluster() + " for the cluster, but not on this node.";
+        notes.append(Reports.wrapped(0, note)).append('\n');
+      }
+    }
+    return table + (notes.isEmpty() ? "" : "\n" + notes);
+  }
+}
