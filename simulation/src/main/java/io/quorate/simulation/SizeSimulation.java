@@ -5,6 +5,7 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RepairRound;
 import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.Replication;
@@ -21,12 +22,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Measures the costs of a node in a cluster of a given size. The cluster has one data centre with
@@ -43,14 +46,16 @@ public final class SizeSimulation {
   public static final int MIN_NODES = 5;
 
   private static final int ADDED_NODES = 10;
-  private static final int JOINING_NODES = 8;
-  private static final long START_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
   private static final int RACKS = 3;
   private static final int ROWS = 200;
   private static final int TOKENS = 16;
+  private static final int SNAPSHOT_ENTRIES = 10_000;
 
   /** The longest interval of an idle node: that of its canary, and of its load report. */
   private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /** More than a node needs to create its files, and the voters to register it. */
+  private static final long REGISTRATION_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(3);
   private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(5);
@@ -62,8 +67,8 @@ public final class SizeSimulation {
 
   /** The phases of a run, in their order. */
   public enum Phase {
-    /** The nodes join a cluster without tables, a few at a time. */
-    FORM,
+    /** All nodes but the first voters start at once. The metadata contain them already. */
+    START,
     /** The hourly repair round, of a table with a few rows. */
     REPAIR_ROUND,
     /** Nothing happens for ten seconds. */
@@ -127,7 +132,7 @@ public final class SizeSimulation {
    *
    * @param nodes at least {@link #MIN_NODES}
    * @param last the last phase to run: {@code IDLE} or a later one
-   * @param progress gets a line when a phase begins, and after each 50 nodes that have joined
+   * @param progress gets a line when a phase begins
    */
   public static Verdict run(long seed, int nodes, Phase last, Consumer<String> progress) {
     return new SizeSimulation(seed, nodes, progress).run(last);
@@ -136,7 +141,9 @@ public final class SizeSimulation {
   private Verdict run(Phase last) {
     try {
       long emptyHeapBytes = usedHeapBytes();
-      measure(Phase.FORM);
+      register();
+      measure(Phase.START);
+      progress.accept("write rows, first repair round");
       writeRows();
       SimulatedHost first = cluster.hosts().getFirst();
       // A new cluster has two rounds in a row, and then one every hour.
@@ -163,7 +170,7 @@ public final class SizeSimulation {
     long cpuNanos = THREADS.getCurrentThreadCpuTime();
     long allocatedBytes = THREADS.getCurrentThreadAllocatedBytes();
     switch (phase) {
-      case FORM -> form();
+      case START -> awaitStart();
       case REPAIR_ROUND -> awaitAll("the repair round has not ended", this::isRoundDone);
       case IDLE -> world.runFor(IDLE_NANOS);
       case CREATE_TABLE -> createTable();
@@ -195,29 +202,45 @@ public final class SizeSimulation {
   // ---------------------------------------------------------------------------------------------
   // Phases
 
-  private void form() {
+  /**
+   * Starts the first voters, and registers the other nodes while they are paused. These get the
+   * metadata as one snapshot. If they joined by themselves, each of 1,000 nodes would apply 1,000
+   * changes, and that would take most of the run.
+   */
+  private void register() {
+    progress.accept("register " + nodes + " nodes");
     for (int i = 0; i < MIN_NODES; i++) {
       cluster.setRack(cluster.hosts().get(i), rack(i));
     }
+    cluster.setSnapshotInterval(SNAPSHOT_ENTRIES / 500);
     cluster.startAll();
+    cluster.setSnapshotInterval(SNAPSHOT_ENTRIES);
+    long startNanos = world.nowNanos() + nodes * REGISTRATION_NANOS;
     while (cluster.hosts().size() < nodes) {
-      startNewNode();
-      int started = cluster.hosts().size();
-      await(
-          "the cluster does not grow to " + started + " nodes",
-          () -> metadata(cluster.hosts().getFirst()).nodes().size() > started - JOINING_NODES);
-      world.runFor(START_EVERY_NANOS);
-      if (started % 50 == 0) {
-        progress.accept(started + " nodes");
-      }
+      SimulatedHost host = startNewNode();
+      world.runUntil(() -> cluster.process(host) != null, PATIENCE_NANOS);
+      NodeInfo node = Objects.requireNonNull(cluster.process(host)).parts().self();
+      host.pause(startNanos - world.nowNanos());
+      List<Long> tokens = Stream.generate(world.random()::nextLong).limit(TOKENS).toList();
+      registers.change(new MetadataChange.RegisterNode(node.movedTo(node.rack(), tokens)));
     }
-    awaitAll("not all nodes serve", cluster::serves);
+    world.runFor(startNanos - world.nowNanos());
   }
 
-  private void startNewNode() {
+  private void awaitStart() {
+
+    awaitAll("not all nodes serve", cluster::serves);
+    List<UUID> hostIds = cluster.hosts().stream().map(this::hostId).toList();
+    awaitAll(
+        "not all nodes see each other",
+        host -> hostIds.stream().allMatch(hostId -> isAlive(host, hostId)));
+  }
+
+  private SimulatedHost startNewNode() {
     SimulatedHost host = cluster.addHost();
     cluster.setRack(host, rack(cluster.hosts().size() - 1));
     cluster.start(host);
+    return host;
   }
 
   private static String rack(int index) {
@@ -233,7 +256,7 @@ public final class SizeSimulation {
 
   private void failNode() {
     SimulatedHost failing = cluster.hosts().getLast();
-    UUID hostId = cluster.node(failing).parts().hostId();
+    UUID hostId = hostId(failing);
     failing.crash();
     awaitAll("not all nodes miss the dead node", host -> !host.isUp() || !isAlive(host, hostId));
   }
@@ -242,7 +265,7 @@ public final class SizeSimulation {
     SimulatedHost failed = cluster.hosts().getLast();
     cluster.start(failed);
     await("the restarted node does not serve", () -> cluster.serves(failed));
-    UUID hostId = cluster.node(failed).parts().hostId();
+    UUID hostId = hostId(failed);
     awaitAll("not all nodes see the restarted node", host -> isAlive(host, hostId));
   }
 
@@ -298,6 +321,10 @@ public final class SizeSimulation {
 
   private RepairRounds rounds(SimulatedHost host) {
     return metadata(host).repairRounds();
+  }
+
+  private UUID hostId(SimulatedHost host) {
+    return cluster.node(host).parts().hostId();
   }
 
   private boolean isAlive(SimulatedHost observer, UUID hostId) {
