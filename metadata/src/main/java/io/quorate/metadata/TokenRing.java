@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,30 +26,63 @@ import org.jspecify.annotations.Nullable;
 public final class TokenRing {
   private final long[] tokens;
   private final NodeInfo[] owners;
-  private final Map<String, Set<String>> racksByDatacenter = new TreeMap<>();
-  private final Map<String, Integer> nodesByDatacenter = new TreeMap<>();
 
+  /** The index of the data centre of each range's owner. */
+  private final int[] datacenterOf;
+
+  private final int nodeCount;
+  private final Map<String, Datacenter> datacenters = new HashMap<>();
   private final Map<Endpoint, NodeInfo> nodesByAddress = new HashMap<>();
 
-  private record Entry(long token, NodeInfo owner) {}
+  private static final class Datacenter {
+    final int index;
+    final Set<String> racks = new HashSet<>();
+    int nodeCount;
+
+    Datacenter(int index) {
+      this.index = index;
+    }
+  }
 
   public TokenRing(Collection<NodeInfo> nodes) {
-    List<Entry> entries = new ArrayList<>();
-    for (NodeInfo node : nodes) {
-      if (node.isWitness()) {
-        continue; // its rack does not count as one that holds replicas, either
+    // The rack of a witness does not count as one that holds replicas.
+    List<NodeInfo> byHostId =
+        nodes.stream()
+            .filter(node -> !node.isWitness())
+            .sorted(Comparator.comparing(NodeInfo::hostId))
+            .toList();
+    tokens = new long[byHostId.stream().mapToInt(node -> node.tokens().size()).sum()];
+    int count = 0;
+    for (NodeInfo node : byHostId) {
+      for (long token : node.tokens()) {
+        tokens[count++] = token;
       }
-      node.tokens().forEach(token -> entries.add(new Entry(token, node)));
-      racksByDatacenter
-          .computeIfAbsent(node.datacenter(), datacenter -> new LinkedHashSet<>())
-          .add(node.rack());
-      nodesByDatacenter.merge(node.datacenter(), 1, Integer::sum);
-      nodesByAddress.put(node.internode(), node);
     }
-    entries.sort(
-        Comparator.comparingLong(Entry::token).thenComparing(entry -> entry.owner.hostId()));
-    tokens = entries.stream().mapToLong(Entry::token).toArray();
-    owners = entries.stream().map(Entry::owner).toArray(NodeInfo[]::new);
+    Arrays.sort(tokens);
+    nodeCount = byHostId.size();
+    owners = new NodeInfo[count];
+    datacenterOf = new int[count];
+    byHostId.forEach(this::place);
+  }
+
+  private void place(NodeInfo node) {
+    Datacenter datacenter =
+        datacenters.computeIfAbsent(node.datacenter(), name -> new Datacenter(datacenters.size()));
+    datacenter.racks.add(node.rack());
+    datacenter.nodeCount++;
+    nodesByAddress.put(node.internode(), node);
+    for (long token : node.tokens()) {
+      int range = Arrays.binarySearch(tokens, token);
+      // If nodes have the same token, the one with the lowest host ID comes first.
+      while (range > 0 && tokens[range - 1] == token && owners[range - 1] == null) {
+        range--;
+      }
+      while (owners[range] != null) {
+        range++;
+      }
+      owners[range] = node;
+      datacenterOf[range] = datacenter.index;
+    }
   }
 
   public boolean isEmpty() {
@@ -144,15 +177,25 @@ public final class TokenRing {
   }
 
   private List<NodeInfo> next(int range, int factor) {
-    Set<UUID> seen = new LinkedHashSet<>();
-    List<NodeInfo> replicas = new ArrayList<>(Math.min(factor, tokens.length));
-    for (int step = 0; step < tokens.length && replicas.size() < factor; step++) {
+    int wanted = Math.min(factor, nodeCount);
+    List<NodeInfo> replicas = new ArrayList<>(wanted);
+    for (int step = 0; replicas.size() < wanted; step++) {
       NodeInfo node = owners[(range + step) % tokens.length];
-      if (seen.add(node.hostId())) {
+      if (!isAmong(node, replicas)) {
         replicas.add(node);
       }
     }
     return List.copyOf(replicas);
+  }
+
+  @SuppressWarnings("ReferenceEquality") // a ring has one object for each node
+  private static boolean isAmong(NodeInfo node, List<NodeInfo> nodes) {
+    for (int i = 0; i < nodes.size(); i++) {
+      if (nodes.get(i) == node) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**
@@ -161,23 +204,22 @@ public final class TokenRing {
    * the same tokens give the same replicas.
    */
   private List<NodeInfo> spread(int range, Replication.NetworkTopology topology) {
-    Map<String, DatacenterPick> picks = new TreeMap<>();
-    topology
-        .factors()
-        .forEach((datacenter, factor) -> {
-          int nodes = nodesByDatacenter.getOrDefault(datacenter, 0);
-          int racks = racksByDatacenter.getOrDefault(datacenter, Set.of()).size();
-          if (factor > 0 && nodes > 0) {
-            picks.put(datacenter, new DatacenterPick(Math.min(factor, nodes), racks));
-          }
-        });
+    @Nullable DatacenterPick[] picks = new DatacenterPick[datacenters.size()];
+    int open = 0;
+    for (Map.Entry<String, Integer> factor : topology.factors().entrySet()) {
+      Datacenter datacenter = datacenters.get(factor.getKey());
+      if (datacenter != null && factor.getValue() > 0) {
+        int wanted = Math.min(factor.getValue(), datacenter.nodeCount);
+        picks[datacenter.index] = new DatacenterPick(wanted, datacenter.racks.size());
+        open++;
+      }
+    }
     List<NodeInfo> replicas = new ArrayList<>();
-    int open = picks.size();
     for (int step = 0; step < tokens.length && open > 0; step++) {
-      NodeInfo node = owners[(range + step) % tokens.length];
-      DatacenterPick pick = picks.get(node.datacenter());
+      int at = (range + step) % tokens.length;
+      DatacenterPick pick = picks[datacenterOf[at]];
       if (pick != null && pick.wanted > 0) {
-        pick.offer(node, replicas);
+        pick.offer(owners[at], replicas);
         if (pick.wanted == 0) {
           open--;
         }
@@ -187,8 +229,7 @@ public final class TokenRing {
   }
 
   private static final class DatacenterPick {
-    private final Set<UUID> taken = new LinkedHashSet<>();
-    private final Set<String> racksSeen = new LinkedHashSet<>();
+    private final List<String> racksSeen = new ArrayList<>();
     private int wanted;
     private int sameRackAllowed;
     private final int rackCount;
@@ -200,7 +241,7 @@ public final class TokenRing {
     }
 
     void offer(NodeInfo node, List<NodeInfo> replicas) {
-      if (taken.contains(node.hostId())) {
+      if (isAmong(node, replicas)) {
         return;
       }
       boolean newRack = !racksSeen.contains(node.rack());
@@ -212,7 +253,7 @@ public final class TokenRing {
       } else {
         sameRackAllowed--;
       }
-      taken.add(node.hostId());
+
       replicas.add(node);
       wanted--;
     }
