@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.RepairRound;
+import io.quorate.metadata.RepairRounds;
 import io.quorate.protocol.ConsistencyLevel;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,6 +78,23 @@ class GrowingClusterTest {
         .forEach(moved::add);
   }
 
+  /** Otherwise each join would be followed by a round that reads all rows which have moved. */
+  @Test
+  void rowsThatWereEqualBeforeAJoinAreNotComparedAfterIt() {
+    keys.forEach(key -> nodes.write(nodes.first, key, 1, ConsistencyLevel.ALL));
+    long writtenMicros = nodes.cluster.node(nodes.first).coordinator().nextTimestampMicros();
+    nodes.runRounds(4);
+    beginJoin(0);
+    nodes.await(() ->
+        rounds().held("ks").hasDue() && rounds().newest().step() == RepairRound.Step.COMPARING);
+    assertThat(rounds().held("ks").ranges())
+        .allMatch(range -> range.hold().sinceMicros() > writtenMicros);
+  }
+
+  private RepairRounds rounds() {
+    return nodes.metadata().repairRounds();
+  }
+
   /** Otherwise a cluster with one dead node would read all its new data every hour. */
   @Test
   void anAbsentNodeCausesOnlyTwoComparisonsOfRecentData() {
@@ -84,9 +102,8 @@ class GrowingClusterTest {
     List<Boolean> comparisons = new ArrayList<>();
     for (int round = 0; round < 5; round++) {
       keys.forEach(key -> nodes.write(nodes.first, key, 1, ConsistencyLevel.QUORUM));
-      nodes.await(
-          () -> nodes.metadata().repairRounds().newest().step() == RepairRound.Step.COMPARING);
-      comparisons.add(!nodes.metadata().repairRounds().compareSince().isEmpty());
+      nodes.await(() -> rounds().newest().step() == RepairRound.Step.COMPARING);
+      comparisons.add(!rounds().compareSince().isEmpty());
       nodes.runRounds(1);
     }
     assertThat(comparisons).containsExactly(true, true, false, false, false);

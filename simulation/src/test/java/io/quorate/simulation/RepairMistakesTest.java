@@ -88,17 +88,12 @@ class RepairMistakesTest {
     PURGES_WHILE_A_RANGE_MOVES(
         List.of(Fault.BAD_HINTS, Fault.CHURN),
         new Edit("metadata.RepairRounds", ": hold.horizonSeconds();", ": horizonSeconds;")),
-    DOES_NOT_COMPARE_MOVED_RANGES(
-        List.of(Fault.BAD_HINTS, Fault.CHURN),
-        new Edit("metadata.RepairRounds", ": hold.sinceMicros();", ": Long.MAX_VALUE;")),
     MOVES_FORGET_ABSENT_HOLDERS(
         List.of(Fault.ABSENCE, Fault.CHURN),
         new Edit(
             "metadata.RoundRules",
             "purgeableBeforeSeconds(keyspace, token, holders)",
-            "purgeableBeforeSeconds(keyspace, token, List.of())")),
-    IGNORES_THE_LAST_WRITES_OF_AN_ABSENT_NODE(
-        Fault.ABSENCE, new Edit("metadata.RoundRules", "unreported > 0", "false"));
+            "purgeableBeforeSeconds(keyspace, token, List.of())"));
 
     /** The faults that provoke the mistake. The search skips all seeds with other faults. */
     private final List<Fault> faults;

@@ -1,6 +1,7 @@
 package io.quorate.simulation;
 
 import io.quorate.environment.Answer;
+import io.quorate.environment.Done;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ClusterMetadata;
@@ -9,6 +10,8 @@ import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.Replication;
 import io.quorate.metadata.TableOptions;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.sstable.StorageEngine;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -16,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -23,6 +27,7 @@ import java.util.stream.IntStream;
 /** A cluster with frequent repair rounds and no hints, for tests that tell one story. */
 final class RoundsCluster {
   private static final String KEYSPACE = "ks";
+  private static final int MAX_KEY = 10_000;
 
   final SimulatedWorld world = new SimulatedWorld(2);
   final SimulatedCluster cluster;
@@ -69,7 +74,7 @@ final class RoundsCluster {
 
   /** Returns the least key that meets a condition. */
   int key(IntPredicate isWanted) {
-    return IntStream.range(0, 10_000).filter(isWanted).findFirst().orElseThrow();
+    return IntStream.range(0, MAX_KEY).filter(isWanted).findFirst().orElseThrow();
   }
 
   void await(BooleanSupplier condition) {
@@ -98,15 +103,23 @@ final class RoundsCluster {
     }
   }
 
-  /** Lets all nodes that are up purge as much as they may. */
+  /**
+   * Lets all nodes that are up purge as much as they may. They get further rows first. An idle node
+   * can keep the last segment of its commit log, and with it the tombstones.
+   */
   void compact() {
+    for (int key = MAX_KEY; key < MAX_KEY + 100; key++) {
+      write(first, key, 1, ConsistencyLevel.ONE);
+    }
+    world.runFor(TimeUnit.MILLISECONDS.toNanos(100));
+    atEachNode(StorageEngine::flushAll);
+    atEachNode((engine, done) -> engine.maintenance().compact(table.table().id(), done));
+  }
+
+  private void atEachNode(BiConsumer<StorageEngine, Answer<Done, IOException>> work) {
     for (SimulatedHost host : cluster.hosts().stream().filter(cluster::serves).toList()) {
       List<Boolean> ended = new ArrayList<>();
-      cluster
-          .node(host)
-          .engine()
-          .maintenance()
-          .compact(table.table().id(), Answer.ended(() -> ended.add(true)));
+      work.accept(cluster.node(host).engine(), Answer.ended(() -> ended.add(true)));
       await(() -> !ended.isEmpty());
     }
   }

@@ -37,8 +37,6 @@ import java.util.concurrent.TimeUnit;
  * </ul>
  *
  * <p>A range that has moved is treated in the same way, until its new replicas have been compared.
- * A node that still fetches a range purges no tombstone there, because the rows that a tombstone
- * covers may arrive after it.
  *
  * <p>Internal tables, and tables with {@code only_purge_repaired_tombstones = false}, purge
  * tombstones by their age instead.
@@ -224,19 +222,10 @@ public final class PurgeHorizon implements PurgeRule {
     return least;
   }
 
-  private long horizonSeconds(ClusterMetadata metadata, String keyspace, long token) {
-    boolean isFetching =
-        hasThisNode(metadata.otherReplicas(keyspace, token))
-            && !hasThisNode(metadata.replicas(keyspace, token));
-    return isFetching
-        ? 0
-        : metadata
-            .repairRounds()
-            .purgeableBeforeSeconds(keyspace, token, metadata.holders(keyspace, token));
-  }
-
-  private boolean hasThisNode(List<NodeInfo> replicas) {
-    return replicas.stream().anyMatch(replica -> replica.hostId().equals(hostId));
+  private static long horizonSeconds(ClusterMetadata metadata, String keyspace, long token) {
+    return metadata
+        .repairRounds()
+        .purgeableBeforeSeconds(keyspace, token, metadata.holders(keyspace, token));
   }
 
   /**

@@ -29,8 +29,4 @@ public record CompactionOptions(
       int threads, long bytesPerSecond, double maxSpaceShare, int stepEntries) {
     this(threads, bytesPerSecond, maxSpaceShare, stepEntries, true);
   }
-
-  public CompactionOptions withBytesPerSecond(long bytes) {
-    return new CompactionOptions(threads, bytes, maxSpaceShare, stepEntries, isAutomatic);
-  }
 }

@@ -107,8 +107,9 @@ public final class IncomingFiles {
       if (files.truncations().epochOf(table.id()) > epoch) {
         throw new IOException("the table was truncated meanwhile");
       }
+      // These rows are no Arrivals: other replicas have reported them when they were written. Their
+      // old timestamps would make the next repair rounds compare all rows.
       for (SSTable sstable : complete) {
-        files.arrivals().add(table.id(), sstable.statistics().minTimestampMicros());
         if (overlapsItsLevel(sstable)) {
           sstable.moveTo(0);
         }

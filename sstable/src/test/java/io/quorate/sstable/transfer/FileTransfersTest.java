@@ -129,12 +129,13 @@ class FileTransfersTest {
     assertReceiverHas(wanted);
   }
 
+  /** The rounds compare a moved range from its held horizon on, not from its oldest row. */
   @Test
-  void theRepairRoundsLearnOfTheOldestFetchedRow() {
+  void fetchedRowsAreNoArrivalsForTheRepairRounds() {
     new Part(ALL).copy();
 
     assertThat(receiver.<Map<UUID, Long>>run(receiver.engine.repairState()::reportArrivals).value())
-        .containsExactly(Map.entry(TABLE, source.timestamp() - ROWS + 1));
+        .isEmpty();
   }
 
   @Test

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * If this breaks, a deleted row comes back in a case that {@link DeletesSimulation} hardly ever
  * meets. Each story has a negative control: the same story on a server that lacks its rule.
  */
-class RareAbsencesTest {
+class RareCasesTest {
   @TempDir Path directory;
 
   @SuppressWarnings("ImmutableEnumChecker") // edits are immutable
@@ -32,10 +32,16 @@ class RareAbsencesTest {
     /** An absent node is up just long enough to delete a row on two of its three replicas. */
     ABSENT_COORDINATOR(new Edit("node.repair.RoundServices", "!others.isEmpty()", "false")),
 
+    /** A node deletes a row on two of its three replicas, and fails. */
+    FAILED_COORDINATOR(new Edit("metadata.RoundRules", "unreported > 0", "false")),
+
     /** One absent replica brings back a tombstone, which a second absent replica lacks. */
     TWO_ABSENCES(new Edit("metadata.RoundRules", "horizon < ofAbsent", "false")),
 
-    /** A replica misses a deletion during a long move, and fails before it is compared. */
+    /** A replica misses a deletion early in a long move. Later rounds get no report of it. */
+    LONG_MOVE(new Edit("metadata.RepairRounds", ": hold.sinceMicros();", ": Long.MAX_VALUE;")),
+
+    /** The same, and the replica fails before it is compared. */
     ABSENCE_AFTER_A_MOVE(
         new Edit(
             "metadata.RoundRules",
@@ -54,25 +60,29 @@ class RareAbsencesTest {
     @Override
     public Collection<Long> apply(String name) {
       return switch (Case.valueOf(name)) {
-        case ABSENT_COORDINATOR -> absentCoordinator();
+        case ABSENT_COORDINATOR -> lostCoordinator(true);
+        case FAILED_COORDINATOR -> lostCoordinator(false);
         case TWO_ABSENCES -> twoAbsences();
-        case ABSENCE_AFTER_A_MOVE -> absenceAfterAMove();
+        case LONG_MOVE -> longMove(false);
+        case ABSENCE_AFTER_A_MOVE -> longMove(true);
       };
     }
   }
 
-  private static Collection<Long> absentCoordinator() {
+  private static Collection<Long> lostCoordinator(boolean wasAbsent) {
     RoundsCluster nodes = new RoundsCluster(4, 4, 30);
     SimulatedHost missing = nodes.cluster.hosts().get(1);
-    SimulatedHost absent = nodes.cluster.hosts().get(3);
-    int key = nodes.key(each -> !nodes.holds(absent, each));
+    SimulatedHost coordinator = nodes.cluster.hosts().get(3);
+    int key = nodes.key(each -> !nodes.holds(coordinator, each));
     nodes.write(nodes.first, key, 1, ConsistencyLevel.ALL);
-    absent.kill();
-    nodes.runRounds(4);
-    nodes.restart(absent);
-    nodes.world.links().cutOneWay(absent.name(), missing.name());
-    nodes.write(absent, key, 0, ConsistencyLevel.QUORUM);
-    absent.kill();
+    if (wasAbsent) {
+      coordinator.kill();
+      nodes.runRounds(4);
+      nodes.restart(coordinator);
+    }
+    nodes.world.links().cutOneWay(coordinator.name(), missing.name());
+    nodes.write(coordinator, key, 0, ConsistencyLevel.QUORUM);
+    coordinator.kill();
     return valuesAfterPurge(nodes, key);
   }
 
@@ -95,17 +105,13 @@ class RareAbsencesTest {
     late.kill();
     nodes.runRounds(2);
     nodes.restart(early);
-    nodes.runRounds(2);
-    // Without further writes, the commit log of a node can keep it from purging.
-    int other = nodes.key(each -> each != key && nodes.holders(each).equals(nodes.holders(key)));
-    nodes.write(nodes.first, other, 1, ConsistencyLevel.QUORUM);
-    nodes.runRounds(4);
+    nodes.runRounds(6);
     nodes.compact();
     nodes.restart(late);
     return valuesAfterPurge(nodes, key);
   }
 
-  private static Collection<Long> absenceAfterAMove() {
+  private static Collection<Long> longMove(boolean failsAfterwards) {
     RoundsCluster nodes = new RoundsCluster(5, 4, 6);
     SimulatedHost missing = nodes.cluster.hosts().get(1);
     nodes.fetches.stall(Long.MAX_VALUE / 2);
@@ -128,10 +134,12 @@ class RareAbsencesTest {
     nodes.runRounds(5);
     nodes.fetches.stall(0);
     nodes.await(() -> !nodes.metadata().isChanging());
-    missing.kill();
-    nodes.runRounds(4);
-    nodes.compact();
-    nodes.restart(missing);
+    if (failsAfterwards) {
+      missing.kill();
+      nodes.runRounds(4);
+      nodes.compact();
+      nodes.restart(missing);
+    }
     return valuesAfterPurge(nodes, key);
   }
 
