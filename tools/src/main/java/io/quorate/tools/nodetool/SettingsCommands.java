@@ -8,6 +8,7 @@ import io.quorate.tools.AdminClient;
 import io.quorate.tools.CommandFailed;
 import io.quorate.tools.TextTable;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -122,7 +123,11 @@ final class SettingsCommands extends CommandGroup {
                     () -> changeAt(contacted, host, key, value), threads));
       }
     }
-    List<AtNode> results = asked.stream().map(CompletableFuture::join).toList();
+    List<AtNode> results =
+        asked.stream()
+            .map(CompletableFuture::join)
+            .sorted(Comparator.comparing(AtNode::address))
+            .toList();
     nodetool().print(results, SettingsCommands::atNodes);
     return results.stream().allMatch(each -> each.failure() == null)
         ? CommandLine.ExitCode.OK
