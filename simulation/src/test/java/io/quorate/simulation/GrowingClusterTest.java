@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.RepairRound;
 import io.quorate.metadata.RepairRounds;
+import io.quorate.node.repair.ClosedRound;
 import io.quorate.protocol.ConsistencyLevel;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -89,6 +92,23 @@ class GrowingClusterTest {
         rounds().held("ks").hasDue() && rounds().newest().step() == RepairRound.Step.COMPARING);
     assertThat(rounds().held("ks").ranges())
         .allMatch(range -> range.hold().sinceMicros() > writtenMicros);
+  }
+
+  /**
+   * The other replicas purge during a join, so the copy may have rows whose tombstones are gone.
+   */
+  @Test
+  void anOldCopyOfADataDirectoryIsRefusedDuringAJoin() throws IOException {
+    SimulatedHost restored = nodes.cluster.hosts().getLast();
+    ClosedRound old = new ClosedRound(rounds().fence(), true);
+    nodes.runRounds(2);
+    beginJoin(600);
+    restored.kill();
+    old.store(restored.disk(), Path.of("/data"));
+    nodes.cluster.mayFail(restored);
+    nodes.cluster.start(restored);
+    nodes.await(() -> nodes.cluster.failure(restored) != null);
+    assertThat(nodes.cluster.failure(restored)).contains("the data directory is an old copy");
   }
 
   private RepairRounds rounds() {
