@@ -139,12 +139,14 @@ class NodeToolTest {
             add.bind(IntStream.range(first, first + 1_500).boxed().collect(Collectors.toSet())));
         tool("flush big");
       }
+      // One batch, because a repair round may flush the table at any time.
+      StringBuilder deletes = new StringBuilder("BEGIN UNLOGGED BATCH ");
       for (int id = 0; id < 300; id += 2) {
-        session.execute(
-            "DELETE FROM big.carts WHERE shop = 'desks' AND day = 1 AND id > ? AND id <= ?",
-            id,
-            id + 1);
+        deletes.append(
+            "DELETE FROM big.carts WHERE shop = 'desks' AND day = 1 AND id > %d AND id <= %d; "
+                .formatted(id, id + 1));
       }
+      session.execute(deletes + "APPLY BATCH");
       tool("flush big");
 
       String largest = tool("largest big");
