@@ -87,6 +87,8 @@ spec:
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - name: POD_IP
               valueFrom: {fieldRef: {fieldPath: status.podIP}}
+            - name: QUORATE_NODE_NAME # with an empty volume, the node takes its own place again
+              value: $(POD_NAME)
             - name: QUORATE_BROADCAST_ADDRESS # for the other nodes
               value: $(POD_NAME).quorate-nodes
             - name: QUORATE_BROADCAST_RPC_ADDRESS # for drivers

@@ -62,7 +62,7 @@ final class Adoption extends TimeoutWheel.Entry {
     }
     if (replicas.isLocal(node)) {
       replicas.ring().whenDurable(() -> stopAwaiting(node));
-    } else if (!replicas.isAlive(node)) {
+    } else if (!replicas.isAlive(node.hostId())) {
       down.add(node);
       stopAwaiting(node);
     } else {

@@ -69,7 +69,7 @@ public final class TraceLookup implements Traces {
     NodeInfo owner = own == null ? owner(id) : null;
     if (owner == null) {
       answer.succeeded(Optional.ofNullable(own));
-    } else if (!replicas.isAlive(owner)) {
+    } else if (!replicas.isAlive(owner.hostId())) {
       answer.failed(RequestFailure.unavailable(ConsistencyLevel.ONE, 1, 0));
     } else {
       internode.ask(

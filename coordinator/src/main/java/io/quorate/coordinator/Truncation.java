@@ -38,7 +38,7 @@ final class Truncation implements Answer<ChangeOutcome, RequestFailure> {
 
   void start(TableMetadata table) {
     List<NodeInfo> nodes = holders();
-    int alive = (int) nodes.stream().filter(replicas::isAlive).count();
+    int alive = (int) nodes.stream().map(NodeInfo::hostId).filter(replicas::isAlive).count();
     if (alive < nodes.size()) {
       answer.failed(RequestFailure.unavailable(ConsistencyLevel.ALL, nodes.size(), alive));
     } else {

@@ -42,8 +42,7 @@ class AnswersAloneTest {
     SimulatedReplicas nodes = new SimulatedReplicas(2, new Replication.Simple(1));
     Peer leaving = nodes.peer(1);
     int key = nodes.keyOf(leaving, 0);
-    nodes.change(
-        new MetadataChange.BeginTransition(Transition.Kind.LEAVE, leaving.info, null, false));
+    nodes.change(MetadataChange.BeginTransition.of(Transition.Kind.LEAVE, leaving.info, false));
     leaving.ring.adopt(nodes.metadata());
     assertThat(leaving.answersAlone(key, ConsistencyLevel.ONE)).isTrue();
     assertThat(leaving.answersAlone(key, ConsistencyLevel.QUORUM)).as("of both sets").isFalse();

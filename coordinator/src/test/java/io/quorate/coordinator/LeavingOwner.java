@@ -45,8 +45,7 @@ public final class LeavingOwner {
 
   public void isAnnouncedToAll() {
     ClusterMetadata announced =
-        nodes.change(
-            new MetadataChange.BeginTransition(Transition.Kind.LEAVE, leaving.info, null, false));
+        nodes.change(MetadataChange.BeginTransition.of(Transition.Kind.LEAVE, leaving.info, false));
     assertThat(owners(announced.otherReplicas("ks", token())))
         .containsExactlyInAnyOrder(second, third, coming);
     adoptAll();
@@ -65,7 +64,7 @@ public final class LeavingOwner {
               number, Transition.Step.WRITE_BOTH, peer.info.hostId()));
     }
     List.copyOf(transition().receivers())
-        .forEach(receiver -> nodes.change(new MetadataChange.FinishStreaming(number, receiver)));
+        .forEach(receiver -> nodes.change(new MetadataChange.FinishStreaming(number, receiver, 0)));
     assertThat(transition().step()).isEqualTo(Transition.Step.READ_NEW);
     adoptAll();
   }

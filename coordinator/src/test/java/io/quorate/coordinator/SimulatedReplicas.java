@@ -608,7 +608,7 @@ public final class SimulatedReplicas {
       Transition now = metadata.transitions().getFirst();
       change(
           now.mayStream()
-              ? new MetadataChange.FinishStreaming(now.number(), now.receivers().first())
+              ? new MetadataChange.FinishStreaming(now.number(), now.receivers().first(), 0)
               : new MetadataChange.AcknowledgeStep(
                   now.number(), now.step(), now.awaited().first()));
     }

@@ -193,14 +193,15 @@ class SystemTablesTest {
 
   /** If this breaks, such a change waits for a dead node, and clients wait too. */
   @Test
-  void replicasCannotChangeWhileANodeIsDown() {
+  void replicasCannotChangeWhileTheOnlyReplicaIsDown() {
     String two =
         "ALTER KEYSPACE moving WITH replication = {'class': 'SimpleStrategy',"
             + " 'replication_factor': 2}";
     cql.run(two.replace("ALTER", "CREATE").replace(": 2", ": 1"));
     cql.run("CREATE TABLE moving.t (k int PRIMARY KEY)");
     cql.coordinator.dead.add(new UUID(8, 8));
-    assertThat(cql.error(two)).contains("cannot change while nodes are down: 127.0.0.2:7000");
+    assertThat(cql.error(two))
+        .contains("cannot change now", "127.0.0.2:7000, which is down", "have no quorum");
     cql.run("ALTER KEYSPACE moving WITH durable_writes = true");
     cql.coordinator.dead.clear();
     assertThat(cql.run(two))

@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -261,28 +262,56 @@ public final class ClusterMetadata {
 
   /** Returns the change of ownership in progress that concerns a node; null if there is none. */
   public @Nullable Transition transitionOf(UUID hostId) {
-    for (Transition transition : topology.transitions()) {
-      if (transition.isOf(hostId)) {
-        return transition;
-      }
-    }
-    return null;
+    return topology.transitionOf(hostId);
+  }
+
+  /** Returns the new nodes that have not joined yet, by host ID. */
+  public SortedMap<UUID, Newcomer> newcomers() {
+    return topology.newcomers();
+  }
+
+  /** Returns the ranges that moved while one of their replicas was left out. */
+  public MissedRanges missed() {
+    return topology.missed();
   }
 
   /** Returns the change that a new one has to wait for, with the reason; null if it can start. */
   public @Nullable String waitsFor(MetadataChange.BeginTransition change) {
-    return topology.waitsFor(change, keyspaces.values());
+    return transitionRules().waitsFor(change);
+  }
+
+  /** Returns the nodes that a change of ownership still waits for, or fetches from. */
+  public SortedSet<UUID> needed(Transition transition) {
+    return transitionRules().needed(transition);
+  }
+
+  /**
+   * Returns why a change of ownership cannot go on while some nodes are down, and the remedy; null
+   * if they can be left out. The text continues a sentence about the change: "waits for …".
+   */
+  public @Nullable String obstacle(Transition transition, Predicate<UUID> isDown) {
+    return transitionRules().obstacle(transition, isDown);
+  }
+
+  /** Like the method above, for the change of ownership that a change would start. */
+  public @Nullable String obstacle(MetadataChange change, Predicate<UUID> isDown) {
+    if (!(apply(change) instanceof ChangeOutcome.Applied applied)) {
+      return null;
+    }
+    Transition begun = applied.metadata().transition(epoch + 1);
+    return begun == null ? null : applied.metadata().obstacle(begun, isDown);
+  }
+
+  private TransitionRules transitionRules() {
+    return new TransitionRules(topology, keyspaces.values(), epoch + 1);
   }
 
   /**
    * Returns the metadata as they will be when all changes of ownership in progress have completed.
    */
   public ClusterMetadata settled() {
-    Topology ended =
-        new Topology(
-            topology.nodesAfter(), List.of(), topology.ownershipEpoch(), topology.removed());
     return new ClusterMetadata(
-        epoch, schemaEpoch, keyspaces, ended, features, repairRounds, roles, settings);
+        epoch, schemaEpoch, keyspaces, topology.settled(), features, repairRounds, roles, settings);
   }
 
   /**
@@ -347,10 +376,16 @@ public final class ClusterMetadata {
 
   /**
    * Returns the nodes that will own ranges when all changes of ownership in progress have
-   * completed.
+   * completed, and all newcomers have joined.
    */
   public Collection<NodeInfo> nodesAfter() {
-    return topology.nodesAfter().values().stream().filter(node -> !node.isWitness()).toList();
+    SortedMap<UUID, NodeInfo> after = new TreeMap<>(topology.nodesAfter());
+    for (Newcomer newcomer : newcomers().values()) {
+      if (newcomer.replaced() == null) {
+        after.put(newcomer.hostId(), newcomer.node());
+      }
+    }
+    return after.values().stream().filter(node -> !node.isWitness()).toList();
   }
 
   /**
@@ -397,28 +432,42 @@ public final class ClusterMetadata {
 
   /**
    * Returns the nodes that have rows of a token or are about to get them: its replicas, and while
-   * ownership changes, the other set of replicas too.
+   * ownership changes, the other set of replicas too. A node that has lost the token while it was
+   * left out holds it until it has caught up.
    */
   public SortedSet<UUID> holders(String keyspace, long token) {
-    SortedSet<UUID> holders = new TreeSet<>();
+    SortedSet<UUID> holders = new TreeSet<>(missed().lostBy(keyspace, token));
     replicas(keyspace, token).forEach(replica -> holders.add(replica.hostId()));
     otherReplicas(keyspace, token).forEach(replica -> holders.add(replica.hostId()));
     return holders;
   }
 
+  /**
+   * Returns whether a node has had a token without interruption, so that no tombstone of its rows
+   * was purged without it.
+   */
+  public boolean hasRows(UUID hostId, String keyspace, long token) {
+    return missed().lostBy(keyspace, token).contains(hostId)
+        || (reading.isReplica(hostId, keyspace, token)
+            && !missed().gainedBy(keyspace, token).contains(hostId));
+  }
+
   /** Returns the last token, from {@code token} on, that has the same replicas. */
   public long lastTokenOfRange(long token) {
-    long end = reading.ring().lastTokenOfRange(token);
+    long end = Math.min(reading.ring().lastTokenOfRange(token), missed().lastTokenOfRange(token));
     return other == null ? end : Math.min(end, other.ring().lastTokenOfRange(token));
   }
 
-  /** Returns whether a node is a replica of all tokens from {@code first} to {@code last}. */
+  /**
+   * Returns whether a node {@link #holders holds} all tokens from {@code first} to {@code last}.
+   */
   public boolean ownsAll(UUID hostId, String keyspace, long first, long last) {
     long token = first;
     while (true) {
       boolean owns =
           reading.isReplica(hostId, keyspace, token)
-              || (other != null && other.isReplica(hostId, keyspace, token));
+              || (other != null && other.isReplica(hostId, keyspace, token))
+              || missed().lostBy(keyspace, token).contains(hostId);
       if (!owns) {
         return false;
       }
@@ -430,14 +479,16 @@ public final class ClusterMetadata {
     }
   }
 
-  /** Returns the token ranges of a keyspace of which a node is a replica, in order. */
+  /** Returns the token ranges of a keyspace that a node {@link #holders holds}, in order. */
   public List<TokenRange> ownedTokens(UUID hostId, String keyspace) {
     return tokensWhere(token -> ownsAll(hostId, keyspace, token, token));
   }
 
   /** As {@link #ownedTokens}, but only the ranges for which reads at ONE may ask the node. */
   public List<TokenRange> readTokens(UUID hostId, String keyspace) {
-    return tokensWhere(token -> reading.isReplica(hostId, keyspace, token));
+    return tokensWhere(token ->
+        reading.isReplica(hostId, keyspace, token)
+            && !missed().gainedBy(keyspace, token).contains(hostId));
   }
 
   /** Returns the ranges of a keyspace whose first replica is a node, without the absent nodes. */
@@ -473,17 +524,7 @@ public final class ClusterMetadata {
    * them.
    */
   public List<Receivers.Fetch> fetches(Transition transition) {
-    if (transition.step() != Transition.Step.WRITE_BOTH) {
-      return List.of();
-    }
-    if (transition.alteration() != null) {
-      return Receivers.fetches(
-          topology.nodes().values(), transition.alteration(), keyspaces.values());
-    }
-    Ownership before = new Ownership(topology.nodes().values(), keyspaces.values());
-    Ownership after =
-        new Ownership(transition.nodesAfter(topology.nodes()).values(), keyspaces.values());
-    return Receivers.fetches(before, after, keyspaces.values(), transition.dead());
+    return transitionRules().fetches(transition);
   }
 
   /**
@@ -491,9 +532,9 @@ public final class ClusterMetadata {
    * empty if there are none.
    */
   public String possibleDataLoss(SortedSet<UUID> dead) {
-    String losses = DataLossCheck.of(reading, keyspaces.values(), dead);
+    String losses = DataLossCheck.of(reading, keyspaces.values(), missed(), dead, 1);
     return losses.isEmpty() && other != null
-        ? DataLossCheck.of(other, keyspaces.values(), dead)
+        ? DataLossCheck.of(other, keyspaces.values(), missed(), dead, 1)
         : losses;
   }
 
@@ -512,30 +553,33 @@ public final class ClusterMetadata {
       case MetadataChange.CreateType create -> schema.createType(create);
       case MetadataChange.AlterType alter -> schema.alterType(alter);
       case MetadataChange.DropType drop -> schema.dropType(drop);
-      case MetadataChange.RegisterNode register -> {
-        String lacking = lacking(register.node());
-        yield lacking == null
-            ? topology(topology.register(register.node(), hasTables(), epoch + 1))
-            : new ChangeOutcome.Invalid(lacking);
-      }
-      case MetadataChange.BeginTransition begin -> {
-        boolean isNew = topology.nodes().get(begin.node().hostId()) == null;
-        String lacking = isNew ? lacking(begin.node()) : null;
-        yield lacking == null
-            ? topology(topology.begin(begin, keyspaces.values(), epoch + 1))
-            : new ChangeOutcome.Invalid(lacking);
-      }
+      case MetadataChange.OwnershipChange ofOwners -> change(ofOwners);
       case MetadataChange.EnableFeature enable -> enable(enable.name());
-      case MetadataChange.AcknowledgeStep known ->
-          topology(
-              topology.acknowledge(known.transition(), known.step(), known.hostId(), epoch + 1));
-      case MetadataChange.FinishStreaming done ->
-          topology(topology.streamed(done.transition(), done.hostId(), epoch + 1));
-      case MetadataChange.CancelTransition cancel -> cancel(cancel.transition());
       case MetadataChange.RoundChange round -> change(round);
       case MetadataChange.ChangeSetting setting -> changeSetting(setting);
       case MetadataChange.CreateAs create -> createAs(create);
       case MetadataChange.ChangeRoles ofRoles -> changeRoles(ofRoles);
+    };
+  }
+
+  private ChangeOutcome change(MetadataChange.OwnershipChange change) {
+    TransitionRules rules = transitionRules();
+    return switch (change) {
+      case MetadataChange.RegisterNode register ->
+          admit(
+              List.of(register.node()), topology.register(register.node(), hasTables(), epoch + 1));
+      case MetadataChange.AddNewcomer add ->
+          admit(List.of(add.newcomer().node()), topology.add(add));
+      case MetadataChange.DropNewcomer drop -> topology(topology.drop(drop.hostId(), epoch + 1));
+      case MetadataChange.BeginTransition begin ->
+          admit(
+              begin.nodes().stream().filter(node -> node(node.hostId()) == null).toList(),
+              rules.begin(begin));
+      case MetadataChange.AcknowledgeStep known -> topology(rules.acknowledge(known));
+      case MetadataChange.FinishStreaming done -> topology(rules.finish(done));
+      case MetadataChange.LeaveOutOfTransition leave -> topology(rules.leaveOut(leave));
+      case MetadataChange.CancelTransition cancel ->
+          topology(topology.cancel(cancel.transition(), cancel.keepsNewcomers(), epoch + 1));
     };
   }
 
@@ -600,10 +644,16 @@ public final class ClusterMetadata {
             settings));
   }
 
-  private @Nullable String lacking(NodeInfo node) {
-    SortedSet<String> missing = new TreeSet<>(features);
-    missing.removeAll(node.features());
-    return missing.isEmpty() ? null : lacking(node.internode().toString(), missing);
+  /** Applies a change that adds or updates nodes, unless one of them lacks an enabled feature. */
+  private ChangeOutcome admit(List<NodeInfo> nodes, Topology.Outcome outcome) {
+    for (NodeInfo node : nodes) {
+      SortedSet<String> missing = new TreeSet<>(features);
+      missing.removeAll(node.features());
+      if (!missing.isEmpty()) {
+        return new ChangeOutcome.Invalid(lacking(node.internode().toString(), missing));
+      }
+    }
+    return topology(outcome);
   }
 
   /** Returns the error message for a node that lacks enabled features. */
@@ -674,6 +724,13 @@ public final class ClusterMetadata {
 
   private ChangeOutcome topology(Topology.Outcome outcome) {
     return switch (outcome) {
+      case Topology.Outcome.Changed changed when !cancelledIn(changed.topology()).isEmpty() -> {
+        SortedMap<String, KeyspaceMetadata> undone = new TreeMap<>(keyspaces);
+        for (Transition.Alteration alteration : cancelledIn(changed.topology())) {
+          undone.replaceAll((name, keyspace) -> alteration.undoneIn(keyspace));
+        }
+        yield withSchema(undone, changed.topology());
+      }
       case Topology.Outcome.Changed changed ->
           followedByRounds(
               new ClusterMetadata(
@@ -690,6 +747,16 @@ public final class ClusterMetadata {
       case Topology.Outcome.Conflict conflict -> new ChangeOutcome.Conflict();
       case Topology.Outcome.Refused refused -> new ChangeOutcome.Invalid(refused.why());
     };
+  }
+
+  /** Returns the alterations that were cancelled. Their keyspaces get their old replication. */
+  private List<Transition.Alteration> cancelledIn(Topology changed) {
+    return transitions().stream()
+        .filter(each -> each.step() == Transition.Step.WRITE_BOTH)
+        .filter(each -> changed.transition(each.number()) == null)
+        .map(Transition::alteration)
+        .filter(Objects::nonNull)
+        .toList();
   }
 
   private ChangeOutcome truncate(UUID id) {
@@ -724,19 +791,6 @@ public final class ClusterMetadata {
             repairRounds,
             roles,
             settings));
-  }
-
-  /** Cancels a transition. An altered keyspace gets its previous replication. */
-  private ChangeOutcome cancel(long number) {
-    Transition transition = topology.transition(number);
-    Topology.Outcome outcome = topology.cancel(number, epoch + 1);
-    Transition.Alteration alteration = transition == null ? null : transition.alteration();
-    if (alteration == null || !(outcome instanceof Topology.Outcome.Changed cancelled)) {
-      return topology(outcome);
-    }
-    SortedMap<String, KeyspaceMetadata> changed = new TreeMap<>(keyspaces);
-    changed.replaceAll((name, keyspace) -> alteration.undoneIn(keyspace));
-    return withSchema(changed, cancelled.topology());
   }
 
   private static boolean contains(Map<String, KeyspaceMetadata> schema, Resource resource) {

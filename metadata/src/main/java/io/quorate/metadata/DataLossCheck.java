@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.UUID;
 
@@ -19,19 +19,34 @@ final class DataLossCheck {
 
   private DataLossCheck() {}
 
-  /** Describes the affected ranges; empty if there are none. */
-  static String of(Ownership owners, Collection<KeyspaceMetadata> keyspaces, SortedSet<UUID> dead) {
+  /**
+   * Describes the affected ranges; empty if there are none.
+   *
+   * @param fewestReplicas ranges with fewer replicas than this are not checked
+   */
+  static String of(
+      Ownership owners,
+      Collection<KeyspaceMetadata> keyspaces,
+      MissedRanges missed,
+      Set<UUID> dead,
+      int fewestReplicas) {
     TokenRing ring = owners.ring();
     List<String> losses = new ArrayList<>();
     for (KeyspaceMetadata keyspace : keyspaces) {
       int ranges = 0;
       double share = 0;
-      String first = "";
+      String example = "";
       for (int range = 0; range < ring.rangeCount() && !keyspace.tables().isEmpty(); range++) {
-        if (isLost(owners.replicas(keyspace.name(), ring.token(range)), dead)) {
+        List<NodeInfo> replicas = owners.replicas(keyspace.name(), ring.token(range));
+        long first = ring.token((range + ring.rangeCount() - 1) % ring.rangeCount());
+        Set<UUID> useless = missed.gainingIn(keyspace.name(), first, ring.token(range));
+        useless.addAll(dead);
+        boolean hasNoCopy =
+            replicas.size() >= fewestReplicas
+                && replicas.stream().map(NodeInfo::hostId).allMatch(useless::contains);
+        if (hasNoCopy || isLost(replicas, dead, fewestReplicas)) {
           if (ranges == 0) {
-            int before = (range + ring.rangeCount() - 1) % ring.rangeCount();
-            first = "]" + ring.token(before) + ", " + ring.token(range) + "]";
+            example = "]" + first + ", " + ring.token(range) + "]";
           }
           ranges++;
           share += ring.share(range);
@@ -46,7 +61,7 @@ final class DataLossCheck {
                 ranges,
                 ring.rangeCount(),
                 100 * share,
-                first));
+                example));
       }
     }
     int more = losses.size() - NAMED_KEYSPACES;
@@ -59,10 +74,11 @@ final class DataLossCheck {
         : "rows that were acknowledged at QUORUM may be lost, because too many of their replicas"
             + " are dead ("
             + String.join("; ", losses)
-            + "); wait for one of them to come back, or accept the loss (--accept-data-loss)";
+            + "); wait for one of them to come back, or accept the loss (nodetool removenode"
+            + " --accept-data-loss)";
   }
 
-  private static boolean isLost(List<NodeInfo> replicas, SortedSet<UUID> dead) {
+  private static boolean isLost(List<NodeInfo> replicas, Set<UUID> dead, int fewestReplicas) {
     SortedMap<String, int[]> byDatacenter = new TreeMap<>();
     int gone = 0;
     for (NodeInfo replica : replicas) {
@@ -73,11 +89,12 @@ final class DataLossCheck {
         gone++;
       }
     }
-    return isQuorum(gone, replicas.size())
-        || byDatacenter.values().stream().anyMatch(count -> isQuorum(count[1], count[0]));
+    return isQuorum(gone, replicas.size(), fewestReplicas)
+        || byDatacenter.values().stream()
+            .anyMatch(count -> isQuorum(count[1], count[0], fewestReplicas));
   }
 
-  private static boolean isQuorum(int some, int all) {
-    return all > 0 && some >= all / 2 + 1;
+  private static boolean isQuorum(int some, int all, int fewest) {
+    return all >= fewest && some >= all / 2 + 1;
   }
 }

@@ -7,6 +7,8 @@ import io.quorate.protocol.types.CqlType.UserType;
 import io.quorate.sstable.commitlog.SyncMode;
 import java.util.Collections;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -121,48 +123,95 @@ public sealed interface MetadataChange {
    * Adds a node with its tokens to a cluster without tables, or updates the addresses or the
    * version of a node.
    */
-  record RegisterNode(NodeInfo node) implements MetadataChange {}
+  record RegisterNode(NodeInfo node) implements OwnershipChange {}
+
+  /** A change of {@link Topology}. */
+  sealed interface OwnershipChange extends MetadataChange {}
+
+  /**
+   * Adds a new node to those that wait for a change of ownership.
+   *
+   * @param knownMembers number of members when the tokens were chosen. If it differs, the change
+   *     ends in a conflict: the tokens would not balance the ring
+   */
+  record AddNewcomer(Newcomer newcomer, int knownMembers) implements OwnershipChange {}
+
+  /** Removes a new node that has not joined yet, and cancels its change of ownership. */
+  record DropNewcomer(UUID hostId) implements OwnershipChange {}
 
   /**
    * Starts a change of ownership.
    *
-   * @param node see {@link Transition#node}
-   * @param others see {@link Transition#others}
+   * @param nodes see {@link Transition#nodes}
+   * @param dead see {@link Transition#dead}
    * @param forced true to allow fewer nodes than replicas
-   * @param acceptsLoss true to allow the loss of rows that were acknowledged at QUORUM
+   * @param acceptsLoss true to allow the loss of rows that were acknowledged at QUORUM. A
+   *     replacement then accepts it only for rows with a single replica
    */
   record BeginTransition(
       Transition.Kind kind,
-      NodeInfo node,
-      @Nullable UUID replaced,
-      SortedSet<UUID> others,
+      List<NodeInfo> nodes,
+      SortedSet<UUID> dead,
       boolean forced,
       boolean acceptsLoss)
-      implements MetadataChange {
+      implements OwnershipChange {
 
     public BeginTransition {
       Invariant.check(kind != Transition.Kind.REPLICATION, "AlterKeyspace changes a replication");
-      others = Collections.unmodifiableSortedSet(new TreeSet<>(others));
+      Invariant.check(!nodes.isEmpty(), "a change concerns a node");
+      nodes = List.copyOf(nodes);
+      dead = Collections.unmodifiableSortedSet(new TreeSet<>(dead));
     }
 
-    /** A change that concerns one node. */
-    public BeginTransition(
-        Transition.Kind kind, NodeInfo node, @Nullable UUID replaced, boolean forced) {
-      this(kind, node, replaced, Collections.emptySortedSet(), forced, false);
+    /** A change in which one live node joins, leaves, moves or catches up. */
+    public static BeginTransition of(Transition.Kind kind, NodeInfo node, boolean forced) {
+      Invariant.check(
+          kind != Transition.Kind.REMOVE && kind != Transition.Kind.REPLACE, "no node is dead");
+      return new BeginTransition(kind, List.of(node), new TreeSet<>(), forced, false);
+    }
+
+    /** The removal of dead nodes. */
+    public static BeginTransition removal(
+        List<NodeInfo> nodes, boolean forced, boolean acceptsLoss) {
+      SortedSet<UUID> dead = new TreeSet<>();
+      nodes.forEach(node -> dead.add(node.hostId()));
+      return new BeginTransition(Transition.Kind.REMOVE, nodes, dead, forced, acceptsLoss);
+    }
+
+    /** The join of newcomers. Either all of them replace dead nodes, or none does. */
+    public static BeginTransition of(List<Newcomer> newcomers) {
+      NavigableSet<UUID> dead = new TreeSet<>();
+      newcomers.stream().map(Newcomer::replaced).filter(Objects::nonNull).forEach(dead::add);
+      return new BeginTransition(
+          dead.isEmpty() ? Transition.Kind.JOIN : Transition.Kind.REPLACE,
+          newcomers.stream().map(Newcomer::node).toList(),
+          dead,
+          false,
+          newcomers.stream().allMatch(Newcomer::acceptsLoss));
     }
   }
 
-  /**
-   * A node has applied a step of a transition, and plans no more requests with the previous one.
-   */
+  /** A node has applied a step of a transition, and refuses requests from before it. */
   record AcknowledgeStep(long transition, Transition.Step step, UUID hostId)
-      implements MetadataChange {}
+      implements OwnershipChange {}
 
-  /** A new owner has fetched all its ranges. */
-  record FinishStreaming(long transition, UUID hostId) implements MetadataChange {}
+  /**
+   * A receiver has fetched all its ranges.
+   *
+   * @param absentCount number of nodes that were left out when it computed its fetches
+   */
+  record FinishStreaming(long transition, UUID hostId, int absentCount)
+      implements OwnershipChange {}
 
-  /** Cancels a transition and returns to the previous owners. */
-  record CancelTransition(long transition) implements MetadataChange {}
+  /** A transition continues without a node that is down. */
+  record LeaveOutOfTransition(long transition, UUID hostId) implements OwnershipChange {}
+
+  /**
+   * Cancels a transition and returns to the previous owners.
+   *
+   * @param keepsNewcomers whether its new nodes wait for another change
+   */
+  record CancelTransition(long transition, boolean keepsNewcomers) implements OwnershipChange {}
 
   /**
    * Enables a feature that all nodes support, for good. Nodes that do not support it can no longer

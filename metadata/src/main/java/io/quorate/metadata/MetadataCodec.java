@@ -3,6 +3,7 @@ package io.quorate.metadata;
 import io.quorate.environment.Endpoint;
 import io.quorate.metadata.roles.Roles;
 import io.quorate.sstable.commitlog.SyncMode;
+import io.quorate.sstable.row.TokenRange;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -16,7 +17,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The binary encoding of metadata: changes for the log of the metadata ring, complete metadata for
@@ -30,11 +30,13 @@ import org.jspecify.annotations.Nullable;
  *               | [1] list of keyspace | [2] list of node | [3] list of removed host ids
  *               | [4] list of transition | [5] list of features | [6] map of table id to the epoch
  *                 of its truncation | [7] {@link RoundsCodec repair rounds} | [8] {@link RolesCodec roles}
- *               | [9] map of table id to its lifetime limit
- *               | [12] map of key to (text | epoch i64) of a setting | 0 u8
- *   node       := components of {@link NodeInfo} in their order | 0 u8
- *   transition := number i64 | kind | step | awaited | receivers | others
- *               | [1] node | [2] replaced host id | [3] keyspace | its previous replication | 0 u8
+ *               | [9] map of table id to its lifetime limit | [10] list of newcomer
+ *               | [11] list of missed | [12] map of key to (text | epoch i64) of a setting | 0 u8
+ *   node       := components of {@link NodeInfo} in their order, without the name | [1] name | 0 u8
+ *   transition := number i64 | kind | step | awaited | receivers | absent | dead | list of node
+ *               | [1] keyspace | its previous replication | 0 u8
+ *   newcomer   := node | accepts loss u8 | [1] replaced host id | 0 u8
+ *   missed     := host id | keyspace | first token i64 | last token i64 | is gained u8
  * </pre>
  *
  * <p><b>An addition needs no new version.</b> A new table option, for example, is a new section of
@@ -57,11 +59,13 @@ public final class MetadataCodec {
   private static final int ROUNDS = 7;
   private static final int ROLES = 8;
   private static final int LIFETIME_LIMITS = 9;
+  private static final int NEWCOMERS = 10;
+  private static final int MISSED = 11;
   private static final int SETTINGS = 12;
 
-  private static final int NODE = 1;
-  private static final int REPLACED = 2;
-  private static final int ALTERATION = 3;
+  private static final int NAME = 1;
+  private static final int REPLACED = 1;
+  private static final int ALTERATION = 1;
 
   private MetadataCodec() {}
 
@@ -94,6 +98,9 @@ public final class MetadataCodec {
       case MetadataChange.ChangeRoles c -> 23;
       case MetadataChange.RaiseLifetimeLimit c -> 24;
       case MetadataChange.ChangeSetting c -> 25;
+      case MetadataChange.AddNewcomer c -> 27;
+      case MetadataChange.DropNewcomer c -> 28;
+      case MetadataChange.LeaveOutOfTransition c -> 29;
     };
   }
 
@@ -147,11 +154,10 @@ public final class MetadataCodec {
       case MetadataChange.RegisterNode c -> writeNode(out, c.node());
       case MetadataChange.BeginTransition c -> {
         out.writeEnum(c.kind());
-        writeNode(out, c.node());
-        out.writeUuids(c.others());
+        out.writeList(c.nodes(), MetadataCodec::writeNode);
+        out.writeUuids(c.dead());
         out.writeBoolean(c.forced());
         out.writeBoolean(c.acceptsLoss());
-        writeReplaced(out, c.replaced());
       }
       case MetadataChange.AcknowledgeStep c -> {
         out.writeLong(c.transition());
@@ -161,8 +167,21 @@ public final class MetadataCodec {
       case MetadataChange.FinishStreaming c -> {
         out.writeLong(c.transition());
         out.writeUuid(c.hostId());
+        out.writeInt(c.absentCount());
       }
-      case MetadataChange.CancelTransition c -> out.writeLong(c.transition());
+      case MetadataChange.LeaveOutOfTransition c -> {
+        out.writeLong(c.transition());
+        out.writeUuid(c.hostId());
+      }
+      case MetadataChange.CancelTransition c -> {
+        out.writeLong(c.transition());
+        out.writeBoolean(c.keepsNewcomers());
+      }
+      case MetadataChange.AddNewcomer c -> {
+        writeNewcomer(out, c.newcomer());
+        out.writeInt(c.knownMembers());
+      }
+      case MetadataChange.DropNewcomer c -> out.writeUuid(c.hostId());
       case MetadataChange.EnableFeature c -> out.writeUTF(c.name());
       case MetadataChange.TruncateTable c -> out.writeUuid(c.table());
       case MetadataChange.RaiseLifetimeLimit c -> {
@@ -240,8 +259,8 @@ public final class MetadataCodec {
       case 12 ->
           new MetadataChange.AcknowledgeStep(
               in.readLong(), in.readEnum(Transition.Step.values()), in.readUuid());
-      case 13 -> new MetadataChange.FinishStreaming(in.readLong(), in.readUuid());
-      case 14 -> new MetadataChange.CancelTransition(in.readLong());
+      case 13 -> new MetadataChange.FinishStreaming(in.readLong(), in.readUuid(), in.readInt());
+      case 14 -> new MetadataChange.CancelTransition(in.readLong(), in.readBoolean());
       case 15 -> new MetadataChange.EnableFeature(in.readText());
       case 16 -> new MetadataChange.TruncateTable(in.readUuid());
       case 17 ->
@@ -260,6 +279,9 @@ public final class MetadataCodec {
       case 24 -> new MetadataChange.RaiseLifetimeLimit(in.readUuid(), in.readLong());
       case 25 ->
           new MetadataChange.ChangeSetting(in.readText(), in.readBoolean() ? in.readText() : null);
+      case 27 -> new MetadataChange.AddNewcomer(readNewcomer(in), in.readInt());
+      case 28 -> new MetadataChange.DropNewcomer(in.readUuid());
+      case 29 -> new MetadataChange.LeaveOutOfTransition(in.readLong(), in.readUuid());
       default -> throw MetadataInput.unknown("kind " + code + " of change");
     };
   }
@@ -274,12 +296,12 @@ public final class MetadataCodec {
 
   private static MetadataChange readBegin(MetadataInput in) throws IOException {
     Transition.Kind kind = in.readEnum(Transition.Kind.values());
-    NodeInfo node = readNode(in);
-    SortedSet<UUID> others = in.readUuids();
-    boolean forced = in.readBoolean();
-    boolean acceptsLoss = in.readBoolean();
+    List<NodeInfo> nodes = in.readList(MetadataCodec::readNode);
+    if (nodes.isEmpty() || kind == Transition.Kind.REPLICATION) {
+      throw new IOException("a change of the kind " + kind + " with " + nodes.size() + " nodes");
+    }
     return new MetadataChange.BeginTransition(
-        kind, node, readReplaced(in), others, forced, acceptsLoss);
+        kind, nodes, in.readUuids(), in.readBoolean(), in.readBoolean());
   }
 
   /** Encodes metadata for a snapshot. */
@@ -307,6 +329,8 @@ public final class MetadataCodec {
       RolesCodec.write(out, metadata.roles());
     }
     writeByTable(out, LIFETIME_LIMITS, metadata, KeyspaceMetadata::lifetimeLimits);
+    out.writeSection(NEWCOMERS, metadata.newcomers().values(), MetadataCodec::writeNewcomer);
+    out.writeSection(MISSED, metadata.missed().all(), MetadataCodec::writeMissed);
     if (!metadata.settings().equals(ClusterSettings.NONE)) {
       out.beginSection(SETTINGS);
       out.writeMap(
@@ -371,6 +395,10 @@ public final class MetadataCodec {
       keyspaces.replaceAll(
           (name, keyspace) -> keyspace.withLifetimeLimits(ofTables(keyspace, all)));
     }
+    SortedMap<UUID, Newcomer> newcomers = new TreeMap<>();
+    in.readSection(NEWCOMERS, MetadataCodec::readNewcomer)
+        .forEach(newcomer -> newcomers.put(newcomer.hostId(), newcomer));
+    MissedRanges missed = new MissedRanges(in.readSection(MISSED, MetadataCodec::readMissed));
     ClusterSettings settings =
         in.beginSection(SETTINGS)
             ? new ClusterSettings(in.readMap(MetadataInput::readText, MetadataCodec::readSetting))
@@ -380,7 +408,7 @@ public final class MetadataCodec {
             epoch,
             schemaEpoch,
             keyspaces,
-            new Topology(nodes, transitions, ownershipEpoch, removed),
+            new Topology(nodes, transitions, newcomers, missed, ownershipEpoch, removed),
             features,
             rounds,
             roles,
@@ -430,12 +458,9 @@ public final class MetadataCodec {
     out.writeEnum(transition.step());
     out.writeUuids(transition.awaited());
     out.writeUuids(transition.receivers());
-    out.writeUuids(transition.others());
-    if (transition.node() != null) {
-      out.beginSection(NODE);
-      writeNode(out, transition.node());
-    }
-    writeReplaced(out, transition.replaced());
+    out.writeUuids(transition.absent());
+    out.writeUuids(transition.dead());
+    out.writeList(transition.nodes(), MetadataCodec::writeNode);
     if (transition.alteration() != null) {
       out.beginSection(ALTERATION);
       out.writeUTF(transition.alteration().keyspace());
@@ -450,27 +475,49 @@ public final class MetadataCodec {
     Transition.Step step = in.readEnum(Transition.Step.values());
     SortedSet<UUID> awaited = in.readUuids();
     SortedSet<UUID> receivers = in.readUuids();
-    SortedSet<UUID> others = in.readUuids();
-    NodeInfo node = in.beginSection(NODE) ? readNode(in) : null;
-    UUID replaced = readReplaced(in);
+    SortedSet<UUID> absent = in.readUuids();
+    SortedSet<UUID> dead = in.readUuids();
+    List<NodeInfo> nodes = in.readList(MetadataCodec::readNode);
     Transition.Alteration alteration =
         in.beginSection(ALTERATION)
             ? new Transition.Alteration(in.readText(), SchemaCodec.readReplication(in))
             : null;
     return in.endRecord(
-        new Transition(number, kind, node, replaced, others, alteration, step, awaited, receivers));
+        new Transition(number, kind, nodes, dead, alteration, step, awaited, receivers, absent));
   }
 
-  private static void writeReplaced(MetadataOutput out, @Nullable UUID replaced)
-      throws IOException {
-    if (replaced != null) {
+  private static void writeNewcomer(MetadataOutput out, Newcomer newcomer) throws IOException {
+    writeNode(out, newcomer.node());
+    out.writeBoolean(newcomer.acceptsLoss());
+    if (newcomer.replaced() != null) {
       out.beginSection(REPLACED);
-      out.writeUuid(replaced);
+      out.writeUuid(newcomer.replaced());
     }
+    out.endRecord();
   }
 
-  private static @Nullable UUID readReplaced(MetadataInput in) throws IOException {
-    return in.beginSection(REPLACED) ? in.readUuid() : null;
+  private static Newcomer readNewcomer(MetadataInput in) throws IOException {
+    NodeInfo node = readNode(in);
+    boolean acceptsLoss = in.readBoolean();
+    UUID replaced = in.beginSection(REPLACED) ? in.readUuid() : null;
+    return in.endRecord(new Newcomer(node, replaced, acceptsLoss));
+  }
+
+  private static void writeMissed(MetadataOutput out, MissedRanges.Missed missed)
+      throws IOException {
+    out.writeUuid(missed.hostId());
+    out.writeUTF(missed.keyspace());
+    out.writeLong(missed.tokens().first());
+    out.writeLong(missed.tokens().last());
+    out.writeBoolean(missed.isGained());
+  }
+
+  private static MissedRanges.Missed readMissed(MetadataInput in) throws IOException {
+    return new MissedRanges.Missed(
+        in.readUuid(),
+        in.readText(),
+        new TokenRange(in.readLong(), in.readLong()),
+        in.readBoolean());
   }
 
   private static void writeNode(MetadataOutput out, NodeInfo node) throws IOException {
@@ -484,6 +531,10 @@ public final class MetadataCodec {
     out.writeUTF(node.releaseVersion());
     out.writeList(node.tokens(), MetadataOutput::writeLong);
     out.writeTexts(node.features());
+    if (!node.name().isEmpty()) {
+      out.beginSection(NAME);
+      out.writeUTF(node.name());
+    }
     out.endRecord();
   }
 
@@ -497,7 +548,8 @@ public final class MetadataCodec {
             in.readText(),
             in.readText(),
             in.readList(MetadataInput::readLong),
-            in.readTexts()));
+            in.readTexts(),
+            in.beginSection(NAME) ? in.readText() : ""));
   }
 
   private static <T> byte[] write(T value, MetadataOutput.Writer<T> writer) {

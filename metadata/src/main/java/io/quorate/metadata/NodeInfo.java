@@ -15,6 +15,7 @@ import java.util.UUID;
  * @param nativeTransport address for CQL clients
  * @param tokens ends of the token ranges that the node owns as primary, sorted; empty for a witness
  * @param features names of the features that its build supports ({@link ClusterMetadata#features})
+ * @param name a name that outlives the disk and the address of the node; empty if it has none
  */
 public record NodeInfo(
     UUID hostId,
@@ -24,7 +25,8 @@ public record NodeInfo(
     String rack,
     String releaseVersion,
     List<Long> tokens,
-    SortedSet<String> features) {
+    SortedSet<String> features,
+    String name) {
 
   public NodeInfo {
     tokens = tokens.stream().sorted().toList();
@@ -48,7 +50,8 @@ public record NodeInfo(
         rack,
         releaseVersion,
         tokens,
-        Collections.emptySortedSet());
+        Collections.emptySortedSet(),
+        "");
   }
 
   /**
@@ -69,7 +72,8 @@ public record NodeInfo(
         newRack,
         releaseVersion,
         newTokens,
-        features);
+        features,
+        name);
   }
 
   /** Returns whether {@code other} has the same tokens, data centre and rack. */

@@ -3,6 +3,7 @@ package io.quorate.metadata;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
@@ -47,9 +48,8 @@ import org.jspecify.annotations.Nullable;
  * than four. Two sets would not be enough; it would take four. Changes in two data centres are
  * therefore independent only if no keyspace has replicas in both.
  *
- * <p>In addition, a node can have only one change at a time, and only one of the concurrent changes
- * can remove dead nodes: each change waits for all nodes that it does not remove itself, so two
- * would wait for each other. (One change can remove several dead nodes.)
+ * <p>In addition, a node can have only one change at a time. A {@link Transition.Kind#CATCH_UP}
+ * runs alone, because other changes alter the ranges that its node has missed.
  *
  * <p>A change of replication concerns the ranges of one keyspace. Changes of different keyspaces
  * are independent, so any number of them can run.
@@ -72,61 +72,54 @@ final class Overlaps {
    */
   record Overlap(Transition one, Transition other, double share, String keyspace, String range) {}
 
-  /** Describes the change that a new one has to wait for, and the reason; null if it can start. */
-  static @Nullable String refusal(
+  /**
+   * A change that a new one has to wait for.
+   *
+   * @param why the reason, as the second half of a sentence
+   */
+  record Blocker(Transition transition, String why) {
+    String describe() {
+      return transition.name() + ": " + why;
+    }
+  }
+
+  /** Returns the change that a new one has to wait for; null if it can start. */
+  static @Nullable Blocker blocker(
       Transition begun,
       SortedMap<UUID, NodeInfo> nodes,
       List<Transition> underWay,
       Collection<KeyspaceMetadata> keyspaces) {
     for (Transition other : underWay) {
       if (!Collections.disjoint(begun.subjects(), other.subjects())) {
-        return name(other) + ": it concerns the same node";
+        return new Blocker(other, "it concerns the same node");
       }
-      if (!begun.dead().isEmpty() && !other.dead().isEmpty()) {
-        return name(other)
-            + ": each would wait for the other's dead nodes; cancel it and remove all of them"
-            + " together";
+      if (begun.kind() == Transition.Kind.CATCH_UP || other.kind() == Transition.Kind.CATCH_UP) {
+        return new Blocker(other, "no other change runs while a node catches up");
       }
     }
-    if (begun.node() != null && ofNodes(underWay).size() >= MAX_CONCURRENT) {
-      return name(underWay.getFirst())
-          + ": no more than "
-          + MAX_CONCURRENT
-          + " changes can run at once";
+    if (begun.alteration() == null && ofNodes(underWay).size() >= MAX_CONCURRENT) {
+      return new Blocker(
+          ofNodes(underWay).getFirst(),
+          "no more than " + MAX_CONCURRENT + " changes can run at once");
     }
     List<Transition> all = new ArrayList<>(underWay);
     all.add(begun);
-    Overlap widest = null;
-    for (Overlap overlap : of(nodes, all, keyspaces)) {
-      if (widest == null || overlap.share > widest.share) {
-        widest = overlap;
-      }
-    }
-    if (widest == null) {
-      return null;
-    }
-    return name(widest.one)
-        + String.format(
-            Locale.ROOT,
-            ": they share %.1f %% of the ring, the first range %s of keyspace %s",
-            100 * widest.share,
-            widest.range,
-            widest.keyspace);
-  }
-
-  /** Describes a change. */
-  static String name(Transition transition) {
-    return "change "
-        + transition.number()
-        + " ("
-        + (transition.node() == null
-            ? transition.describe()
-            : transition.kind() + " of node " + transition.node().hostId())
-        + ")";
+    return of(nodes, all, keyspaces).stream()
+        .max(Comparator.comparingDouble(Overlap::share))
+        .map(widest ->
+            new Blocker(
+                widest.one,
+                String.format(
+                    Locale.ROOT,
+                    "they share %.1f %% of the ring, the first range %s of keyspace %s",
+                    100 * widest.share,
+                    widest.range,
+                    widest.keyspace)))
+        .orElse(null);
   }
 
   private static List<Transition> ofNodes(List<Transition> transitions) {
-    return transitions.stream().filter(transition -> transition.node() != null).toList();
+    return transitions.stream().filter(transition -> transition.alteration() == null).toList();
   }
 
   /** Returns all pairs of changes that overlap, the older one first. */
@@ -145,7 +138,7 @@ final class Overlaps {
         unaltered.removeAll(altered);
         List<Transition> concerned =
             transitions.stream()
-                .filter(each -> each.node() != null || each.number() == transition.number())
+                .filter(each -> each.alteration() == null || each.number() == transition.number())
                 .toList();
         overlaps.addAll(in(altered, nodes, concerned));
       }

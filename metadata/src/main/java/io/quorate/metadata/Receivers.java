@@ -1,25 +1,20 @@
 package io.quorate.metadata;
 
+import io.quorate.sstable.row.TokenRange;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Determines which ranges new owners have to fetch, and from which nodes. If a range gets one
- * replica and loses another, the new replica fetches it from the one that is replaced. It then has
- * the same rows, so every quorum still has a replica with each acknowledged write. Pairs are formed
- * within a data centre, for LOCAL_QUORUM. If the replaced node is dead, the new replica fetches the
- * range from all live replicas instead.
+ * Determines which ranges the receivers of a change have to fetch, and from which nodes. After the
+ * fetches, each write that a majority of the old replicas had is on a majority of the new ones, in
+ * each data centre and in all together.
  */
 public final class Receivers {
-  private Receivers() {}
+  private final Transition transition;
+  private final List<Fetch> fetches = new ArrayList<>();
 
   /**
    * A token range that one node has to fetch.
@@ -38,96 +33,81 @@ public final class Receivers {
       List<NodeInfo> sources,
       boolean onlyMissing) {}
 
-  static SortedSet<UUID> of(
-      Ownership before, Ownership after, Collection<KeyspaceMetadata> keyspaces) {
-    SortedSet<UUID> receivers = new TreeSet<>();
-    for (Fetch fetch : fetches(before, after, keyspaces, Collections.emptySortedSet())) {
-      receivers.add(fetch.receiver());
-    }
-    return receivers;
+  private Receivers(Transition transition) {
+    this.transition = transition;
   }
 
-  /**
-   * @param dead nodes that cannot be fetched from
-   */
-  static List<Fetch> fetches(
-      Ownership before,
-      Ownership after,
-      Collection<KeyspaceMetadata> keyspaces,
-      SortedSet<UUID> dead) {
-    List<Fetch> fetches = new ArrayList<>();
-    if (before.ring().isEmpty() || after.ring().isEmpty()) {
-      return fetches;
-    }
-    for (KeyspaceMetadata keyspace : keyspaces) {
-      long first = Long.MIN_VALUE;
-      while (true) {
-        long last =
-            Math.min(before.ring().lastTokenOfRange(first), after.ring().lastTokenOfRange(first));
-        List<NodeInfo> old = before.replicas(keyspace.name(), first);
-        List<NodeInfo> newReplicas = after.replicas(keyspace.name(), first);
-        List<NodeInfo> giving = without(old, newReplicas);
-        for (NodeInfo receiver : without(newReplicas, old)) {
-          NodeInfo giver = takeOneOf(giving, receiver.datacenter());
-          boolean canGive = giver != null && !dead.contains(giver.hostId());
-          List<NodeInfo> sources =
-              canGive
-                  ? List.of(giver)
-                  : old.stream().filter(node -> !dead.contains(node.hostId())).toList();
-          fetches.add(new Fetch(keyspace.name(), first, last, receiver.hostId(), sources, false));
-        }
-        if (last == Long.MAX_VALUE) {
-          break;
-        }
-        first = last + 1;
+  /** Returns the fetches of a change. They differ after another node was left out of it. */
+  static List<Fetch> fetches(Transition transition, List<MovingRange> moving, Topology topology) {
+    Receivers receivers = new Receivers(transition);
+    for (MovingRange range : moving) {
+      switch (transition.kind()) {
+        case JOIN, LEAVE, REMOVE, REPLACE, MOVE -> receivers.addPairs(range);
+        case REPLICATION -> receivers.addAltered(range);
+        case CATCH_UP -> receivers.addMissed(range, topology.missed());
       }
     }
-    return fetches;
+    return receivers.fetches;
   }
 
   /**
-   * Returns the fetches for an altered replication. Afterwards, each write that a majority of the
-   * old replicas had is on a majority of the new ones, in each data centre and in all together:
+   * Pairs each replica that gains a range with one that loses it. The taker then has the rows of
+   * the giver, so every quorum still has a replica with each acknowledged write. Pairs are formed
+   * within a data centre, for LOCAL_QUORUM. Example: A, B and C are the replicas, and D takes the
+   * place of C.
+   *
+   * <pre>
+   * C and D are present   D fetches from C
+   * C is dead or absent   D fetches from A and B. Each write at QUORUM is on one of them
+   * D is absent           A and B fetch from C. They are a majority without D
+   * neither is present    A and B fetch from each other
+   * </pre>
+   */
+  private void addPairs(MovingRange range) {
+    List<NodeInfo> presentOld = range.present(range.old(), transition);
+    List<NodeInfo> unpaired = range.givers();
+    for (NodeInfo taker : range.present(range.takers(), transition)) {
+      NodeInfo giver =
+          MovingRange.in(taker.datacenter(), unpaired).stream().findFirst().orElse(null);
+      unpaired.remove(giver);
+      add(
+          range,
+          taker,
+          giver != null && presentOld.contains(giver) ? List.of(giver) : presentOld,
+          false);
+    }
+    // The remaining givers have no successor, or one that is absent.
+    List<NodeInfo> givers = range.present(unpaired, transition);
+    List<NodeInfo> sources = givers.size() == unpaired.size() ? givers : presentOld;
+    for (NodeInfo replica : range.present(range.next(), transition)) {
+      List<NodeInfo> others = MovingRange.without(sources, List.of(replica));
+      if (!others.isEmpty()) {
+        add(range, replica, others, true);
+      }
+    }
+  }
+
+  /**
+   * Adds the fetches for an altered replication.
    *
    * <ul>
-   *   <li>A new replica fetches from a majority of the old ones. It then has all these writes.
+   *   <li>A new replica fetches from a majority of the old ones.
    *   <li>If a data centre gets fewer replicas, each replica that stays fetches from a majority of
    *       those that go. Example: A, B and C have been replicas, and only A stays. A write may be
    *       on B and C alone, so A asks both.
+   *   <li>If an old replica is absent, each of these fetches from all the others.
    * </ul>
-   *
-   * @param keyspaces all keyspaces, the altered one with its new replication
    */
-  static List<Fetch> fetches(
-      Collection<NodeInfo> nodes,
-      Transition.Alteration alteration,
-      Collection<KeyspaceMetadata> keyspaces) {
-    List<KeyspaceMetadata> altered =
-        keyspaces.stream()
-            .filter(keyspace -> keyspace.name().equals(alteration.keyspace()))
-            .toList();
-    Ownership after = new Ownership(nodes, altered);
-    Ownership before = after.in(altered.stream().map(alteration::undoneIn).toList());
-    List<Fetch> fetches = new ArrayList<>();
-    if (after.ring().isEmpty() || altered.isEmpty()) {
-      return fetches;
-    }
-    long first = Long.MIN_VALUE;
-    while (true) {
-      long last = after.ring().lastTokenOfRange(first);
-      List<NodeInfo> old = before.replicas(alteration.keyspace(), first);
-      List<NodeInfo> next = after.replicas(alteration.keyspace(), first);
-      for (NodeInfo replica : next) {
-        List<NodeInfo> sources = sources(replica, old, next);
-        if (!sources.isEmpty()) {
-          fetches.add(
-              new Fetch(alteration.keyspace(), first, last, replica.hostId(), sources, true));
-        }
+  private void addAltered(MovingRange range) {
+    List<NodeInfo> presentOld = range.present(range.old(), transition);
+    for (NodeInfo replica : range.present(range.next(), transition)) {
+      List<NodeInfo> sources = sources(replica, range.old(), range.next());
+      if (!presentOld.containsAll(sources)) {
+        sources = MovingRange.without(presentOld, List.of(replica));
       }
-      if (last == Long.MAX_VALUE) {
-        return fetches;
+      if (!sources.isEmpty()) {
+        add(range, replica, sources, true);
       }
-      first = last + 1;
     }
   }
 
@@ -137,13 +117,13 @@ public final class Receivers {
     if (isNew) {
       return majorities(old);
     }
-    List<NodeInfo> going = without(old, next);
+    List<NodeInfo> going = MovingRange.without(old, next);
     going.removeIf(node -> countIn(node.datacenter(), old) <= countIn(node.datacenter(), next));
     return majorities(going);
   }
 
-  private static long countIn(String datacenter, List<NodeInfo> nodes) {
-    return nodes.stream().filter(node -> node.datacenter().equals(datacenter)).count();
+  private static int countIn(String datacenter, List<NodeInfo> nodes) {
+    return MovingRange.in(datacenter, nodes).size();
   }
 
   /** Returns a majority of the nodes in each data centre. */
@@ -157,22 +137,35 @@ public final class Receivers {
     return majorities;
   }
 
-  private static @Nullable NodeInfo takeOneOf(List<NodeInfo> nodes, String datacenter) {
-    for (int i = 0; i < nodes.size(); i++) {
-      if (nodes.get(i).datacenter().equals(datacenter)) {
-        return nodes.remove(i);
-      }
+  /**
+   * Adds the fetches for a node that is behind. It fetches a range that it has gained from the
+   * other replicas. One replica fetches a range that the node has lost; the repair rounds then
+   * bring these rows to the others.
+   */
+  private void addMissed(MovingRange range, MissedRanges missed) {
+    NodeInfo behind = transition.nodes().getFirst();
+    List<NodeInfo> others =
+        MovingRange.without(range.present(range.next(), transition), List.of(behind));
+    if (range.lacking().contains(behind.hostId())) {
+      add(range, behind, others, false);
     }
-    return null;
+    boolean isLost =
+        missed.lostBy(range.keyspace(), range.tokens().first()).contains(behind.hostId());
+    if (isLost && !others.isEmpty()) {
+      add(range, others.getFirst(), List.of(behind), true);
+    }
   }
 
-  private static List<NodeInfo> without(List<NodeInfo> some, List<NodeInfo> others) {
-    List<NodeInfo> rest = new ArrayList<>();
-    for (NodeInfo node : some) {
-      if (others.stream().noneMatch(other -> other.hostId().equals(node.hostId()))) {
-        rest.add(node);
-      }
-    }
-    return rest;
+  private void add(
+      MovingRange range, NodeInfo receiver, List<NodeInfo> sources, boolean onlyMissing) {
+    TokenRange tokens = range.tokens();
+    fetches.add(
+        new Fetch(
+            range.keyspace(),
+            tokens.first(),
+            tokens.last(),
+            receiver.hostId(),
+            sources,
+            onlyMissing));
   }
 }

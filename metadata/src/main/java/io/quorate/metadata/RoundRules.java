@@ -114,6 +114,7 @@ final class RoundRules {
       case BeginRound begin ->
           newest.step() == Step.DONE
               && begin.previousRound() == newest.number()
+              && begin.absent().containsAll(metadata.missed().nodes())
               && leavesSome(owners(metadata), begin.absent());
       case CloseRound close ->
           newest.number() == close.round()
@@ -226,7 +227,7 @@ final class RoundRules {
     }
     fence = newest.number();
     // The margin grows with the interval of the rounds, which can change.
-horizonSeconds = Math.max(horizonSeconds, equalSeconds - newest.marginSeconds());
+    horizonSeconds = Math.max(horizonSeconds, equalSeconds - newest.marginSeconds());
     leastBeforeMicros = newest.leastMicros();
     unreported = Math.max(0, unreported - 1);
     newest = newest.at(Step.COMPARING, epoch, participants);

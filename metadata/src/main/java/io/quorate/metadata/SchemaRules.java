@@ -77,7 +77,7 @@ final class SchemaRules {
           underWay.alteration() != null
               && underWay.alteration().before().equals(keyspace.replication());
       return undoes
-              && topology.cancel(underWay.number(), nextEpoch)
+              && topology.cancel(underWay.number(), false, nextEpoch)
                   instanceof Topology.Outcome.Changed cancelled
           ? metadata.withSchema(changed, cancelled.topology())
           : new ChangeOutcome.Invalid(
@@ -89,19 +89,17 @@ final class SchemaRules {
     }
     if (keyspace.tables().isEmpty()) {
       ChangeOutcome.@Nullable Invalid overlap = overlapIn(keyspace);
-      return overlap == null ? metadata.withSchema(changed, ownedSince(nextEpoch)) : overlap;
+      return overlap == null
+          ? metadata.withSchema(changed, topology.ownedSince(nextEpoch))
+          : overlap;
     }
-    return switch (topology.alter(alteration, changed.values(), nextEpoch)) {
+    return switch (new TransitionRules(topology, changed.values(), nextEpoch).alter(alteration)) {
       case Topology.Outcome.Changed begun -> metadata.withSchema(changed, begun.topology());
       case Topology.Outcome.Unchanged unchanged ->
-          metadata.withSchema(changed, ownedSince(nextEpoch));
+          metadata.withSchema(changed, topology.ownedSince(nextEpoch));
       case Topology.Outcome.Refused refused -> new ChangeOutcome.Invalid(refused.why());
       case Topology.Outcome.Conflict conflict -> new ChangeOutcome.Conflict();
     };
-  }
-
-  private Topology ownedSince(long changedAt) {
-    return new Topology(topology.nodes(), topology.transitions(), changedAt, topology.removed());
   }
 
   /** Returns the error if changes in progress would overlap in a keyspace; otherwise null. */
@@ -116,9 +114,9 @@ final class SchemaRules {
         "keyspace "
             + keyspace.name()
             + " cannot have this replication before "
-            + Overlaps.name(overlap.one())
+            + overlap.one().name()
             + " or "
-            + Overlaps.name(overlap.other())
+            + overlap.other().name()
             + " has ended: they would overlap in it");
   }
 
@@ -128,7 +126,7 @@ final class SchemaRules {
     }
     SortedMap<String, KeyspaceMetadata> kept = new TreeMap<>(keyspaces);
     kept.remove(drop.name());
-    return metadata.withSchema(kept, topology.withoutAlterationOf(drop.name()));
+    return metadata.withSchema(kept, topology.withoutKeyspace(drop.name()));
   }
 
   ChangeOutcome createTable(MetadataChange.CreateTable create) {

@@ -4,13 +4,17 @@ import io.quorate.metadata.Transition.Step;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param nodes members of the cluster including witnesses, by host ID
  * @param transitions changes of ownership in progress, oldest first
+ * @param newcomers new nodes that wait for a change of ownership or are in one, by host ID
+ * @param missed the ranges that moved while one of their replicas was left out
  * @param ownershipEpoch epoch of the last change of replicas; requests that were planned earlier
  *     are refused
  * @param removed host IDs of removed nodes, which can never rejoin
@@ -26,14 +32,19 @@ import org.jspecify.annotations.Nullable;
 record Topology(
     SortedMap<UUID, NodeInfo> nodes,
     List<Transition> transitions,
+    SortedMap<UUID, Newcomer> newcomers,
+    MissedRanges missed,
     long ownershipEpoch,
     SortedSet<UUID> removed) {
 
-  static final Topology EMPTY = new Topology(new TreeMap<>(), List.of(), 0, new TreeSet<>());
+  static final Topology EMPTY =
+      new Topology(
+          new TreeMap<>(), List.of(), new TreeMap<>(), MissedRanges.NONE, 0, new TreeSet<>());
 
   Topology {
     nodes = Collections.unmodifiableSortedMap(new TreeMap<>(nodes));
     transitions = List.copyOf(transitions);
+    newcomers = Collections.unmodifiableSortedMap(new TreeMap<>(newcomers));
     removed = Collections.unmodifiableSortedSet(new TreeSet<>(removed));
   }
 
@@ -51,11 +62,9 @@ record Topology(
   /** Returns the nodes, including those that are joining. */
   SortedMap<UUID, NodeInfo> members() {
     SortedMap<UUID, NodeInfo> all = new TreeMap<>(nodes);
+    newcomers.forEach((hostId, newcomer) -> all.put(hostId, newcomer.node()));
     for (Transition transition : transitions) {
-      NodeInfo node = transition.node();
-      if (node != null) {
-        all.putIfAbsent(node.hostId(), node);
-      }
+      transition.nodes().forEach(node -> all.putIfAbsent(node.hostId(), node));
     }
     return all;
   }
@@ -137,21 +146,36 @@ record Topology(
               + node.hostId()
               + " is already in the cluster with other tokens or in another rack");
     }
-    if (known == null && !node.isWitness() && (rowsMayExist || !transitions.isEmpty())) {
+    if (known == null
+        && !node.isWitness()
+        && (rowsMayExist || !transitions.isEmpty() || !newcomers.isEmpty())) {
       return new Outcome.Conflict(); // it has to join by a transition
     }
-    Outcome rejection = rejection(node, null);
+    Outcome rejection = rejection(node, replacementsOf(node.hostId()));
     if (rejection != null) {
       return rejection;
     }
     SortedMap<UUID, NodeInfo> changed = new TreeMap<>(nodes);
     changed.put(node.hostId(), node);
     long owned = known == null && !node.isWitness() ? epoch : ownershipEpoch;
-    return new Outcome.Changed(new Topology(changed, transitions, owned, removed));
+    return new Outcome.Changed(
+        new Topology(changed, transitions, newcomers, missed, owned, removed));
   }
 
-  /** Returns the reason why a node cannot be added or changed as requested; null if it can. */
-  private @Nullable Outcome rejection(NodeInfo node, @Nullable UUID replaced) {
+  /** Returns the newcomers that ask for the place of a node. They may have its name. */
+  private Set<UUID> replacementsOf(UUID hostId) {
+    return newcomers.values().stream()
+        .filter(newcomer -> hostId.equals(newcomer.replaced()))
+        .map(Newcomer::hostId)
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /**
+   * Returns the reason why a node cannot be added or changed as requested; null if it can.
+   *
+   * @param samePlace nodes that may have the same address, name and tokens
+   */
+  @Nullable Outcome rejection(NodeInfo node, Set<UUID> samePlace) {
     if (removed.contains(node.hostId())) {
       return new Outcome.Refused(
           "node "
@@ -159,11 +183,12 @@ record Topology(
               + " was removed from the cluster; to join again as a new node it needs an empty data"
               + " directory");
     }
+    List<NodeInfo> others = new ArrayList<>(members().values());
+    transitions.forEach(transition -> others.addAll(transition.nodes())); // with future tokens
+    others.removeIf(
+        other -> other.hostId().equals(node.hostId()) || samePlace.contains(other.hostId()));
     for (NodeInfo other : members().values()) {
-      if (other.hostId().equals(node.hostId()) || other.hostId().equals(replaced)) {
-        continue;
-      }
-      if (other.internode().equals(node.internode())) {
+      if (other.internode().equals(node.internode()) && others.contains(other)) {
         return new Outcome.Refused(
             "address "
                 + node.internode()
@@ -172,298 +197,64 @@ record Topology(
                 + "; to take its place, if it is dead for good: replace_node: "
                 + node.internode());
       }
-      if (!Collections.disjoint(other.tokens(), node.tokens())) {
-        return new Outcome.Conflict(); // the ring has changed since the tokens were chosen
+      if (!node.name().isEmpty() && node.name().equals(other.name()) && others.contains(other)) {
+        return new Outcome.Refused(
+            "node_name "
+                + node.name()
+                + " belongs to the node at "
+                + other.internode()
+                + "; give each node a name of its own");
       }
     }
-    for (Transition transition : transitions) {
-      NodeInfo moving = transition.node();
-      if (moving != null
-          && !moving.hostId().equals(node.hostId())
-          && !Collections.disjoint(moving.tokens(), node.tokens())) {
-        return new Outcome.Conflict();
-      }
-    }
-    return null;
+    // A conflict means that the ring has changed since the tokens were chosen.
+    Set<Long> tokens = new HashSet<>(node.tokens());
+    return others.stream().flatMap(other -> other.tokens().stream()).anyMatch(tokens::contains)
+        ? new Outcome.Conflict()
+        : null;
   }
 
-  /** Starts a transition. */
-  Outcome begin(
-      MetadataChange.BeginTransition change, Collection<KeyspaceMetadata> keyspaces, long epoch) {
-
-    Transition begun = begun(change, epoch);
-    String waits = waitsFor(begun, keyspaces);
-    if (waits != null) {
-      return new Outcome.Refused("another change of ownership is under way: " + waits);
+  /** Adds a node to those that wait for a change of ownership. */
+  Outcome add(MetadataChange.AddNewcomer change) {
+    Newcomer newcomer = change.newcomer();
+    UUID replaced = newcomer.replaced();
+    SortedMap<UUID, NodeInfo> members = members();
+    if (members.containsKey(newcomer.hostId())) {
+      return new Outcome.Unchanged();
     }
-    Outcome rejection = rejection(begun, change.forced(), keyspaces);
+    if (replaced == null ? change.knownMembers() != members.size() : !nodes.containsKey(replaced)) {
+      return new Outcome.Conflict();
+    }
+    if (replaced != null && !replacementsOf(replaced).isEmpty()) {
+      return new Outcome.Refused("another new node replaces node " + replaced + " already");
+    }
+    Outcome rejection = rejection(newcomer.node(), replaced == null ? Set.of() : Set.of(replaced));
     if (rejection != null) {
       return rejection;
     }
-    Ownership before = new Ownership(nodes.values(), keyspaces);
-    if (begun.kind() == Transition.Kind.REMOVE && !change.acceptsLoss()) {
-      String losses = DataLossCheck.of(before, keyspaces, begun.dead());
-      if (!losses.isEmpty()) {
-        return new Outcome.Refused(losses);
-      }
-    }
-    Ownership after = new Ownership(begun.nodesAfter(nodes).values(), keyspaces);
-    Transition first = begun.at(Step.WRITE_BOTH, begun.participants(nodes));
-    List<Transition> more = new ArrayList<>(transitions);
-    more.add(first.receivedBy(Receivers.of(before, after, keyspaces)));
-    return changed(more, epoch);
+    SortedMap<UUID, Newcomer> more = new TreeMap<>(newcomers);
+    more.put(newcomer.hostId(), newcomer);
+    return new Outcome.Changed(with(more));
   }
 
-  private static Transition begun(MetadataChange.BeginTransition change, long epoch) {
-    return new Transition(
-        epoch,
-        change.kind(),
-        change.node(),
-        change.replaced(),
-        change.others(),
-        null,
-        Step.WRITE_BOTH,
-        new TreeSet<>(),
-        new TreeSet<>());
-  }
-
-  /**
-   * Starts to change the replication of a keyspace, whose rows new replicas have to fetch. The
-   * result is unchanged if each range keeps its replicas.
-   *
-   * @param keyspaces all keyspaces, this one with its new replication
-   */
-  Outcome alter(
-      Transition.Alteration alteration, Collection<KeyspaceMetadata> keyspaces, long epoch) {
-
-    Transition begun =
-        new Transition(
-            epoch,
-            Transition.Kind.REPLICATION,
-            null,
-            null,
-            new TreeSet<>(),
-            alteration,
-            Step.WRITE_BOTH,
-            new TreeSet<>(),
-            new TreeSet<>());
-    String waits = waitsFor(begun, keyspaces);
-    if (waits != null) {
-      return new Outcome.Refused(
-          "the replication of keyspace "
-              + alteration.keyspace()
-              + " cannot be changed before another change of ownership has ended: "
-              + waits);
-    }
-    Ownership after = new Ownership(nodes.values(), keyspaces);
-    Ownership before = after.in(keyspaces.stream().map(alteration::undoneIn).toList());
-    boolean hasNodeChanges = transitions.stream().anyMatch(each -> each.node() != null);
-    if (!hasNodeChanges && after.isSameIn(alteration.keyspace(), before)) {
+  /** Removes a newcomer. If its change has begun, the other newcomers of that change wait again. */
+  Outcome drop(UUID hostId, long epoch) {
+    if (!newcomers.containsKey(hostId)) {
       return new Outcome.Unchanged();
     }
-    SortedSet<UUID> receivers = new TreeSet<>();
-    Receivers.fetches(nodes.values(), alteration, keyspaces)
-        .forEach(fetch -> receivers.add(fetch.receiver()));
-    List<Transition> more = new ArrayList<>(transitions);
-    more.add(begun.at(Step.WRITE_BOTH, begun.participants(nodes)).receivedBy(receivers));
-    return changed(more, epoch);
+    Topology dropped = withoutNewcomers(hostId::equals);
+    Transition joining = transitionOf(hostId);
+    return joining == null
+        ? new Outcome.Changed(dropped)
+        : dropped.cancel(joining.number(), true, epoch);
   }
 
-  /** Describes the change that a new one has to wait for; null if it can start. */
-  private @Nullable String waitsFor(Transition begun, Collection<KeyspaceMetadata> keyspaces) {
-    return transitions.isEmpty() ? null : Overlaps.refusal(begun, nodes, transitions, keyspaces);
-  }
-
-  /** Describes the change that a new one has to wait for; null if it can start. */
-  @Nullable String waitsFor(
-      MetadataChange.BeginTransition change, Collection<KeyspaceMetadata> keyspaces) {
-
-    return waitsFor(begun(change, 0), keyspaces);
-  }
-
-  private @Nullable Outcome rejection(
-      Transition begun, boolean forced, Collection<KeyspaceMetadata> keyspaces) {
-    NodeInfo node = Objects.requireNonNull(begun.node());
-    NodeInfo known = nodes.get(node.hostId());
-    boolean isNew = begun.kind() == Transition.Kind.JOIN || begun.kind() == Transition.Kind.REPLACE;
-    if (isNew && known != null) {
-      return new Outcome.Refused("node " + node.hostId() + " is already in the cluster");
-    }
-    if (!isNew && known == null) {
-      return new Outcome.Refused("node " + node.hostId() + " is not in the cluster");
-    }
-    for (UUID other : begun.others()) {
-      if (begun.kind() != Transition.Kind.REMOVE) {
-        return new Outcome.Refused("only a removal can concern several nodes");
-      }
-      if (!nodes.containsKey(other)) {
-        return new Outcome.Refused("node " + other + " is not in the cluster");
-      }
-    }
-    if (begun.kind() == Transition.Kind.MOVE && known != null) {
-      if (known.isWitness() || node.isWitness()) {
-        return new Outcome.Refused("a witness cannot be moved: it owns no ranges");
-      }
-      if (!known.datacenter().equals(node.datacenter())) {
-        return new Outcome.Refused(
-            "a node cannot move to another data centre: let a new node join there");
-      }
-      if (known.samePlacement(node)) {
-        return new Outcome.Refused(
-            "node " + node.hostId() + " already has this rack and these tokens");
-      }
-    }
-    UUID replaced = begun.replaced();
-    if (begun.kind() == Transition.Kind.REPLACE) {
-      NodeInfo dead = replaced == null ? null : nodes.get(replaced);
-      if (dead == null) {
-        return new Outcome.Refused("node " + replaced + " is not in the cluster");
-      }
-      if (!dead.tokens().equals(node.tokens()) || !dead.datacenter().equals(node.datacenter())) {
-        return new Outcome.Conflict();
-      }
-    }
-    if (isNew && node.isWitness()) {
-      return new Outcome.Refused(
-          "a witness needs no transition: it owns no ranges and joins by registration");
-    }
-    boolean leaves =
-        begun.kind() == Transition.Kind.LEAVE || begun.kind() == Transition.Kind.REMOVE;
-    if (leaves) {
-      return forced ? null : tooFew(begun, keyspaces);
-    }
-    return rejection(node, replaced);
-  }
-
-  private @Nullable Outcome tooFew(Transition begun, Collection<KeyspaceMetadata> keyspaces) {
-    SortedSet<UUID> gone = begun.leaving();
-    transitions.forEach(transition -> gone.addAll(transition.leaving()));
-    // Joining nodes do not count, since their transitions may be cancelled.
-    List<NodeInfo> after =
-        nodes.values().stream()
-            .filter(node -> !node.isWitness() && !gone.contains(node.hostId()))
-            .toList();
-    SortedSet<String> datacenters = new TreeSet<>();
-    for (UUID leaving : begun.leaving()) {
-      NodeInfo node = nodes.get(leaving);
-      if (node != null && !node.isWitness()) {
-        datacenters.add(node.datacenter());
-      }
-    }
-    for (KeyspaceMetadata keyspace : keyspaces) {
-      boolean enough =
-          datacenters.isEmpty()
-              || switch (keyspace.replication()) {
-                case Replication.Simple simple -> after.size() >= simple.factor();
-                case Replication.NetworkTopology topology ->
-                    datacenters.stream()
-                        .allMatch(datacenter ->
-                            count(after, datacenter)
-                                >= topology.factors().getOrDefault(datacenter, 0));
-                case Replication.Local local -> true;
-              };
-      if (!enough) {
-        return new Outcome.Refused(
-            "too few nodes would be left for the replicas of keyspace "
-                + keyspace.name()
-                + " ("
-                + keyspace.replication().asMap()
-                + "); "
-                + (begun.kind() == Transition.Kind.REMOVE
-                    ? "force it, and lower its replication afterwards"
-                    : "lower its replication first, or force it"));
-      }
-    }
-    return null;
-  }
-
-  private static long count(List<NodeInfo> nodes, String datacenter) {
-    return nodes.stream().filter(node -> node.datacenter().equals(datacenter)).count();
-  }
-
-  private Outcome changed(List<Transition> next, long epoch) {
-    return new Outcome.Changed(new Topology(nodes, next, epoch, removed));
-  }
-
-  /** Records that a node has applied a step. */
-  Outcome acknowledge(long number, Step step, UUID hostId, long epoch) {
-    Transition now = transition(number);
-    if (now == null || now.step() != step) {
-      return new Outcome.Unchanged();
-    }
-    return advance(now, now.without(hostId, NO_NODE), epoch);
-  }
-
-  private static final UUID NO_NODE = new UUID(0, 0);
-
-  /** Records that a new owner has fetched all its ranges. */
-  Outcome streamed(long number, UUID hostId, long epoch) {
-    Transition now = transition(number);
-    if (now == null || !now.mayStream()) {
-      return new Outcome.Unchanged();
-    }
-    return advance(now, now.without(NO_NODE, hostId), epoch);
-  }
-
-  private Outcome advance(Transition now, Transition next, long epoch) {
-    return next.equals(now) ? new Outcome.Unchanged() : new Outcome.Changed(advanced(next, epoch));
-  }
-
-  /** Updates a transition, and moves it to the next step when all nodes are ready. */
-  private Topology advanced(Transition next, long epoch) {
-    if (!next.awaited().isEmpty()) {
-      return with(next, ownershipEpoch);
-    }
-    if (next.step() == Step.WRITE_BOTH) {
-      return next.receivers().isEmpty()
-          ? with(next.at(Step.READ_NEW, next.participants(nodes)), epoch)
-          : with(next, ownershipEpoch);
-    }
-    return ended(next, epoch);
-  }
-
-  private Topology with(Transition next, long newOwnershipEpoch) {
-    List<Transition> changed = new ArrayList<>(transitions);
-    changed.replaceAll(transition -> transition.number() == next.number() ? next : transition);
-    return new Topology(nodes, changed, newOwnershipEpoch, removed);
-  }
-
-  private List<Transition> without(Transition transition) {
-    return transitions.stream().filter(other -> other.number() != transition.number()).toList();
-  }
-
-  /**
-   * Completes a transition. The other transitions no longer wait for nodes that have left the
-   * cluster: these own no ranges that another change concerns, and their requests are refused.
-   */
-  private Topology ended(Transition transition, long epoch) {
-    SortedMap<UUID, NodeInfo> after = transition.nodesAfter(nodes);
-    SortedSet<UUID> gone = new TreeSet<>(nodes.keySet());
-    gone.removeAll(after.keySet());
-    SortedSet<UUID> allRemoved = new TreeSet<>(removed);
-    allRemoved.addAll(gone);
-    Topology ended = new Topology(after, without(transition), epoch, allRemoved);
-    for (Transition each : without(transition)) {
-      Transition other =
-          ended.transition(each.number()); // may have completed in an earlier iteration
-      Transition fewer = other == null ? null : other.withoutAwaiting(gone);
-      if (fewer != null && !fewer.equals(other)) {
-        ended = ended.advanced(fewer, epoch);
-      }
-    }
-    return ended;
-  }
-
-  /** Ends a transition whose keyspace was dropped. */
-  Topology withoutAlterationOf(String keyspace) {
-    Transition alteration = alterationOf(keyspace);
-    return alteration == null
-        ? this
-        : new Topology(nodes, without(alteration), ownershipEpoch, removed);
+  /** Returns the transition that changes the placement of a node; null if there is none. */
+  @Nullable Transition transitionOf(UUID hostId) {
+    return transitions.stream().filter(each -> each.isOf(hostId)).findFirst().orElse(null);
   }
 
   /** Cancels a transition, which is possible until reads go to the new owners. */
-  Outcome cancel(long number, long epoch) {
+  Outcome cancel(long number, boolean keepsNewcomers, long epoch) {
     Transition now = transition(number);
     if (now == null) {
       return new Outcome.Refused("there is no such change of ownership in progress");
@@ -472,6 +263,72 @@ record Topology(
       return new Outcome.Refused(
           "the new owners already serve reads, so the change can no longer be cancelled");
     }
-    return changed(without(now), epoch);
+    Topology cancelled = without(now).ownedSince(epoch);
+    return new Outcome.Changed(keepsNewcomers ? cancelled : cancelled.withoutNewcomers(now::isOf));
+  }
+
+  /** Returns the topology after a transition is complete. */
+  Topology after(Transition ended, long epoch) {
+    SortedSet<UUID> gone = ended.leaving();
+    SortedSet<UUID> allRemoved = new TreeSet<>(removed);
+    allRemoved.addAll(gone);
+    SortedMap<UUID, Newcomer> waiting = new TreeMap<>(newcomers);
+    waiting.keySet().removeIf(ended::isOf);
+    gone.forEach(hostId -> waiting.keySet().removeAll(replacementsOf(hostId)));
+    return new Topology(
+        ended.nodesAfter(nodes),
+        without(ended).transitions,
+        waiting,
+        missed.withoutNodes(ended.kind() == Transition.Kind.CATCH_UP ? ended.subjects() : gone),
+        epoch,
+        allRemoved);
+  }
+
+  /** Returns the topology after all transitions. */
+  Topology settled() {
+    Topology settled = this;
+    for (Transition transition : transitions) {
+      settled = settled.after(transition, ownershipEpoch);
+    }
+    return settled;
+  }
+
+  /** Returns the topology after a keyspace was dropped. */
+  Topology withoutKeyspace(String keyspace) {
+    Transition alteration = alterationOf(keyspace);
+    return (alteration == null ? this : without(alteration)).with(missed.withoutKeyspace(keyspace));
+  }
+
+  /** Returns this topology with a new fence. */
+  Topology ownedSince(long epoch) {
+    return new Topology(nodes, transitions, newcomers, missed, epoch, removed);
+  }
+
+  /** Adds a transition, or updates it. */
+  Topology with(Transition next) {
+    List<Transition> changed = new ArrayList<>(without(next).transitions);
+    changed.add(next);
+    changed.sort(Comparator.comparingLong(Transition::number));
+    return new Topology(nodes, changed, newcomers, missed, ownershipEpoch, removed);
+  }
+
+  Topology without(Transition transition) {
+    List<Transition> rest =
+        transitions.stream().filter(other -> other.number() != transition.number()).toList();
+    return new Topology(nodes, rest, newcomers, missed, ownershipEpoch, removed);
+  }
+
+  Topology with(MissedRanges changed) {
+    return new Topology(nodes, transitions, newcomers, changed, ownershipEpoch, removed);
+  }
+
+  private Topology with(SortedMap<UUID, Newcomer> changed) {
+    return new Topology(nodes, transitions, changed, missed, ownershipEpoch, removed);
+  }
+
+  private Topology withoutNewcomers(Predicate<UUID> isDropped) {
+    SortedMap<UUID, Newcomer> rest = new TreeMap<>(newcomers);
+    rest.keySet().removeIf(isDropped);
+    return with(rest);
   }
 }

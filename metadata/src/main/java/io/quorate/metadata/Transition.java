@@ -1,11 +1,15 @@
 package io.quorate.metadata;
 
 import java.util.Collections;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,52 +17,62 @@ import org.jspecify.annotations.Nullable;
  * is an epoch of its own, so that the replica sets of any write and any later read overlap:
  *
  * <pre>
- * WRITE_BOTH   requests need their level among the old owners and among the new ones; reads at
- *              ONE go to the old ones. Once all nodes know this step, the new owners fetch the rows
- * READ_NEW     the new owners have all rows. Reads at ONE go to them; all other requests still need both
- * (completed)  once all nodes know that step, the old owners are dropped
+ * WRITE_BOTH   Requests need their level among the old replicas and among the new ones. Reads at
+ *              ONE go to the old ones. When the replicas know this step, the new ones fetch the rows
+ * READ_NEW     The new replicas have all rows. Reads at ONE go to them. Other requests need both
+ * (completed)  When the replicas know that step, the old ones are dropped
  * </pre>
+ *
+ * <p>Only the old and new replicas of the ranges that move acknowledge a step. From then on they
+ * refuse requests that were planned before it. This is the <em>fence</em>: a coordinator that has
+ * missed the step gets no quorum, and catches up.
+ *
+ * <p>A replica that is down is <em>left out</em> if the other replicas are a quorum ({@link
+ * MovingRange#hasQuorums}). Then every quorum contains a replica behind the fence, and {@link
+ * Receivers} finds every write at QUORUM without the absent one. {@link MissedRanges} keeps the
+ * other consistency levels true until the node is back.
  *
  * <p>Several transitions run concurrently if no two concern the same range ({@link Overlaps}).
  *
- * <p>A node that does not know a step yet may coordinate requests under the previous one. This is
- * safe: replicas that know the step refuse them, and the next step waits until all nodes know this
- * one.
- *
  * @param number epoch at which the transition started
- * @param node the node whose placement changes: its future state, or its current one if it leaves;
- *     null if the replication of a keyspace changes
- * @param replaced the dead node that it replaces; only for a replacement
- * @param others further dead nodes to remove; only for a removal
+ * @param nodes the nodes whose placement changes: their future state, or their current one if they
+ *     leave; none if the replication of a keyspace changes
+ * @param dead the nodes that are removed or replaced. Nothing waits for them or fetches from them
  * @param alteration only for a change of replication
  * @param awaited nodes that have not acknowledged the step yet
- * @param receivers new owners that have not fetched all their rows yet
+ * @param receivers nodes that have not fetched all their rows yet
+ * @param absent nodes that were left out
  */
 public record Transition(
     long number,
     Kind kind,
-    @Nullable NodeInfo node,
-    @Nullable UUID replaced,
-    SortedSet<UUID> others,
+    List<NodeInfo> nodes,
+    SortedSet<UUID> dead,
     @Nullable Alteration alteration,
     Step step,
     SortedSet<UUID> awaited,
-    SortedSet<UUID> receivers) {
+    SortedSet<UUID> receivers,
+    SortedSet<UUID> absent) {
+
+  /** The number of nodes that a description names. */
+  private static final int NAMED_NODES = 3;
 
   /** The type of a change. */
   public enum Kind {
-    /** A new node takes over ranges. */
+    /** New nodes take over ranges. */
     JOIN,
     /** A node hands over its ranges, and serves requests until the end. */
     LEAVE,
     /** Dead nodes are removed. */
     REMOVE,
-    /** A new node replaces a dead one. */
+    /** New nodes replace dead ones. */
     REPLACE,
     /** A node gets other tokens, or another rack. */
     MOVE,
     /** A keyspace gets another replication. */
-    REPLICATION
+    REPLICATION,
+    /** A node is back, and moves the rows of its {@link MissedRanges}. */
+    CATCH_UP
   }
 
   /**
@@ -79,129 +93,145 @@ public record Transition(
   }
 
   public Transition {
-    others = Collections.unmodifiableSortedSet(new TreeSet<>(others));
+    nodes = List.copyOf(nodes);
+    dead = Collections.unmodifiableSortedSet(new TreeSet<>(dead));
     awaited = Collections.unmodifiableSortedSet(new TreeSet<>(awaited));
     receivers = Collections.unmodifiableSortedSet(new TreeSet<>(receivers));
+    absent = Collections.unmodifiableSortedSet(new TreeSet<>(absent));
   }
 
-  /** Returns whether a node is the one whose placement changes. */
+  /** Creates a transition at its first step, which waits for no node yet. */
+  Transition(
+      long number,
+      Kind kind,
+      List<NodeInfo> nodes,
+      SortedSet<UUID> dead,
+      @Nullable Alteration alteration) {
+    this(
+        number,
+        kind,
+        nodes,
+        dead,
+        alteration,
+        Step.WRITE_BOTH,
+        new TreeSet<>(),
+        new TreeSet<>(),
+        new TreeSet<>());
+  }
+
+  /** Returns whether a node is one of those whose placement changes. */
   public boolean isOf(UUID hostId) {
-    return node != null && node.hostId().equals(hostId);
+    return nodes.stream().anyMatch(node -> node.hostId().equals(hostId));
+  }
+
+  /** Returns whether the change adds nodes to the cluster. */
+  public boolean addsNodes() {
+    return kind == Kind.JOIN || kind == Kind.REPLACE;
+  }
+
+  /** Returns whether a node is neither dead nor left out. */
+  public boolean takesPart(UUID hostId) {
+    return !dead.contains(hostId) && !absent.contains(hostId);
   }
 
   /** Describes the change, for example {@code LEAVE of 10.0.0.4:7000}. */
   public String describe() {
+    if (alteration != null) {
+      return kind + " of keyspace " + alteration.keyspace();
+    }
     return kind
         + " of "
-        + (alteration != null
-            ? "keyspace " + alteration.keyspace()
-            : node == null ? "nothing" : node.internode().toString());
+        + nodes.stream()
+            .limit(NAMED_NODES)
+            .map(node -> node.internode().toString())
+            .collect(Collectors.joining(", "))
+        + (nodes.size() > NAMED_NODES ? " and " + (nodes.size() - NAMED_NODES) + " more" : "");
   }
 
-  /** Returns the dead nodes that are removed. Nothing waits for them or fetches from them. */
-  public SortedSet<UUID> dead() {
-    SortedSet<UUID> dead = new TreeSet<>(others);
-    if (kind == Kind.REMOVE && node != null) {
-      dead.add(node.hostId());
-    } else if (replaced != null) {
-      dead.add(replaced);
-    }
-    return dead;
+  /** Names the change, for example {@code change 7 (LEAVE of 10.0.0.4:7000)}. */
+  public String name() {
+    return "change " + number + " (" + describe() + ")";
   }
 
   /** Returns the nodes that the change concerns. */
   SortedSet<UUID> subjects() {
-    SortedSet<UUID> subjects = dead();
-    if (node != null) {
-      subjects.add(node.hostId());
-    }
+    SortedSet<UUID> subjects = new TreeSet<>(dead);
+    nodes.forEach(node -> subjects.add(node.hostId()));
     return subjects;
   }
 
   /** Returns the nodes that will have left the cluster when the change is complete. */
   public SortedSet<UUID> leaving() {
-    SortedSet<UUID> leaving = dead();
-    if (kind == Kind.LEAVE && node != null) {
-      leaving.add(node.hostId());
-    }
-    return leaving;
+    return kind == Kind.LEAVE ? subjects() : dead;
   }
 
   /** Returns the members of the cluster after the change. */
-  SortedMap<UUID, NodeInfo> nodesAfter(SortedMap<UUID, NodeInfo> nodes) {
-    SortedMap<UUID, NodeInfo> after = new TreeMap<>(nodes);
+  SortedMap<UUID, NodeInfo> nodesAfter(SortedMap<UUID, NodeInfo> before) {
+    SortedMap<UUID, NodeInfo> after = new TreeMap<>(before);
     after.keySet().removeAll(leaving());
-    NodeInfo moving = node;
-    if (moving == null) {
-      return after;
-    }
-    switch (kind) {
-      case JOIN, REPLACE -> after.put(moving.hostId(), moving);
-      // Its address may have changed meanwhile.
-      case MOVE ->
-          after.computeIfPresent(
-              moving.hostId(), (id, now) -> now.movedTo(moving.rack(), moving.tokens()));
-      case LEAVE, REMOVE, REPLICATION -> {}
+    for (NodeInfo node : nodes) {
+      if (addsNodes()) {
+        after.put(node.hostId(), node);
+      } else if (kind == Kind.MOVE) {
+        // Its address may have changed meanwhile.
+        after.computeIfPresent(node.hostId(), (id, now) -> now.movedTo(node.rack(), node.tokens()));
+      }
     }
     return after;
   }
 
-  /**
-   * Returns the old and new nodes that have to acknowledge each step. Witnesses coordinate no
-   * requests.
-   */
-  SortedSet<UUID> participants(SortedMap<UUID, NodeInfo> nodes) {
-    SortedSet<UUID> all = new TreeSet<>();
-    nodes.forEach((hostId, other) -> {
-      if (!other.isWitness()) {
-        all.add(hostId);
-      }
-    });
-    if (node != null) {
-      all.add(node.hostId());
-    }
-    all.removeAll(dead());
-    return all;
+  /** Returns this transition at the beginning of a step. */
+  Transition at(Step next, List<MovingRange> moving) {
+    NavigableSet<UUID> participants = new TreeSet<>(subjects());
+    moving.stream().flatMap(MovingRange::hostIds).forEach(participants::add);
+    participants.removeIf(hostId -> !takesPart(hostId));
+    return with(next, participants, receivers, absent);
   }
 
-  /**
-   * Returns whether the new owners may fetch: all nodes that coordinate requests already write to
-   * them.
-   */
+  /** Returns whether the receivers may fetch: no write can miss them and reach its level. */
   public boolean mayStream() {
     return step == Step.WRITE_BOTH && awaited.isEmpty();
   }
 
-  /** Returns whether some nodes may not know the new owners yet. */
+  /** Returns whether some replicas may not know the new owners yet. */
   public boolean isBeingAnnounced() {
     return step == Step.WRITE_BOTH && !awaited.isEmpty();
   }
 
-  Transition without(UUID known, UUID done) {
-    SortedSet<UUID> stillAwaited = new TreeSet<>(awaited);
-    stillAwaited.remove(known);
-    SortedSet<UUID> stillReceiving = new TreeSet<>(receivers);
-    stillReceiving.remove(done);
-    return with(step, stillAwaited, stillReceiving);
+  Transition awaiting(SortedSet<UUID> hostIds) {
+    return with(step, hostIds, receivers, absent);
   }
 
-  /** Returns this transition without waiting for nodes that have left the cluster. */
-  Transition withoutAwaiting(SortedSet<UUID> gone) {
-    SortedSet<UUID> stillAwaited = new TreeSet<>(awaited);
-    stillAwaited.removeAll(gone);
-    return at(step, stillAwaited);
+  Transition acknowledgedBy(Set<UUID> hostIds) {
+    return with(step, without(awaited, hostIds), receivers, absent);
   }
 
-  Transition receivedBy(SortedSet<UUID> newOwners) {
-    return with(step, awaited, newOwners);
+  Transition fetchedBy(UUID hostId) {
+    return receivedBy(without(receivers, Set.of(hostId)));
   }
 
-  Transition at(Step next, SortedSet<UUID> nowAwaited) {
-    return with(next, nowAwaited, receivers);
+  Transition receivedBy(SortedSet<UUID> fetching) {
+    return with(step, awaited, fetching, absent);
   }
 
-  private Transition with(Step next, SortedSet<UUID> nowAwaited, SortedSet<UUID> nowReceiving) {
+  Transition leavingOut(UUID hostId) {
+    SortedSet<UUID> more = new TreeSet<>(absent);
+    more.add(hostId);
+    return with(step, without(awaited, more), without(receivers, more), more);
+  }
+
+  private static SortedSet<UUID> without(SortedSet<UUID> some, Set<UUID> others) {
+    SortedSet<UUID> rest = new TreeSet<>(some);
+    rest.removeAll(others);
+    return rest;
+  }
+
+  private Transition with(
+      Step next,
+      SortedSet<UUID> nowAwaited,
+      SortedSet<UUID> nowReceiving,
+      SortedSet<UUID> nowAbsent) {
     return new Transition(
-        number, kind, node, replaced, others, alteration, next, nowAwaited, nowReceiving);
+        number, kind, nodes, dead, alteration, next, nowAwaited, nowReceiving, nowAbsent);
   }
 }

@@ -33,9 +33,12 @@
  *   <li>{@link io.quorate.metadata.TokenRing}: the ranges, and the replicas that follow from a
  *       {@link io.quorate.metadata.Replication}. {@code Ownership}: the replicas of each keyspace,
  *       computed in advance.
- *   <li>{@link io.quorate.metadata.Transition}: a change of ownership, in steps. {@code Overlaps}
- *       decides which changes may run at the same time, and {@code Receivers} which ranges are
- *       fetched, and from which nodes.
+ *   <li>{@link io.quorate.metadata.Transition}: a change of ownership, in steps. {@code
+ *       TransitionRules} begins it and takes its steps. {@code Overlaps} decides which changes may
+ *       run at the same time. {@code MovingRange} says whether a range has its quorums, and {@code
+ *       Receivers} which nodes fetch it from which others.
+ *   <li>{@link io.quorate.metadata.Newcomer}: a new node that has not joined yet. {@link
+ *       io.quorate.metadata.MissedRanges}: the ranges that moved while a replica was down.
  *   <li>{@code TokenAllocation}: chooses the tokens of a new node, so that {@code ReplicaShares}
  *       are even.
  *   <li>{@code DataLossCheck}: finds the rows that may be lost with dead nodes.

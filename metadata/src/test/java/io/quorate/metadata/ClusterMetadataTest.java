@@ -20,6 +20,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
@@ -68,20 +69,19 @@ class ClusterMetadataTest {
             new MetadataChange.AlterType(ADDRESS, longer),
             new MetadataChange.DropType("ks", "address", false),
             new MetadataChange.RegisterNode(feature(node(1, "dc1", "r1", 5, -7), "f", "g")),
-            new MetadataChange.BeginTransition(
-                Transition.Kind.REPLACE, node(1, "dc1", "r1", 5), new UUID(3, 4), true),
-            new MetadataChange.BeginTransition(
-                Transition.Kind.JOIN, node(1, "dc1", "r1", 5), null, false),
-            new MetadataChange.BeginTransition(
-                Transition.Kind.REMOVE,
-                node(1, "dc1", "r1", 5),
-                null,
-                new TreeSet<>(List.of(new UUID(3, 4), new UUID(0, 2))),
-                false,
-                true),
+            MetadataChange.BeginTransition.of(
+                List.of(new Newcomer(node(1, "dc1", "r1", 5), new UUID(3, 4), true))),
+            MetadataChange.BeginTransition.of(Transition.Kind.JOIN, node(1, "dc1", "r1", 5), false),
+            MetadataChange.BeginTransition.removal(
+                List.of(node(1, "dc1", "r1", 5), node(2, "dc1", "r1", 6)), false, true),
+            new MetadataChange.AddNewcomer(
+                new Newcomer(node(1, "dc1", "r1", 5), new UUID(3, 4), true), 3),
+            new MetadataChange.AddNewcomer(new Newcomer(node(1, "dc1", "r1", 5), null, false), 3),
+            new MetadataChange.DropNewcomer(new UUID(3, 4)),
+            new MetadataChange.LeaveOutOfTransition(7, new UUID(3, 4)),
             new MetadataChange.AcknowledgeStep(7, Transition.Step.READ_NEW, new UUID(3, 4)),
-            new MetadataChange.FinishStreaming(7, new UUID(3, 4)),
-            new MetadataChange.CancelTransition(7),
+            new MetadataChange.FinishStreaming(7, new UUID(3, 4), 0),
+            new MetadataChange.CancelTransition(7, false),
             new MetadataChange.EnableFeature("f"));
     for (MetadataChange change : changes) {
       byte[] bytes = MetadataCodec.encode(change);
@@ -257,7 +257,7 @@ class ClusterMetadataTest {
             new MetadataChange.RegisterNode(node(3, "dc0", "r2", 100, -100)),
             new MetadataChange.CreateType(ADDRESS, false),
             new MetadataChange.CreateTable(TABLE, false),
-            new MetadataChange.BeginTransition(Transition.Kind.JOIN, joining, null, false),
+            MetadataChange.BeginTransition.of(Transition.Kind.JOIN, joining, false),
             new MetadataChange.CreateKeyspace(
                 new KeyspaceMetadata("other", over, true, SyncMode.BATCH), false),
             new MetadataChange.DropKeyspace("other", false),
@@ -320,7 +320,8 @@ class ClusterMetadataTest {
         node.rack(),
         node.releaseVersion(),
         node.tokens(),
-        new TreeSet<>(List.of(features)));
+        new TreeSet<>(List.of(features)),
+        "pod-" + node.internode().host());
   }
 
   /** If this breaks, a node receives data that its build cannot read. */
@@ -343,8 +344,8 @@ class ClusterMetadataTest {
                 "the build of n3:1 is too old for this cluster: it does not support f"));
     assertThat(
             metadata.apply(
-                new MetadataChange.BeginTransition(
-                    Transition.Kind.JOIN, node(3, "dc", "r", 3), null, false)))
+                MetadataChange.BeginTransition.of(
+                    Transition.Kind.JOIN, node(3, "dc", "r", 3), false)))
         .isInstanceOf(ChangeOutcome.Invalid.class);
     NodeInfo upgraded = feature(node(2, "dc", "r", 2), "f", "g");
     metadata = applied(metadata, new MetadataChange.RegisterNode(upgraded));
@@ -369,8 +370,7 @@ class ClusterMetadataTest {
 
     NodeInfo data = node(1, "dc", "r1", 5);
     ClusterMetadata joining =
-        applied(
-            metadata, new MetadataChange.BeginTransition(Transition.Kind.JOIN, data, null, false));
+        applied(metadata, MetadataChange.BeginTransition.of(Transition.Kind.JOIN, data, false));
     assertThat(joining.transitions().getFirst().awaited())
         .as("nobody waits for the witness")
         .containsExactly(data.hostId());
@@ -381,10 +381,8 @@ class ClusterMetadataTest {
         .isInstanceOf(ChangeOutcome.Invalid.class);
     // A witness can leave, regardless of the replication of keyspaces.
     ClusterMetadata leaving =
-        applied(
-            metadata,
-            new MetadataChange.BeginTransition(Transition.Kind.REMOVE, witness, null, false));
-    assertThat(leaving.fetches(leaving.transitions().getFirst())).isEmpty();
+        applied(metadata, MetadataChange.BeginTransition.removal(List.of(witness), false, false));
+    assertThat(leaving.settled().isRemoved(witness.hostId())).isTrue();
   }
 
   /** If this breaks, truncated rows return, or new rows are removed. */
@@ -471,13 +469,8 @@ class ClusterMetadataTest {
 
   private static MetadataChange.BeginTransition removal(
       NodeInfo gone, boolean acceptsLoss, NodeInfo... others) {
-    return new MetadataChange.BeginTransition(
-        Transition.Kind.REMOVE,
-        gone,
-        null,
-        new TreeSet<>(Arrays.stream(others).map(NodeInfo::hostId).toList()),
-        false,
-        acceptsLoss);
+    return MetadataChange.BeginTransition.removal(
+        Stream.concat(Stream.of(gone), Arrays.stream(others)).toList(), false, acceptsLoss);
   }
 
   /** If this breaks, rows without a remaining replica are lost without a warning. */

@@ -110,7 +110,7 @@ class HeldRangesTest {
   }
 
   private void beginJoin(List<Long> tokens) {
-    change(new BeginTransition(Transition.Kind.JOIN, newNode(tokens), null, false));
+    change(BeginTransition.of(Transition.Kind.JOIN, newNode(tokens), false));
   }
 
   private void completeTransition() {
@@ -118,7 +118,7 @@ class HeldRangesTest {
       Transition now = metadata.transitions().getFirst();
       change(
           now.awaited().isEmpty()
-              ? new FinishStreaming(now.number(), now.receivers().first())
+              ? new FinishStreaming(now.number(), now.receivers().first(), 0)
               : new AcknowledgeStep(now.number(), now.step(), now.awaited().first()));
     }
   }
@@ -182,7 +182,7 @@ class HeldRangesTest {
     round(3);
     round(3);
     beginRound(3);
-    change(new BeginTransition(Transition.Kind.REMOVE, metadata.node(new UUID(0, 3)), null, false));
+    change(BeginTransition.removal(List.of(metadata.node(new UUID(0, 3))), false, false));
     completeTransition();
     closeRound();
     endRound();
@@ -198,7 +198,7 @@ class HeldRangesTest {
   void aRoundDoesNotWaitForANodeThatHasLeft() {
     startSixNodes();
     beginRound();
-    change(new BeginTransition(Transition.Kind.LEAVE, metadata.node(new UUID(0, 3)), null, false));
+    change(BeginTransition.of(Transition.Kind.LEAVE, metadata.node(new UUID(0, 3)), false));
     completeTransition();
     assertThat(rounds().newest().awaited()).hasSize(5);
     assertThat(rounds().unreported()).isEqualTo(2);

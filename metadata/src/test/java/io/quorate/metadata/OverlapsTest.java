@@ -62,10 +62,23 @@ class OverlapsTest {
   }
 
   private static MetadataChange.BeginTransition begin(Kind kind, NodeInfo node) {
-    return new MetadataChange.BeginTransition(kind, node, null, false);
+    return kind == Kind.REMOVE
+        ? MetadataChange.BeginTransition.removal(List.of(node), false, false)
+        : MetadataChange.BeginTransition.of(kind, node, false);
   }
 
   private static ClusterMetadata cluster(List<NodeInfo> nodes, KeyspaceMetadata... keyspaces) {
+    ClusterMetadata metadata = withoutTables(nodes, keyspaces);
+    for (KeyspaceMetadata keyspace : keyspaces) {
+      // Only keyspaces with tables have rows to move.
+      TableMetadata table = table(keyspace.name(), new UUID(1, metadata.epoch()));
+      metadata = applied(metadata, new MetadataChange.CreateTable(table, false));
+    }
+    return metadata;
+  }
+
+  private static ClusterMetadata withoutTables(
+      List<NodeInfo> nodes, KeyspaceMetadata... keyspaces) {
     ClusterMetadata metadata = ClusterMetadata.EMPTY;
     for (NodeInfo node : nodes) {
       metadata = applied(metadata, new MetadataChange.RegisterNode(node));
@@ -107,7 +120,7 @@ class OverlapsTest {
     now.transitions().forEach(each -> dead.addAll(each.dead()));
     if (transition.mayStream()) {
       for (UUID receiver : transition.receivers()) {
-        now = applied(now, new MetadataChange.FinishStreaming(number, receiver));
+        now = applied(now, new MetadataChange.FinishStreaming(number, receiver, 0));
       }
       return now;
     }
@@ -131,7 +144,7 @@ class OverlapsTest {
     assertThat(withTruncation(metadata).transitions()).isEqualTo(metadata.transitions());
 
     long later = metadata.transitions().getLast().number();
-    ClusterMetadata one = applied(metadata, new MetadataChange.CancelTransition(later));
+    ClusterMetadata one = applied(metadata, new MetadataChange.CancelTransition(later, false));
     assertThat(one.transitions()).containsExactly(metadata.transitions().getFirst());
     assertThat(withTruncation(one).transitions()).isEqualTo(one.transitions());
     ClusterMetadata ended = toTheEnd(metadata);
@@ -192,7 +205,7 @@ class OverlapsTest {
   @Test
   void eachKeyspaceGetsItsReplicationInStepsOfItsOwn() {
     List<NodeInfo> nodes = twoDatacenters();
-    ClusterMetadata metadata = cluster(nodes, FIRST, SECOND);
+    ClusterMetadata metadata = withoutTables(nodes, FIRST, SECOND);
     metadata = applied(metadata, alter(FIRST, 2));
     assertThat(metadata.isChanging()).as("there are no rows yet").isFalse();
     for (KeyspaceMetadata keyspace : List.of(FIRST, SECOND)) {
@@ -220,7 +233,7 @@ class OverlapsTest {
     // The old replication again, by a second statement or by 'nodetool cluster cancel'.
     long number = metadata.transitions().getFirst().number();
     for (MetadataChange undo :
-        List.of(alter(FIRST, 2), new MetadataChange.CancelTransition(number))) {
+        List.of(alter(FIRST, 2), new MetadataChange.CancelTransition(number, false))) {
       ClusterMetadata undone = applied(metadata, undo);
       assertThat(undone.isMoving("first")).isFalse();
       assertThat(undone.keyspace("first")).isEqualTo(before.keyspace("first"));
@@ -234,35 +247,17 @@ class OverlapsTest {
     assertThat(ended.replicas("second", 0)).hasSize(1);
   }
 
-  /** Otherwise each removal would wait forever for the dead node of the other one. */
+  /** If this breaks, a dead node blocks changes of ranges that it has nothing to do with. */
   @Test
-  void twoRemovalsAreMergedIntoOne() {
+  void onlyTheReplicasOfMovingRangesAreAwaited() {
     List<NodeInfo> nodes = twoDatacenters();
     ClusterMetadata metadata = cluster(nodes, FIRST, SECOND);
     metadata = applied(metadata, begin(Kind.REMOVE, nodes.get(0)));
-    assertThat(refusal(metadata, begin(Kind.REMOVE, nodes.get(1)))).contains("remove all of them");
-  }
-
-  /** If this breaks, a removed node blocks other changes forever. */
-  @Test
-  void removedNodesAreNotAwaited() {
-    List<NodeInfo> nodes = twoDatacenters();
-    ClusterMetadata metadata = cluster(nodes, FIRST, SECOND);
-    metadata = applied(metadata, begin(Kind.LEAVE, nodes.get(0)));
-    long leaving = metadata.transitions().getFirst().number();
     metadata = applied(metadata, begin(Kind.REMOVE, nodes.get(1)));
-    long removal = metadata.transitions().getLast().number();
-    for (int step = 0; step < 3; step++) {
-      metadata = further(metadata, leaving);
-    }
-    assertThat(metadata.transition(leaving)).isNotNull();
-    assertThat(metadata.transitions().getFirst().awaited()).containsExactly(new UUID(0, 1));
-    for (int step = 0; step < 3; step++) {
-      metadata = further(metadata, removal);
-    }
-    assertThat(metadata.removed()).containsExactly(new UUID(0, 1));
-    assertThat(metadata.transitions().getFirst().awaited()).doesNotContain(new UUID(0, 1));
-    assertThat(toTheEnd(metadata).isChanging()).isFalse();
+    assertThat(metadata.transitions().getFirst().awaited())
+        .isNotEmpty()
+        .doesNotContain(nodes.get(1).hostId());
+    assertThat(toTheEnd(metadata).removed()).hasSize(2);
   }
 
   @Test
@@ -330,7 +325,7 @@ class OverlapsTest {
           boolean cancels = random.nextInt(6) == 0 && one.step() == Step.WRITE_BOTH;
           take(
               cancels
-                  ? applied(now, new MetadataChange.CancelTransition(one.number()))
+                  ? applied(now, new MetadataChange.CancelTransition(one.number(), false))
                   : further(now, one.number()));
         }
       }
@@ -359,17 +354,16 @@ class OverlapsTest {
           switch (random.nextInt(5)) {
             case 0 -> OverlapsTest.begin(Kind.JOIN, randomNode(nextNode++, datacenter));
             case 1 -> OverlapsTest.begin(Kind.LEAVE, one);
-            case 2 ->
-                new MetadataChange.BeginTransition(
-                    Kind.REMOVE, one, null, new TreeSet<>(), false, true);
+            case 2 -> MetadataChange.BeginTransition.removal(List.of(one), false, true);
             case 3 -> {
               NodeInfo other = randomNode(nextNode, datacenter);
               yield OverlapsTest.begin(Kind.MOVE, one.movedTo(other.rack(), other.tokens()));
             }
             default -> {
               NodeInfo young = node(nextNode++, one.datacenter(), one.rack());
-              yield new MetadataChange.BeginTransition(
-                  Kind.REPLACE, young.movedTo(one.rack(), one.tokens()), one.hostId(), false);
+              yield MetadataChange.BeginTransition.of(
+                  List.of(
+                      new Newcomer(young.movedTo(one.rack(), one.tokens()), one.hostId(), true)));
             }
           };
       if (obeysTheRule) {
@@ -397,7 +391,13 @@ class OverlapsTest {
           epoch,
           now.schemaEpoch(),
           keyspaces,
-          new Topology(topology.nodes(), transitions, epoch, topology.removed()),
+          new Topology(
+              topology.nodes(),
+              transitions,
+              topology.newcomers(),
+              topology.missed(),
+              epoch,
+              topology.removed()),
           now.features(),
           now.repairRounds(),
           now.roles(),
@@ -415,16 +415,21 @@ class OverlapsTest {
           ends.addAll(node.tokens());
         }
         for (Transition transition : metadata.transitions()) {
-          if (transition.node() != null) {
-            ends.addAll(transition.node().tokens());
-          }
+          transition.nodes().forEach(node -> ends.addAll(node.tokens()));
         }
       }
+      // One epoch can cancel a change and begin another. Both need the old replicas.
+      boolean givesWay =
+          next.transition(next.epoch()) != null
+              && next.transitions().size() <= now.transitions().size();
       for (KeyspaceMetadata keyspace : next.keyspaces()) {
         for (long end : ends) {
           List<SortedSet<UUID>> before = sets(now, keyspace.name(), end);
           List<SortedSet<UUID>> after = sets(next, keyspace.name(), end);
-          if (!before.containsAll(after) && !after.containsAll(before)) {
+          boolean keepsOld =
+              givesWay
+                  && now.replicas(keyspace.name(), end).equals(next.replicas(keyspace.name(), end));
+          if (!before.containsAll(after) && !after.containsAll(before) && !keepsOld) {
             broken = before + " before, " + after + " after, of " + next.transitions();
           }
         }

@@ -66,6 +66,7 @@ import io.quorate.node.monitor.StorageWatch;
 import io.quorate.node.monitor.Tasks;
 import io.quorate.node.ownership.Cleanup;
 import io.quorate.node.ownership.Joining;
+import io.quorate.node.ownership.OwnershipLeader;
 import io.quorate.node.ownership.Rebuild;
 import io.quorate.node.ownership.StreamingFactory;
 import io.quorate.node.ownership.Transitions;
@@ -187,7 +188,8 @@ final class Assembly {
             config.rack(),
             ReleaseVersion.COMPATIBLE,
             List.of(),
-            features);
+            features,
+            config.nodeName());
     RaftMetadataRing ring = new RaftMetadataRing(environment, shard, preparation());
     this.ring = ring;
     ring.onMetadata(settings::metadataChanged);
@@ -313,6 +315,13 @@ final class Assembly {
         Stream.of(
                 logins,
                 transitions,
+                new OwnershipLeader(
+                    environment.clock(),
+                    shard,
+                    ring,
+                    raft,
+                    membership,
+                    () -> settings.current().ownershipPolicy()),
                 new MetadataVoters(environment, shard, ring, raft, config.voterPolicy()),
                 new FeatureSwitch(environment, shard, ring, raft, self.features()))
             .filter(Objects::nonNull)

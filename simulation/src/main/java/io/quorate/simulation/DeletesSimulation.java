@@ -172,7 +172,7 @@ public final class DeletesSimulation {
     });
     metadataClient = new Registers(cluster, new History());
     imports = new SnapshotImports(cluster, story);
-    operator = new Operator(cluster, new MetadataChecker(cluster), 3, 1, story);
+    operator = new Operator(cluster, 3, 1, true, story);
     conditional = new ConditionalRegisters(cluster);
     TableOptions usual = hasLazyNode ? SmallRows.compactedOnRequest() : TableOptions.DEFAULT;
     TimesToLive ttls =
@@ -542,7 +542,7 @@ public final class DeletesSimulation {
     stallSometimes();
     metadataClient.attempt(
         via,
-        new MetadataChange.BeginTransition(Transition.Kind.MOVE, moved, null, false),
+        MetadataChange.BeginTransition.of(Transition.Kind.MOVE, moved, false),
         outcome -> moves += outcome == History.Outcome.OK ? 1 : 0);
   }
 

@@ -1,22 +1,25 @@
 package io.quorate.simulation;
 
+import io.quorate.coordinator.RingCoordinator;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.KeyspaceMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.Replication;
+import io.quorate.metadata.Transition;
 import io.quorate.node.RunningNode;
-import io.quorate.node.state.NodeState;
 import io.quorate.raft.PeerId;
 import io.quorate.raft.RaftCore;
 import io.quorate.raft.RaftNode;
 import io.quorate.raft.SafetyChecker;
 import io.quorate.raft.StateHash;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -33,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>The replicas of a row are in as many racks as possible.
  *   <li>A step of an ownership change adds a second set of replicas to a range, or removes one. It
  *       never replaces one set by another ({@link OwnershipSteps}).
- *   <li>No node serves requests with owners that are two steps old.
+ *   <li>When reads move to new replicas, no quorum of the old ones has missed the change.
  * </ul>
  */
 final class MetadataChecker {
@@ -44,6 +47,7 @@ final class MetadataChecker {
   private final Map<SimulatedHost, Seen> seen = new LinkedHashMap<>();
 
   private final OwnershipSteps steps = new OwnershipSteps();
+  private final SortedMap<String, Set<Long>> changes = new TreeMap<>();
   private int snapshotsTaken;
   private int snapshotsInstalled;
 
@@ -93,7 +97,6 @@ final class MetadataChecker {
       before.published = published;
       checkOwners(host, published);
     }
-    checkFence(host, node);
   }
 
   private void countSnapshot(Seen before, long index) {
@@ -107,9 +110,11 @@ final class MetadataChecker {
     }
   }
 
-  /** Records that an ownership change does not wait for a dead node any more. */
-  void skip(long change, UUID hostId) {
-    steps.skip(change, hostId);
+  /** The number of changes that left out a node, that moved several, and that were catch-ups. */
+  SortedMap<String, Integer> changes() {
+    SortedMap<String, Integer> counts = new TreeMap<>();
+    changes.forEach((kind, numbers) -> counts.put(kind, numbers.size()));
+    return counts;
   }
 
   /** The number of metadata snapshots that nodes have taken themselves. */
@@ -141,16 +146,35 @@ final class MetadataChecker {
     if (other == null && !metadata.isChanging()) {
       checkRacks(metadata);
     }
-    long floor = steps.floor();
-    steps.take(metadata);
-    if (steps.floor() > floor) {
-      for (SimulatedHost any : cluster.hosts()) {
-        RunningNode node = cluster.process(any);
-        if (node != null) {
-          checkFence(any, node);
-        }
+    steps.take(metadata, this::serving);
+    for (Transition transition : metadata.transitions()) {
+      if (transition.step() == Transition.Step.READ_NEW) {
+        count("LEFT_OUT", transition, !transition.absent().isEmpty());
+        count(
+            "LEFT_WHILE_DOWN",
+            transition,
+            !Collections.disjoint(transition.absent(), transition.leaving()));
+        count("CATCH_UP", transition, transition.kind() == Transition.Kind.CATCH_UP);
+        count(transition.kind() + "_SEVERAL", transition, transition.nodes().size() > 1);
       }
     }
+  }
+
+  private void count(String what, Transition transition, boolean counts) {
+    if (counts) {
+      changes.computeIfAbsent(what, added -> new TreeSet<>()).add(transition.number());
+    }
+  }
+
+  private Map<UUID, ClusterMetadata> serving() {
+    Map<UUID, ClusterMetadata> serving = new TreeMap<>();
+    for (SimulatedHost host : cluster.hosts()) {
+      if (cluster.serves(host)) {
+        RingCoordinator coordinator = cluster.node(host).coordinator();
+        serving.put(coordinator.localHostId(), coordinator.metadata());
+      }
+    }
+    return serving;
   }
 
   /** Checks that the replicas of each row are in as many racks as possible. */
@@ -189,37 +213,5 @@ final class MetadataChecker {
       }
     }
     return hash;
-  }
-
-  private void checkFence(SimulatedHost host, RunningNode node) {
-    if (node.state() != NodeState.NORMAL || cluster.isWitness(host)) {
-      return; // a witness has no rows and coordinates no requests, so no change waits for it
-    }
-    UUID hostId = node.coordinator().localHostId();
-    long own = node.coordinator().metadata().ownershipEpoch();
-    if (own >= steps.floor() || own >= steps.floorOf(hostId) || isExcused(hostId)) {
-      return;
-    }
-    throw new SafetyChecker.Violation(
-        host.name()
-            + " serves requests with the owners of epoch "
-            + own
-            + ", but all nodes should have reached epoch "
-            + steps.floorOf(hostId));
-  }
-
-  /** Returns whether a node is or was removed as dead, so that no change waits for it. */
-  private boolean isExcused(UUID hostId) {
-    for (Seen other : seen.values()) {
-      ClusterMetadata metadata = other.published;
-      if (metadata != null) {
-        boolean isTakenOut =
-            metadata.transitions().stream().anyMatch(each -> each.dead().contains(hostId));
-        if (isTakenOut || metadata.isRemoved(hostId)) {
-          return true;
-        }
-      }
-    }
-    return false;
   }
 }

@@ -26,16 +26,17 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Simulates the operator of a cluster. It lets nodes join, leave and move. It kills nodes for good,
- * also several at once or during another change, and removes or replaces them. It cancels some
- * changes, and transfers the leadership of the metadata ring.
+ * also several at once or during another change, and removes or replaces them. It keeps some nodes
+ * down for long. It cancels some changes, and transfers the leadership of the metadata ring.
  *
  * <p>Every half second it reads the metadata of a node that is up to date, and continues its plans.
  * Lost answers therefore do not matter. Several plans exist at the same time, and the cluster
- * decides which changes can run together. All dead nodes are removed by one change.
+ * decides which changes can run together. All nodes that it removes go in one change.
  *
  * <p>It never kills nodes if the metadata say that acknowledged rows could be lost. The checks at
  * the end of a run thereby verify that rule, too.
@@ -44,13 +45,13 @@ final class Operator {
   private static final long LOOK_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(4);
   private static final int MAX_NODES = 9;
-  private static final int MAX_DEAD = 3;
+  private static final int MAX_TOGETHER = 3;
   private static final int MAX_PLANS = 3;
 
   private final SimulatedCluster cluster;
   private final SimulatedWorld world;
   private final Randomness random;
-  private final MetadataChecker watch;
+  private final boolean kills;
   private final Story story;
   private final int minNodes;
   private final int racks;
@@ -59,6 +60,9 @@ final class Operator {
 
   /** The names of hosts whose nodes were removed from the cluster. */
   private final TreeSet<String> removed = new TreeSet<>();
+
+  /** The hosts that are kept down for a while. */
+  private final List<SimulatedHost> resting = new ArrayList<>();
 
   private final List<Plan> plans = new ArrayList<>();
 
@@ -118,10 +122,11 @@ final class Operator {
    *
    * @param minNodes the smallest size of the cluster, at least the number of replicas
    * @param racks the number of racks for nodes that join or move
+   * @param kills whether nodes die for good
    */
-  Operator(SimulatedCluster cluster, MetadataChecker watch, int minNodes, int racks, Story story) {
+  Operator(SimulatedCluster cluster, int minNodes, int racks, boolean kills, Story story) {
     this.cluster = cluster;
-    this.watch = watch;
+    this.kills = kills;
     this.minNodes = minNodes;
     this.racks = racks;
     this.world = cluster.world();
@@ -139,7 +144,10 @@ final class Operator {
   /** Returns whether a host that is down will be restarted. */
   boolean isWanted(SimulatedHost host) {
     boolean isDead = plans.stream().anyMatch(plan -> plan.isOfDead() && plan.hosts.contains(host));
-    return cluster.hosts().contains(host) && !isDead && !removed.contains(host.name());
+    return cluster.hosts().contains(host)
+        && !isDead
+        && !resting.contains(host)
+        && !removed.contains(host.name());
   }
 
   void begin() {
@@ -158,6 +166,7 @@ final class Operator {
   /** Makes no new plans. The existing ones are completed. */
   void end() {
     ended = true;
+    List.copyOf(resting).forEach(this::wake);
   }
 
   /** Returns whether all plans and changes are complete, as far as one node knows. */
@@ -166,7 +175,10 @@ final class Operator {
     return plans.isEmpty()
         && cluster.hosts().stream().noneMatch(host -> removed.contains(host.name()))
         && via != null
-        && !metadata(via).isChanging();
+        && resting.isEmpty()
+        && !metadata(via).isChanging()
+        && metadata(via).newcomers().isEmpty()
+        && metadata(via).missed().isEmpty();
   }
 
   private void look() {
@@ -187,20 +199,43 @@ final class Operator {
     for (Transition transition : metadata.transitions()) {
       boolean hasNoPlan = plans.stream().noneMatch(plan -> isOf(transition, plan));
       if (hasNoPlan && transition.step() == Transition.Step.WRITE_BOTH && random.nextInt(20) == 0) {
-        propose(via, new MetadataChange.CancelTransition(transition.number()));
+        propose(via, new MetadataChange.CancelTransition(transition.number(), false));
       }
     }
-    if (!ended && metadata.isChanging() && random.nextInt(10) == 0) {
+    if (!ended && kills && metadata.isChanging() && random.nextInt(10) == 0) {
       killAnother(via);
       if (!cluster.serves(via)) {
         return;
       }
+    }
+    if (!ended && resting.isEmpty() && random.nextInt(16) == 0) {
+      keepOneDown(via);
     }
     if (!ended && plans.size() < MAX_PLANS && world.nowNanos() >= nextPlanNanos) {
       makePlan(via);
     }
     if (!ended && random.nextInt(8) == 0) {
       transferLeadership();
+    }
+  }
+
+  /** Keeps a node down for so long that changes go on without it. */
+  private void keepOneDown(SimulatedHost via) {
+    List<SimulatedHost> members = members(metadata(via));
+    SimulatedHost victim = members.isEmpty() ? via : members.get(random.nextInt(members.size()));
+    if (victim == via) {
+      return;
+    }
+    int seconds = 5 + random.nextInt(25);
+    story.tell(victim.name() + " is down for " + seconds + " s");
+    resting.add(victim);
+    victim.crash();
+    world.after(TimeUnit.SECONDS.toNanos(seconds), () -> wake(victim));
+  }
+
+  private void wake(SimulatedHost host) {
+    if (resting.remove(host) && isWanted(host) && !host.isUp()) {
+      cluster.start(host);
     }
   }
 
@@ -243,29 +278,30 @@ final class Operator {
     if (members.isEmpty()) {
       return;
     }
-    boolean hasRoom = metadata.members().size() < MAX_NODES;
+
     SimulatedHost victim = members.get(random.nextInt(members.size()));
-    Plan next =
+    int room = Math.min(MAX_NODES - metadata.members().size(), 1 + random.nextInt(MAX_TOGETHER));
+    List<Plan> next =
         switch (random.nextInt(8)) {
-          case 0, 1 -> hasRoom ? join() : null;
+          case 0, 1 -> Stream.generate(this::join).limit(Math.max(0, room)).toList();
           case 2, 3 ->
               staying(metadata) > minNodes
-                  ? new Plan(Transition.Kind.LEAVE, List.of(victim))
-                  : null;
-          case 4, 5 -> planOfDead() == null ? remove(members, via) : null;
-          case 6 -> hasRoom && planOfDead() == null ? replace(members, via) : null;
-          default -> move(victim);
+                  ? List.of(new Plan(Transition.Kind.LEAVE, List.of(victim)))
+                  : List.of();
+          case 4 -> kills && removal() == null ? remove(members, via) : List.of();
+          case 5, 6 -> kills ? replace(victims(members, room, via)) : List.of();
+          default -> List.of(move(victim));
         };
-    if (next == null) {
-      return;
+    for (Plan plan : next) {
+      if (random.nextInt(5 * next.size()) == 0) {
+        plan.cancelAtNanos =
+            world.nowNanos() + TimeUnit.MILLISECONDS.toNanos(random.nextInt(8_000));
+      }
+      plans.add(plan);
+      nextPlanNanos = world.nowNanos() + TimeUnit.MILLISECONDS.toNanos(random.nextInt(3_000));
+      plan.hosts.forEach(cluster::mayFail);
+      story.tell("operator: " + plan.kind + " of " + plan.names());
     }
-    if (random.nextInt(5) == 0) {
-      next.cancelAtNanos = world.nowNanos() + TimeUnit.MILLISECONDS.toNanos(random.nextInt(8_000));
-    }
-    plans.add(next);
-    nextPlanNanos = world.nowNanos() + TimeUnit.MILLISECONDS.toNanos(random.nextInt(3_000));
-    next.hosts.forEach(cluster::mayFail);
-    story.tell("operator: " + next.kind + " of " + next.names());
   }
 
   /** The live nodes without a plan. */
@@ -289,8 +325,11 @@ final class Operator {
     return (int) plan.hosts.stream().filter(host -> info(host, metadata) != null).count();
   }
 
-  private @Nullable Plan planOfDead() {
-    return plans.stream().filter(Plan::isOfDead).findFirst().orElse(null);
+  private @Nullable Plan removal() {
+    return plans.stream()
+        .filter(plan -> plan.kind == Transition.Kind.REMOVE)
+        .findFirst()
+        .orElse(null);
   }
 
   private Plan move(SimulatedHost victim) {
@@ -307,6 +346,8 @@ final class Operator {
   private Plan join() {
     SimulatedHost host = cluster.addHost();
     cluster.setRack(host, rack());
+    cluster.giveName(host);
+
     cluster.mayFail(host);
     cluster.start(host);
     return new Plan(Transition.Kind.JOIN, List.of(host));
@@ -317,7 +358,9 @@ final class Operator {
    * be lost, and the metadata ring must keep a majority of its voters.
    */
   private boolean mayDie(List<SimulatedHost> victims, SimulatedHost via) {
-    return majorityStays(victims) && metadata(via).possibleDataLoss(ids(victims)).isEmpty();
+    List<SimulatedHost> dead = new ArrayList<>(victims);
+    plans.stream().filter(Plan::isOfDead).forEach(plan -> dead.addAll(plan.hosts));
+    return majorityStays(victims) && metadata(via).possibleDataLoss(ids(dead)).isEmpty();
   }
 
   /** Checks all known lists of voters, because a voter change may be known to the leader only. */
@@ -356,8 +399,14 @@ final class Operator {
   }
 
   /** Kills one or several nodes. */
-  private @Nullable Plan remove(List<SimulatedHost> members, SimulatedHost via) {
-    int most = Math.min(1 + random.nextInt(MAX_DEAD), staying(metadata(via)) - minNodes);
+  private List<Plan> remove(List<SimulatedHost> members, SimulatedHost via) {
+    int most = Math.min(1 + random.nextInt(MAX_TOGETHER), staying(metadata(via)) - minNodes);
+    List<SimulatedHost> victims = victims(members, most, via);
+    return victims.isEmpty() ? List.of() : List.of(kill(Transition.Kind.REMOVE, victims));
+  }
+
+  /** Chooses random nodes that may die together. */
+  private List<SimulatedHost> victims(List<SimulatedHost> members, int most, SimulatedHost via) {
     List<SimulatedHost> left = new ArrayList<>(members);
     List<SimulatedHost> victims = new ArrayList<>();
     while (victims.size() < most && !left.isEmpty()) {
@@ -366,7 +415,7 @@ final class Operator {
         victims.removeLast();
       }
     }
-    return victims.isEmpty() ? null : kill(Transition.Kind.REMOVE, victims);
+    return victims;
   }
 
   private Plan kill(Transition.Kind kind, List<SimulatedHost> victims) {
@@ -381,18 +430,13 @@ final class Operator {
   /** Kills another node during an ownership change. */
   private void killAnother(SimulatedHost via) {
     ClusterMetadata metadata = metadata(via);
-    Plan ofDead = planOfDead();
+    Plan ofDead = removal();
     List<SimulatedHost> others = members(metadata);
-    boolean isReplacing = ofDead != null && ofDead.kind == Transition.Kind.REPLACE;
-    if (isReplacing || others.isEmpty() || staying(metadata) <= minNodes) {
+    if (others.isEmpty() || staying(metadata) <= minNodes) {
       return;
     }
     SimulatedHost victim = others.get(random.nextInt(others.size()));
-    List<SimulatedHost> dead = new ArrayList<>(List.of(victim));
-    if (ofDead != null) {
-      dead.addAll(ofDead.hosts);
-    }
-    if (!mayDie(dead, via)) {
+    if (!mayDie(List.of(victim), via)) {
       return;
     }
     done.merge("DIED_MEANWHILE", 1, Integer::sum);
@@ -404,26 +448,21 @@ final class Operator {
     }
   }
 
-  /** Kills a node and replaces it. A voter cannot be replaced, so only other nodes are chosen. */
-  private @Nullable Plan replace(List<SimulatedHost> members, SimulatedHost via) {
-    RaftNode raft = cluster.node(via).raft();
-    List<SimulatedHost> candidates =
-        members.stream()
-            .filter(host ->
-                host != via
-                    && !raft.status().voters().contains(peer(host))
-                    && mayDie(List.of(host), via))
-            .toList();
-    if (candidates.isEmpty()) {
-      return null;
+  /** Kills nodes, and starts others that have their names or name them in replace_node. */
+  private List<Plan> replace(List<SimulatedHost> victims) {
+    List<Plan> replacements = new ArrayList<>();
+    for (SimulatedHost victim : victims) {
+      Plan plan = kill(Transition.Kind.REPLACE, List.of(victim));
+      SimulatedHost host =
+          cluster.hasName(victim) && random.nextInt(2) == 0
+              ? cluster.addNamesake(victim)
+              : cluster.addReplacement(victim);
+      cluster.mayFail(host);
+      cluster.start(host);
+      plan.replacementHost = host;
+      replacements.add(plan);
     }
-    SimulatedHost victim = candidates.get(random.nextInt(candidates.size()));
-    Plan replacement = kill(Transition.Kind.REPLACE, List.of(victim));
-    SimulatedHost replacementHost = cluster.addReplacement(victim);
-    cluster.mayFail(replacementHost);
-    cluster.start(replacementHost);
-    replacement.replacementHost = replacementHost;
-    return replacement;
+    return replacements;
   }
 
   private static PeerId peer(SimulatedHost host) {
@@ -461,17 +500,17 @@ final class Operator {
     } else if (now.cancelAtNanos != 0 && world.nowNanos() >= now.cancelAtNanos) {
       now.cancelAtNanos = 0;
       story.tell("operator: changes its mind");
-      propose(via, new MetadataChange.CancelTransition(own.number()));
+      propose(via, new MetadataChange.CancelTransition(own.number(), false));
     }
   }
 
   private static boolean isOf(Transition transition, Plan plan) {
-    if (transition.node() == null) {
-      return false;
-    }
-    String subject = transition.node().internode().host();
-    return subject.equals(acting(plan).name())
-        || plan.hosts.stream().anyMatch(host -> subject.equals(host.name()));
+    return transition.kind() != Transition.Kind.CATCH_UP
+        && transition.nodes().stream()
+            .map(node -> node.internode().host())
+            .anyMatch(subject ->
+                subject.equals(acting(plan).name())
+                    || plan.hosts.stream().anyMatch(host -> subject.equals(host.name())));
   }
 
   /** The dead nodes of a plan that are not removed yet. */
@@ -481,33 +520,10 @@ final class Operator {
     return dead;
   }
 
-  /**
-   * Cancels the changes that wait for dead nodes and prevent their removal. This includes a removal
-   * that was started when fewer nodes were dead.
-   */
-  private void unblock(SortedSet<UUID> dead, SimulatedHost via) {
-    ClusterMetadata metadata = metadata(via);
-    for (Transition transition : metadata.transitions()) {
-      SortedSet<UUID> needed = new TreeSet<>(transition.awaited());
-      if (transition.step() == Transition.Step.READ_NEW) {
-        needed.retainAll(dead);
-        for (UUID one : needed) {
-          watch.skip(transition.number(), one);
-          propose(
-              via, new MetadataChange.AcknowledgeStep(transition.number(), transition.step(), one));
-        }
-        continue;
-      }
-      needed.addAll(transition.dead());
-      needed.addAll(transition.receivers());
-      metadata
-          .fetches(transition)
-          .forEach(fetch -> fetch.sources().forEach(source -> needed.add(source.hostId())));
-      needed.retainAll(dead);
-      if (!needed.isEmpty()) {
-        propose(via, new MetadataChange.CancelTransition(transition.number()));
-      }
-    }
+  private SortedSet<UUID> allDead(ClusterMetadata metadata) {
+    SortedSet<UUID> all = new TreeSet<>();
+    plans.forEach(plan -> all.addAll(dead(plan, metadata)));
+    return all;
   }
 
   private static SimulatedHost acting(Plan now) {
@@ -526,7 +542,7 @@ final class Operator {
                   && metadata.isRemoved(id)
                   && replacementHost != null
                   && cluster.serves(replacementHost);
-          case REPLICATION -> true; // clients alter replications
+          case REPLICATION, CATCH_UP -> true; // the operator does not plan these
           case MOVE -> {
             NodeInfo node = info(now.host(), metadata);
             yield node != null
@@ -537,10 +553,6 @@ final class Operator {
   }
 
   private void begin(Plan now, SimulatedHost via, ClusterMetadata metadata) {
-    Plan ofDead = planOfDead();
-    boolean waitsForDead =
-        ofDead != null
-            && metadata.transitions().stream().noneMatch(transition -> isOf(transition, ofDead));
     switch (now.kind) {
       case JOIN -> {
         if (cluster.failure(now.host()) != null && !now.host().isUp()) {
@@ -551,10 +563,9 @@ final class Operator {
         NodeInfo node = info(now.host(), metadata);
         if (staying(metadata) < minNodes) {
           finish(now, "given up"); // the cluster has fewer nodes than when this was planned
-        } else if (!waitsForDead && node != null && cluster.serves(now.host())) {
+        } else if (node != null && cluster.serves(now.host())) {
           propose(
-              now.host(),
-              new MetadataChange.BeginTransition(Transition.Kind.LEAVE, node, null, false));
+              now.host(), MetadataChange.BeginTransition.of(Transition.Kind.LEAVE, node, false));
         }
       }
       case REMOVE -> {
@@ -565,12 +576,9 @@ final class Operator {
           finish(now, "given up"); // the cluster has changed since this was planned
           now.hosts.stream().filter(host -> info(host, metadata) != null).forEach(cluster::start);
         } else if (dead.stream().noneMatch(coordinator::isAlive)) {
-          unblock(dead, via);
-          NodeInfo first = Objects.requireNonNull(metadata.node(dead.removeFirst()));
-          propose(
-              via,
-              new MetadataChange.BeginTransition(
-                  Transition.Kind.REMOVE, first, null, dead, false, false));
+          List<NodeInfo> nodes =
+              dead.stream().map(metadata::node).filter(Objects::nonNull).toList();
+          propose(via, MetadataChange.BeginTransition.removal(nodes, false, false));
         }
       }
       case REPLACE -> {
@@ -578,23 +586,33 @@ final class Operator {
         boolean isMember =
             metadata.nodes().stream()
                 .anyMatch(node -> node.internode().host().equals(replacementHost.name()));
-        if (removed.contains(now.host().name()) && !isMember) {
+        if (removed.contains(now.host().name())
+            && !isMember
+            && cluster.failure(replacementHost) != null) {
           finish(now, "given up"); // an earlier removal of this node was completed after all
           cluster.retire(replacementHost);
           return;
         }
-        unblock(dead(now, metadata), via);
+        if (!metadata.possibleDataLoss(allDead(metadata)).isEmpty()
+            && !now.host().isUp()
+            && !removed.contains(now.host().name())
+            && metadata.transitions().stream().noneMatch(each -> isOf(each, now))) {
+          finish(now, "given up"); // the cluster has changed since this was planned
+          cluster.retire(replacementHost);
+          cluster.start(now.host());
+          return;
+        }
         if (cluster.failure(replacementHost) != null && !replacementHost.isUp()) {
           story.tell(replacementHost.name() + " tries again: " + cluster.failure(replacementHost));
           cluster.start(replacementHost);
         }
       }
-      case REPLICATION -> {}
+      case REPLICATION, CATCH_UP -> {}
       case MOVE -> {
         NodeInfo node = info(now.host(), metadata);
         if (removed.contains(now.host().name())) {
           finish(now, "given up"); // an earlier removal of this node was completed after all
-        } else if (!waitsForDead && node != null && cluster.serves(now.host())) {
+        } else if (node != null && cluster.serves(now.host())) {
           NodeInfo moved =
               node.movedTo(
                   now.rack,
@@ -603,8 +621,7 @@ final class Operator {
                       node,
                       now.tokens,
                       metadata.allocationGoal(node.datacenter())));
-          propose(
-              via, new MetadataChange.BeginTransition(Transition.Kind.MOVE, moved, null, false));
+          propose(via, MetadataChange.BeginTransition.of(Transition.Kind.MOVE, moved, false));
         }
       }
     }
@@ -630,9 +647,6 @@ final class Operator {
     story.tell("operator: " + now.kind + " of " + now.names() + " is " + how);
     boolean isDone = how.equals("done");
     done.merge(isDone ? now.kind.name() : "CANCELLED", 1, Integer::sum);
-    if (isDone && now.isOfDead() && now.hosts.size() > 1) {
-      done.merge("REMOVE_SEVERAL", 1, Integer::sum);
-    }
     plans.remove(now);
     for (SimulatedHost dead : now.isOfDead() && isDone ? now.hosts : List.<SimulatedHost>of()) {
       if (random.nextInt(2) == 0) {

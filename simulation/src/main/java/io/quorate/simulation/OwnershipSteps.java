@@ -3,24 +3,22 @@ package io.quorate.simulation;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.KeyspaceMetadata;
 import io.quorate.metadata.NodeInfo;
-import io.quorate.metadata.Transition;
 import io.quorate.raft.SafetyChecker;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the steps of ownership changes. Nodes may be one step of a change apart, but never two.
- * The step between makes sure that requests with the old owners and requests with the new owners
- * overlap in a replica. Therefore each step must keep one of the replica sets of every range, and
- * each step implies an epoch that all nodes must have reached before.
+ * Checks the steps of ownership changes. Each step must keep one of the replica sets of every
+ * range, so that requests before and after it overlap in a replica. And when reads move to new
+ * replicas, no quorum of the old ones may still accept writes for the old set alone.
  *
  * <p>Steps are recorded from any node that publishes them. Some nodes learn of them late.
  */
@@ -30,109 +28,85 @@ final class OwnershipSteps {
 
   private final TreeMap<Long, ClusterMetadata> known = new TreeMap<>();
 
-  /** For each change, the ownership epoch at which it moved reads, or the one before. */
-  private final Map<Long, Long> readsMovedAt = new TreeMap<>();
-
-  /** For each change, the dead nodes that an operator has skipped so that it could end. */
-  private final Map<Long, Set<UUID>> skipped = new TreeMap<>();
-
-  private long writesBothFloor;
-  private long floor;
-
-  /** The ownership epoch that all awaited nodes must have reached. */
-  long floor() {
-    return floor;
-  }
-
-  /**
-   * The ownership epoch that a node must have reached. A node that was skipped need not know that a
-   * change has moved reads and ended. It still uses both the old and the new owners, which is safe.
-   */
-  long floorOf(UUID hostId) {
-    return Math.max(
-        writesBothFloor,
-        floorOfEnded(change -> !skipped.getOrDefault(change, Set.of()).contains(hostId)));
-  }
-
-  /** Records that a change does not wait for a dead node any more. */
-  void skip(long change, UUID hostId) {
-    skipped.computeIfAbsent(change, added -> new TreeSet<>()).add(hostId);
-  }
-
   /**
    * Records the metadata that a node has published.
    *
-   * @throws SafetyChecker.Violation when a step replaces all replicas of a range
+   * @param serving returns the metadata of the nodes that serve requests now
+   * @throws SafetyChecker.Violation if a step breaks a rule
    */
-  void take(ClusterMetadata metadata) {
+  void take(ClusterMetadata metadata, Supplier<Map<UUID, ClusterMetadata>> serving) {
     if (known.putIfAbsent(metadata.epoch(), metadata) != null) {
       return;
     }
-    ClusterMetadata before = value(known.lowerEntry(metadata.epoch()));
-    ClusterMetadata after = value(known.higherEntry(metadata.epoch()));
-    boolean isNext = before.epoch() + 1 == metadata.epoch();
-    if (isNext) {
+    ClusterMetadata before = known.get(metadata.epoch() - 1);
+    ClusterMetadata after = known.get(metadata.epoch() + 1);
+    if (before != null) {
       checkSets(before, metadata);
+      if (before.ownershipEpoch() != metadata.ownershipEpoch()) {
+        checkFence(before, metadata, serving.get());
+      }
     }
-    if (after.epoch() == metadata.epoch() + 1) {
+    if (after != null) {
       checkSets(metadata, after);
     }
-    for (Transition transition : metadata.transitions()) {
-      if (hasMovedReads(metadata, transition.number())) {
-        writesBothFloor = Math.max(writesBothFloor, transition.number());
-        if (!hasMovedReads(before, transition.number())) {
-          readsMovedAt.merge(
-              transition.number(),
-              isNext ? metadata.ownershipEpoch() : before.ownershipEpoch() + 1,
-              Math::max);
-        }
-      }
-    }
-    for (Transition transition : before.transitions()) {
-      Transition.Alteration alteration = transition.alteration();
-      if (alteration != null && metadata.keyspace(alteration.keyspace()) == null) {
-        readsMovedAt.remove(
-            transition.number()); // it ended with its keyspace, and waited for nobody
-      }
-    }
-    floor = Math.max(writesBothFloor, floorOfEnded(change -> true));
     if (known.size() > KEPT) {
       known.pollFirstEntry();
     }
   }
 
-  private static ClusterMetadata value(Map.@Nullable Entry<Long, ClusterMetadata> entry) {
-    return entry == null ? ClusterMetadata.EMPTY : entry.getValue();
-  }
-
-  private static boolean hasMovedReads(ClusterMetadata metadata, long change) {
-    Transition transition = metadata.transition(change);
-    return transition != null && transition.step() == Transition.Step.READ_NEW;
-  }
-
-  /**
-   * The latest epoch at which an ended change moved reads. A change ends when all nodes know it.
-   */
-  private long floorOfEnded(LongPredicate counts) {
-    ClusterMetadata newest = value(known.lastEntry());
-    long highest = 0;
-    for (Map.Entry<Long, Long> moved : readsMovedAt.entrySet()) {
-      if (newest.transition(moved.getKey()) == null && counts.test(moved.getKey())) {
-        highest = Math.max(highest, moved.getValue());
+  /** Checks that the old replicas that have missed a change are no quorum when its reads move. */
+  static void checkFence(
+      ClusterMetadata before, ClusterMetadata after, Map<UUID, ClusterMetadata> serving) {
+    for (KeyspaceMetadata keyspace : after.keyspaces()) {
+      String name = keyspace.name();
+      for (long token : keyspace.tables().isEmpty() ? Set.<Long>of() : tokens(before, after)) {
+        Set<UUID> old = ids(before.replicas(name, token));
+        if (old.isEmpty() || old.equals(ids(after.replicas(name, token)))) {
+          continue;
+        }
+        List<UUID> unfenced =
+            old.stream()
+                .filter(serving::containsKey)
+                .filter(hostId ->
+                    after.transitions().stream().noneMatch(each -> each.dead().contains(hostId)))
+                .filter(hostId ->
+                    sets(Objects.requireNonNull(serving.get(hostId)), name, token)
+                        .equals(Set.of(old)))
+                .sorted()
+                .toList();
+        if (unfenced.size() > old.size() / 2) {
+          throw new SafetyChecker.Violation(
+              "at epoch "
+                  + after.epoch()
+                  + " reads of token "
+                  + token
+                  + " of keyspace "
+                  + name
+                  + " move, but a quorum of its old replicas has missed the change: "
+                  + unfenced);
+        }
       }
     }
-    return highest;
+  }
+
+  private static Set<Long> tokens(ClusterMetadata before, ClusterMetadata after) {
+    Set<Long> tokens = new TreeSet<>();
+    for (ClusterMetadata metadata : List.of(before, after)) {
+      metadata.members().forEach(node -> tokens.addAll(node.tokens()));
+      metadata.nodesAfter().forEach(node -> tokens.addAll(node.tokens()));
+    }
+    return tokens;
   }
 
   /**
    * Checks that each range keeps one of its replica sets, so that quorums before and after overlap.
    */
   static void checkSets(ClusterMetadata before, ClusterMetadata after) {
-    Set<Long> tokens = new TreeSet<>();
-    for (ClusterMetadata metadata : List.of(before, after)) {
-      metadata.members().forEach(node -> tokens.addAll(node.tokens()));
-      metadata.nodesAfter().forEach(node -> tokens.addAll(node.tokens()));
-    }
+    Set<Long> tokens = tokens(before, after);
+    // One epoch can cancel a change and begin another. Both need the old replicas.
+    boolean givesWay =
+        after.transition(after.epoch()) != null
+            && after.transitions().size() <= before.transitions().size();
     for (KeyspaceMetadata keyspace : after.keyspaces()) {
       KeyspaceMetadata known = before.keyspace(keyspace.name());
       if (known == null || known.tables().isEmpty()) {
@@ -141,7 +115,12 @@ final class OwnershipSteps {
       for (long token : tokens) {
         Set<Set<UUID>> old = sets(before, keyspace.name(), token);
         Set<Set<UUID>> updated = sets(after, keyspace.name(), token);
-        if (!old.containsAll(updated) && !updated.containsAll(old)) {
+        boolean keepsOld =
+            givesWay
+                && before
+                    .replicas(keyspace.name(), token)
+                    .equals(after.replicas(keyspace.name(), token));
+        if (!old.containsAll(updated) && !updated.containsAll(old) && !keepsOld) {
           throw new SafetyChecker.Violation(
               "at epoch "
                   + after.epoch()

@@ -81,7 +81,7 @@ public final class QueriesSimulation {
     story = new Story(world);
     cluster = new SimulatedCluster(world, 3 + random.nextInt(3));
     cluster.filterMessaging((host, messaging) -> new LosingWrites(messaging));
-    operator = new Operator(cluster, new MetadataChecker(cluster), 3, 1, story);
+    operator = new Operator(cluster, 3, 1, true, story);
     faults = new Faults(cluster, 2_000 << random.nextInt(4), operator::isWanted, story);
   }
 

@@ -11,6 +11,7 @@ import io.quorate.metadata.Replication;
 import io.quorate.metadata.Transition;
 import io.quorate.node.RunningNode;
 import io.quorate.node.metadata.VoterPolicy;
+import io.quorate.node.ownership.OwnershipPolicy;
 import io.quorate.node.state.NodeState;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.raft.RaftRole;
@@ -29,6 +30,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /**
  * A simulation of a changing cluster of three to nine nodes, in one or three racks. Nodes join and
@@ -39,6 +41,7 @@ import java.util.function.BooleanSupplier;
  *
  * <ul>
  *   <li>No acknowledged QUORUM write is lost, and no QUORUM read was stale.
+ *   <li>While no node dies for good, ONE and ALL find the writes of each other.
  *   <li>The replicas agree.
  *   <li>Each counter has all acknowledged increments, and none that was refused.
  *   <li>The history of the metadata register is linearizable.
@@ -89,6 +92,9 @@ public final class ShapeSimulation {
 
   /** Whether the number of replicas changes while clients work. */
   private final boolean altersReplication;
+
+  /** Whether nodes die for good, and take their writes at ONE with them. */
+  private final boolean kills;
 
   private boolean working = true;
   private boolean isHealing;
@@ -162,12 +168,14 @@ public final class ShapeSimulation {
     cluster = new SimulatedCluster(world, nodes);
     for (int i = 0; i < nodes; i++) {
       cluster.setRack(cluster.hosts().get(i), "rack" + (i % racks + 1));
+      cluster.giveName(cluster.hosts().get(i));
     }
     hasWitness = world.random().nextInt(4) == 0;
     cluster.setSnapshotInterval(
         world.random().nextInt(2) == 0 ? 10_000 : 10 + world.random().nextInt(40));
     cluster.setVoterPolicy(
         new VoterPolicy(0, TimeUnit.SECONDS.toMillis(2 + world.random().nextInt(60))));
+    cluster.setOwnershipPolicy(new OwnershipPolicy(1_000L << world.random().nextInt(3), 0));
     cluster.filterMessaging((host, messaging) ->
         control.flaw == Flaw.NONE
             ? messaging
@@ -180,7 +188,8 @@ public final class ShapeSimulation {
     cluster.setTokensPerNode(isSparse ? 1 : 8);
     schema = new SchemaClient(cluster, isSparse ? replicationFactor : 3);
     int minNodes = Math.max(MIN_NODES, replicationFactor);
-    operator = new Operator(cluster, watch, minNodes, racks, story);
+    kills = control != Control.NONE || world.random().nextInt(4) != 0;
+    operator = new Operator(cluster, minNodes, racks, kills, story);
     faults = new Faults(cluster, 1_000 << world.random().nextInt(4), operator::isWanted, story);
     altersReplication = control == Control.NONE && world.random().nextInt(3) == 0;
   }
@@ -268,6 +277,7 @@ public final class ShapeSimulation {
 
   private SortedMap<String, Integer> shapes() {
     SortedMap<String, Integer> shapes = new TreeMap<>(operator.done());
+    shapes.putAll(watch.changes());
     shapes.put("REPLICATION_ALTERED", altered);
     shapes.put("SNAPSHOT_TAKEN", watch.snapshotsTaken());
     shapes.put("SNAPSHOT_INSTALLED", watch.snapshotsInstalled());
@@ -386,6 +396,8 @@ public final class ShapeSimulation {
           states.append(", awaited ").append(transition.awaited());
           states.append(", receivers ").append(transition.receivers());
         }
+        states.append(", newcomers ").append(metadata.newcomers().keySet());
+        states.append(", behind ").append(metadata.missed().nodes());
       }
       states.append("; ");
     }
@@ -406,12 +418,23 @@ public final class ShapeSimulation {
       checkMembers();
     }
     violations.addAll(history.anomalies(STRONG));
+    checkOneWithAll();
     if (!metadataRegister.isLinearizable()) {
       violations.add("the metadata register is not linearisable: " + metadataRegister.history());
     }
     List<Linearizability.Operation> anomaly = conditional.anomaly();
     if (anomaly != null) {
       violations.add("a register of conditional updates is not linearisable: " + anomaly);
+    }
+  }
+
+  /** Checks that ONE and ALL overlap, unless a replica was given up while it was down. */
+  private void checkOneWithAll() {
+    if (!kills && !watch.changes().containsKey("LEFT_WHILE_DOWN")) {
+      Stream.concat(
+              history.staleReads(ConsistencyLevel.ONE, ConsistencyLevel.ALL).stream(),
+              history.staleReads(ConsistencyLevel.ALL, ConsistencyLevel.ONE).stream())
+          .forEach(read -> violations.add("stale read, although R + W > N: " + read));
     }
   }
 

@@ -18,6 +18,7 @@ import io.quorate.node.config.NodeConfig;
 import io.quorate.node.config.RequestLimits;
 import io.quorate.node.config.SecurityConfig;
 import io.quorate.node.metadata.VoterPolicy;
+import io.quorate.node.ownership.OwnershipPolicy;
 import io.quorate.node.state.Lifecycle;
 import io.quorate.node.state.NodeState;
 import io.quorate.sstable.commitlog.SyncMode;
@@ -63,6 +64,8 @@ public final class SimulatedCluster {
   private final TreeMap<String, String> racks = new TreeMap<>();
   private final TreeMap<String, String> datacenters = new TreeMap<>();
   private final TreeMap<String, SortedSet<String>> features = new TreeMap<>();
+  private final TreeMap<String, String> names = new TreeMap<>();
+  private OwnershipPolicy ownershipPolicy = OwnershipPolicy.DEFAULT;
   private VoterPolicy voterPolicy = VoterPolicy.DEFAULT;
   private int metadataSnapshotEntries = 10_000;
   private int tokens = 8;
@@ -119,6 +122,7 @@ public final class SimulatedCluster {
   public SimulatedHost addReplacement(SimulatedHost dead) {
     SimulatedHost added = addHost();
     replaced.put(added.name(), dead.name());
+
     racks.put(added.name(), racks.getOrDefault(dead.name(), "rack1"));
     return added;
   }
@@ -171,6 +175,29 @@ public final class SimulatedCluster {
   /** Gives all nodes the first voters as their only seeds. Call this before a node starts. */
   void useVotersAsSeeds() {
     areVotersTheSeeds = true;
+  }
+
+  /** Sets how long the cluster waits for nodes that are down. Call this before a node starts. */
+  public void setOwnershipPolicy(OwnershipPolicy policy) {
+    ownershipPolicy = policy;
+  }
+
+  /** Gives the node of a host a {@code node_name}. Call this before it starts. */
+  public void giveName(SimulatedHost host) {
+    names.putIfAbsent(host.name(), "pod-" + names.size());
+  }
+
+  /** Returns whether the node of a host has a {@code node_name}. */
+  boolean hasName(SimulatedHost host) {
+    return names.containsKey(host.name());
+  }
+
+  /** Adds a host whose node has the name and rack of another host's node, and an empty disk. */
+  public SimulatedHost addNamesake(SimulatedHost other) {
+    SimulatedHost added = addHost();
+    names.put(added.name(), Objects.requireNonNull(names.get(other.name())));
+    racks.put(added.name(), racks.getOrDefault(other.name(), "rack1"));
+    return added;
   }
 
   /** Sets the number of metadata changes between two snapshots. Call this before a node starts. */
@@ -354,6 +381,8 @@ public final class SimulatedCluster {
         Path.of("/backups"),
         Set.of(),
         replaced.get(address),
+        names.getOrDefault(address, ""),
+        ownershipPolicy,
         security.withEncryptionKeys(encryptionKeys),
         HintConfig.DEFAULT.bytesPerSecond(),
         Diagnostics.NONE,

@@ -66,7 +66,7 @@ class ChangesTogetherTest {
     NodeInfo node = Objects.requireNonNull(run.metadata().node(id));
     run.registers.attempt(
         run.cluster.hosts().getFirst(),
-        new MetadataChange.BeginTransition(kind, node, null, false),
+        MetadataChange.BeginTransition.of(kind, node, false),
         outcome -> assertThat(outcome).isNotEqualTo(Outcome.REFUSED));
     return id;
   }
@@ -86,7 +86,9 @@ class ChangesTogetherTest {
       run.work(2);
       SimulatedHost here = here(run);
       SimulatedHost there = there(run);
-      awaitBoth(run);
+      run.await(
+          "one change has both",
+          () -> run.transition() != null && run.transition().nodes().size() == 2);
       run.await(
           "both have joined",
           () -> run.cluster.serves(here) && run.cluster.serves(there) && run.transition() == null);
@@ -112,7 +114,7 @@ class ChangesTogetherTest {
       awaitBoth(run);
       Transition join = Objects.requireNonNull(run.transition());
       assertThat(join.kind()).isEqualTo(Transition.Kind.JOIN);
-      run.registers.change(new MetadataChange.CancelTransition(join.number()));
+      run.registers.change(new MetadataChange.CancelTransition(join.number(), false));
       run.cluster.start(down);
       run.await("the other has ended", () -> run.metadata().isRemoved(gone));
       awaitEnd(run);
@@ -170,7 +172,7 @@ class ChangesTogetherTest {
     dead.crash();
     run.registers.attempt(
         run.cluster.hosts().getFirst(),
-        new MetadataChange.BeginTransition(Transition.Kind.REMOVE, node, null, false),
+        MetadataChange.BeginTransition.removal(List.of(node), false, false),
         outcome -> assertThat(outcome).isNotEqualTo(Outcome.REFUSED));
     run.await("it is out", () -> run.metadata().isRemoved(id));
     run.await("one has joined", () -> run.cluster.serves(newNode));

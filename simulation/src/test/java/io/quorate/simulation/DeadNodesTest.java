@@ -6,17 +6,14 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.Replication;
-import io.quorate.metadata.Transition;
-import io.quorate.metadata.Transition.Step;
+import io.quorate.node.ownership.OwnershipPolicy;
 import io.quorate.simulation.FlawedMessaging.Flaw;
 import io.quorate.simulation.History.Outcome;
 import io.quorate.simulation.OwnershipRun.Moment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -44,20 +41,12 @@ class DeadNodesTest {
   }
 
   private static Outcome remove(OwnershipRun run, List<UUID> dead, boolean acceptsLoss) {
-    NodeInfo first = Objects.requireNonNull(run.metadata().node(dead.getFirst()));
+    List<NodeInfo> nodes = dead.stream().map(run.metadata()::node).toList();
     List<Outcome> heard = new ArrayList<>();
     SimulatedHost via =
         run.cluster.hosts().stream().filter(run.cluster::serves).findFirst().orElseThrow();
     run.registers.attempt(
-        via,
-        new MetadataChange.BeginTransition(
-            Transition.Kind.REMOVE,
-            first,
-            null,
-            new TreeSet<>(dead.subList(1, dead.size())),
-            false,
-            acceptsLoss),
-        heard::add);
+        via, MetadataChange.BeginTransition.removal(nodes, false, acceptsLoss), heard::add);
     run.await("an answer", () -> !heard.isEmpty());
     return heard.getFirst();
   }
@@ -184,28 +173,12 @@ class DeadNodesTest {
     }
   }
 
-  /**
-   * The dead nodes take part in the running change, which therefore waits. Before reads move to the
-   * new owners, the change is cancelled and all dead nodes are removed together. Afterwards the
-   * change continues without them.
-   */
-  private static void wayOut(OwnershipRun run, List<UUID> alreadyDead, List<UUID> dead) {
+  /** The running change leaves the dead nodes out. Then they are removed. */
+  private static void wayOut(OwnershipRun run, List<UUID> dead) {
     run.world.runFor(TimeUnit.SECONDS.toNanos(15));
-    Transition stuck = run.transition();
-    assertThat(stuck).as("it waits for the dead").isNotNull();
-    if (stuck.step() == Step.WRITE_BOTH) {
-      run.registers.change(new MetadataChange.CancelTransition(stuck.number()));
-      run.await("it is cancelled", () -> run.transition() == null);
-      List<UUID> all = new ArrayList<>(dead);
-      all.addAll(alreadyDead);
-      removeAtLast(run, all);
-    } else {
-      for (UUID one : dead) {
-        run.registers.change(new MetadataChange.AcknowledgeStep(stuck.number(), stuck.step(), one));
-      }
-      run.await("it goes on", () -> run.transition() == null);
-      removeAtLast(run, dead);
-    }
+    assertThat(run.transition()).as("it waits for the dead").isNotNull();
+    run.await("it goes on without them", () -> run.transition() == null);
+    removeAtLast(run, dead);
   }
 
   @Test
@@ -217,17 +190,12 @@ class DeadNodesTest {
       List<SimulatedHost> hosts = List.copyOf(run.cluster.hosts());
       SimulatedHost newNode = run.cluster.addHost();
       run.cluster.setRack(newNode, "rack1");
-      run.cluster.mayFail(newNode);
+
       run.cluster.start(newNode);
       run.await(moment);
-      wayOut(run, List.of(), kill(run, hosts.get(1), hosts.get(4)));
+      wayOut(run, kill(run, hosts.get(1), hosts.get(4)));
       run.cluster.retire(hosts.get(1));
       run.cluster.retire(hosts.get(4));
-      run.world.runFor(TimeUnit.SECONDS.toNanos(1));
-      if (!newNode.isUp()) {
-        assertThat(run.cluster.failure(newNode)).contains("cancelled");
-        run.cluster.start(newNode);
-      }
       run.await("it has joined", () -> run.cluster.serves(newNode) && run.transition() == null);
       run.rest();
       assertThat(run.metadata().nodes()).hasSize(5);
@@ -246,12 +214,118 @@ class DeadNodesTest {
       run.world.runFor(TimeUnit.SECONDS.toNanos(10));
       assertThat(remove(run, first, false)).isEqualTo(Outcome.OK);
       run.await(moment);
-      wayOut(run, first, kill(run, hosts.get(5)));
+      wayOut(run, kill(run, hosts.get(5)));
       run.cluster.retire(hosts.get(2));
       run.cluster.retire(hosts.get(5));
       run.rest();
       assertThat(run.metadata().nodes()).hasSize(4);
       assertThat(run.missing()).as("at %s", moment).isEmpty();
     }
+  }
+
+  @Test
+  void twoDeadNodesOfOneRackAreReplacedInOneChange() {
+    OwnershipRun run = new OwnershipRun(1, OVER_RACKS, 5, 3, Flaw.NONE);
+    run.work(2);
+    run.world.runFor(TimeUnit.SECONDS.toNanos(2));
+    List<SimulatedHost> lost = List.of(run.cluster.hosts().get(0), run.cluster.hosts().get(3));
+    List<UUID> dead = kill(run, lost.get(0), lost.get(1));
+    for (SimulatedHost host : lost) {
+      run.cluster.start(run.cluster.addReplacement(host));
+      run.cluster.retire(host);
+    }
+    run.await("it begins", () -> run.transition() != null);
+    assertThat(run.transition().dead()).containsExactlyInAnyOrderElementsOf(dead);
+    run.await("all serve", () -> run.cluster.hosts().stream().allMatch(run.cluster::serves));
+    run.rest();
+    assertThat(run.missing()).isEmpty();
+  }
+
+  @Test
+  void aReplacementGoesBeforeAJoinThatWaitsForTheDeadNode() {
+    OwnershipRun run = new OwnershipRun(2, 3, 5, Flaw.NONE);
+    run.work(2);
+    SimulatedHost lost = run.cluster.hosts().getLast();
+    UUID dead = run.kill(lost);
+    run.cluster.start(run.cluster.addHost());
+    run.await(Moment.ANNOUNCED);
+    run.cluster.start(run.cluster.addReplacement(lost));
+    run.cluster.retire(lost);
+    run.await("it is replaced", () -> run.metadata().isRemoved(dead));
+    assertThat(run.metadata().nodes()).hasSize(5);
+    run.await("all serve", () -> run.cluster.hosts().stream().allMatch(run.cluster::serves));
+    run.rest();
+    assertThat(run.missing()).isEmpty();
+  }
+
+  private static OwnershipRun named(long seed, int nodes) {
+    return new OwnershipRun(
+        seed,
+        OVER_RACKS,
+        nodes,
+        3,
+        Flaw.NONE,
+        cluster -> cluster.hosts().forEach(cluster::giveName));
+  }
+
+  /** The node is a voter, and every other one loses its disk again before it has its rows. */
+  @Test
+  void aNodeWithAnEmptyDiskTakesItsPlaceByItsName() {
+    OwnershipRun run = named(3, 3);
+    run.work(1);
+    SimulatedHost host = run.cluster.hosts().getLast();
+    for (int life = 0; life < 6; life++) {
+      SimulatedHost next = run.cluster.addNamesake(host);
+      run.cluster.retire(host);
+      run.cluster.start(next);
+      host = next;
+      if (life % 2 == 0) {
+        run.await("it fetches", () -> run.transition() != null && run.transition().mayStream());
+      } else {
+        run.await("it serves", () -> run.cluster.serves(next));
+      }
+    }
+    run.rest();
+    assertThat(run.metadata().members()).hasSize(3);
+    assertThat(run.missing()).isEmpty();
+  }
+
+  @Test
+  void aNodeWithTheSameNameWaitsWhileTheOldOneLives() {
+    OwnershipRun run = named(4, 4);
+    SimulatedHost old = run.cluster.hosts().getLast();
+    UUID oldId = run.cluster.node(old).coordinator().localHostId();
+    SimulatedHost twin = run.cluster.addNamesake(old);
+    run.cluster.start(twin);
+    run.world.runFor(TimeUnit.SECONDS.toNanos(60));
+    assertThat(run.metadata().members()).hasSize(4);
+    // A restart of the old node is no death either.
+    old.crash();
+    run.world.runFor(TimeUnit.SECONDS.toNanos(8));
+    run.cluster.start(old);
+    run.world.runFor(TimeUnit.SECONDS.toNanos(60));
+    assertThat(run.metadata().isRemoved(oldId)).isFalse();
+    assertThat(run.cluster.serves(old)).isTrue();
+    run.cluster.retire(old);
+    run.await("it serves", () -> run.cluster.serves(twin));
+  }
+
+  @Test
+  void aNodeThatIsDeadForLongIsRemovedIfThePolicySaysSo() {
+    OwnershipPolicy policy = new OwnershipPolicy(5_000, 40_000);
+    OwnershipRun run =
+        new OwnershipRun(5, OVER_RACKS, 6, 3, Flaw.NONE, all -> all.setOwnershipPolicy(policy));
+    List<SimulatedHost> hosts = List.copyOf(run.cluster.hosts());
+    run.work(1);
+    run.world.runFor(TimeUnit.SECONDS.toNanos(2));
+    run.stopWork();
+    List<UUID> dead = kill(run, hosts.get(2), hosts.get(5));
+    run.world.runFor(TimeUnit.SECONDS.toNanos(90));
+    assertThat(run.metadata().nodes()).as("a third of the nodes is down").hasSize(6);
+    run.cluster.start(hosts.get(2));
+    run.await("the other is removed", () -> run.metadata().isRemoved(dead.getLast()));
+    run.cluster.retire(hosts.get(5));
+    assertThat(run.metadata().nodes()).hasSize(5);
+    assertThat(run.missing()).isEmpty();
   }
 }

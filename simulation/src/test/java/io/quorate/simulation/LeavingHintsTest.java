@@ -43,7 +43,7 @@ class LeavingHintsTest {
     NodeInfo node = Objects.requireNonNull(run.metadata().node(id));
     run.registers.attempt(
         run.cluster.hosts().getFirst(),
-        new MetadataChange.BeginTransition(Transition.Kind.LEAVE, node, null, false),
+        MetadataChange.BeginTransition.of(Transition.Kind.LEAVE, node, false),
         outcome -> assertThat(outcome).isEqualTo(Outcome.OK));
   }
 

@@ -7,7 +7,6 @@ import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.NodeInfo;
-import io.quorate.metadata.Transition;
 import io.quorate.node.metadata.MetadataRecovery;
 import io.quorate.node.metadata.VoterPolicy;
 import io.quorate.node.state.NodeState;
@@ -15,9 +14,6 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.simulation.History.Outcome;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedSet;
-import java.util.TreeSet;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
@@ -158,13 +154,7 @@ class MajorityLostTest {
                 node -> lost.stream().anyMatch(host -> host.name().equals(node.internode().host())))
             .toList();
     assertThat(dead).hasSize(lost.size());
-    SortedSet<UUID> others = new TreeSet<>();
-    dead.subList(1, dead.size()).forEach(node -> others.add(node.hostId()));
-    assertThat(
-            change(
-                survivor(),
-                new MetadataChange.BeginTransition(
-                    Transition.Kind.REMOVE, dead.getFirst(), null, others, true, true)))
+    assertThat(change(survivor(), MetadataChange.BeginTransition.removal(dead, true, true)))
         .isEqualTo(Outcome.OK);
     await(
         "they are out",

@@ -24,6 +24,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Writes new rows at QUORUM through any node while ownership changes. */
@@ -48,6 +49,19 @@ final class OwnershipRun {
    * @param racks over how many the nodes are spread, one after the other
    */
   OwnershipRun(long seed, Replication replication, int nodes, int racks, Flaw flaw) {
+    this(seed, replication, nodes, racks, flaw, cluster -> {});
+  }
+
+  /**
+   * @param settings configures the cluster before it starts
+   */
+  OwnershipRun(
+      long seed,
+      Replication replication,
+      int nodes,
+      int racks,
+      Flaw flaw,
+      Consumer<SimulatedCluster> settings) {
     world = new SimulatedWorld(seed);
     cluster = new SimulatedCluster(world, nodes);
     for (int i = 0; i < nodes; i++) {
@@ -56,6 +70,7 @@ final class OwnershipRun {
     cluster.filterMessaging(
         (host, messaging) -> new FlawedMessaging(messaging, cluster, host, flaw));
     registers = new Registers(cluster, new History());
+    settings.accept(cluster);
     cluster.startAll();
     registers.create(replication);
   }
@@ -120,10 +135,10 @@ final class OwnershipRun {
     if (liesAboutFetching) {
       await("it may fetch", () -> transition() != null && transition().mayStream());
       Transition now = Objects.requireNonNull(transition());
-      UUID joining = Objects.requireNonNull(now.node()).hostId();
+      UUID joining = now.nodes().getFirst().hostId();
       registers.attempt(
           cluster.hosts().getFirst(),
-          new MetadataChange.FinishStreaming(now.number(), joining),
+          new MetadataChange.FinishStreaming(now.number(), joining, 0),
           outcome -> {});
     }
     if (disturbed) {
@@ -146,7 +161,7 @@ final class OwnershipRun {
     NodeInfo node = Objects.requireNonNull(metadata().node(leaving));
     registers.attempt(
         cluster.hosts().getFirst(),
-        new MetadataChange.BeginTransition(Transition.Kind.LEAVE, node, null, false),
+        MetadataChange.BeginTransition.of(Transition.Kind.LEAVE, node, false),
         outcome -> assertThat(outcome).isEqualTo(Outcome.OK));
     await("the node has left", () -> metadata().isRemoved(leaving) && !cluster.serves(host));
     rest();
@@ -163,7 +178,7 @@ final class OwnershipRun {
                 metadata().nodes(), node, tokens, metadata().allocationGoal(node.datacenter())));
     registers.attempt(
         cluster.hosts().getFirst(),
-        new MetadataChange.BeginTransition(Transition.Kind.MOVE, moved, null, false),
+        MetadataChange.BeginTransition.of(Transition.Kind.MOVE, moved, false),
         outcome -> assertThat(outcome).isEqualTo(Outcome.OK));
     await("it has moved", () -> transition() == null && moved.equals(metadata().node(moving)));
     host.crash();
@@ -193,7 +208,7 @@ final class OwnershipRun {
     NodeInfo node = Objects.requireNonNull(metadata().node(dead));
     registers.attempt(
         cluster.hosts().getFirst(),
-        new MetadataChange.BeginTransition(Transition.Kind.REMOVE, node, null, false),
+        MetadataChange.BeginTransition.removal(List.of(node), false, false),
         outcome -> assertThat(outcome).isEqualTo(Outcome.OK));
     await("the dead node is out", () -> metadata().isRemoved(dead) && transition() == null);
     rest();
@@ -221,7 +236,7 @@ final class OwnershipRun {
     long number = Objects.requireNonNull(transition()).number();
     registers.attempt(
         cluster.hosts().getFirst(),
-        new MetadataChange.CancelTransition(number),
+        new MetadataChange.CancelTransition(number, false),
         outcome -> assertThat(outcome).isEqualTo(Outcome.OK));
     await("it is cancelled", () -> transition() == null);
     rest();

@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -65,8 +66,7 @@ class OwnershipStepsTest {
   }
 
   private static MetadataChange leave(int node) {
-    return new MetadataChange.BeginTransition(
-        Transition.Kind.LEAVE, nodes().get(node), null, false);
+    return MetadataChange.BeginTransition.of(Transition.Kind.LEAVE, nodes().get(node), false);
   }
 
   private static ClusterMetadata applied(ClusterMetadata metadata, MetadataChange change) {
@@ -105,7 +105,7 @@ class OwnershipStepsTest {
           next(steps, new MetadataChange.AcknowledgeStep(each.number(), step, node.hostId()));
         }
         for (UUID receiver : each.receivers()) {
-          next(steps, new MetadataChange.FinishStreaming(each.number(), receiver));
+          next(steps, new MetadataChange.FinishStreaming(each.number(), receiver, 0));
         }
       }
     }
@@ -121,7 +121,7 @@ class OwnershipStepsTest {
 
   private static OwnershipSteps taken(List<ClusterMetadata> published) {
     OwnershipSteps steps = new OwnershipSteps();
-    published.forEach(steps::take);
+    published.forEach(each -> steps.take(each, Map::of));
     return steps;
   }
 
@@ -130,7 +130,7 @@ class OwnershipStepsTest {
     ClusterMetadata one = applied(cluster(), leave(1));
     assertThat(one.apply(leave(2))).isInstanceOf(ChangeOutcome.Invalid.class);
     long number = one.transitions().getFirst().number();
-    ClusterMetadata later = applied(one, new MetadataChange.CancelTransition(number));
+    ClusterMetadata later = applied(one, new MetadataChange.CancelTransition(number, false));
     ClusterMetadata both = together(one, applied(later, leave(2)));
     assertThat(both.transitions()).hasSize(2);
     List<ClusterMetadata> published = toTheEnd(both);
@@ -149,7 +149,8 @@ class OwnershipStepsTest {
   void aLatePublishedStepIsComparedWithItsNeighbours() throws IOException {
     ClusterMetadata one = applied(cluster(), leave(1));
     ClusterMetadata later =
-        applied(one, new MetadataChange.CancelTransition(one.transitions().getFirst().number()));
+        applied(
+            one, new MetadataChange.CancelTransition(one.transitions().getFirst().number(), false));
     List<ClusterMetadata> steps = toTheEnd(together(one, applied(later, leave(2))));
     List<ClusterMetadata> published = new ArrayList<>();
     for (int first : List.of(0, 1)) {
@@ -162,27 +163,13 @@ class OwnershipStepsTest {
         .hasMessageContaining("replica sets");
   }
 
-  private static boolean hasMovedReads(ClusterMetadata metadata, long change) {
-    Transition transition = metadata.transition(change);
-    return transition != null && transition.step() == Transition.Step.READ_NEW;
-  }
-
   @Test
-  void participantsMustKnowTheLastStepAndSkippedNodesTheOneBefore() {
+  void anOldReplicaThatHasMissedTheChangeIsDetected() {
     List<ClusterMetadata> published = toTheEnd(applied(cluster(), leave(1)));
-    long change = published.getFirst().transitions().getFirst().number();
-    long movedAt =
-        published.stream()
-            .filter(each -> hasMovedReads(each, change))
-            .mapToLong(ClusterMetadata::ownershipEpoch)
-            .findFirst()
-            .orElseThrow();
-    OwnershipSteps steps = taken(published);
-    UUID skipped = nodes().get(3).hostId();
-    steps.skip(change, skipped);
-    assertThat(movedAt).isGreaterThan(change);
-    assertThat(steps.floor()).isEqualTo(movedAt);
-    assertThat(steps.floorOf(nodes().get(0).hostId())).isEqualTo(movedAt);
-    assertThat(steps.floorOf(skipped)).isEqualTo(change);
+    OwnershipSteps steps = new OwnershipSteps();
+    Map<UUID, ClusterMetadata> serving = Map.of(nodes().get(1).hostId(), cluster());
+    assertThatThrownBy(() -> published.forEach(each -> steps.take(each, () -> serving)))
+        .isInstanceOf(SafetyChecker.Violation.class)
+        .hasMessageContaining("a quorum of its old replicas has missed the change");
   }
 }

@@ -81,7 +81,10 @@ class RepairMistakesTest {
             "")),
     KEEPS_ROWS_THAT_IT_GAVE_UP(
         Fault.MOVE,
-        new Edit("node.ownership.StreamingFactory", "!piece.ofRegisters() && !isOwner", "false")),
+        new Edit(
+            "node.ownership.StreamingFactory",
+            "!now.hasRows(hostId, piece.keyspace(), piece.firstToken())",
+            "false")),
     DROPS_EXPIRED_VALUES_DURING_AN_ABSENCE(
         Fault.ABSENCE,
         new Edit("coordinator.replica.PurgeHorizon", "metadata.lifetimeLimitSeconds(table)", "0")),

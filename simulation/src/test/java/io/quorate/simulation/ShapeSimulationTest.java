@@ -36,7 +36,8 @@ class ShapeSimulationTest {
     // Checks that the run had enough events to be meaningful.
     assertThat(shapes)
         .containsKeys("JOIN", "LEAVE", "MOVE", "REMOVE", "DIED_MEANWHILE", "REPLACE", "TOGETHER")
-        .containsKeys("SNAPSHOT_TAKEN", "SNAPSHOT_INSTALLED", "REPLICATION_ALTERED");
+        .containsKeys("SNAPSHOT_TAKEN", "SNAPSHOT_INSTALLED", "REPLICATION_ALTERED")
+        .containsKeys("LEFT_OUT", "CATCH_UP", "JOIN_SEVERAL");
     assertThat(writes).isGreaterThan(SEEDS * 200L);
     assertThat(metadataOperations).isGreaterThan(SEEDS * 40L);
   }

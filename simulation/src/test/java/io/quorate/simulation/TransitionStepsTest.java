@@ -72,7 +72,9 @@ class TransitionStepsTest {
     NodeInfo node = Objects.requireNonNull(run.metadata().node(id));
     run.registers.attempt(
         run.cluster.hosts().getFirst(),
-        new MetadataChange.BeginTransition(kind, node, null, false),
+        kind == Transition.Kind.REMOVE
+            ? MetadataChange.BeginTransition.removal(List.of(node), false, false)
+            : MetadataChange.BeginTransition.of(kind, node, false),
         outcome -> assertThat(outcome).isNotEqualTo(Outcome.REFUSED));
   }
 
@@ -151,12 +153,12 @@ class TransitionStepsTest {
     run.cluster.start(newNode);
     run.await("it is announced", () -> run.transition() != null);
     dead.crash();
-    run.world.runFor(TimeUnit.SECONDS.toNanos(30));
+    run.world.runFor(TimeUnit.SECONDS.toNanos(15));
     Transition stuck = run.transition();
     assertThat(stuck).as("it waits for the dead one").isNotNull();
     assertThat(stuck.step()).isEqualTo(Step.WRITE_BOTH);
 
-    run.registers.change(new MetadataChange.CancelTransition(stuck.number()));
+    run.registers.change(new MetadataChange.CancelTransition(stuck.number(), false));
     begin(run, Transition.Kind.REMOVE, deadId);
     run.await("it is out", () -> run.metadata().isRemoved(deadId) && run.transition() == null);
     run.cluster.retire(dead);
@@ -234,7 +236,7 @@ class TransitionStepsTest {
     run.world.links().unreliable(0, 0, 0);
     run.stopWork();
     Transition begun = Objects.requireNonNull(run.transition());
-    run.registers.change(new MetadataChange.CancelTransition(begun.number()));
+    run.registers.change(new MetadataChange.CancelTransition(begun.number(), false));
     run.cluster.start(down);
     run.await("all serve again", () -> run.transition() == null && run.cluster.serves(down));
     return run.missing().size();

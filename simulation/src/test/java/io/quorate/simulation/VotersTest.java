@@ -307,7 +307,7 @@ class VotersTest {
       new Registers(four, new History())
           .attempt(
               leaver,
-              new MetadataChange.BeginTransition(Transition.Kind.LEAVE, node, null, false),
+              MetadataChange.BeginTransition.of(Transition.Kind.LEAVE, node, false),
               outcome -> {});
       four.node(leader).raft().transferLeadership(peer(followers.getLast()));
       SimulatedHost fourth = four.hosts().getLast();
@@ -348,7 +348,7 @@ class VotersTest {
       new Registers(seven, new History())
           .attempt(
               leaver,
-              new MetadataChange.BeginTransition(Transition.Kind.LEAVE, node, null, false),
+              MetadataChange.BeginTransition.of(Transition.Kind.LEAVE, node, false),
               outcome -> {});
       dying.forEach(SimulatedHost::crash);
       other.runFor(TimeUnit.SECONDS.toNanos(30));
@@ -388,7 +388,7 @@ class VotersTest {
             cluster.node(cluster.hosts().getFirst()).coordinator().metadata().node(id));
     registers.attempt(
         cluster.hosts().getFirst(),
-        new MetadataChange.BeginTransition(Transition.Kind.REMOVE, node, null, true),
+        MetadataChange.BeginTransition.removal(List.of(node), true, false),
         outcome -> assertThat(outcome).isEqualTo(Outcome.OK));
     awaitVoters("two vote, and not in vain for a third", voters -> voters.size() == 2);
     cluster.start(learner);

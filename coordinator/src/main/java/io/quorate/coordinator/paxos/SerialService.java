@@ -135,8 +135,8 @@ public final class SerialService {
   }
 
   /**
-   * Returns whether all nodes know that a node is a replica of a partition. At the begin of a
-   * change of ownership, some do not know the new owners yet.
+   * Returns whether the other replicas know that a node is a replica of a partition. At the begin
+   * of a change of ownership, some do not know the new owners yet.
    */
   private static boolean isKnownReplica(
       ClusterMetadata metadata, UUID hostId, Partition partition) {

@@ -8,6 +8,7 @@ import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.CausalContext;
 import io.quorate.protocol.ConsistencyLevel;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.UUID;
@@ -72,8 +73,17 @@ public final class CausalRequest {
       ClusterMetadata metadata, TableMetadata table, long token, ConsistencyLevel asked) {
     List<SortedSet<UUID>> groups = groups(table, token);
     RequestQuorum quorum = quorum(metadata, table, token, asked);
-    List<NodeInfo> owners = metadata.replicas(table.keyspace(), token);
-    return quorum.with(SeenReplicas.ofRead(groups, owners, quorum.targets()));
+    List<NodeInfo> reading = new ArrayList<>(metadata.replicas(table.keyspace(), token));
+    List<NodeInfo> owners = new ArrayList<>(quorum.targets());
+    // A former replica that was down may have the only copy of rows that the client has seen.
+    for (UUID hostId : metadata.missed().lostBy(table.keyspace(), token)) {
+      NodeInfo behind = metadata.node(hostId);
+      if (behind != null && !SeenReplicas.contains(owners, behind)) {
+        reading.add(behind);
+        owners.add(behind);
+      }
+    }
+    return quorum.with(SeenReplicas.ofRead(groups, reading, owners));
   }
 
   /** Returns the answers that a write needs. */

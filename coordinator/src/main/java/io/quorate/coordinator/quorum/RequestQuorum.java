@@ -4,6 +4,7 @@ import io.quorate.coordinator.replica.AwaitedUpdates;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Invariant;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.MissedRanges;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.protocol.ConsistencyLevel;
 import java.util.ArrayList;
@@ -36,6 +37,9 @@ public final class RequestQuorum {
   /** Null for requests without a causal context, which are almost all. */
   private final @Nullable SeenReplicas seen;
 
+  /** A former replica without which the request is unavailable; null for almost all requests. */
+  private @Nullable NodeInfo behind;
+
   /** The replicas of a write that have answered or refused: a bit for each position in the sets. */
   private long heard;
 
@@ -65,6 +69,7 @@ public final class RequestQuorum {
     this.others = plain.others;
     this.otherTracker = plain.otherTracker;
     this.seen = seen;
+    this.behind = plain.behind;
   }
 
   /** Returns a copy that also needs answers from the replicas in a causal context. */
@@ -79,11 +84,12 @@ public final class RequestQuorum {
       ConsistencyLevel level,
       String localDatacenter) {
     return new RequestQuorum(
-        metadata.epoch(),
-        level,
-        metadata.replicas(keyspace, token),
-        metadata.otherReplicas(keyspace, token),
-        localDatacenter);
+            metadata.epoch(),
+            level,
+            metadata.replicas(keyspace, token),
+            metadata.otherReplicas(keyspace, token),
+            localDatacenter)
+        .withBehind(metadata, keyspace, token);
   }
 
   /** Reads at ONE have no second set, since they guarantee nothing to later reads. */
@@ -94,11 +100,28 @@ public final class RequestQuorum {
       ConsistencyLevel level,
       String localDatacenter) {
     return new RequestQuorum(
-        metadata.epoch(),
-        level,
-        metadata.replicas(keyspace, token),
-        othersOfRead(metadata, keyspace, token, level),
-        localDatacenter);
+            metadata.epoch(),
+            level,
+            metadata.replicas(keyspace, token),
+            othersOfRead(metadata, keyspace, token, level),
+            localDatacenter)
+        .withBehind(metadata, keyspace, token);
+  }
+
+  /**
+   * A request that needs all replicas promises something about requests at ONE. So it also needs a
+   * former replica that may have served these; see {@link MissedRanges}.
+   */
+  private RequestQuorum withBehind(ClusterMetadata metadata, String keyspace, long token) {
+    if (tracker.needsAll() && level() != ConsistencyLevel.ANY) {
+      for (UUID hostId : metadata.missed().lostBy(keyspace, token)) {
+        NodeInfo node = metadata.node(hostId);
+        if (node != null && tracker.counts(node) && !contains(targets(), node)) {
+          behind = node;
+        }
+      }
+    }
+    return this;
   }
 
   /**
@@ -199,7 +222,8 @@ public final class RequestQuorum {
     List<NodeInfo> replicas = metadata.replicas(keyspace, token);
     return QuorumTracker.isOfOne(level, replicas, localDatacenter)
         && othersOfRead(metadata, keyspace, token, level).isEmpty()
-        && contains(replicas, reader);
+        && contains(replicas, reader)
+        && metadata.missed().isEmpty();
   }
 
   /** Returns the epoch of the metadata that the replicas are from. */
@@ -261,6 +285,10 @@ public final class RequestQuorum {
   public Optional<RequestFailure> unavailable(Predicate<NodeInfo> alive) {
     if (replicas.isEmpty()) {
       return Optional.of(RequestFailure.unavailable(level(), Math.max(1, required()), 0));
+    }
+    if (behind != null) {
+      return Optional.of(
+          RequestFailure.replicaBehind(level(), required(), behind.internode().toString()));
     }
     Optional<RequestFailure> unavailable = tracker.unavailable(replicas, alive);
     if (unavailable.isEmpty() && otherTracker != null) {

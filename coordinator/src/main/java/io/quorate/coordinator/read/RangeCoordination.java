@@ -180,11 +180,13 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
       ClusterMetadata metadata, String keyspace, long first, long last) {
     List<NodeInfo> owners = metadata.replicas(keyspace, first);
     List<NodeInfo> others = metadata.otherReplicas(keyspace, first);
+    List<UUID> behind = metadata.missed().lostBy(keyspace, first);
     long end = metadata.lastTokenOfRange(first);
     while (end < last
         && end != Long.MAX_VALUE
         && areSame(owners, metadata.replicas(keyspace, end + 1))
-        && areSame(others, metadata.otherReplicas(keyspace, end + 1))) {
+        && areSame(others, metadata.otherReplicas(keyspace, end + 1))
+        && behind.equals(metadata.missed().lostBy(keyspace, end + 1))) {
       end = metadata.lastTokenOfRange(end + 1);
     }
     return Math.min(end, last);

@@ -27,6 +27,19 @@ public record RequestFailure(
         true);
   }
 
+  /** A request needs all replicas, and a former one has not handed over its rows yet. */
+  public static RequestFailure replicaBehind(ConsistencyLevel level, int replicas, String node) {
+    return new RequestFailure(
+        ErrorCode.UNAVAILABLE,
+        "Cannot achieve consistency level "
+            + level
+            + ": "
+            + node
+            + " was down when these rows moved, and has not caught up yet. Start it, or remove it",
+        new ErrorDetails.Unavailable(level, replicas + 1, replicas),
+        true);
+  }
+
   /** The lifetime limit of a table could not be raised for a write. Nothing was sent. */
   public static RequestFailure outlivesLimit(ConsistencyLevel level, String table, String why) {
     return new RequestFailure(

@@ -104,10 +104,12 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
     for (NodeInfo replica : quorum.targets()) {
       if (replicas.isLocal(replica) && hasOwnCopy) {
         acknowledged(replica);
+      } else if (!replicas.isAlive(replica)) {
+        keepHint(replica);
       } else if (replicas.isLocal(replica)) {
         trace.asksToStore(replica, mutation.sizeBytes());
         replicas.local().apply(mutation, quorum.epoch(), new OwnCopy(replica));
-      } else if (replicas.isAlive(replica)) {
+      } else {
         Internode internode = replicas.internode();
         byte[] bytes = mutation.bytes();
         trace.asksToStore(replica, bytes.length);
@@ -122,8 +124,6 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
                     deadlineNanos,
                     quorum.epoch())
                 .writeBytes(bytes));
-      } else {
-        keepHint(replica);
       }
     }
   }

@@ -119,7 +119,7 @@ class LocalReadTest {
   void aReplannedReadAsksTheLocalReplicaAgain() {
     reader.loseTable();
     nodes.dead.add(other.info.hostId());
-    nodes.change(new MetadataChange.BeginTransition(Transition.Kind.LEAVE, other.info, null, true));
+    nodes.change(MetadataChange.BeginTransition.of(Transition.Kind.LEAVE, other.info, true));
     RecordedAnswer<ReadResult, RequestFailure> read = new RecordedAnswer<>();
     reader.onShard(() -> {
       reader.read(far, ConsistencyLevel.ONE, read);

@@ -5,18 +5,14 @@ import io.quorate.cql.parser.ParsedStatement;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Schema;
 import io.quorate.cql.system.SystemTables;
-import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.KeyspaceMetadata;
 import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.Replication;
 import io.quorate.protocol.SchemaChange;
 import io.quorate.protocol.SchemaChange.Change;
 import io.quorate.protocol.SchemaChange.Target;
 import io.quorate.sstable.commitlog.SyncMode;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -96,28 +92,15 @@ final class KeyspaceChanges {
     }
   }
 
-  /**
-   * Refuses a change that would have to wait for nodes that are down. Meanwhile, conditional
-   * updates could find no majority of the new replicas.
-   */
+  /** Refuses a change that could not go on without the nodes that are down. */
   private void checkNodes(ClusterMetadata metadata, MetadataChange.AlterKeyspace change) {
-    boolean begins =
-        !metadata.isMoving(change.name())
-            && metadata.apply(change) instanceof ChangeOutcome.Applied applied
-            && applied.metadata().isMoving(change.name());
-    List<String> down = new ArrayList<>();
-    for (NodeInfo node : begins ? metadata.nodes() : List.<NodeInfo>of()) {
-      if (!cluster.isAlive(node.hostId())) {
-        down.add(node.internode().toString());
-      }
-    }
-    if (!down.isEmpty()) {
+    String obstacle = metadata.obstacle(change, node -> !cluster.isAlive(node));
+    if (obstacle != null) {
       throw RequestException.invalid(
           "The replicas of keyspace "
               + change.name()
-              + " cannot change while nodes are down: "
-              + String.join(", ", down)
-              + ". Start them, or remove them first (nodetool removenode)");
+              + " cannot change now. The change "
+              + obstacle);
     }
   }
 

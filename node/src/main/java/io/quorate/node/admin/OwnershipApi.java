@@ -6,6 +6,7 @@ import io.quorate.environment.Environment;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.Newcomer;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.Transition;
 import io.quorate.node.admin.AdminServer.Reply;
@@ -15,10 +16,12 @@ import io.quorate.node.api.OwnershipAnswers.Change;
 import io.quorate.node.api.OwnershipAnswers.Changes;
 import io.quorate.node.api.OwnershipAnswers.Participant;
 import io.quorate.node.api.OwnershipAnswers.Plan;
+import io.quorate.node.api.OwnershipAnswers.Waiting;
 import io.quorate.node.api.TaskAnswers.StartedTasks;
 import io.quorate.node.metadata.NodeLookup;
 import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.node.monitor.Tasks;
+import io.quorate.node.ownership.NextChange;
 import io.quorate.node.ownership.OwnershipPlan;
 import io.quorate.node.ownership.Streaming;
 import java.util.ArrayList;
@@ -26,8 +29,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -84,22 +85,34 @@ final class OwnershipApi {
         metadata.transitions().stream()
             .map(each -> describe(metadata, each, fetching.get(each.number())))
             .toList(),
+        metadata.newcomers().values().stream()
+            .filter(newcomer -> metadata.transitionOf(newcomer.hostId()) == null)
+            .map(newcomer ->
+                new Waiting(
+                    describe(newcomer.node()),
+                    NextChange.whyWaiting(metadata, newcomer, this::isDown)))
+            .toList(),
+        describe(metadata, metadata.missed().nodes()),
         all != null ? all : node.rebuild().progress());
+  }
+
+  private boolean isDown(UUID hostId) {
+    return !node.isAlive(hostId);
   }
 
   private Change describe(
       ClusterMetadata metadata, Transition transition, Streaming.@Nullable Progress fetching) {
-    NodeInfo moving = transition.node();
+
     Transition.Alteration alteration = transition.alteration();
-    NodeInfo replaced = transition.replaced() == null ? null : metadata.node(transition.replaced());
     return new Change(
         transition.number(),
         transition.kind().name(),
         transition.step().name(),
-        moving == null ? null : describe(moving),
+        transition.nodes().stream().map(this::describe).toList(),
         alteration == null ? null : alteration.keyspace(),
-        replaced == null ? null : describe(replaced),
-        describe(metadata, transition.others()),
+        transition.addsNodes() ? describe(metadata, transition.dead()) : List.of(),
+        describe(metadata, transition.absent()),
+        metadata.obstacle(transition, this::isDown),
         describe(metadata, transition.awaited()),
         describe(metadata, transition.receivers()),
         fetching);
@@ -131,15 +144,15 @@ final class OwnershipApi {
           case "decommission" ->
               OwnershipPlan.of(
                   now,
-                  new MetadataChange.BeginTransition(
-                      Transition.Kind.LEAVE, leaving(now, request), null, request.isTrue("force")));
+                  MetadataChange.BeginTransition.of(
+                      Transition.Kind.LEAVE, leaving(now, request), request.isTrue("force")));
           case "removenode" -> OwnershipPlan.of(now, removal(now, request));
           case "replace" -> OwnershipPlan.replace(now, named(now, request));
           case "move" ->
               OwnershipPlan.of(
                   now,
-                  new MetadataChange.BeginTransition(
-                      Transition.Kind.MOVE, moved(now, request), null, false));
+                  MetadataChange.BeginTransition.of(
+                      Transition.Kind.MOVE, moved(now, request), false));
           default ->
               throw new IllegalArgumentException(
                   "'kind' must be join, decommission, removenode, replace or move");
@@ -192,7 +205,7 @@ final class OwnershipApi {
 
   private void move(Request request, Consumer<Reply> reply) {
     NodeInfo moved = moved(node.metadata(), request);
-    begin(new MetadataChange.BeginTransition(Transition.Kind.MOVE, moved, null, false), reply);
+    begin(MetadataChange.BeginTransition.of(Transition.Kind.MOVE, moved, false), reply);
   }
 
   /** Returns the node that a request names, by host ID, address or endpoint. */
@@ -211,8 +224,7 @@ final class OwnershipApi {
       return;
     }
     begin(
-        new MetadataChange.BeginTransition(
-            Transition.Kind.LEAVE, self, null, request.isTrue("force")),
+        MetadataChange.BeginTransition.of(Transition.Kind.LEAVE, self, request.isTrue("force")),
         reply);
   }
 
@@ -243,23 +255,14 @@ final class OwnershipApi {
         gone.add(found);
       }
     }
-    SortedSet<UUID> others = new TreeSet<>();
-    gone.subList(1, gone.size()).forEach(other -> others.add(other.hostId()));
-    return new MetadataChange.BeginTransition(
-        Transition.Kind.REMOVE,
-        gone.getFirst(),
-        null,
-        others,
-        request.isTrue("force"),
-        request.isTrue("accept_data_loss"));
+    return MetadataChange.BeginTransition.removal(
+        gone, request.isTrue("force"), request.isTrue("accept_data_loss"));
   }
 
   private void remove(Request request, Consumer<Reply> reply) {
     ClusterMetadata now = node.metadata();
     MetadataChange.BeginTransition removal = removal(now, request);
-    SortedSet<UUID> gone = new TreeSet<>(removal.others());
-    gone.add(removal.node().hostId());
-    for (UUID hostId : gone) {
+    for (UUID hostId : removal.dead()) {
       NodeInfo info = now.member(hostId);
       if (info != null && node.isAlive(hostId)) {
         reply.accept(
@@ -272,9 +275,21 @@ final class OwnershipApi {
   }
 
   private void cancel(Request request, Consumer<Reply> reply) {
-    Transition now =
-        named(node.metadata(), node.metadata().transitions(), request.parameter("change"));
-    change(new MetadataChange.CancelTransition(now.number()), this::transition, reply);
+    ClusterMetadata metadata = node.metadata();
+    String name = request.parameter("change");
+    List<Newcomer> waiting =
+        metadata.newcomers().values().stream()
+            .filter(each -> metadata.transitionOf(each.hostId()) == null)
+            .filter(each ->
+                name == null ? !metadata.isChanging() : NodeLookup.isNamed(each.node(), name))
+            .toList();
+    change(
+        waiting.size() == 1
+            ? new MetadataChange.DropNewcomer(waiting.getFirst().hostId())
+            : new MetadataChange.CancelTransition(
+                named(metadata, metadata.transitions(), name).number(), false),
+        this::transition,
+        reply);
   }
 
   /**
@@ -306,7 +321,8 @@ final class OwnershipApi {
     }
     NodeInfo subject = NodeLookup.find(metadata, name);
     return candidates.stream()
-        .filter(transition -> transition.isOf(subject.hostId()))
+        .filter(transition ->
+            transition.isOf(subject.hostId()) || transition.dead().contains(subject.hostId()))
         .findFirst()
         .orElseThrow(() ->
             new IllegalArgumentException(
@@ -317,43 +333,40 @@ final class OwnershipApi {
     return transition.number() + " (" + transition.describe() + ")";
   }
 
-  /**
-   * Acknowledges a step on behalf of a dead node, so that the change can continue. If the node
-   * comes back, its requests are refused until it has caught up.
-   */
+  /** Leaves a node that is down out of a change at once. */
   private void skip(Request request, Consumer<Reply> reply) {
     ClusterMetadata metadata = node.metadata();
     NodeInfo dead = named(metadata, request);
     List<Transition> waiting =
         metadata.transitions().stream()
-            .filter(transition -> transition.awaited().contains(dead.hostId()))
+            .filter(transition -> metadata.needed(transition).contains(dead.hostId()))
             .toList();
     if (waiting.isEmpty()) {
       throw new IllegalArgumentException(dead.internode() + ": no change is waiting for this node");
     }
     Transition now = named(metadata, waiting, request.parameter("change"));
-    if (now.step() == Transition.Step.WRITE_BOTH) {
-      throw new IllegalArgumentException(
-          "rows may have to be fetched from this node: cancel the change, remove all dead nodes"
-              + " together, and start again");
-    }
     if (node.isAlive(dead.hostId())) {
       reply.accept(Reply.error(409, dead.internode() + " is alive and will answer"));
       return;
     }
     change(
-        new MetadataChange.AcknowledgeStep(now.number(), now.step(), dead.hostId()),
+        new MetadataChange.LeaveOutOfTransition(now.number(), dead.hostId()),
         this::transition,
         reply);
   }
 
-  /** Starts a change, and returns its description. */
+  /** Starts a change, and returns its description. Refuses it if it could not go on. */
   private void begin(MetadataChange.BeginTransition begin, Consumer<Reply> reply) {
+    String obstacle = node.metadata().obstacle(begin, this::isDown);
+    if (obstacle != null) {
+      reply.accept(Reply.error(409, "the change cannot begin now. It " + obstacle));
+      return;
+    }
     change(
         begin,
         () -> {
           ClusterMetadata metadata = node.metadata();
-          Transition begun = metadata.transitionOf(begin.node().hostId());
+          Transition begun = metadata.transitionOf(begin.nodes().getFirst().hostId());
           return new Begun(transition(), begun == null ? null : describe(metadata, begun, null));
         },
         reply);

@@ -12,20 +12,35 @@ import org.jspecify.annotations.Nullable;
 public interface OwnershipAnswers {
 
   /** {@code /v1/transition}. The progress is of all rows that the answering node fetches. */
-  record Changes(long epoch, String state, List<Change> transitions, @Nullable Progress fetching) {}
+  record Changes(
+      long epoch,
+      String state,
+      List<Change> transitions,
+      List<Waiting> waiting,
+      List<Participant> behind,
+      @Nullable Progress fetching) {}
+
+  /** A new node whose change has not begun. The reason is null if it is about to begin. */
+  record Waiting(Participant node, @Nullable String reason) {}
 
   /** The answer to a request that starts a change. The change is null if it is complete. */
   record Begun(@Inline Changes changes, @Nullable Change begun) {}
 
-  /** The change of a node, or of the replication of a keyspace. */
+  /**
+   * The change of nodes, or of the replication of a keyspace.
+   *
+   * @param replaced the dead nodes whose places the new nodes take
+   * @param obstacle why the change cannot go on, and the remedy; null if it goes on
+   */
   record Change(
       long number,
       String kind,
       String step,
-      @Nullable Participant node,
+      List<Participant> nodes,
       @Nullable String keyspace,
-      @Nullable Participant replaced,
-      List<Participant> others,
+      List<Participant> replaced,
+      List<Participant> absent,
+      @Nullable String obstacle,
       List<Participant> awaited,
       List<Participant> receivers,
       @Nullable Progress fetching) {}

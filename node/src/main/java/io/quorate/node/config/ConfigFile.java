@@ -5,6 +5,7 @@ import io.quorate.cql.request.LargeData;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.FileSystem;
 import io.quorate.node.metadata.VoterPolicy;
+import io.quorate.node.ownership.OwnershipPolicy;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.maintenance.CompactionOptions;
 import io.quorate.sstable.row.RowSizes;
@@ -99,6 +100,9 @@ public final class ConfigFile {
                   "backup_directory",
                   "admin_host_names",
                   "replace_node",
+                  "node_name",
+                  "leave_out_nodes_after",
+                  "remove_dead_nodes_after",
                   "tls_certificate_file",
                   "tls_key_file",
                   "tls_ca_file",
@@ -285,6 +289,8 @@ public final class ConfigFile {
         values.path("backup_directory", "backups"),
         adminHostNames(listen, broadcast),
         replaced,
+        nodeName(),
+        ownershipPolicy(),
         SecurityConfig.read(values, listen),
         values.number("hint_throughput", 32, 0, 1 << 30) << 20,
         Diagnostics.read(values),
@@ -384,6 +390,24 @@ public final class ConfigFile {
   private @Nullable String replaced() {
     String replaced = values.text("replace_node", "none");
     return replaced.equals("none") ? null : replaced;
+  }
+
+  private String nodeName() {
+    String name = values.name("node_name", "none");
+    return name.equals("none") ? "" : name;
+  }
+
+  private OwnershipPolicy ownershipPolicy() {
+    long leaveOutMillis = values.duration("leave_out_nodes_after", "30s");
+    long removeMillis = values.duration("remove_dead_nodes_after", "0s");
+    if (leaveOutMillis < 1_000) {
+      throw new ConfigException(source + ": leave_out_nodes_after must be at least 1s");
+    }
+    if (removeMillis != 0 && removeMillis < leaveOutMillis) {
+      throw new ConfigException(
+          source + ": remove_dead_nodes_after must be 0s, or at least leave_out_nodes_after");
+    }
+    return new OwnershipPolicy(leaveOutMillis, removeMillis);
   }
 
   private int segmentBytes() {

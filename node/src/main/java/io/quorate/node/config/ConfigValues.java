@@ -23,7 +23,7 @@ final class ConfigValues {
   private static final int MAX_NAME_BYTES = 255;
   private static final List<String> SIZE_UNITS = List.of("B", "KiB", "MiB", "GiB");
   private static final Pattern SIZE = Pattern.compile("([0-9]{1,9})(B|KiB|MiB|GiB)");
-  private static final Pattern DURATION = Pattern.compile("([0-9]{1,9})(ms|s|m)");
+  private static final Pattern DURATION = Pattern.compile("([0-9]{1,9})(ms|s|m|h)");
 
   /** The default of each key that was read, written as in the file. */
   private final Map<String, String> defaults = new HashMap<>();
@@ -215,7 +215,8 @@ final class ConfigValues {
     return switch (parts.group(2)) {
       case "ms" -> amount;
       case "s" -> TimeUnit.SECONDS.toMillis(amount);
-      default -> TimeUnit.MINUTES.toMillis(amount);
+      case "m" -> TimeUnit.MINUTES.toMillis(amount);
+      default -> TimeUnit.HOURS.toMillis(amount);
     };
   }
 

@@ -2,6 +2,7 @@ package io.quorate.node.config;
 
 import io.quorate.environment.Endpoint;
 import io.quorate.node.metadata.VoterPolicy;
+import io.quorate.node.ownership.OwnershipPolicy;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.maintenance.CompactionOptions;
 import io.quorate.sstable.row.RowSizes;
@@ -42,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  * @param backupDirectory the only directory for exports and imports of snapshots
  * @param adminHostNames accepted host names of the admin server; addresses are always accepted
  * @param replaceNode host ID or address of a dead node that this node replaces; null for none
+ * @param nodeName a name that outlives the disk and the address of this node; empty for none
  * @param hintBytesPerSecond rate limit for the delivery of hints to each node; 0 for none
  * @param source the file that these values come from, for {@link NodeSettings}
  */
@@ -86,6 +88,8 @@ public record NodeConfig(
     Path backupDirectory,
     Set<String> adminHostNames,
     @Nullable String replaceNode,
+    String nodeName,
+    OwnershipPolicy ownershipPolicy,
     SecurityConfig security,
     long hintBytesPerSecond,
     Diagnostics diagnostics,

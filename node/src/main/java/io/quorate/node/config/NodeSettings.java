@@ -52,6 +52,8 @@ public final class NodeSettings {
           "hint_throughput",
           "max_hint_window_ms",
           "repair_interval",
+          "leave_out_nodes_after",
+          "remove_dead_nodes_after",
           "native_transport_max_concurrent_connections",
           "native_transport_startup_timeout_ms",
           "read_request_timeout_ms",

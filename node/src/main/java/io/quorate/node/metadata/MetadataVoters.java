@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Adjusts the voters of the metadata ring to {@link VoterChoice}, by one joint configuration change
  * at a time (Raft dissertation, section 4.3). Only the leader of the ring does this. While
- * ownership changes, voters are not replaced, except for those that are leaving the cluster.
+ * ownership changes, voters are not replaced, except for those that are lost or leave the cluster.
  *
  * <p>Owned by the metadata ring's shard.
  */
@@ -104,8 +104,8 @@ public final class MetadataVoters implements NodeService {
     }
     Set<PeerId> leaving = leaving(metadata);
     boolean isChangingNodes =
-        metadata.transitions().stream().anyMatch(transition -> transition.node() != null);
-    if (isChangingNodes && leaving.stream().noneMatch(current::contains)) {
+        metadata.transitions().stream().anyMatch(transition -> transition.alteration() == null);
+    if (isChangingNodes && lost.isEmpty() && leaving.stream().noneMatch(current::contains)) {
       return;
     }
     List<NodeInfo> staying = new ArrayList<>();

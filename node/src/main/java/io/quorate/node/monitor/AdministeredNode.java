@@ -127,11 +127,11 @@ public record AdministeredNode(
   public static String ownershipState(ClusterMetadata metadata, UUID hostId, String otherwise) {
     Transition transition = metadata.transitionOf(hostId);
     return transition == null
-        ? otherwise
+        ? (metadata.newcomers().containsKey(hostId) ? "JOINING" : otherwise)
         : switch (transition.kind()) {
           case JOIN, REPLACE -> "JOINING";
           case LEAVE, REMOVE -> "LEAVING";
-          case MOVE, REPLICATION -> "MOVING";
+          case MOVE, REPLICATION, CATCH_UP -> "MOVING";
         };
   }
 }

@@ -7,13 +7,14 @@ import io.quorate.environment.Shard;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.Newcomer;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.TokenAllocation;
-import io.quorate.metadata.Transition;
 import io.quorate.node.metadata.FeatureSwitch;
 import io.quorate.node.metadata.NodeLookup;
 import io.quorate.node.metadata.RaftMetadataRing;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -33,11 +34,6 @@ import org.slf4j.LoggerFactory;
 public final class Joining {
   private static final Logger log = LoggerFactory.getLogger(Joining.class);
   private static final long ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(5);
-
-  /**
-   * Time to listen to gossip before a node counts as dead; longer than the failure detector needs.
-   */
-  private static final long LISTEN_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /** Time in which a starting node gets the status of all live nodes. */
   private static final long HEAR_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -62,16 +58,13 @@ public final class Joining {
   /** True once another process has registered the identity of this node. */
   private boolean isSuperseded;
 
-  /** True if a transition for this node was started. If it disappears, it was cancelled. */
+  /** True once this node was a newcomer. If the metadata lose it, its join was cancelled. */
   private boolean isBegun;
 
-  /**
-   * The change of ownership that this node has to wait for, and the epoch at which that was
-   * checked.
-   */
-  private String waitingFor = "";
+  /** The last line that was logged about the progress, and the time at which it was checked. */
+  private String progress = "";
 
-  private long waitingAtEpoch = -1;
+  private long progressNanos;
   private long attempts;
 
   /** Receives the result. Called on the shard. */
@@ -148,22 +141,22 @@ public final class Joining {
   private void join() {
     ClusterMetadata metadata = ring.metadata();
     NodeInfo registered = metadata.node(self.hostId());
-    Transition joining = metadata.transitionOf(self.hostId());
+    Newcomer newcomer = metadata.newcomers().get(self.hostId());
 
     // 1. The cluster accepts this node.
     if (!isAccepted(metadata)) {
       return;
     }
 
-    // 2. A new node asks for tokens. If there are tables, this begins a change of ownership.
-    if (registered == null && joining == null) {
+    // 2. A new node asks for tokens. If there are tables, it becomes a newcomer.
+    if (registered == null && newcomer == null) {
       askForTokens(metadata);
       return;
     }
 
-    // 3. Transitions fetches the rows of these tokens. Then the metadata contain the node.
+    // 3. The leader begins a change of ownership, and Transitions fetches the rows.
     if (registered == null) {
-      waitForRows();
+      waitForRows(metadata, Objects.requireNonNull(newcomer));
       return;
     }
 
@@ -240,22 +233,57 @@ public final class Joining {
   private void askForTokens(ClusterMetadata metadata) {
     if (isBegun) {
       refuse("joining was cancelled; restart this node to join again");
-    } else if (waitingAtEpoch == metadata.epoch()) {
-      retry(); // nothing has changed since the last check
-    } else if (replacedNode != null) {
-      replace(metadata, replacedNode);
+      return;
+    }
+    NodeInfo predecessor;
+    try {
+      predecessor = predecessor(metadata);
+    } catch (IllegalArgumentException e) {
+      refuse(
+          "replace_node: "
+              + e.getMessage()
+              + "; if it was removed, start this node without replace_node");
+      return;
+    }
+    if (predecessor != null) {
+      replace(metadata, predecessor);
     } else if (isWitness()) {
       change(new MetadataChange.RegisterNode(self));
+    } else if (metadata.hasTables() || metadata.isChanging() || !metadata.newcomers().isEmpty()) {
+      add(metadata, new Newcomer(withTokens(chooseTokens(metadata)), null, false));
     } else {
-      NodeInfo newcomer = withTokens(chooseTokens(metadata));
-      if (metadata.hasTables() || metadata.isChanging()) {
-        beginUnlessBlocked(
-            metadata,
-            new MetadataChange.BeginTransition(Transition.Kind.JOIN, newcomer, null, false));
-      } else {
-        change(new MetadataChange.RegisterNode(newcomer));
+      change(new MetadataChange.RegisterNode(withTokens(chooseTokens(metadata))));
+    }
+  }
+
+  /**
+   * Returns the node whose place this node takes; null if there is none. That is an earlier
+   * newcomer for the same place, the node that {@code replace_node} names, or the node with the
+   * same name.
+   *
+   * @throws IllegalArgumentException if {@code replace_node} names no node
+   */
+  private @Nullable NodeInfo predecessor(ClusterMetadata metadata) {
+    NodeInfo named =
+        replacedNode != null
+            ? NodeLookup.find(metadata, replacedNode)
+            : metadata.members().stream().filter(this::hasOwnName).findFirst().orElse(null);
+    for (Newcomer earlier : metadata.newcomers().values()) {
+      if (earlier.node().internode().equals(self.internode())
+          || hasOwnName(earlier.node())
+          || (named != null && named.hostId().equals(earlier.replaced()))) {
+        return earlier.node();
       }
     }
+    return named;
+  }
+
+  private boolean hasOwnName(NodeInfo other) {
+    return !self.name().isEmpty() && self.name().equals(other.name());
+  }
+
+  private void add(ClusterMetadata metadata, Newcomer newcomer) {
+    change(new MetadataChange.AddNewcomer(newcomer, metadata.members().size()));
   }
 
   private NodeInfo withTokens(List<Long> tokens) {
@@ -273,55 +301,34 @@ public final class Joining {
   }
 
   /**
-   * Asks for the tokens of a dead node. Listens to gossip for a while first, to make sure that the
-   * node is dead.
+   * Asks for the tokens of a dead node. This node listens to gossip first, and the leader checks
+   * again that the other node is dead. With {@code replace_node} an operator is there, and gets an
+   * error if it lives. A node with the same name may just be shutting down, so this node waits.
    */
-  private void replace(ClusterMetadata metadata, String replaced) {
-    NodeInfo dead;
-    try {
-      dead = NodeLookup.find(metadata, replaced);
-    } catch (IllegalArgumentException e) {
-      refuse(
-          "replace_node: "
-              + e.getMessage()
-              + "; if it was removed, start this node without replace_node");
-      return;
-    }
-    if (environment.clock().nanos() - begunNanos < LISTEN_NANOS) {
-      retry();
-      return;
-    }
-    if (alive.test(dead.hostId())) {
-      refuse(
-          "replace_node: node "
-              + dead.hostId()
-              + " at "
-              + dead.internode()
-              + " is alive; stop it first");
-      return;
-    }
-    beginUnlessBlocked(
-        metadata,
-        new MetadataChange.BeginTransition(
-            Transition.Kind.REPLACE, withTokens(dead.tokens()), dead.hostId(), false));
-  }
-
-  /**
-   * Starts a transition, since there may be rows that this node has to fetch before it owns them.
-   * Waits for overlapping changes.
-   */
-  private void beginUnlessBlocked(ClusterMetadata metadata, MetadataChange.BeginTransition begin) {
-    String waitsFor = metadata.waitsFor(begin);
-    if (waitsFor != null) {
-      if (!waitsFor.equals(waitingFor)) {
-        log.info("{} of this node waits for {}", begin.kind(), waitsFor);
+  private void replace(ClusterMetadata metadata, NodeInfo dead) {
+    long listenedNanos = environment.clock().nanos() - begunNanos;
+    String node = "node " + dead.hostId() + " at " + dead.internode();
+    if (alive.test(dead.hostId()) || listenedNanos < HEAR_NANOS) {
+      if (listenedNanos < TimeUnit.MILLISECONDS.toNanos(NextChange.DEAD_MILLIS)) {
+        retry();
+      } else if (replacedNode != null) {
+        refuse("replace_node: " + node + " is alive; stop it first");
+      } else {
+        report("waits for the end of " + node + ", which has its node_name; stop one of the two");
+        retry();
       }
-      waitingFor = waitsFor;
-      waitingAtEpoch = metadata.epoch();
-      retry();
-      return;
+    } else if (metadata.newcomers().containsKey(dead.hostId())) {
+      change(new MetadataChange.DropNewcomer(dead.hostId()));
+    } else if (isWitness() || dead.isWitness()) {
+      refuse(
+          node
+              + " cannot be replaced by this node, because one of them is a witness; remove it (nodetool removenode)");
+    } else if (!dead.datacenter().equals(self.datacenter())) {
+      refuse(
+          node + " is in data centre " + dead.datacenter() + "; only a node there can replace it");
+    } else {
+      add(metadata, new Newcomer(withTokens(dead.tokens()), dead.hostId(), replacedNode != null));
     }
-    change(begin);
   }
 
   private void change(MetadataChange change) {
@@ -345,18 +352,55 @@ public final class Joining {
 
   /** Returns whether a change will be refused even after the current changes of ownership. */
   private boolean isPermanentlyInvalid(MetadataChange change) {
-    return ring.metadata().settled().apply(change) instanceof ChangeOutcome.Invalid;
+    return !(change instanceof MetadataChange.DropNewcomer)
+        && ring.metadata().settled().apply(change) instanceof ChangeOutcome.Invalid;
   }
 
   // ---------------------------------------------------------------------------------------------
   // Steps 3 to 6
 
-  private void waitForRows() {
-    if (!isBegun) {
-      log.info("node {} is joining: fetching the rows that it will own", self.hostId());
+  private void waitForRows(ClusterMetadata metadata, Newcomer newcomer) {
+    if (!newcomer.node().internode().equals(self.internode())) {
+      change(new MetadataChange.DropNewcomer(self.hostId())); // and ask again with this address
+      return;
+    }
+    long now = environment.clock().nanos();
+    if (!isBegun || now - progressNanos >= HEAR_NANOS) {
+      progressNanos = now;
+      report(describe(metadata, newcomer));
     }
     isBegun = true;
     retry();
+  }
+
+  private String describe(ClusterMetadata metadata, Newcomer newcomer) {
+    String waits = NextChange.whyWaiting(metadata, newcomer, node -> !alive.test(node));
+    if (waits != null) {
+      return waits;
+    }
+    NodeInfo replaced = newcomer.replaced() == null ? null : metadata.node(newcomer.replaced());
+    if (replaced != null) {
+      return "takes the place of " + replaced.internode() + ": fetching its rows";
+    }
+    boolean hasListened = environment.clock().nanos() - begunNanos >= HEAR_NANOS;
+    return metadata.nodes().stream()
+        .filter(node -> hasListened && !alive.test(node.hostId()))
+        .findFirst()
+        .map(down ->
+            "joins as an additional node, while "
+                + down.internode()
+                + " is down. To replace that node instead, run 'nodetool cluster cancel', and start"
+                + " this one with replace_node: "
+                + down.internode())
+        .orElse("is joining: fetching the rows that it will own");
+  }
+
+  /** Logs the progress of this node if it has changed. */
+  private void report(String now) {
+    if (!now.equals(progress)) {
+      progress = now;
+      log.info("node {} {}", self.hostId(), now);
+    }
   }
 
   /** Returns this node with its present configuration. Only operators change rack and tokens. */

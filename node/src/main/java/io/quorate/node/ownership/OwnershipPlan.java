@@ -5,6 +5,7 @@ import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.KeyspaceMetadata;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.Newcomer;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.Receivers.Fetch;
 import io.quorate.metadata.TableMetadata;
@@ -69,7 +70,7 @@ public final class OwnershipPlan {
             0,
             now.allocationGoal(like.datacenter()));
     NodeInfo added = newNode(now, like, tokens);
-    return of(now, new MetadataChange.BeginTransition(Transition.Kind.JOIN, added, null, false));
+    return of(now, MetadataChange.BeginTransition.of(Transition.Kind.JOIN, added, false));
   }
 
   /**
@@ -102,8 +103,7 @@ public final class OwnershipPlan {
   public static OwnershipPlan replace(ClusterMetadata now, NodeInfo dead) {
     NodeInfo added = newNode(now, dead, dead.tokens());
     return of(
-        now,
-        new MetadataChange.BeginTransition(Transition.Kind.REPLACE, added, dead.hostId(), false));
+        now, MetadataChange.BeginTransition.of(List.of(new Newcomer(added, dead.hostId(), true))));
   }
 
   /** Returns the nodes that must be dead for this change. */
@@ -126,7 +126,8 @@ public final class OwnershipPlan {
         like.rack(),
         like.releaseVersion(),
         tokens,
-        now.features());
+        now.features(),
+        "");
   }
 
   /**

@@ -114,10 +114,7 @@ public record StreamingFactory(
       ClusterMetadata now = metadata.get();
       Map<UUID, List<TokenRange>> tokens = new TreeMap<>();
       for (Streaming.Piece piece : untouched) {
-        boolean isOwner =
-            now.replicas(piece.keyspace(), piece.firstToken()).stream()
-                .anyMatch(replica -> replica.hostId().equals(hostId));
-        if (!piece.ofRegisters() && !isOwner) {
+        if (!piece.ofRegisters() && !now.hasRows(hostId, piece.keyspace(), piece.firstToken())) {
           tokens.computeIfAbsent(piece.table(), id -> new ArrayList<>()).add(piece.tokens());
         }
       }

@@ -10,6 +10,7 @@ import io.quorate.node.state.NodeService;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -38,6 +39,9 @@ public final class Transitions implements NodeService {
 
   /** Running fetches by transition. Written by the shard, read by any thread. */
   private final Map<Long, Streaming> streaming = new ConcurrentSkipListMap<>();
+
+  /** For each running fetch, the number of absent nodes for which it was planned. */
+  private final Map<Long, Integer> plannedFor = new TreeMap<>();
 
   private boolean isOut;
 
@@ -109,6 +113,7 @@ public final class Transitions implements NodeService {
   private void stopOver(ClusterMetadata metadata) {
     List<Long> underWay = metadata.transitions().stream().map(Transition::number).toList();
     acknowledging.keySet().retainAll(underWay);
+    plannedFor.keySet().retainAll(underWay);
     for (long transition : new ArrayList<>(streaming.keySet())) {
       Streaming over = underWay.contains(transition) ? null : streaming.remove(transition);
       if (over != null) {
@@ -158,28 +163,40 @@ public final class Transitions implements NodeService {
 
   private void stream(ClusterMetadata metadata, Transition transition) {
     long number = transition.number();
-    if (!streaming.containsKey(number)) {
+    int absentCount = transition.absent().size();
+    if (!Objects.equals(plannedFor.put(number, absentCount), absentCount)) {
+      Streaming outdated = streaming.remove(number);
+      if (outdated != null) {
+        outdated.stop("a node was left out, so the sources have changed");
+      }
       log.info("fetching the rows that this node will own, for the {}", transition.describe());
-      List<Streaming.Piece> pieces = Streaming.pieces(metadata, transition, hostId);
+      List<Streaming.Piece> pieces =
+          new ArrayList<>(Streaming.pieces(metadata, transition, hostId));
+      if (transition.kind() == Transition.Kind.CATCH_UP) {
+        // A node that was left out has decided no conditional update since.
+        pieces.removeIf(piece -> piece.ofRegisters() && transition.isOf(piece.source().hostId()));
+      }
       Streaming begun =
           streamings.of(
               pieces,
               StreamingLog.name(number),
               number,
-              () -> proposeFetched(number),
+              () -> proposeFetched(number, absentCount),
               transition.describe());
       streaming.put(number, begun);
       begun.start();
     }
   }
 
-  private void proposeFetched(long number) {
+  private void proposeFetched(long number, int absentCount) {
     ring.proposeWhile(
         () -> {
           Transition now = ring.metadata().transition(number);
-          return now != null && now.receivers().contains(hostId);
+          return now != null
+              && now.receivers().contains(hostId)
+              && now.absent().size() == absentCount;
         },
-        new MetadataChange.FinishStreaming(number, hostId),
+        new MetadataChange.FinishStreaming(number, hostId, absentCount),
         shard);
   }
 }

@@ -5,6 +5,9 @@
  *   <li>{@link io.quorate.node.ownership.Joining}: the join of this node, step by step.
  *   <li>{@link io.quorate.node.ownership.Transitions}: follows the changes of ownership in the
  *       metadata. Acknowledges their steps, and fetches the rows that this node will own.
+ *   <li>{@link io.quorate.node.ownership.OwnershipLeader}: on the leader of the metadata ring,
+ *       proposes the changes that need no operator. {@link io.quorate.node.ownership.NextChange}
+ *       chooses them by the {@link io.quorate.node.ownership.OwnershipPolicy}.
  *   <li>{@link io.quorate.node.ownership.Rebuild}: fetches the rows of this node from another data
  *       centre.
  *   <li>{@link io.quorate.node.ownership.Streaming}: fetches ranges of rows from other nodes.

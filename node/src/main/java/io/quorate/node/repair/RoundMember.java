@@ -433,7 +433,8 @@ public final class RoundMember implements NodeService {
     long pause = Math.max(Math.min(SHORT_PAUSE_NANOS, intervalNanos), PAUSE_FACTOR * comparedNanos);
     // Tombstones are purged only after a second round. At the beginning, it follows soon.
     boolean isNeeded =
-        rounds.newest().absent().contains(node.hostId())
+        (rounds.newest().absent().contains(node.hostId())
+                && !metadata.missed().nodes().contains(node.hostId()))
             || (isFirst && rounds.compared() < 2)
             || node.lacking().hasAny(host -> host.equals(node.hostId()) || alive.test(host));
     return rested >= (isNeeded ? Math.min(pause, intervalNanos) : intervalNanos)
@@ -450,7 +451,7 @@ public final class RoundMember implements NodeService {
 
   /** Returns the nodes that cannot take part in the next round. */
   private SortedSet<UUID> absent(ClusterMetadata metadata, long now) {
-    SortedSet<UUID> absent = new TreeSet<>();
+    SortedSet<UUID> absent = new TreeSet<>(metadata.missed().nodes());
     downSince.forEach((host, since) -> {
       boolean isKnown = metadata.repairRounds().absences().containsKey(host);
       if (metadata.node(host) != null && (isKnown || now - since >= node.patienceNanos())) {

@@ -11,6 +11,7 @@ import io.quorate.environment.encrypted.KeySource;
 import io.quorate.node.access.AuditSettings;
 import io.quorate.node.config.ConfigFile.ConfigException;
 import io.quorate.node.metadata.VoterPolicy;
+import io.quorate.node.ownership.OwnershipPolicy;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.maintenance.CompactionOptions;
 import io.quorate.sstable.row.RowSizes;
@@ -89,6 +90,9 @@ class ConfigFileTest {
       backup_directory: /backup
       admin_host_names: [node7, DB.example.org]
       replace_node: 10.0.0.5
+      node_name: db-7
+      leave_out_nodes_after: 5s
+      remove_dead_nodes_after: 1h
       tls_certificate_file: node.crt
       tls_key_file: node.key
       tls_ca_file: ca.crt
@@ -167,6 +171,8 @@ class ConfigFileTest {
             Path.of("/etc/quorate/backups"),
             Set.of("localhost", "127.0.0.1"),
             null,
+            "",
+            OwnershipPolicy.DEFAULT,
             SecurityConfig.OPEN,
             32L << 20,
             Diagnostics.NONE,
@@ -238,6 +244,8 @@ class ConfigFileTest {
                 Path.of("/backup"),
                 Set.of("localhost", "0.0.0.0", "10.0.0.7", "node7", "db.example.org"),
                 "10.0.0.5",
+                "db-7",
+                new OwnershipPolicy(5_000, 3_600_000),
                 new SecurityConfig(
                     new AccessConfig(
                         true,

@@ -604,7 +604,7 @@ public final class NodeTool implements Callable<Integer> {
   @Command(
       description = {
         "Removes dead nodes. The other replicas copy the rows to their new owners.",
-        "Name all dead nodes at once: a change waits for every node that it does not remove."
+        "Name all dead nodes at once, so that each row moves only once."
       })
   int removenode(
       @Parameters(arity = "1..*", paramLabel = "HOST_ID|ADDRESS") List<String> gone,

@@ -4,14 +4,15 @@ import io.quorate.node.api.OwnershipAnswers.Change;
 import io.quorate.node.api.OwnershipAnswers.Changes;
 import io.quorate.node.api.OwnershipAnswers.Participant;
 import io.quorate.node.api.OwnershipAnswers.Plan;
+import io.quorate.node.api.OwnershipAnswers.Waiting;
 import io.quorate.node.ownership.OwnershipPlan;
 import io.quorate.node.ownership.Streaming.Progress;
 import io.quorate.tools.Amounts;
 import io.quorate.tools.TextTable;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Formats changes of ownership. */
@@ -19,26 +20,50 @@ public final class OwnershipReports {
   private OwnershipReports() {}
 
   static String status(Changes answer) {
-    List<Change> transitions = answer.transitions();
-    if (transitions.isEmpty()) {
-      return "no change of ownership is in progress (metadata epoch " + answer.epoch() + ")\n";
+    List<String> parts = new ArrayList<>();
+    answer.transitions().forEach(transition -> parts.add(change(transition)));
+    if (parts.isEmpty()) {
+      parts.add("no change of ownership is in progress (metadata epoch " + answer.epoch() + ")\n");
     }
-    return String.join("\n", transitions.stream().map(OwnershipReports::change).toList());
+    Reports.Lines lines = new Reports.Lines();
+    for (Waiting waiting : answer.waiting()) {
+      lines.add(
+          "New node",
+          addresses(List.of(waiting.node()))
+              + " "
+              + Objects.toString(waiting.reason(), "is about to join"));
+    }
+    for (Participant behind : answer.behind()) {
+      lines.add(
+          "Behind",
+          addresses(List.of(behind))
+              + " has missed a change. It catches up by itself when it is up");
+    }
+    if (!answer.waiting().isEmpty() || !answer.behind().isEmpty()) {
+      parts.add(lines.toString());
+    }
+    return String.join("\n", parts);
   }
 
   private static String change(Change transition) {
     Reports.Lines lines = new Reports.Lines();
-    Participant node = transition.node();
     lines.add("Change " + transition.number(), transition.kind() + " of " + subjects(transition));
-    if (node != null) {
-      lines.add("Host ID", node.hostId());
+    if (transition.nodes().size() == 1) {
+      lines.add("Host ID", transition.nodes().getFirst().hostId());
     }
-    if (transition.replaced() != null) {
-      lines.add("Replaces", transition.replaced().address());
+    if (!transition.replaced().isEmpty()) {
+      lines.add("Replaces", addresses(transition.replaced()));
     }
     lines.add("Step", transition.step() + ": " + meaning(transition));
     List<Participant> awaited = transition.awaited();
     lines.add("Awaited", awaited.isEmpty() ? "nobody" : addresses(awaited));
+    if (!transition.absent().isEmpty()) {
+      lines.add("Left out", addresses(transition.absent()));
+    }
+    String advice = advice(transition);
+    if (advice != null) {
+      lines.add("Held up", advice);
+    }
     TextTable table = new TextTable("Receiver", "Status", "Pieces", "Of", "Bytes", "Trouble");
     for (Participant receiver : transition.receivers()) {
       Progress fetching = receiver.fetching();
@@ -51,14 +76,14 @@ public final class OwnershipReports {
           fetching != null ? Amounts.bytes(fetching.bytes()) : "?",
           fetching == null ? "" : Objects.toString(fetching.trouble(), ""));
     }
-    return lines + (table.isEmpty() ? "" : "\n" + table) + advice(transition);
+    return lines + (table.isEmpty() ? "" : "\n" + table);
   }
 
   private static String subjects(Change transition) {
-    if (transition.node() == null) {
+    if (transition.nodes().isEmpty()) {
       return "keyspace " + transition.keyspace();
     }
-    return Stream.concat(Stream.of(transition.node()), transition.others().stream())
+    return transition.nodes().stream()
         .map(node -> node.address().toString())
         .collect(Collectors.joining(", "));
   }
@@ -76,20 +101,17 @@ public final class OwnershipReports {
         .collect(Collectors.joining(", "));
   }
 
-  private static String advice(Change transition) {
+  private static @Nullable String advice(Change transition) {
+    if (transition.obstacle() != null) {
+      return "the change " + transition.obstacle();
+    }
     boolean waits =
         transition.awaited().stream().anyMatch(Participant::isDown)
             || transition.receivers().stream().anyMatch(Participant::isDown);
-    long number = transition.number();
-    String otherwise =
-        transition.step().equals("WRITE_BOTH")
-            ? "cancel " + number + "', then 'nodetool removenode' with all dead nodes"
-            : "skip ADDRESS --change " + number + "'";
     return waits
-        ? "\nnodes that are DOWN have to come back; if they never will:\n  'nodetool cluster "
-            + otherwise
-            + "\n"
-        : "";
+        ? "nodes that stay down are left out after leave_out_nodes_after, or at once by 'nodetool"
+            + " cluster skip ADDRESS'"
+        : null;
   }
 
   static String netStats(Changes answer) {
@@ -103,6 +125,9 @@ public final class OwnershipReports {
   /** Formats the progress of a change in one line. */
   static String line(Change transition) {
     String what = transition.kind() + " of " + subjects(transition) + ", " + transition.step();
+    if (transition.obstacle() != null) {
+      return what + ": " + transition.obstacle();
+    }
     List<Participant> awaited = transition.awaited();
     if (!awaited.isEmpty()) {
       return what + ": waiting for " + addresses(awaited);

@@ -10,7 +10,6 @@ import io.quorate.tools.AdminClient;
 import io.quorate.tools.CommandFailed;
 import java.io.PrintWriter;
 import java.util.List;
-import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +36,8 @@ final class TransitionWatch {
         now.epoch(),
         now.state(),
         now.transitions().stream().map(this::withProgress).toList(),
+        now.waiting(),
+        now.behind(),
         now.fetching());
   }
 
@@ -56,10 +57,11 @@ final class TransitionWatch {
         change.number(),
         change.kind(),
         change.step(),
-        change.node(),
+        change.nodes(),
         change.keyspace(),
         change.replaced(),
-        change.others(),
+        change.absent(),
+        change.obstacle(),
         change.awaited(),
         receivers,
         change.fetching());
@@ -97,7 +99,7 @@ final class TransitionWatch {
       return current(); // the change was complete at once
     }
     long number = transition.number();
-    Participant subject = Objects.requireNonNull(transition.node());
+    Participant subject = transition.nodes().getFirst();
     String lastLine = "";
     while (true) {
       Changes now = current();

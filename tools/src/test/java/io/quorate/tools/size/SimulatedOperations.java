@@ -176,7 +176,7 @@ final class SimulatedOperations implements Dimension.Database {
   private void decommission() {
     UUID id = cluster.node(cluster.hosts().getLast()).coordinator().localHostId();
     NodeInfo leaving = Objects.requireNonNull(metadata().node(id));
-    change(new MetadataChange.BeginTransition(Transition.Kind.LEAVE, leaving, null, false));
+    change(MetadataChange.BeginTransition.of(Transition.Kind.LEAVE, leaving, false));
     await("a decommission", () -> metadata().isRemoved(id));
   }
 

@@ -1,0 +1,182 @@
+package io.quorate.metadata;
+
+import io.quorate.sstable.row.TokenRange;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The ranges that nodes have lost or gained while they were left out of a change of ownership. Such
+ * a node is <em>behind</em>, until a change of the kind {@link Transition.Kind#CATCH_UP} has moved
+ * these rows.
+ *
+ * <ul>
+ *   <li>A node may have the only copy of writes at ONE in a range that it has <em>lost</em>. It may
+ *       also answer reads at ONE there, as long as it is cut off. So requests that need all
+ *       replicas of the range stay unavailable, as they were before the change.
+ *   <li>A node lacks the rows of a range that it has <em>gained</em>. So it counts as down.
+ * </ul>
+ *
+ * <p>Immutable. Empty in a healthy cluster.
+ */
+public final class MissedRanges {
+  static final MissedRanges NONE = new MissedRanges(List.of());
+
+  /**
+   * One range of one node.
+   *
+   * @param isGained false if the node has lost the range
+   */
+  record Missed(UUID hostId, String keyspace, TokenRange tokens, boolean isGained) {}
+
+  private final List<Missed> all;
+
+  // Requests look up the following.
+  private final Map<String, List<Missed>> byKeyspace = new HashMap<>();
+  private final SortedSet<UUID> nodes = new TreeSet<>();
+  private final Set<UUID> gaining = new HashSet<>();
+  private final NavigableSet<Long> boundaries = new TreeSet<>();
+
+  MissedRanges(List<Missed> all) {
+    this.all = List.copyOf(all);
+    for (Missed missed : all) {
+      byKeyspace.computeIfAbsent(missed.keyspace, name -> new ArrayList<>()).add(missed);
+      nodes.add(missed.hostId);
+      if (missed.isGained) {
+        gaining.add(missed.hostId);
+      }
+      boundaries.add(missed.tokens.last());
+      if (missed.tokens.first() != Long.MIN_VALUE) {
+        boundaries.add(missed.tokens.first() - 1);
+      }
+    }
+  }
+
+  List<Missed> all() {
+    return all;
+  }
+
+  /** Returns whether no node is behind. */
+  public boolean isEmpty() {
+    return all.isEmpty();
+  }
+
+  /** Returns the nodes that are behind. */
+  public SortedSet<UUID> nodes() {
+    return Collections.unmodifiableSortedSet(nodes);
+  }
+
+  /** Returns whether a node lacks the rows of some range. Cheap enough for each request. */
+  public boolean lacksRows(UUID hostId) {
+    return !gaining.isEmpty() && gaining.contains(hostId);
+  }
+
+  /** Returns the nodes that have lost a token, and have not handed over its rows. */
+  public List<UUID> lostBy(String keyspace, long token) {
+    return nodesAt(keyspace, token, false);
+  }
+
+  /** Returns the nodes that have gained a token, and have not fetched its rows. */
+  public List<UUID> gainedBy(String keyspace, long token) {
+    return nodesAt(keyspace, token, true);
+  }
+
+  /** Returns the nodes that have gained some token in {@code ]after, last]}, which may wrap. */
+  Set<UUID> gainingIn(String keyspace, long after, long last) {
+    Set<UUID> found = new TreeSet<>();
+    for (Missed missed : byKeyspace.getOrDefault(keyspace, List.of())) {
+      boolean endsLater = missed.tokens.last() > after;
+      boolean beginsEarlier = missed.tokens.first() <= last;
+      if (missed.isGained
+          && (after < last ? endsLater && beginsEarlier : endsLater || beginsEarlier)) {
+        found.add(missed.hostId);
+      }
+    }
+    return found;
+  }
+
+  private List<UUID> nodesAt(String keyspace, long token, boolean isGained) {
+    List<Missed> some = all.isEmpty() ? null : byKeyspace.get(keyspace);
+    return some == null
+        ? List.of()
+        : some.stream()
+            .filter(missed -> missed.isGained == isGained && missed.tokens.contains(token))
+            .map(Missed::hostId)
+            .toList();
+  }
+
+  /** Returns the last token, from {@code token} on, that the same nodes have lost and gained. */
+  long lastTokenOfRange(long token) {
+    Long last = all.isEmpty() ? null : boundaries.ceiling(token);
+    return last == null ? Long.MAX_VALUE : last;
+  }
+
+  /**
+   * Records the ranges of a change whose reads move to the new replicas.
+   *
+   * @param absent nodes that may not know this step
+   * @param unfilled those of them that have not fetched their new ranges
+   */
+  MissedRanges after(List<MovingRange> moving, Set<UUID> absent, Set<UUID> unfilled) {
+    List<Missed> next = new ArrayList<>(all);
+    for (MovingRange range : moving) {
+      for (NodeInfo giver : range.givers()) {
+        UUID hostId = giver.hostId();
+        if (range.lacking().contains(hostId)) {
+          removeGained(next, hostId, range);
+        } else if (absent.contains(hostId)
+            && !lostBy(range.keyspace(), range.tokens().first()).contains(hostId)) {
+          next.add(new Missed(hostId, range.keyspace(), range.tokens(), false));
+        }
+      }
+      for (NodeInfo taker : range.takers()) {
+        if (unfilled.contains(taker.hostId())) {
+          next.add(new Missed(taker.hostId(), range.keyspace(), range.tokens(), true));
+        }
+      }
+    }
+    return new MissedRanges(next);
+  }
+
+  private static void removeGained(List<Missed> all, UUID hostId, MovingRange range) {
+    List<TokenRange> outside = TokenRange.complement(List.of(range.tokens()));
+    for (Missed missed : List.copyOf(all)) {
+      if (missed.isGained
+          && missed.hostId.equals(hostId)
+          && missed.keyspace.equals(range.keyspace())
+          && missed.tokens.contains(range.tokens().first())) {
+        all.remove(missed);
+        for (TokenRange rest : TokenRange.intersection(List.of(missed.tokens), outside)) {
+          all.add(new Missed(hostId, missed.keyspace, rest, true));
+        }
+      }
+    }
+  }
+
+  MissedRanges withoutNodes(Set<UUID> hostIds) {
+    return new MissedRanges(all.stream().filter(each -> !hostIds.contains(each.hostId)).toList());
+  }
+
+  MissedRanges withoutKeyspace(String name) {
+    return new MissedRanges(all.stream().filter(each -> !each.keyspace.equals(name)).toList());
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof MissedRanges that && all.equals(that.all);
+  }
+
+  @Override
+  public int hashCode() {
+    return all.hashCode();
+  }
+}

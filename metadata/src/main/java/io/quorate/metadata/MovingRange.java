@@ -1,0 +1,144 @@
+package io.quorate.metadata;
+
+import io.quorate.sstable.row.TokenRange;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * A token range of a keyspace whose rows a change of ownership moves.
+ *
+ * @param old the replicas before the change
+ * @param next the replicas after it
+ * @param lacking the old replicas that lack the rows, because they are {@link MissedRanges behind}
+ */
+record MovingRange(
+    String keyspace,
+    TokenRange tokens,
+    List<NodeInfo> old,
+    List<NodeInfo> next,
+    List<UUID> lacking) {
+
+  /**
+   * Returns the ranges that a change moves. Keyspaces without tables have none: if one gets a table
+   * later, all its writes go to the old and the new replicas.
+   */
+  static List<MovingRange> of(
+      Transition transition, Topology topology, Collection<KeyspaceMetadata> keyspaces) {
+    Transition.Alteration alteration = transition.alteration();
+    List<KeyspaceMetadata> concerned =
+        keyspaces.stream()
+            .filter(keyspace -> !keyspace.tables().isEmpty())
+            .filter(keyspace -> alteration == null || alteration.keyspace().equals(keyspace.name()))
+            .toList();
+    Ownership after = new Ownership(transition.nodesAfter(topology.nodes()).values(), concerned);
+    Ownership before =
+        alteration == null
+            ? new Ownership(topology.nodes().values(), concerned)
+            : after.in(concerned.stream().map(alteration::undoneIn).toList());
+    List<MovingRange> moving = new ArrayList<>();
+    if (before.ring().isEmpty() || after.ring().isEmpty()) {
+      return moving;
+    }
+    MissedRanges missed = topology.missed();
+    for (KeyspaceMetadata keyspace : concerned) {
+      String name = keyspace.name();
+      long first = Long.MIN_VALUE;
+      while (true) {
+        long last =
+            Math.min(
+                Math.min(before.ring().lastTokenOfRange(first), missed.lastTokenOfRange(first)),
+                after.ring().lastTokenOfRange(first));
+        MovingRange range =
+            new MovingRange(
+                name,
+                new TokenRange(first, last),
+                before.replicas(name, first),
+                after.replicas(name, first),
+                missed.gainedBy(name, first));
+        boolean moves =
+            transition.kind() == Transition.Kind.CATCH_UP
+                ? Stream.concat(range.lacking.stream(), missed.lostBy(name, first).stream())
+                    .anyMatch(transition::isOf)
+                : !range.givers().isEmpty() || !range.takers().isEmpty();
+        if (moves) {
+          moving.add(range);
+        }
+        if (last == Long.MAX_VALUE) {
+          break;
+        }
+        first = last + 1;
+      }
+    }
+    return moving;
+  }
+
+  /** Returns the replicas that lose the range. */
+  List<NodeInfo> givers() {
+    return without(old, next);
+  }
+
+  /** Returns the replicas that gain the range. */
+  List<NodeInfo> takers() {
+    return without(next, old);
+  }
+
+  /** Returns the old and the new replicas. */
+  Stream<UUID> hostIds() {
+    return Stream.concat(old.stream(), takers().stream()).map(NodeInfo::hostId);
+  }
+
+  /** Returns those of some replicas that take part in a change, and do not lack the rows. */
+  List<NodeInfo> present(List<NodeInfo> replicas, Transition transition) {
+    return replicas.stream()
+        .filter(node -> transition.takesPart(node.hostId()) && !lacking.contains(node.hostId()))
+        .toList();
+  }
+
+  /**
+   * Returns whether the present replicas are enough for a change. They have to be a quorum of the
+   * old replicas and of the new ones: of all, and of those in each data centre whose replicas
+   * change. A catch-up moves no write at QUORUM, so one replica is enough for it.
+   */
+  boolean hasQuorums(Transition transition) {
+    if (transition.kind() == Transition.Kind.CATCH_UP) {
+      return present(next, transition).stream().anyMatch(node -> !transition.isOf(node.hostId()));
+    }
+    for (List<NodeInfo> replicas : List.of(old, next)) {
+      if (!hasQuorum(replicas, transition)) {
+        return false;
+      }
+      for (NodeInfo node : replicas) {
+        String datacenter = node.datacenter();
+        boolean changes =
+            !in(datacenter, givers()).isEmpty() || !in(datacenter, takers()).isEmpty();
+        if (changes && !hasQuorum(in(datacenter, replicas), transition)) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
+  /** One of two replicas is enough too, because each quorum contains it. */
+  private boolean hasQuorum(List<NodeInfo> replicas, Transition transition) {
+    int needed = replicas.size() == 2 ? 1 : replicas.size() / 2 + 1;
+    return replicas.isEmpty() || present(replicas, transition).size() >= needed;
+  }
+
+  static List<NodeInfo> in(String datacenter, List<NodeInfo> nodes) {
+    return nodes.stream().filter(node -> node.datacenter().equals(datacenter)).toList();
+  }
+
+  static List<NodeInfo> without(List<NodeInfo> some, List<NodeInfo> others) {
+    List<NodeInfo> rest = new ArrayList<>();
+    for (NodeInfo node : some) {
+      if (others.stream().noneMatch(other -> other.hostId().equals(node.hostId()))) {
+        rest.add(node);
+      }
+    }
+    return rest;
+  }
+}

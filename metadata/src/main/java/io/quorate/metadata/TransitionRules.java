@@ -1,0 +1,419 @@
+package io.quorate.metadata;
+
+import io.quorate.metadata.Receivers.Fetch;
+import io.quorate.metadata.Topology.Outcome;
+import io.quorate.metadata.Transition.Kind;
+import io.quorate.metadata.Transition.Step;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rules by which a {@link Transition} begins and goes through its steps. One object for each
+ * change of the metadata. Deterministic, since it runs on every member of the metadata ring.
+ */
+final class TransitionRules {
+  private final Topology topology;
+  private final SortedMap<UUID, NodeInfo> nodes;
+  private final Collection<KeyspaceMetadata> keyspaces;
+  private final long epoch;
+
+  /**
+   * @param epoch epoch of the change
+   */
+  TransitionRules(Topology topology, Collection<KeyspaceMetadata> keyspaces, long epoch) {
+    this.topology = topology;
+    this.nodes = topology.nodes();
+    this.keyspaces = keyspaces;
+    this.epoch = epoch;
+  }
+
+  private TransitionRules on(Topology changed) {
+    return new TransitionRules(changed, keyspaces, epoch);
+  }
+
+  // ---------------------------------------------------------------------------------------------
+  // The beginning
+
+  /** Starts a change of nodes. Changes that give way to it are cancelled. */
+  Outcome begin(MetadataChange.BeginTransition change) {
+    Transition begun = new Transition(epoch, change.kind(), change.nodes(), change.dead(), null);
+    TransitionRules cleared = clearedFor(begun);
+    Overlaps.Blocker blocker = cleared.blocker(begun);
+    if (blocker != null) {
+      return new Outcome.Refused("another change of ownership is under way: " + blocker.describe());
+    }
+    Outcome rejection = cleared.rejection(begun, change);
+    return rejection != null ? rejection : cleared.started(begun);
+  }
+
+  /**
+   * Starts to change the replication of a keyspace, which has its new replication already. The
+   * result is unchanged if each range keeps its replicas.
+   */
+  Outcome alter(Transition.Alteration alteration) {
+    Transition begun =
+        new Transition(epoch, Kind.REPLICATION, List.of(), new TreeSet<>(), alteration);
+    TransitionRules cleared = clearedFor(begun);
+    Overlaps.Blocker blocker = cleared.blocker(begun);
+    if (blocker != null) {
+      return new Outcome.Refused(
+          "the replication of keyspace "
+              + alteration.keyspace()
+              + " cannot be changed before another change of ownership has ended: "
+              + blocker.describe());
+    }
+    Ownership after = new Ownership(nodes.values(), keyspaces);
+    Ownership before = after.in(keyspaces.stream().map(alteration::undoneIn).toList());
+    boolean hasNodeChanges =
+        topology.transitions().stream().anyMatch(each -> each.alteration() == null);
+    return !hasNodeChanges && after.isSameIn(alteration.keyspace(), before)
+        ? new Outcome.Unchanged()
+        : cleared.started(begun);
+  }
+
+  /** Describes the change that a new one has to wait for; null if it can start. */
+  @Nullable String waitsFor(MetadataChange.BeginTransition change) {
+    Transition begun = new Transition(epoch, change.kind(), change.nodes(), change.dead(), null);
+    Overlaps.Blocker blocker = clearedFor(begun).blocker(begun);
+    return blocker == null ? null : blocker.describe();
+  }
+
+  private Overlaps.@Nullable Blocker blocker(Transition begun) {
+    return Overlaps.blocker(begun, nodes, topology.transitions(), keyspaces);
+  }
+
+  /** Returns the rules without the changes that are in the way of a new one, and give way. */
+  private TransitionRules clearedFor(Transition begun) {
+    Overlaps.Blocker blocker = blocker(begun);
+    return blocker != null && givesWay(blocker.transition(), begun)
+        ? without(blocker.transition()).clearedFor(begun)
+        : this;
+  }
+
+  private TransitionRules without(Transition cancelled) {
+    Transition.Alteration alteration = cancelled.alteration();
+    return new TransitionRules(
+        topology.without(cancelled),
+        alteration == null ? keyspaces : keyspaces.stream().map(alteration::undoneIn).toList(),
+        epoch);
+  }
+
+  /**
+   * Returns whether a running change is cancelled so that a new one can start. A join and a
+   * catch-up begin again by themselves. So they give way to the removal or replacement of dead
+   * nodes, which is more urgent, and a catch-up also to an operator. Other changes give way only if
+   * they cannot go on without the dead nodes.
+   */
+  private boolean givesWay(Transition running, Transition begun) {
+    if (running.step() != Step.WRITE_BOTH) {
+      return false;
+    }
+    if (running.kind() == Kind.CATCH_UP) {
+      return begun.kind() != Kind.JOIN && begun.kind() != Kind.CATCH_UP;
+    }
+    return !begun.dead().isEmpty()
+        && (running.kind() == Kind.JOIN
+            || obstacle(running, hostId -> begun.dead().contains(hostId)) != null);
+  }
+
+  private Outcome started(Transition begun) {
+    List<MovingRange> moving = moving(begun);
+    SortedSet<UUID> receivers = new TreeSet<>();
+    Receivers.fetches(begun, moving, topology).forEach(fetch -> receivers.add(fetch.receiver()));
+    Transition first = begun.at(Step.WRITE_BOTH, moving).receivedBy(receivers);
+    return new Outcome.Changed(on(topology.with(first).ownedSince(epoch)).waitingFor(first));
+  }
+
+  /**
+   * A step takes an epoch of its own even if no replica has to acknowledge it. Then it waits for
+   * the nodes that stay, of which any can be left out.
+   */
+  private Topology waitingFor(Transition next) {
+    if (!next.awaited().isEmpty()) {
+      return topology;
+    }
+    SortedSet<UUID> staying = new TreeSet<>(next.nodesAfter(nodes).keySet());
+    staying.removeAll(next.absent());
+    topology.transitions().forEach(each -> staying.removeAll(each.dead()));
+    return staying.isEmpty() ? advanced(next) : topology.with(next.awaiting(staying));
+  }
+
+  private @Nullable Outcome rejection(Transition begun, MetadataChange.BeginTransition change) {
+    for (NodeInfo node : begun.nodes()) {
+      Outcome rejection = rejection(begun, node);
+      if (rejection != null) {
+        return rejection;
+      }
+    }
+    for (UUID dead : begun.dead()) {
+      if (!nodes.containsKey(dead)) {
+        return new Outcome.Refused("node " + dead + " is not in the cluster");
+      }
+    }
+    boolean leaves = begun.kind() == Kind.LEAVE || begun.kind() == Kind.REMOVE;
+    Outcome tooFew = leaves && !change.forced() ? tooFew(begun) : null;
+    if (tooFew != null || begun.dead().isEmpty() || (leaves && change.acceptsLoss())) {
+      return tooFew;
+    }
+    String losses =
+        DataLossCheck.of(
+            new Ownership(nodes.values(), keyspaces),
+            keyspaces,
+            topology.missed(),
+            begun.dead(),
+            change.acceptsLoss() ? 2 : 1);
+    return losses.isEmpty() ? null : new Outcome.Refused(losses);
+  }
+
+  private @Nullable Outcome rejection(Transition begun, NodeInfo node) {
+    NodeInfo known = nodes.get(node.hostId());
+    if (known == null) {
+      return begun.addsNodes()
+          ? rejectionOfNew(begun, node)
+          : new Outcome.Refused("node " + node.hostId() + " is not in the cluster");
+    }
+    return switch (begun.kind()) {
+      case JOIN, REPLACE ->
+          new Outcome.Refused("node " + node.hostId() + " is already in the cluster");
+      case MOVE -> rejectionOfMove(known, node);
+      case CATCH_UP ->
+          topology.missed().nodes().contains(node.hostId()) ? null : new Outcome.Unchanged();
+      case LEAVE, REMOVE, REPLICATION -> null;
+    };
+  }
+
+  private @Nullable Outcome rejectionOfNew(Transition begun, NodeInfo node) {
+    if (node.isWitness()) {
+      return new Outcome.Refused(
+          "a witness needs no transition: it owns no ranges and joins by registration");
+    }
+    boolean fits = false;
+    for (UUID hostId : begun.dead()) {
+      NodeInfo dead = nodes.get(hostId); // the caller refuses an unknown node
+      fits |=
+          dead == null
+              || (dead.tokens().equals(node.tokens())
+                  && dead.datacenter().equals(node.datacenter()));
+    }
+    return begun.kind() == Kind.REPLACE && !fits
+        ? new Outcome.Conflict()
+        : topology.rejection(node, begun.dead());
+  }
+
+  private @Nullable Outcome rejectionOfMove(NodeInfo known, NodeInfo moved) {
+    if (known.isWitness() || moved.isWitness()) {
+      return new Outcome.Refused("a witness cannot be moved: it owns no ranges");
+    }
+    if (!known.datacenter().equals(moved.datacenter())) {
+      return new Outcome.Refused(
+          "a node cannot move to another data centre: let a new node join there");
+    }
+    if (known.samePlacement(moved)) {
+      return new Outcome.Refused(
+          "node " + moved.hostId() + " already has this rack and these tokens");
+    }
+    return topology.rejection(moved, Set.of());
+  }
+
+  private @Nullable Outcome tooFew(Transition begun) {
+    SortedSet<UUID> gone = new TreeSet<>(begun.leaving());
+    topology.transitions().forEach(transition -> gone.addAll(transition.leaving()));
+    // Joining nodes do not count, since their transitions may be cancelled.
+    List<NodeInfo> after =
+        nodes.values().stream()
+            .filter(node -> !node.isWitness() && !gone.contains(node.hostId()))
+            .toList();
+    SortedSet<String> datacenters = new TreeSet<>();
+    for (UUID leaving : begun.leaving()) {
+      NodeInfo node = nodes.get(leaving);
+      if (node != null && !node.isWitness()) {
+        datacenters.add(node.datacenter());
+      }
+    }
+    for (KeyspaceMetadata keyspace : keyspaces) {
+      boolean enough =
+          datacenters.isEmpty()
+              || switch (keyspace.replication()) {
+                case Replication.Simple simple -> after.size() >= simple.factor();
+                case Replication.NetworkTopology topology ->
+                    datacenters.stream()
+                        .allMatch(datacenter ->
+                            count(after, datacenter)
+                                >= topology.factors().getOrDefault(datacenter, 0));
+                case Replication.Local local -> true;
+              };
+      if (!enough) {
+        return new Outcome.Refused(
+            "too few nodes would be left for the replicas of keyspace "
+                + keyspace.name()
+                + " ("
+                + keyspace.replication().asMap()
+                + "); "
+                + (begun.kind() == Transition.Kind.REMOVE
+                    ? "force it, and lower its replication afterwards"
+                    : "lower its replication first, or force it"));
+      }
+    }
+    return null;
+  }
+
+  private static long count(List<NodeInfo> nodes, String datacenter) {
+    return nodes.stream().filter(node -> node.datacenter().equals(datacenter)).count();
+  }
+
+  // ---------------------------------------------------------------------------------------------
+  // The steps
+
+  /** Records that a node has applied a step. */
+  Outcome acknowledge(MetadataChange.AcknowledgeStep change) {
+    Transition now = topology.transition(change.transition());
+    return now == null || now.step() != change.step() || !now.awaited().contains(change.hostId())
+        ? new Outcome.Unchanged()
+        : new Outcome.Changed(advanced(now.acknowledgedBy(Set.of(change.hostId()))));
+  }
+
+  /** Records that a receiver has fetched all its ranges. */
+  Outcome finish(MetadataChange.FinishStreaming change) {
+    Transition now = topology.transition(change.transition());
+    boolean counts =
+        now != null
+            && now.mayStream()
+            && now.receivers().contains(change.hostId())
+            && now.absent().size() == change.absentCount();
+    return counts
+        ? new Outcome.Changed(advanced(Objects.requireNonNull(now).fetchedBy(change.hostId())))
+        : new Outcome.Unchanged();
+  }
+
+  /** Continues a transition without a node that is down. */
+  Outcome leaveOut(MetadataChange.LeaveOutOfTransition change) {
+    Transition now = topology.transition(change.transition());
+    UUID hostId = change.hostId();
+    if (now == null || !now.takesPart(hostId)) {
+      return new Outcome.Unchanged();
+    }
+    List<MovingRange> moving = moving(now);
+    String refusal = refusalToLeaveOut(now, hostId, moving);
+    if (refusal != null) {
+      return new Outcome.Refused(now.name() + " " + refusal);
+    }
+    Transition next = now.leavingOut(hostId);
+    if (now.step() == Step.READ_NEW) {
+      MissedRanges missed = topology.missed().after(moving, Set.of(hostId), Set.of());
+      return new Outcome.Changed(on(topology.with(missed)).advanced(next));
+    }
+    // A receiver that has finished fetches again if it has to stand in for the absent node.
+    Set<Fetch> known = new HashSet<>(Receivers.fetches(now, moving, topology));
+    SortedSet<UUID> receivers = new TreeSet<>(next.receivers());
+    for (Fetch fetch : Receivers.fetches(next, moving, topology)) {
+      if (fetch.onlyMissing() && !known.contains(fetch)) {
+        receivers.add(fetch.receiver());
+      }
+    }
+    return new Outcome.Changed(advanced(next.receivedBy(receivers)));
+  }
+
+  /**
+   * Returns why a change cannot go on without a node, and the remedy; null if it can. At {@code
+   * READ_NEW} it always can: the fence stands, and the new replicas have the rows.
+   */
+  private @Nullable String refusalToLeaveOut(
+      Transition now, UUID hostId, List<MovingRange> moving) {
+    if (now.step() == Step.READ_NEW) {
+      return null;
+    }
+    NodeInfo node = topology.members().get(hostId);
+    String waits = "waits for " + (node == null ? hostId : node.internode()) + ", which is down";
+    if (now.isOf(hostId)) {
+      return waits + "; start it, or cancel the change";
+    }
+    Transition next = now.leavingOut(hostId);
+    return moving.stream()
+        .filter(range -> range.hostIds().anyMatch(hostId::equals) && !range.hasQuorums(next))
+        .findFirst()
+        .map(range ->
+            waits
+                + ": without it, rows of keyspace "
+                + range.keyspace()
+                + " have no quorum; start it, replace it (replace_node), or remove it (nodetool"
+                + " removenode)")
+        .orElse(null);
+  }
+
+  /** Returns the nodes that a transition still waits for, or fetches from. */
+  SortedSet<UUID> needed(Transition transition) {
+    return needed(transition, moving(transition));
+  }
+
+  private SortedSet<UUID> needed(Transition transition, List<MovingRange> moving) {
+    SortedSet<UUID> needed = new TreeSet<>(transition.awaited());
+    needed.addAll(transition.receivers());
+    for (Fetch fetch : Receivers.fetches(transition, moving, topology)) {
+      if (transition.receivers().contains(fetch.receiver())) {
+        fetch.sources().forEach(source -> needed.add(source.hostId()));
+      }
+    }
+    return needed;
+  }
+
+  /** Returns why a transition cannot go on while some nodes are down; null if it can. */
+  @Nullable String obstacle(Transition transition, Predicate<UUID> isDown) {
+    List<MovingRange> moving = moving(transition);
+    Transition rest = transition;
+    while (true) {
+      UUID down = needed(rest, moving).stream().filter(isDown).findFirst().orElse(null);
+      String refusal = down == null ? null : refusalToLeaveOut(rest, down, moving);
+      if (down == null || refusal != null) {
+        return refusal;
+      }
+      rest = rest.leavingOut(down);
+    }
+  }
+
+  /** Updates a transition, and moves it to the next step when its nodes are ready. */
+  private Topology advanced(Transition next) {
+    if (!next.awaited().isEmpty() || !next.receivers().isEmpty()) {
+      return topology.with(next);
+    }
+    if (next.step() == Step.READ_NEW) {
+      return ended(next);
+    }
+    List<MovingRange> moving = moving(next);
+    MissedRanges missed = topology.missed().after(moving, next.absent(), next.absent());
+    Transition reading = next.at(Step.READ_NEW, moving);
+    return on(topology.with(reading).with(missed).ownedSince(epoch)).waitingFor(reading);
+  }
+
+  /** Completes a transition. The others no longer wait for nodes that have left the cluster. */
+  private Topology ended(Transition transition) {
+    Topology ended = topology.after(transition, epoch);
+    for (Transition each : List.copyOf(ended.transitions())) {
+      Transition other = ended.transition(each.number()); // an earlier iteration may complete it
+      if (other != null && !Collections.disjoint(other.awaited(), transition.leaving())) {
+        ended = on(ended).advanced(other.acknowledgedBy(transition.leaving()));
+      }
+    }
+    return ended;
+  }
+
+  /** Returns the ranges that receivers have to fetch; none once reads go to the new owners. */
+  List<Fetch> fetches(Transition transition) {
+    return transition.step() == Step.WRITE_BOTH
+        ? Receivers.fetches(transition, moving(transition), topology)
+        : List.of();
+  }
+
+  private List<MovingRange> moving(Transition transition) {
+    return MovingRange.of(transition, topology, keyspaces);
+  }
+}

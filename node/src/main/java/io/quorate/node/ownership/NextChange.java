@@ -1,0 +1,246 @@
+package io.quorate.node.ownership;
+
+import io.quorate.metadata.ChangeOutcome;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.MetadataChange.BeginTransition;
+import io.quorate.metadata.MetadataChange.CancelTransition;
+import io.quorate.metadata.MetadataChange.DropNewcomer;
+import io.quorate.metadata.MetadataChange.LeaveOutOfTransition;
+import io.quorate.metadata.Newcomer;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.Transition;
+import io.quorate.metadata.Transition.Kind;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides what the cluster does next about ownership without an operator. The first of these that
+ * is due:
+ *
+ * <ol>
+ *   <li>A running change leaves out a node that is down.
+ *   <li>A newcomer that has died is dropped, and a catch-up that cannot go on is cancelled.
+ *   <li>Newcomers replace dead nodes.
+ *   <li>Nodes that have been dead for long are removed, if the policy says so.
+ *   <li>A node that is behind catches up.
+ *   <li>Newcomers join.
+ * </ol>
+ *
+ * <p>A change begins only if it can go on without the nodes that are down. Does no I/O.
+ */
+public final class NextChange {
+  /** A node is replaced when it has been down for this time; more than gossip needs to find it. */
+  static final long DEAD_MILLIS = 10_000;
+
+  /** A node whose own change is lost without it gets this many times the usual time to return. */
+  private static final int LONG_PATIENCE = 10;
+
+  /** At most one node in this many is removed at once. More suggest a fault of the network. */
+  private static final int REMOVED_SHARE = 5;
+
+  private final ClusterMetadata metadata;
+  private final OwnershipPolicy policy;
+  private final ToLongFunction<UUID> downMillis;
+
+  /**
+   * @param downMillis returns for how long a node has been down; negative if it is alive
+   */
+  NextChange(ClusterMetadata metadata, OwnershipPolicy policy, ToLongFunction<UUID> downMillis) {
+    this.metadata = metadata;
+    this.policy = policy;
+    this.downMillis = downMillis;
+  }
+
+  /**
+   * Returns the change that is due.
+   *
+   * @param expectsNewcomers whether further new nodes are about to ask for a place
+   * @param isYoung whether a change, by its number, has begun so recently that it may begin again
+   */
+  Optional<MetadataChange> find(boolean expectsNewcomers, LongPredicate isYoung) {
+    return leaveOut()
+        .or(this::giveUp)
+        .or(() -> expectsNewcomers ? Optional.empty() : replace())
+        .or(this::remove)
+        .or(() -> {
+          BeginTransition catchUp = dueCatchUp();
+          if (catchUp != null) {
+            return Optional.<MetadataChange>of(catchUp).filter(this::canBegin);
+          }
+          return expectsNewcomers ? Optional.empty() : join(isYoung);
+        });
+  }
+
+  private boolean isDown(UUID hostId) {
+    return downMillis.applyAsLong(hostId) >= 0;
+  }
+
+  private boolean isLongDown(UUID hostId) {
+    return downMillis.applyAsLong(hostId) >= policy.leaveOutMillis();
+  }
+
+  private Optional<MetadataChange> leaveOut() {
+    List<UUID> down =
+        metadata.members().stream().map(NodeInfo::hostId).filter(this::isLongDown).toList();
+    for (Transition transition : metadata.transitions()) {
+      if (down.stream().anyMatch(transition::takesPart)) {
+        for (UUID needed : metadata.needed(transition)) {
+          MetadataChange change = new LeaveOutOfTransition(transition.number(), needed);
+          // A node that leaves still has its hints, and would be refused for good.
+          long factor = transition.leaving().contains(needed) ? LONG_PATIENCE : 1;
+          if (downMillis.applyAsLong(needed) >= factor * policy.leaveOutMillis()
+              && applies(change)) {
+            return Optional.of(change);
+          }
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Writes need a quorum of the new replicas too. So a dead newcomer is dropped early if other new
+   * replicas may be down, or wait for it.
+   */
+  private Optional<MetadataChange> giveUp() {
+    for (UUID hostId : metadata.newcomers().keySet()) {
+      Transition joining = metadata.transitionOf(hostId);
+      boolean isAlone =
+          metadata.newcomers().size() == 1 && joining != null && joining.absent().isEmpty();
+      long patienceMillis = policy.leaveOutMillis() * (isAlone ? LONG_PATIENCE : 1);
+      if (downMillis.applyAsLong(hostId) >= patienceMillis && applies(new DropNewcomer(hostId))) {
+        return Optional.of(new DropNewcomer(hostId));
+      }
+    }
+    return metadata.transitions().stream()
+        .filter(each -> each.kind() == Kind.CATCH_UP)
+        .filter(each -> metadata.obstacle(each, this::isLongDown) != null)
+        .findFirst()
+        .map(stuck -> new CancelTransition(stuck.number(), false));
+  }
+
+  private Optional<MetadataChange> replace() {
+    long deadMillis = Math.min(DEAD_MILLIS, policy.leaveOutMillis());
+    List<Newcomer> ready =
+        waiting().stream()
+            .filter(each -> each.replaced() != null && isDown(each.replaced()))
+            .toList();
+    // Nodes that died together are replaced together.
+    boolean areDead =
+        ready.stream()
+            .map(each -> Objects.requireNonNull(each.replaced()))
+            .allMatch(replaced -> downMillis.applyAsLong(replaced) >= deadMillis);
+    return areDead ? begin(ready) : Optional.empty();
+  }
+
+  private Optional<MetadataChange> remove() {
+    if (policy.removeMillis() == 0) {
+      return Optional.empty();
+    }
+    Set<UUID> taken = new HashSet<>();
+    metadata.transitions().forEach(transition -> taken.addAll(transition.dead()));
+    metadata.newcomers().values().forEach(newcomer -> taken.add(newcomer.replaced()));
+    List<NodeInfo> down = metadata.nodes().stream().filter(node -> isDown(node.hostId())).toList();
+    List<NodeInfo> dead =
+        down.stream()
+            .filter(node -> downMillis.applyAsLong(node.hostId()) >= policy.removeMillis())
+            .filter(node -> !taken.contains(node.hostId()))
+            .toList();
+    if (dead.isEmpty() || down.size() > Math.max(1, metadata.nodes().size() / REMOVED_SHARE)) {
+      return Optional.empty();
+    }
+    return Optional.<MetadataChange>of(BeginTransition.removal(dead, false, false))
+        .filter(this::canBegin);
+  }
+
+  /** Returns a catch-up that could run if no other change did; null if there is none. */
+  private @Nullable BeginTransition dueCatchUp() {
+    for (UUID hostId : metadata.missed().nodes()) {
+      NodeInfo node = metadata.node(hostId);
+      if (node != null && !isDown(hostId)) {
+        BeginTransition catchUp = BeginTransition.of(Kind.CATCH_UP, node, false);
+        if (metadata.settled().obstacle(catchUp, this::isDown) == null) {
+          return catchUp;
+        }
+      }
+    }
+    return null;
+  }
+
+  /** A join that has only just begun is cancelled, so that all newcomers can join together. */
+  private Optional<MetadataChange> join(LongPredicate isYoung) {
+    List<Newcomer> ready = waiting().stream().filter(each -> each.replaced() == null).toList();
+    if (ready.isEmpty() || metadata.waitsFor(BeginTransition.of(ready)) == null) {
+      return begin(ready);
+    }
+    return metadata.transitions().stream()
+        .filter(each -> each.kind() == Kind.JOIN && each.step() == Transition.Step.WRITE_BOTH)
+        .filter(each -> isYoung.test(each.number()))
+        .<MetadataChange>map(young -> new CancelTransition(young.number(), true))
+        .filter(cancel ->
+            metadata.apply(cancel) instanceof ChangeOutcome.Applied applied
+                && new NextChange(applied.metadata(), policy, downMillis).joinsAll())
+        .findFirst();
+  }
+
+  private boolean joinsAll() {
+    List<Newcomer> all = waiting().stream().filter(each -> each.replaced() == null).toList();
+    return !all.isEmpty() && canBegin(BeginTransition.of(all));
+  }
+
+  /** Returns the live newcomers whose change has not begun. */
+  private List<Newcomer> waiting() {
+    return metadata.newcomers().values().stream()
+        .filter(each -> metadata.transitionOf(each.hostId()) == null && !isDown(each.hostId()))
+        .toList();
+  }
+
+  /** Begins one change for all newcomers. If that is impossible, one of them goes first. */
+  private Optional<MetadataChange> begin(List<Newcomer> ready) {
+    return Stream.concat(Stream.of(ready), ready.stream().map(List::of))
+        .filter(some -> !some.isEmpty())
+        .distinct()
+        .<MetadataChange>map(BeginTransition::of)
+        .filter(this::canBegin)
+        .findFirst();
+  }
+
+  private boolean canBegin(MetadataChange begin) {
+    return applies(begin) && metadata.obstacle(begin, this::isDown) == null;
+  }
+
+  private boolean applies(MetadataChange change) {
+    return metadata.apply(change) instanceof ChangeOutcome.Applied;
+  }
+
+  /** Returns why a newcomer makes no progress; null if nothing holds it up. */
+  public static @Nullable String whyWaiting(
+      ClusterMetadata metadata, Newcomer newcomer, Predicate<UUID> isDown) {
+    Transition joining = metadata.transitionOf(newcomer.hostId());
+    if (joining != null) {
+      return metadata.obstacle(joining, isDown);
+    }
+    NodeInfo replaced = newcomer.replaced() == null ? null : metadata.node(newcomer.replaced());
+    if (replaced != null && !isDown.test(replaced.hostId())) {
+      return "waits for the end of " + replaced.internode() + ", which it replaces; stop that node";
+    }
+    BeginTransition begin = BeginTransition.of(List.of(newcomer));
+    String running = metadata.waitsFor(begin);
+    if (running != null) {
+      return "waits for " + running;
+    }
+    return metadata.apply(begin) instanceof ChangeOutcome.Invalid invalid
+        ? "waits, because " + invalid.message()
+        : metadata.obstacle(begin, isDown);
+  }
+}
