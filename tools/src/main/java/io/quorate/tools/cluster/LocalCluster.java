@@ -207,6 +207,13 @@ public final class LocalCluster {
    */
   public void startNew(
       int nodeCount, @Nullable String firstAddress, Map<String, String> settings, Duration limit) {
+    createNew(nodeCount, firstAddress, settings);
+    start(nodes(), limit);
+  }
+
+  /** Like {@link #startNew}, but only writes the configuration of the nodes. */
+  public void createNew(
+      int nodeCount, @Nullable String firstAddress, Map<String, String> settings) {
     create(
         new ClusterLayout(
             List.of(nodeCount),
@@ -218,7 +225,6 @@ public final class LocalCluster {
             DEFAULT_ADMIN_PORT,
             DEFAULT_INTERNODE_PORT,
             settings));
-    start(nodes(), limit);
   }
 
   /**
@@ -487,6 +493,15 @@ public final class LocalCluster {
 
   /** Deletes the directory of the cluster. */
   public void delete() {
+    delete(directory);
+  }
+
+  /** Deletes the data of a node that does not run, as if it had lost its disk. */
+  public void deleteData(NodeDirectory node) {
+    delete(node.data());
+  }
+
+  private static void delete(Path directory) {
     try (var files = Files.walk(directory)) {
       for (Path path : files.sorted(Comparator.reverseOrder()).toList()) {
         Files.delete(path);

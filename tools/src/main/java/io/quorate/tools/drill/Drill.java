@@ -1,5 +1,8 @@
 package io.quorate.tools.drill;
 
+import java.util.List;
+import java.util.Map;
+
 /** A fault or an operation on a cluster under load, and the checks of what must hold meanwhile. */
 interface Drill {
   /** The name on the command line. */
@@ -13,6 +16,11 @@ interface Drill {
     return false;
   }
 
-  /** Runs the drill on three running nodes. The results go to the report of the stage. */
+  /** Returns the settings of each node of the cluster. */
+  default List<Map<String, String>> nodes() {
+    return Stage.THREE_NODES;
+  }
+
+  /** Runs the drill on the running nodes. The results go to the report of the stage. */
   void run(Stage stage);
 }

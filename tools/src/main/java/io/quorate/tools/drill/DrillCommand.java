@@ -32,16 +32,14 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     subcommands = RestoreDrillCommand.class,
     description = {
-      "Causes faults in a new cluster of three nodes under load, and measures the effects.",
-      "Drills: leader-killed, cut, slow-node, rolling-restart, all-killed; by default all."
+      "Causes faults in a new cluster under load, and measures the effects.",
+      "Drills: leader-killed, cut, slow-node, rolling-restart, all-killed, rack-replaced,"
+          + " disk-lost; by default all."
           + " Prints a timeline, request metrics and the checked guarantees; fails when one was"
           + " violated. The drill 'cut' needs root and the command 'ip'.",
       "'drill restore' tries a backup instead."
     })
 public final class DrillCommand implements Callable<Integer> {
-  private static final List<Drill> DRILLS =
-      List.of(new LeaderKilled(), new Cut(), new SlowNode(), new RollingRestart(), new AllKilled());
-
   private enum Output {
     TABLE,
     JSON
@@ -69,6 +67,12 @@ public final class DrillCommand implements Callable<Integer> {
       paramLabel = "N",
       description = "requests a second of each load (default: ${DEFAULT-VALUE})")
   private int rate = 200;
+
+  @Option(
+      names = "--times",
+      paramLabel = "N",
+      description = "disk-lost: how often the disk is lost (default: ${DEFAULT-VALUE})")
+  private int times = 10;
 
   @Option(
       names = "--address",
@@ -117,19 +121,28 @@ public final class DrillCommand implements Callable<Integer> {
   }
 
   private List<Drill> chosen() {
-    if (durationSeconds < 1 || rate < 1) {
-      throw misuse("--duration and --rate take positive numbers");
+    if (durationSeconds < 1 || rate < 1 || times < 1) {
+      throw misuse("--duration, --rate and --times take positive numbers");
     }
+    List<Drill> drills =
+        List.of(
+            new LeaderKilled(),
+            new Cut(),
+            new SlowNode(),
+            new RollingRestart(),
+            new AllKilled(),
+            new RackReplaced(),
+            new DiskLost(times));
     if (wanted.equals("all")) {
-      return DRILLS;
+      return drills;
     }
-    List<Drill> named = DRILLS.stream().filter(drill -> drill.name().equals(wanted)).toList();
+    List<Drill> named = drills.stream().filter(drill -> drill.name().equals(wanted)).toList();
     if (named.isEmpty()) {
       throw misuse(
           "there is no drill '"
               + wanted
               + "': all, "
-              + String.join(", ", DRILLS.stream().map(Drill::name).toList()));
+              + String.join(", ", drills.stream().map(Drill::name).toList()));
     }
     return named;
   }
@@ -184,7 +197,7 @@ public final class DrillCommand implements Callable<Integer> {
       }
       String first = network == null ? address : network.address(1);
       Duration hold = Duration.ofSeconds(durationSeconds);
-      try (Stage stage = new Stage(cluster, first, network, rate, hold, report)) {
+      try (Stage stage = new Stage(cluster, drill.nodes(), first, network, rate, hold, report)) {
         drill.run(stage);
       }
     } catch (CommandFailed | RequestError | ConnectionError e) {

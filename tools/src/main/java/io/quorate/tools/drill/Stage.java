@@ -6,6 +6,8 @@ import io.quorate.client.ResultPage;
 import io.quorate.client.Session;
 import io.quorate.client.SessionBuilder;
 import io.quorate.client.Statement;
+import io.quorate.node.api.ClusterAnswers.NodeStatus;
+import io.quorate.node.api.ClusterAnswers.Status;
 import io.quorate.node.api.NodeAnswers.InfoAnswer;
 import io.quorate.node.api.RingAnswers.RaftState;
 import io.quorate.node.config.NodeConfig;
@@ -19,6 +21,7 @@ import io.quorate.tools.drill.EventLog.EventType;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -31,11 +34,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The environment of a drill: three nodes under load, observers, and the steps that several drills
- * share.
+ * The environment of a drill: nodes under load, observers, and the steps that several drills share.
  */
 final class Stage implements AutoCloseable {
-  private static final int NODES = 3;
+  static final List<Map<String, String>> THREE_NODES = Collections.nCopies(3, Map.of());
+
   private static final Duration START_LIMIT = Duration.ofSeconds(60);
   private static final int CONCURRENT_READS = 64;
   private static final int READ_ATTEMPTS = 10;
@@ -58,12 +61,14 @@ final class Stage implements AutoCloseable {
   /**
    * Starts the nodes.
    *
+   * @param settings of each node
    * @param network of the nodes; null for the host's own
    * @param perSecond request rate of each load
    * @param hold minimum duration of a fault
    */
   Stage(
       LocalCluster cluster,
+      List<Map<String, String>> settings,
       @Nullable String address,
       @Nullable NodeNetwork network,
       int perSecond,
@@ -76,10 +81,15 @@ final class Stage implements AutoCloseable {
     this.report = report;
     long begin = System.nanoTime();
     // In network namespaces, the addresses are not on loopback.
-    cluster.startNew(NODES, address, Map.of("allow_anonymous", "true"), START_LIMIT);
+    cluster.createNew(settings.size(), address, Map.of("allow_anonymous", "true"));
+    nodes().forEach(node -> node.reconfigure(settings.get(node.number() - 1)));
+    start(nodes());
     report.progress(
         String.format(
-            Locale.ROOT, "three nodes are up, in %.1f s", (System.nanoTime() - begin) / 1e9));
+            Locale.ROOT,
+            "%d nodes are up, in %.1f s",
+            settings.size(),
+            (System.nanoTime() - begin) / 1e9));
     SessionBuilder builder = Session.builder();
     nodes().forEach(node -> builder.contactPoint(cqlAddress(node)));
     this.driver = open(builder);
@@ -281,6 +291,27 @@ final class Stage implements AutoCloseable {
     cluster.start(nodes, START_LIMIT);
   }
 
+  /**
+   * Gives a node that was killed an empty disk and another address.
+   *
+   * @param offset is added to the last number of its address
+   */
+  void renew(NodeDirectory node, int offset) {
+    String address = node.config().listenAddress();
+    int dot = address.lastIndexOf('.') + 1;
+    int last = (Integer.parseInt(address.substring(dot)) + offset - 1) % 254 + 1;
+    cluster.deleteData(node);
+    node.reconfigure(Map.of("listen_address", address.substring(0, dot) + last));
+  }
+
+  /** Adds the guarantee that the cluster consists of the running nodes, and of no others. */
+  void promiseNoOtherMember() {
+    List<NodeStatus> members = admin(nodes().getFirst()).get("/v1/status", Status.class).nodes();
+    report.promise(
+        members.size() == nodes().size() && members.stream().allMatch(NodeStatus::isUp),
+        "the cluster has " + members.size() + " nodes, as before, and all are up");
+  }
+
   // ---------------------------------------------------------------------------------------------
   // The timeline (F10)
 
@@ -428,7 +459,7 @@ final class Stage implements AutoCloseable {
         "caught up",
         behind.isEmpty() ? Double.valueOf((System.nanoTime() - sinceNanos) / 1e9) : null,
         behind.isEmpty()
-            ? "all three replicas return all of them at ONE"
+            ? "each node returns all of them at ONE"
             : "rows missing on replicas: "
                 + String.join(", ", behind)
                 + " (their hints were lost with the coordinator)");

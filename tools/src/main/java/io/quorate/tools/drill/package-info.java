@@ -6,7 +6,7 @@
  *   <li>{@link io.quorate.tools.drill.DrillCommand}: the command; starts a new cluster for each
  *       drill.
  *   <li>{@code Drill}: {@code LeaderKilled}, {@code Cut}, {@code SlowNode}, {@code RollingRestart},
- *       {@code AllKilled}.
+ *       {@code AllKilled}, {@code RackReplaced}, {@code DiskLost}.
  *   <li>{@code Stage}: the cluster of a drill, and the steps that several drills share.
  *   <li>{@code DrillWorkload}: sends requests at a steady rate and counts the results.
  *   <li>{@code NodeObserver}: polls a node for its view of the others; {@code EventLog}: the log of

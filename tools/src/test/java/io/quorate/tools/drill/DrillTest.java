@@ -52,7 +52,7 @@ class DrillTest {
     line.setOut(new PrintWriter(out));
     line.setErr(new PrintWriter(err));
     line.execute(
-        "drill", name, "--duration", "1", "--rate", "100", "-o", "json", "--address", address);
+        "drill", name, "--duration=1", "--rate=100", "--times=2", "-o=json", "--address", address);
     assertThat(out.toString()).as(err.toString()).isNotEmpty();
     JsonValue drill = JsonValue.parse(out.toString()).elements().getFirst();
     assertThat(drill.at("promises").elements())
@@ -88,6 +88,16 @@ class DrillTest {
     assertThat(seconds(drill, "caught up")).isPositive();
   }
 
+  @Test
+  void twoDeadNodesOfOneRackAreReplacedTogether() throws Exception {
+    assertThat(seconds(drill("rack-replaced", "127.0.83.1"), "rebuilt")).isPositive();
+  }
+
+  @Test
+  void aNodeWithAnEmptyDiskTakesItsPlaceAtAnotherAddress() throws Exception {
+    assertThat(seconds(drill("disk-lost", "127.0.84.1"), "rebuilt 2")).isPositive();
+  }
+
   /** Negative control: the test deletes a row during the drill, which must report a lost write. */
   @Test
   void theDrillDetectsALostWrite() {
@@ -95,7 +105,8 @@ class DrillTest {
     LocalCluster cluster = new LocalCluster(directory.resolve("nodes"), "256m", nowhere);
     Report report = new Report("lost write", nowhere);
     try (Stage stage =
-        new Stage(cluster, "127.0.82.10", null, 100, Duration.ofSeconds(1), report)) {
+        new Stage(
+            cluster, Stage.THREE_NODES, "127.0.82.10", null, 100, Duration.ofSeconds(1), report)) {
       DrillWorkload load = stage.load();
       stage.warmUp();
       load.close();
@@ -122,7 +133,8 @@ class DrillTest {
     LocalCluster cluster = new LocalCluster(directory.resolve("nodes"), "256m", nowhere);
     Report report = new Report("hanging leader", nowhere);
     try (Stage stage =
-        new Stage(cluster, "127.0.82.13", null, 100, Duration.ofSeconds(1), report)) {
+        new Stage(
+            cluster, Stage.THREE_NODES, "127.0.82.13", null, 100, Duration.ofSeconds(1), report)) {
       for (NodeDirectory node : stage.nodes()) {
         stage.makeLeader(node);
         long paused = System.nanoTime();
