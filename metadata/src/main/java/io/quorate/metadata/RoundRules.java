@@ -245,7 +245,8 @@ final class RoundRules {
     for (KeyspaceMetadata keyspace : metadata.keyspaces()) {
       String name = keyspace.name();
       HeldRanges.Update next = (token, hold) -> afterComparison(name, token, hold);
-      held.put(name, before.held(name).update(metadata::lastTokenOfRange, next));
+      HeldRanges ranges = held.getOrDefault(name, HeldRanges.NONE);
+      held.put(name, ranges.update(metadata::lastTokenOfRange, next));
     }
   }
 

@@ -204,6 +204,25 @@ class HeldRangesTest {
     assertThat(rounds().unreported()).isEqualTo(2);
   }
 
+  /** The same change ended the move and the step, and the step brought back the earlier holds. */
+  @Test
+  void aRemovalThatEndsTheWaitOfARoundAlsoEndsTheMove() {
+    startSixNodes();
+    UUID dead = new UUID(0, 3);
+    change(BeginTransition.removal(List.of(metadata.node(dead)), false, false));
+    beginRound();
+    RepairRound round = rounds().newest();
+    round.awaited().stream()
+        .filter(host -> !host.equals(dead))
+        .forEach(host ->
+            change(new CloseRound(round.number(), host, seconds, Long.MAX_VALUE, new TreeSet<>())));
+    completeTransition();
+    endRound();
+    round();
+    round();
+    assertThat(rounds().held()).isEmpty();
+  }
+
   @Test
   void aNodeThatIsBackHoldsOnlyTheRangesThatItSharesWithAnAbsentNode() {
     startSixNodes();

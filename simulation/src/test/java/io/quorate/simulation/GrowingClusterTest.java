@@ -33,7 +33,7 @@ class GrowingClusterTest {
 
   /** Every second join lasts for several rounds, and the others are shorter than a round. */
   @ParameterizedTest
-  @ValueSource(booleans = {false})
+  @ValueSource(booleans = {false, true})
   void tombstonesArePurgedWhileNodesJoinWithoutAPause(boolean isOneDown) {
     SimulatedHost down = nodes.cluster.hosts().getLast();
     keys.forEach(key -> nodes.write(nodes.first, key, 1, ConsistencyLevel.ALL));
