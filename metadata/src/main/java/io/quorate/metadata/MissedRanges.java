@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -105,13 +106,15 @@ public final class MissedRanges {
   }
 
   private List<UUID> nodesAt(String keyspace, long token, boolean isGained) {
-    List<Missed> some = all.isEmpty() ? null : byKeyspace.get(keyspace);
-    return some == null
-        ? List.of()
-        : some.stream()
-            .filter(missed -> missed.isGained == isGained && missed.tokens.contains(token))
-            .map(Missed::hostId)
-            .toList();
+    List<UUID> found = List.of();
+    if (!all.isEmpty()) {
+      for (Missed missed : byKeyspace.getOrDefault(keyspace, List.of())) {
+        if (missed.isGained == isGained && missed.tokens.contains(token)) {
+          found = Stream.concat(found.stream(), Stream.of(missed.hostId)).toList();
+        }
+      }
+    }
+    return found;
   }
 
   /** Returns the last token, from {@code token} on, that the same nodes have lost and gained. */

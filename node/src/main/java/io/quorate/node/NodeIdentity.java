@@ -21,7 +21,7 @@ import java.util.zip.CRC32C;
  * even if the wall clock was set back.
  *
  * <pre>
- *   file `identity` := text lines `version 6`, `host_id UUID`, `cluster_name NAME`, `generation N`,
+ *   file `identity` := text lines `version 7`, `host_id UUID`, `cluster_name NAME`, `generation N`,
  *                      `state new`, `state member` or `state left`, `crc32c HEX` over the bytes
  *                      of the lines before
  * </pre>
@@ -32,7 +32,7 @@ import java.util.zip.CRC32C;
  */
 public record NodeIdentity(UUID hostId, String clusterName, long generation, State state) {
   private static final String FILE = "identity";
-  private static final int VERSION = 6;
+  private static final int VERSION = 7;
   private static final Pattern FIRST_LINE = Pattern.compile("version ([0-9]{1,4})\n");
   private static final String CRC = "crc32c ";
 

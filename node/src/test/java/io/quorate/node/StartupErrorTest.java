@@ -126,7 +126,7 @@ class StartupErrorTest {
   @Test
   void aDamagedIdentity() throws Exception {
     Path data = Files.createDirectories(directory.resolve("data"));
-    Files.writeString(data.resolve("identity"), "version 6\nhost_id me\n");
+    Files.writeString(data.resolve("identity"), "version 7\nhost_id me\n");
     Map<String, Integer> before = contents(data);
     Server server = servers.start(directory, yaml("127.0.17.7"));
     assertRefused(server, data.resolve("identity") + " is damaged");
@@ -136,7 +136,7 @@ class StartupErrorTest {
 
   @Test
   void aDataDirectoryOfAnotherVersion() throws Exception {
-    for (int version : new int[] {5, 7}) {
+    for (int version : new int[] {6, 8}) {
       Path home = Files.createDirectories(directory.resolve("version" + version));
       Path data = Files.createDirectories(home.resolve("data"));
       String lines = "version " + version + "\nhost_id " + new UUID(1, 2) + "\nstate member\n";
@@ -153,7 +153,7 @@ class StartupErrorTest {
           "data directory "
               + data
               + " was written by "
-              + (version == 5 ? "an earlier" : "a later")
+              + (version == 6 ? "an earlier" : "a later")
               + " version of Quorate: start it with that version, or use an empty directory");
       assertThat(contents(data)).isEqualTo(before);
     }

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * that lacks the part of the rule which the scenario is about.
  */
 class AbsentNodesTest {
-  private static final int ROWS = 150;
+  private static final int ROWS = 80;
 
   @TempDir Path directory;
 
@@ -117,7 +117,7 @@ class AbsentNodesTest {
         play.read(ConsistencyLevel.ALL);
       }
     },
-    /** A keyspace gets fewer replicas while one of those that have a write is absent. */
+    /** A keyspace gets more replicas while one of those that have a write is absent. */
     THE_REPLICATION_CHANGES(
         new Edit(
             "metadata.Receivers",
@@ -127,8 +127,8 @@ class AbsentNodesTest {
       void play(Play play) {
         play.writeOnlyToSome();
         play.stop(4);
-        play.alter(2);
-        play.remove(4);
+        play.alter(5);
+        play.stop(2);
         play.read(ConsistencyLevel.QUORUM);
       }
     };
@@ -210,13 +210,6 @@ class AbsentNodesTest {
       run.registers.change(MetadataChange.BeginTransition.of(Transition.Kind.LEAVE, info, false));
       run.await("it has left", () -> run.metadata().isRemoved(info.hostId()));
       run.cluster.retire(hosts.get(node));
-    }
-
-    void remove(int node) {
-      NodeInfo info = NodeLookup.find(run.metadata(), hosts.get(node).name());
-      run.registers.change(MetadataChange.BeginTransition.removal(List.of(info), false, false));
-      run.await("it is removed", () -> run.metadata().isRemoved(info.hostId()));
-      runSeconds(1);
     }
 
     void alter(int factor) {

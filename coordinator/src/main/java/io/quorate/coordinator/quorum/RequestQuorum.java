@@ -223,7 +223,8 @@ public final class RequestQuorum {
     return QuorumTracker.isOfOne(level, replicas, localDatacenter)
         && othersOfRead(metadata, keyspace, token, level).isEmpty()
         && contains(replicas, reader)
-        && metadata.missed().isEmpty();
+        && !metadata.missed().lacksRows(reader)
+        && metadata.missed().lostBy(keyspace, token).isEmpty();
   }
 
   /** Returns the epoch of the metadata that the replicas are from. */

@@ -223,7 +223,7 @@ final class BackupApi {
     export.tables().forEach(table -> saved.put(table.name().split("\\.")[0], table.owned()));
     return saved.entrySet().stream()
         .allMatch(keyspace ->
-            metadata.ownedTokens(node.hostId(), keyspace.getKey()).stream()
+            metadata.readTokens(node.hostId(), keyspace.getKey()).stream()
                 .allMatch(
                     now -> TokenRange.allContain(keyspace.getValue(), now.first(), now.last())));
   }

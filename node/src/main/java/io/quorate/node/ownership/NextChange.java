@@ -239,8 +239,16 @@ public final class NextChange {
     if (running != null) {
       return "waits for " + running;
     }
-    return metadata.apply(begin) instanceof ChangeOutcome.Invalid invalid
+    String obstacle = metadata.obstacle(begin, isDown);
+    // If the node that is needed is being replaced too, the reason is why both cannot be.
+    List<Newcomer> together =
+        metadata.newcomers().values().stream()
+            .filter(each -> each.replaced() != null && metadata.transitionOf(each.hostId()) == null)
+            .toList();
+    boolean isTogether = obstacle != null && together.contains(newcomer);
+    return metadata.apply(isTogether ? BeginTransition.of(together) : begin)
+            instanceof ChangeOutcome.Invalid invalid
         ? "waits, because " + invalid.message()
-        : metadata.obstacle(begin, isDown);
+        : obstacle;
   }
 }

@@ -198,7 +198,12 @@ public final class Rebuild {
       long last = tokens.lastTokenOfRange(first);
       List<NodeInfo> replicas = metadata.replicas(keyspace.name(), first);
       if (replicas.stream().anyMatch(replica -> replica.hostId().equals(self))) {
-        for (NodeInfo source : sources(replicas, datacenter, self, alive)) {
+        for (NodeInfo source :
+            sources(
+                replicas,
+                datacenter,
+                self,
+                alive.and(node -> !metadata.missed().lacksRows(node)))) {
           pieces.addAll(Streaming.pieces(metadata, source, keyspace, first, last, false));
         }
       }
