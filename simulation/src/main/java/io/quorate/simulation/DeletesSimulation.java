@@ -17,6 +17,7 @@ import io.quorate.metadata.TableOptions;
 import io.quorate.metadata.TokenAllocation;
 import io.quorate.metadata.Transition;
 import io.quorate.node.RunningNode;
+import io.quorate.node.ownership.OwnershipPolicy;
 import io.quorate.simulation.FlawedMessaging.Flaw;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -50,6 +51,10 @@ public final class DeletesSimulation {
 
   private static final long INTERVAL_MILLIS = 6_000;
   private static final long HINT_WINDOW_MILLIS = 4_000;
+
+  /** Short, so that ranges move while one of their replicas is down. */
+  private static final long LEAVE_OUT_MILLIS = 3_000;
+
   private static final long WORK_NANOS = TimeUnit.SECONDS.toNanos(150);
 
   /** The replicas must be equal after this time. */
@@ -164,6 +169,7 @@ public final class DeletesSimulation {
     cluster.setMemtableMaxAge(world.random().nextInt(2) == 0 ? 1_000_000 : 2_000);
     cluster.setRepairInterval(INTERVAL_MILLIS);
     cluster.setHintWindow(HINT_WINDOW_MILLIS);
+    cluster.setOwnershipPolicy(new OwnershipPolicy(LEAVE_OUT_MILLIS, 0));
     cluster.filterMessaging((host, messaging) -> {
       Messaging late = new LateMessaging(fetches.filter(messaging), cluster, host);
       return control == Control.NO_FENCE
