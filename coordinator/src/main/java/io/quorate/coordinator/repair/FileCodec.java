@@ -1,7 +1,6 @@
 package io.quorate.coordinator.repair;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
 import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.transfer.Chunk;
@@ -63,30 +62,12 @@ final class FileCodec {
   }
 
   /**
-   * A chunk in its message.
+   * A chunk that has arrived.
    *
    * @param pauseNanos the pause that the source asks for, for the sake of its clients
+   * @param message has the bytes of the chunk. Whoever keeps the chunk retains it
    */
-  record Sent(long pauseNanos, Chunk chunk) {
-    ByteBuf write(ByteBuf out) {
-      return out.writeLong(pauseNanos)
-          .writeInt(chunk.crc())
-          .writeByte(chunk.level())
-          .writeBoolean(chunk.endsFile())
-          .writeBoolean(chunk.endsPart())
-          .writeBytes(chunk.bytes());
-    }
-
-    static Sent read(ByteBuf in) {
-      long pauseNanos = in.readLong();
-      int crc = in.readInt();
-      int level = in.readUnsignedByte();
-      boolean endsFile = in.readBoolean();
-      boolean endsPart = in.readBoolean();
-      return new Sent(
-          pauseNanos, new Chunk(ByteBufUtil.getBytes(in), crc, level, endsFile, endsPart));
-    }
-  }
+  record Arrived(long pauseNanos, Chunk chunk, ByteBuf message) {}
 
   private FileCodec() {}
 
@@ -96,5 +77,23 @@ final class FileCodec {
 
   static Offer readOffer(ByteBuf in) {
     return new Offer(in.readLong(), in.readLong(), in.readLong());
+  }
+
+  static ByteBuf writeChunk(ByteBuf out, long pauseNanos, Chunk chunk) {
+    return out.writeLong(pauseNanos)
+        .writeInt(chunk.crc())
+        .writeByte(chunk.level())
+        .writeBoolean(chunk.endsFile())
+        .writeBoolean(chunk.endsPart())
+        .writeBytes(chunk.bytes().duplicate());
+  }
+
+  static Arrived readChunk(ByteBuf in) {
+    long pauseNanos = in.readLong();
+    int crc = in.readInt();
+    int level = in.readUnsignedByte();
+    boolean endsFile = in.readBoolean();
+    boolean endsPart = in.readBoolean();
+    return new Arrived(pauseNanos, new Chunk(in.nioBuffer(), crc, level, endsFile, endsPart), in);
   }
 }

@@ -1,9 +1,10 @@
 package io.quorate.coordinator.repair;
 
+import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.repair.FileCodec.Arrived;
 import io.quorate.coordinator.repair.FileCodec.Read;
-import io.quorate.coordinator.repair.FileCodec.Sent;
 import io.quorate.coordinator.repair.FileCodec.Wanted;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
@@ -136,7 +137,7 @@ public final class FileFetch {
             new Read(Objects.requireNonNull(offer).id(), nextChunk)::write,
             node.internode().epoch(),
             node.clock().nanos() + attempt * TIMEOUT_NANOS / 4,
-            Sent::read,
+            FileCodec::readChunk,
             Answer.of(
                 this::received,
                 refusal -> {
@@ -148,25 +149,28 @@ public final class FileFetch {
                 }));
   }
 
-  private void received(Sent sent) {
+  private void received(Arrived arrived) {
     if (isStopped) {
       return;
     }
     Offer part = Objects.requireNonNull(offer);
-    Chunk chunk = sent.chunk();
-    int bytes = chunk.bytes().length;
-    long pauseNanos = Math.max(node.pauseNanos(bytes), Math.min(sent.pauseNanos(), TIMEOUT_NANOS));
+    Chunk chunk = arrived.chunk();
+    int bytes = chunk.sizeBytes();
+    long pauseNanos =
+        Math.max(node.pauseNanos(bytes), Math.min(arrived.pauseNanos(), TIMEOUT_NANOS));
     // The last chunk is paid for, too. Otherwise many small parts would have no limit.
     Runnable written = chunk.endsPart() ? () -> after(pauseNanos, () -> end(part)) : this::written;
+    ByteBuf message = arrived.message().retain();
     Answer<Done, IOException> answer =
         Answer.of(
-            done -> written.run(),
-            failure ->
-                fail(
-                    "cannot store the files of "
-                        + source.internode()
-                        + ": "
-                        + failure.getMessage()));
+            done -> {
+              message.release();
+              written.run();
+            },
+            failure -> {
+              message.release();
+              fail("cannot store the files of " + source.internode() + ": " + failure.getMessage());
+            });
     Objects.requireNonNull(incoming)
         .write(chunk, part.bytes() - receivedBytes, answer.on(node.shard()));
     nextChunk++;

@@ -6,7 +6,6 @@ import io.quorate.coordinator.internode.Internode.Reply;
 import io.quorate.coordinator.internode.Internode.Status;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.repair.FileCodec.Read;
-import io.quorate.coordinator.repair.FileCodec.Sent;
 import io.quorate.coordinator.repair.FileCodec.Wanted;
 import io.quorate.coordinator.replica.ReplicaService;
 import io.quorate.environment.Answer;
@@ -69,16 +68,17 @@ public final class FileService {
   }
 
   private ByteBuf encode(Chunk chunk, Reply reply) {
-    int bytes = chunk.bytes().length;
-    return new Sent(pace.pauseNanos(bytes), chunk)
-        .write(reply.begin(Status.OK, FileCodec.CHUNK_HEADER_BYTES + bytes));
+    int bytes = chunk.sizeBytes();
+    ByteBuf response = reply.begin(Status.OK, FileCodec.CHUNK_HEADER_BYTES + bytes);
+    return FileCodec.writeChunk(response, pace.pauseNanos(bytes), chunk);
   }
 
-  /** Returns an answer that sends its result from the calling shard. */
+  /** Returns an answer that encodes its result at once, and sends it from the calling shard. */
   private <T> Answer<T, IOException> answer(Reply reply, Function<T, ByteBuf> response) {
-    return Answer.<T, IOException>of(
-            value -> reply.send(response.apply(value)),
-            failure -> reply.failed(String.valueOf(failure.getMessage())))
-        .on(shards.currentOrFirst());
+    Answer<ByteBuf, String> send =
+        Answer.<ByteBuf, String>of(reply::send, reply::failed).on(shards.currentOrFirst());
+    return Answer.of(
+        value -> send.succeeded(response.apply(value)),
+        failure -> send.failed(String.valueOf(failure.getMessage())));
   }
 }

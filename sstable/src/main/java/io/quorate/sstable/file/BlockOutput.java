@@ -64,7 +64,7 @@ final class BlockOutput {
   }
 
   private void writeWaiting() throws IOException {
-    sink.append(waiting.bytes(), waiting.length());
+    sink.append(waiting.buffer());
     writtenBytes += waiting.length();
     waiting.clear();
   }

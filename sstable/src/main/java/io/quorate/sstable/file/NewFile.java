@@ -33,10 +33,10 @@ public final class NewFile implements SSTableSink {
   }
 
   @Override
-  public void append(byte[] bytes, int length) throws IOException {
-    file.write(ByteBuffer.wrap(bytes, 0, length), sizeBytes);
+  public void append(ByteBuffer bytes) throws IOException {
     long before = sizeBytes;
-    sizeBytes += length;
+    sizeBytes += bytes.remaining();
+    file.write(bytes, before);
     if (before / SYNC_BYTES < sizeBytes / SYNC_BYTES) {
       file.beginSync();
     }

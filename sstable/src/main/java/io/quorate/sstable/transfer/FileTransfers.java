@@ -235,6 +235,7 @@ public final class FileTransfers {
    * Reads a chunk of an offered part.
    *
    * @param number counts from 0. The last chunk can be read again
+   * @param answer gets a chunk that is valid during the call only
    */
   public void read(long id, long number, Answer<Chunk, IOException> answer) {
     thread.execute(() -> {

@@ -46,6 +46,7 @@ public final class IncomingFiles {
    * Writes the next chunk. After the last chunk, the answer means that the table has the part,
    * durably. After a failure, the part is abandoned.
    *
+   * @param chunk must stay valid until the answer
    * @param partBytes the estimated size of this chunk and all later ones
    * @param answer called on a background thread
    */
@@ -71,20 +72,19 @@ public final class IncomingFiles {
     if (isOver) {
       throw new IOException("the fetch was given up, or the table was dropped");
     }
-    byte[] bytes = chunk.bytes();
-    crc.update(bytes);
+    crc.update(chunk.bytes().duplicate());
     if ((int) crc.getValue() != chunk.crc()) {
       throw new IOException("the checksum of a fetched file is wrong");
     }
-    if (bytes.length == 0) {
+    if (chunk.sizeBytes() == 0) {
       return;
     }
-    requireSpace(Math.max(partBytes, bytes.length));
     if (file == null) {
+      requireSpace(Math.max(partBytes, chunk.sizeBytes()));
       number = files.numbers().next();
       file = files.newFile(table, number);
     }
-    file.append(bytes, bytes.length);
+    file.append(chunk.bytes().duplicate());
     if (chunk.endsFile()) {
       complete.add(files.finish(file, table, number, chunk.level()));
       file = null;

@@ -7,8 +7,8 @@ import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.table.Table;
 import io.quorate.sstable.table.TableFiles;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.List;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -75,9 +75,9 @@ final class OutgoingFiles {
       make();
     }
     int end = Math.min(made.length(), sentBytes + chunkBytes);
-    byte[] bytes = Arrays.copyOfRange(made.bytes(), sentBytes, end);
+    ByteBuffer bytes = ByteBuffer.wrap(made.bytes(), sentBytes, end - sentBytes);
     sentBytes = end;
-    crc.update(bytes);
+    crc.update(bytes.duplicate());
     boolean endsFile = slice == null && end == made.length();
     return new Chunk(bytes, (int) crc.getValue(), level, endsFile, endsFile && left.isEmpty());
   }
@@ -88,9 +88,7 @@ final class OutgoingFiles {
     sentBytes = 0;
     if (slice == null && !left.isEmpty()) {
       SSTable source = left.element();
-      slice =
-          files.slice(
-              table, source, ranges, (bytes, length) -> made.put(bytes, 0, length), read -> {});
+      slice = files.slice(table, source, ranges, this::append, read -> {});
       level = source.level();
       crc.reset();
     }
@@ -101,6 +99,13 @@ final class OutgoingFiles {
         files.release(List.of(left.remove()));
       }
     }
+  }
+
+  private void append(ByteBuffer bytes) {
+    int count = bytes.remaining();
+    made.reserve(count);
+    bytes.get(made.bytes(), made.length(), count);
+    made.setLength(made.length() + count);
   }
 
   /** Returns the number of the SSTable that is being read. */

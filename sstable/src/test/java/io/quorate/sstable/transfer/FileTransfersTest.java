@@ -177,7 +177,7 @@ class FileTransfersTest {
     Part part = new Part(ALL);
     part.copyUntil(Chunk::endsFile).value();
     Chunk chunk = part.read().value();
-    chunk.bytes()[100] ^= 1;
+    chunk.bytes().array()[chunk.bytes().position() + 100] ^= 1;
 
     assertThat(part.write(chunk).failure()).hasMessageContaining("checksum");
     assertThat(part.write(part.read().value()).failure()).hasMessageContaining("given up");
