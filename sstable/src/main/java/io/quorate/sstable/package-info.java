@@ -5,6 +5,7 @@
  *
  * <pre>
  * sstable              the engine: writes, reads, flushes, recovery
+ * sstable.transfer     SSTables that move between nodes
  * sstable.maintenance  compaction, verification, snapshots
  * sstable.table        the SSTables and settings of each table
  * sstable.compaction   the decisions which SSTables are merged

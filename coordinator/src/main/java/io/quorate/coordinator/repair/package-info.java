@@ -6,7 +6,10 @@
  *       which repairs them.
  *   <li>{@code RepairService}: starts repairs, and asks replicas for checksums of their rows.
  *       {@code RangeChecksum} computes them.
- *   <li>{@code RangeFetch}: streams a token range from another node to this one.
+ *   <li>{@code FileFetch}: streams SSTables from another node to this one. {@code FileService}
+ *       answers it there, and {@code FileCodec} has their messages.
+ *   <li>{@code RangeFetch}: streams a token range row by row, where files do not serve.
+ *   <li>{@code StreamPace}: slows both down while they delay clients.
  * </ul>
  *
  * <p>The module {@code node} decides when these run.

@@ -88,7 +88,8 @@ public final class LocalReplica {
 
   /**
    * Passes a mutation to the storage engine. All mutations of this replica go through this method:
-   * those of clients, hints, repairs, streaming and Paxos. Called on the shard that owns the token.
+   * those of clients, hints, repairs, fetched rows and Paxos. Called on the shard that owns the
+   * token.
    *
    * @param epoch as for {@link #apply}; {@link Long#MAX_VALUE} for an internal table
    * @param caller the shard on which the callback runs, possibly before this method returns

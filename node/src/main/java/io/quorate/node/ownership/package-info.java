@@ -13,6 +13,8 @@
  *   <li>{@link io.quorate.node.ownership.Streaming}: fetches ranges of rows from other nodes.
  *       {@code StreamingLog} remembers the finished parts across restarts, and {@link
  *       io.quorate.node.ownership.StreamingFactory} connects both to the parts of the node.
+ *   <li>{@link io.quorate.node.ownership.Cleanup}: removes the rows that this node does not own any
+ *       more.
  *   <li>{@link io.quorate.node.ownership.OwnershipPlan}: a preview of a change.
  * </ul>
  *

@@ -20,8 +20,13 @@
  *       {@code BlockCursor} searches in it.
  *   <li>{@code SSTableScan}: reads a whole SSTable from its start, for compaction. It bypasses the
  *       cache and reads many blocks at once.
- *   <li>{@code PostingsWriter}: writes a secondary index into the same file, in segments. {@code
- *       PostingSegments} searches them.
+ *   <li>{@code PostingsWriter}: writes a secondary index into the same file, in segments of {@code
+ *       PostingBlocks}. {@code PostingSegments} searches them.
+ *   <li>{@link io.quorate.sstable.file.SSTableSlice}: a new SSTable with some tokens of another
+ *       one. A {@code BlockSlice} and its {@code PostingsSlice}s copy stored blocks; an {@code
+ *       EntrySlice} copies entries.
+ *   <li>{@link io.quorate.sstable.file.SSTableSink}: takes the bytes of a new SSTable. A {@link
+ *       io.quorate.sstable.file.NewFile} stores them.
  *   <li>{@link io.quorate.sstable.file.SalvagedTable}: the readable blocks of a damaged file.
  *       {@code BlockSearch} finds them where the index is damaged.
  * </ul>

@@ -9,8 +9,9 @@
  *   <li>{@link io.quorate.sstable.maintenance.Maintenance}: turns the request of an administrator
  *       into a {@code MaintenanceRequest} with jobs.
  *   <li>{@code CompactionJob}: works in short steps. A {@code RewriteJob} merges or rewrites
- *       SSTables, a {@code VerifyJob} checks one, and a {@code ScrubJob} recovers the rows of a
- *       damaged one. A {@code RestoreWritesJob} brings back writes that a flush has set aside.
+ *       SSTables, a {@code CleanupJob} removes the rows of other nodes, a {@code VerifyJob} checks
+ *       one, and a {@code ScrubJob} recovers the rows of a damaged one. A {@code RestoreWritesJob}
+ *       brings back writes that a flush has set aside.
  *   <li>{@link io.quorate.sstable.maintenance.Snapshots}: keeps links to the SSTables of tables,
  *       which a {@link io.quorate.sstable.maintenance.SnapshotManifest} lists. {@code
  *       SnapshotExport} and {@code SnapshotImport} copy them out and in, with {@code CheckedCopy}.

@@ -221,7 +221,8 @@ public final class TableFiles {
       List<TokenRange> ranges,
       SSTableSink sink,
       IntConsumer bytesRead) {
-    return SSTableSlice.of(source, ranges, table.indexes(), sortBytes, sink, bytesRead);
+    // Many slices may be made at once, and only small ones sort their postings.
+return SSTableSlice.of(source, ranges, table.indexes(), sortBytes / 8, sink, bytesRead);
   }
 
   /**

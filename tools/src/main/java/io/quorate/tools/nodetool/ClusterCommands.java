@@ -33,7 +33,7 @@ final class ClusterCommands extends CommandGroup {
         .act(
             "/v1/transition/cancel",
             change == null ? Map.of() : Map.of("change", change),
-            "cancelled; 'nodetool cleanup' removes the fetched rows");
+            "cancelled; the nodes remove the fetched rows by themselves");
   }
 
   @Command(description = "Stops waiting for a dead node that will not come back.")

@@ -432,7 +432,7 @@ public final class NodeTool implements Callable<Integer> {
     return work("/v1/compact", "compacted", keyspace, table);
   }
 
-  @Command(description = "Removes rows that the node no longer owns.")
+  @Command(description = "Removes rows that the node no longer owns, before it does so by itself.")
   int cleanup(
       @Parameters(arity = "0..1", index = "0", paramLabel = TABLES) @Nullable String keyspace,
       @Parameters(arity = "0..1", index = "1", paramLabel = "TABLE") @Nullable String table) {
