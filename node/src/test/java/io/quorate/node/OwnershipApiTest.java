@@ -19,8 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * If this breaks, an administrator can remove a node that is needed, cannot remove another one, or
- * loses rows by {@code nodetool cleanup}.
+ * If this breaks, an administrator can remove a node that is needed, or cannot remove another one.
  */
 @Tag("slow")
 class OwnershipApiTest {

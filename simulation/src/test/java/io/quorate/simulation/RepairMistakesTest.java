@@ -84,7 +84,8 @@ class RepairMistakesTest {
         new Edit(
             "node.ownership.StreamingFactory",
             "!now.hasRows(hostId, piece.keyspace(), piece.firstToken())",
-            "false")),
+            "false"),
+        new Edit("node.ownership.Cleanup", "hasChanged && ", "false && ")),
     DROPS_EXPIRED_VALUES_DURING_AN_ABSENCE(
         Fault.ABSENCE,
         new Edit("coordinator.replica.PurgeHorizon", "metadata.lifetimeLimitSeconds(table)", "0")),

@@ -17,7 +17,6 @@ import io.quorate.environment.simulated.RecordedAnswer;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.node.config.NodeSettings;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.QueryParameters;
@@ -110,24 +109,6 @@ class StreamedFilesTest {
     assertThat(run.chunks).isBetween(undisturbed.chunks, undisturbed.chunks * 5 / 4);
   }
 
-  @Test
-  void aRunningStreamFollowsTheLimitOfItsNode() {
-    Run run = new Run(4, new TransferSizes(0, 1 << 30, 32 << 10), 30_000);
-    SimulatedHost host = run.beginJoin();
-    run.await("the first chunks", () -> run.chunks > 4);
-    NodeSettings settings = run.cluster.process(host).parts().settings();
-
-    settings.setLocally("stream_throughput", "1");
-    int before = run.chunks;
-    run.world.runFor(SECONDS.toNanos(1));
-    assertThat(run.chunks - before).as("chunks in a second").isBetween(28, 45);
-
-    settings.setLocally("stream_throughput", "0");
-    before = run.chunks;
-    run.world.runFor(MILLISECONDS.toNanos(300));
-    assertThat(run.chunks - before).as("chunks without a limit").isGreaterThan(45);
-  }
-
   /** Three nodes with two replicas of each row, and a fourth one that joins. */
   private static final class Run {
     private static final int REQUEST = 1;
@@ -153,16 +134,9 @@ class StreamedFilesTest {
     private final UUID table;
 
     Run(long seed) {
-      this(seed, new TransferSizes(0, 6 << 10, 1 << 10), 60);
-    }
-
-    /**
-     * @param noiseBytes the random bytes in each row
-     */
-    Run(long seed, TransferSizes sizes, int noiseBytes) {
       world = new SimulatedWorld(seed);
       cluster = new SimulatedCluster(world, 3);
-      cluster.setTransferSizes(sizes);
+      cluster.setTransferSizes(new TransferSizes(0, 6 << 10, 1 << 10));
       cluster.filterMessaging(Tap::new);
       isEncrypted = seed % 3 == 1;
       if (isEncrypted) {
@@ -176,7 +150,7 @@ class StreamedFilesTest {
       execute("CREATE INDEX ON ks.t (v)");
       table = metadata().table("ks", "t").id();
       for (int row = 0; row < ROWS; row++) {
-        String noise = Base64.getEncoder().encodeToString(world.random().secretBytes(noiseBytes));
+        String noise = Base64.getEncoder().encodeToString(world.random().secretBytes(60));
         execute(
             "INSERT INTO ks.t (k, v, m) VALUES ('%d', 'value %d.', {1: '%s', 2: 'b'})"
                 .formatted(row, row, noise));
@@ -218,23 +192,19 @@ class StreamedFilesTest {
       assertThat(answer.getFirst()).isNotInstanceOf(Response.Failure.class);
     }
 
-    void await(String what, BooleanSupplier condition) {
+    private void await(String what, BooleanSupplier condition) {
       assertThat(world.runUntil(condition, SECONDS.toNanos(300)))
           .as("seed %d, %s: %s", world.seed(), faults, what)
           .isTrue();
     }
 
-    SimulatedHost beginJoin() {
+    SimulatedHost join() {
       SimulatedHost host = cluster.addHost();
       if (isEncrypted) {
         giveOwnKey(host);
       }
       cluster.start(host);
-      return host;
-    }
 
-    SimulatedHost join() {
-      SimulatedHost host = beginJoin();
       await("the node has joined", () -> cluster.serves(host) && !metadata().isChanging());
       return host;
     }

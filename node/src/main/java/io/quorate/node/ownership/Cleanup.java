@@ -79,11 +79,15 @@ public final class Cleanup implements NodeService {
   }
 
   /**
-   * Returns the tokens of a keyspace whose rows a node keeps. A node that was removed keeps everything, because it may have the last copy. So do the nodes of a keyspace whose replication names no node at all.
+   * Returns the tokens of a keyspace whose rows a node keeps. A node that was removed keeps
+   * everything, because it may have the last copy. So do the nodes of a keyspace whose replication
+   * names no node at all.
    */
   public static List<TokenRange> keptTokens(
       ClusterMetadata metadata, UUID hostId, String keyspace) {
-    return metadata.member(hostId) == null || metadata.keyspace(keyspace) == null || metadata.replicas(keyspace, 0).isEmpty()
+    return metadata.member(hostId) == null
+            || metadata.keyspace(keyspace) == null
+            || metadata.replicas(keyspace, 0).isEmpty()
         ? List.of(TokenRange.ALL)
         : metadata.ownedTokens(hostId, keyspace);
   }

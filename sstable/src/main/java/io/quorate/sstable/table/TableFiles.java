@@ -222,7 +222,7 @@ public final class TableFiles {
       SSTableSink sink,
       IntConsumer bytesRead) {
     // Many slices may be made at once, and only small ones sort their postings.
-return SSTableSlice.of(source, ranges, table.indexes(), sortBytes / 8, sink, bytesRead);
+    return SSTableSlice.of(source, ranges, table.indexes(), sortBytes / 8, sink, bytesRead);
   }
 
   /**
