@@ -1,5 +1,6 @@
 package io.quorate.environment;
 
+import io.quorate.raft.Entry;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
 import java.util.ArrayDeque;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -99,6 +101,18 @@ public final class PersistentMap<K extends Comparable<K>, V> extends AbstractMap
       next = next.left;
     }
     return balanced(next, node.left, without(node.right, next.getKey()));
+  }
+
+  /** Returns this map with other values. An entry whose new value is null is left out. */
+  public PersistentMap<K, V> updated(BiFunction<K, V, @Nullable V> update) {
+    PersistentMap<K, V> updated = empty();
+    for (Entry<K, V> entry : entrySet()) {
+      V value = update.apply(entry.getKey(), entry.getValue());
+      if (value != null) {
+        updated = updated.with(entry.getKey(), value);
+      }
+    }
+    return updated;
   }
 
   /** Joins two subtrees that were in balance before one of them gained or lost an entry. */

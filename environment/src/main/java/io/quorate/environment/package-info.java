@@ -20,9 +20,10 @@
  * </ul>
  *
  * <p>All modules of the server use {@link io.quorate.environment.Answer} for results that come
- * later, with typed failures. {@link io.quorate.environment.PersistentMap} is for immutable state
- * that changes in small steps. All retries pause by a {@link io.quorate.environment.Backoff}, and
- * all limits of bytes a second are a {@link io.quorate.environment.Throttle}.
+ * later, with typed failures. {@link io.quorate.environment.PersistentMap} and {@link
+ * io.quorate.environment.PersistentSet} are for immutable state that changes in small steps. All
+ * retries pause by a {@link io.quorate.environment.Backoff}, and all limits of bytes a second are a
+ * {@link io.quorate.environment.Throttle}.
  *
  * <p>There are two implementations, and the same node runs on both. {@code environment.real} uses
  * Netty and NIO. {@code environment.simulated} runs any number of hosts in one thread, on virtual

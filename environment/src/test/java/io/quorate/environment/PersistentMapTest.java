@@ -1,11 +1,13 @@
 package io.quorate.environment;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, a change of the schema or the roles loses another table or role. */
@@ -49,5 +51,17 @@ class PersistentMapTest {
     }
     assertThat(map.size()).isEqualTo(50_000);
     assertThat(map.lastKey()).isEqualTo(-1);
+  }
+
+  @Test
+  void aSetChangesWithoutChangingItsPredecessor() {
+    PersistentSet<Integer> before = PersistentSet.copyOf(List.of(3, 1, 2));
+
+    PersistentSet<Integer> after = before.without(List.of(1, 7)).with(List.of(0, 3));
+
+    assertThat(List.copyOf(before)).containsExactly(1, 2, 3);
+    assertThat(after.equals(new TreeSet<>(List.of(0, 2, 3)))).isTrue();
+    assertThat(List.of(after.first(), after.last())).containsExactly(0, 3);
+    assertThatThrownBy(after::clear).isInstanceOf(UnsupportedOperationException.class);
   }
 }

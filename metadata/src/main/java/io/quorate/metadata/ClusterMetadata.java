@@ -107,7 +107,7 @@ public final class ClusterMetadata {
 
     this.schemaVersion =
         UUID.nameUUIDFromBytes(("schema " + schemaEpoch).getBytes(StandardCharsets.UTF_8));
-    if (before != null && before.topology == topology && before.keyspaces == keyspaces) {
+    if (before != null && topology.hasSameNodes(before.topology) && before.keyspaces == keyspaces) {
       this.owners = before.owners;
       this.members = before.members;
       this.reading = before.reading;
@@ -221,9 +221,8 @@ public final class ClusterMetadata {
    * Returns true if no node has changed since earlier metadata. This takes constant time, and so it
    * may also return false for equal nodes.
    */
-  @SuppressWarnings("ReferenceEquality")
   public boolean hasSameNodes(ClusterMetadata earlier) {
-    return topology == earlier.topology;
+    return topology.hasSameNodes(earlier.topology);
   }
 
   /** Returns a node or witness of the cluster; null for a joining node. */

@@ -287,12 +287,24 @@ public sealed interface MetadataChange {
    * @param leastMicros least timestamp of the data that the node has received since it closed a
    *     round before; {@link Long#MAX_VALUE} if there is none
    * @param lacking the nodes that may lack writes that this node has coordinated
+   * @param mayAllLack true if all other nodes may lack such writes too
    */
   record CloseRound(
-      long round, UUID hostId, long wallSeconds, long leastMicros, SortedSet<UUID> lacking)
+      long round,
+      UUID hostId,
+      long wallSeconds,
+      long leastMicros,
+      SortedSet<UUID> lacking,
+      boolean mayAllLack)
       implements RoundChange {
     public CloseRound {
       lacking = Collections.unmodifiableSortedSet(new TreeSet<>(lacking));
+    }
+
+    /** Creates a report that names each lacking node. */
+    public CloseRound(
+        long round, UUID hostId, long wallSeconds, long leastMicros, SortedSet<UUID> lacking) {
+      this(round, hostId, wallSeconds, leastMicros, lacking, false);
     }
   }
 

@@ -200,6 +200,7 @@ public final class MetadataCodec {
         out.writeLong(c.wallSeconds());
         out.writeLong(c.leastMicros());
         out.writeUuids(c.lacking());
+        out.writeBoolean(c.mayAllLack());
       }
       case MetadataChange.LeaveOutOfRound c -> {
         out.writeLong(c.round());
@@ -268,7 +269,12 @@ public final class MetadataCodec {
               in.readLong(), in.readLong(), in.readLong(), in.readUuids());
       case 18 ->
           new MetadataChange.CloseRound(
-              in.readLong(), in.readUuid(), in.readLong(), in.readLong(), in.readUuids());
+              in.readLong(),
+              in.readUuid(),
+              in.readLong(),
+              in.readLong(),
+              in.readUuids(),
+              in.readBoolean());
       case 19 -> new MetadataChange.LeaveOutOfRound(in.readLong(), in.readUuids());
       case 20 -> new MetadataChange.EndComparison(in.readLong(), in.readUuid());
       case 21 -> new MetadataChange.ResetRounds();

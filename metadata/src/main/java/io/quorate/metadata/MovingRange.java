@@ -62,7 +62,8 @@ record MovingRange(
             transition.kind() == Transition.Kind.CATCH_UP
                 ? Stream.concat(range.lacking.stream(), missed.lostBy(name, first).stream())
                     .anyMatch(transition::isOf)
-                : !range.givers().isEmpty() || !range.takers().isEmpty();
+                : !Ownership.isSame(range.old, range.next)
+                    && (!range.givers().isEmpty() || !range.takers().isEmpty());
         if (moves) {
           moving.add(range);
         }

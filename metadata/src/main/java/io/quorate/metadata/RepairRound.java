@@ -1,7 +1,8 @@
 package io.quorate.metadata;
 
+import io.quorate.environment.PersistentSet;
 import java.util.Collection;
-import java.util.Collections;
+import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -46,9 +47,9 @@ public record RepairRound(
   }
 
   public RepairRound {
-    awaited = Collections.unmodifiableSortedSet(new TreeSet<>(awaited));
-    absent = Collections.unmodifiableSortedSet(new TreeSet<>(absent));
-    lacking = Collections.unmodifiableSortedSet(new TreeSet<>(lacking));
+    awaited = PersistentSet.copyOf(awaited);
+    absent = PersistentSet.copyOf(absent);
+    lacking = PersistentSet.copyOf(lacking);
   }
 
   /** Returns whether the round waits for a node to complete the present step. */
@@ -73,10 +74,8 @@ public record RepairRound(
   }
 
   RepairRound closedBy(UUID hostId, long wallSeconds, long micros, Collection<UUID> mayLack) {
-    SortedSet<UUID> stillAwaited = new TreeSet<>(awaited);
-    stillAwaited.remove(hostId);
-    SortedSet<UUID> more = new TreeSet<>(lacking);
-    more.addAll(mayLack);
+    SortedSet<UUID> stillAwaited = PersistentSet.copyOf(awaited).without(List.of(hostId));
+    SortedSet<UUID> more = PersistentSet.copyOf(lacking).with(mayLack);
     return new RepairRound(
         number,
         step,
@@ -104,8 +103,7 @@ public record RepairRound(
   }
 
   RepairRound endedBy(UUID hostId) {
-    SortedSet<UUID> stillAwaited = new TreeSet<>(awaited);
-    stillAwaited.remove(hostId);
+    SortedSet<UUID> stillAwaited = PersistentSet.copyOf(awaited).without(List.of(hostId));
     return with(step, stepEpoch, stillAwaited, absent);
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.metadata;
 
+import io.quorate.environment.PersistentMap;
 import io.quorate.metadata.HeldRanges.Hold;
 import io.quorate.sstable.row.TokenRange;
 import java.util.ArrayList;
@@ -137,8 +138,8 @@ public record RepairRounds(
   }
 
   public RepairRounds {
-    compareSince = Collections.unmodifiableSortedMap(new TreeMap<>(compareSince));
-    absences = Collections.unmodifiableSortedMap(new TreeMap<>(absences));
+    compareSince = PersistentMap.copyOf(compareSince);
+    absences = PersistentMap.copyOf(absences);
     held = Collections.unmodifiableSortedMap(new TreeMap<>(held));
     newcomers = Collections.unmodifiableSortedSet(new TreeSet<>(newcomers));
   }

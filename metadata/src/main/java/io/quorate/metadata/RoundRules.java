@@ -1,5 +1,6 @@
 package io.quorate.metadata;
 
+import io.quorate.environment.PersistentMap;
 import io.quorate.metadata.HeldRanges.Hold;
 import io.quorate.metadata.HeldRanges.Stage;
 import io.quorate.metadata.MetadataChange.BeginRound;
@@ -43,10 +44,11 @@ final class RoundRules {
   private final long epoch;
 
   private final RepairRounds before;
-  private final SortedMap<UUID, Long> compareSince;
-  private final SortedMap<UUID, Absence> absences;
+
   private final SortedMap<String, HeldRanges> held;
   private final SortedSet<UUID> newcomers;
+  private PersistentMap<UUID, Long> compareSince;
+  private PersistentMap<UUID, Absence> absences;
   private RepairRound newest;
   private long fence;
   private long equalSeconds;
@@ -60,8 +62,8 @@ final class RoundRules {
     this.metadata = metadata;
     this.epoch = epoch;
     before = metadata.repairRounds();
-    compareSince = new TreeMap<>(before.compareSince());
-    absences = new TreeMap<>(before.absences());
+    compareSince = PersistentMap.copyOf(before.compareSince());
+    absences = PersistentMap.copyOf(before.absences());
     held = new TreeMap<>(before.held());
     newcomers = new TreeSet<>(before.newcomers());
     newest = before.newest();
@@ -180,12 +182,15 @@ final class RoundRules {
             host, new Absence(horizonSeconds, Long.MAX_VALUE, false, before.closedRound(host)));
     // A crash may have lost what the node got in the last comparison.
     long since = Math.min(comparedSinceMicros, compareSince.getOrDefault(host, Long.MAX_VALUE));
-    absences.put(host, known.lackingSince(since).back(false));
+    absences = absences.with(host, known.lackingSince(since).back(false));
   }
 
   private void close(CloseRound by) {
     newest = newest.closedBy(by.hostId(), by.wallSeconds(), by.leastMicros(), by.lacking());
     newcomers.remove(by.hostId());
+    if (by.mayAllLack()) {
+      unreported = Math.max(unreported, 1);
+    }
     // After a crash, the node may have lost data that it had when it was compared.
     if (by.lacking().contains(by.hostId())) {
       mayLackTombstones(by.hostId());
@@ -211,7 +216,7 @@ final class RoundRules {
     // A write that was planned during the last round may have arrived before that round was closed.
     long least = Math.min(newest.leastMicros(), leastBeforeMicros);
     endAbsencesAndHolds();
-    absences.replaceAll((host, absence) -> absence.lackingSince(least));
+    absences = absences.updated((host, absence) -> absence.lackingSince(least));
     updateHolds(hold ->
         hold.stage() == Stage.COMPARED
             ? hold
@@ -222,7 +227,8 @@ final class RoundRules {
       from = absence == null ? from : Math.min(from, absence.sinceMicros());
       from = compared == 0 ? Long.MIN_VALUE : from;
       if (from != Long.MAX_VALUE) {
-        compareSince.merge(host, from, Math::min);
+        compareSince =
+            compareSince.with(host, Math.min(from, compareSince.getOrDefault(host, from)));
       }
     }
     fence = newest.number();
@@ -238,7 +244,8 @@ final class RoundRules {
    * part of that comparison. So its ranges keep their horizon, by a hold if its own one is later.
    */
   private void endAbsencesAndHolds() {
-    boolean someAreBack = absences.values().removeIf(Absence::isBack);
+    boolean someAreBack = absences.values().stream().anyMatch(Absence::isBack);
+    absences = absences.updated((host, absence) -> absence.isBack() ? null : absence);
     if (held.isEmpty() && (!someAreBack || absences.isEmpty())) {
       return;
     }
@@ -277,13 +284,14 @@ final class RoundRules {
                     .map(Hold::sinceMicros))
             .reduce(Long.MAX_VALUE, Math::min);
     // The absent nodes may still lack the data that the other nodes have exchanged.
-    absences.replaceAll((host, absence) ->
-        newest.absent().contains(host) ? absence.lackingSince(since) : absence.back(true));
+    absences =
+        absences.updated((host, absence) ->
+            newest.absent().contains(host) ? absence.lackingSince(since) : absence.back(true));
     updateHolds(hold ->
         hold.stage() == Stage.DUE
             ? new Hold(Stage.COMPARED, hold.horizonSeconds(), Long.MAX_VALUE)
             : hold);
-    compareSince.clear();
+    compareSince = PersistentMap.empty();
     comparedSinceMicros = since;
     equalSeconds = newest.startSeconds();
     compared++;
@@ -299,10 +307,11 @@ final class RoundRules {
    * the nodes have older data now.
    */
   private void reset() {
-    owners(metadata).forEach(host -> absences.put(host, new Absence(0, Long.MIN_VALUE, false, 0)));
+    owners(metadata)
+        .forEach(host -> absences = absences.with(host, new Absence(0, Long.MIN_VALUE, false, 0)));
     updateHolds(hold ->
         new Hold(hold.stage() == Stage.MOVING ? Stage.MOVING : Stage.MOVED, 0, Long.MIN_VALUE));
-    compareSince.clear();
+    compareSince = PersistentMap.empty();
     newest = newest.givenUp();
     equalSeconds = 0;
     horizonSeconds = 0;
@@ -356,6 +365,9 @@ final class RoundRules {
   private @Nullable Hold afterChange(
       ClusterMetadata old, String keyspace, long token, @Nullable Hold hold) {
     boolean isMoving = !metadata.otherReplicas(keyspace, token).isEmpty();
+    if (!isMoving && isUntouched(old, keyspace, token)) {
+      return hold;
+    }
     Set<UUID> holders = old.holders(keyspace, token);
     // The order of the replicas counts, because the first one compares the range.
     boolean isSame =
@@ -377,6 +389,15 @@ final class RoundRules {
     return new Hold(isMoving ? Stage.MOVING : Stage.MOVED, horizon, since);
   }
 
+  /**
+   * A quick check for most ranges of a large ring, which a change of ownership does not concern.
+   */
+  private boolean isUntouched(ClusterMetadata old, String keyspace, long token) {
+    return old.otherReplicas(keyspace, token).isEmpty()
+        && old.missed().equals(metadata.missed())
+        && Ownership.isSame(old.replicas(keyspace, token), metadata.replicas(keyspace, token));
+  }
+
   private void followOwners(SortedSet<UUID> oldOwners) {
     SortedSet<UUID> owners = owners(metadata);
     // Before the first round, no node needs to have closed one.
@@ -386,8 +407,8 @@ final class RoundRules {
     if (!owners.containsAll(oldOwners)) {
       unreported = UNREPORTED_ROUNDS;
       newest = newest.among(owners);
-      compareSince.keySet().retainAll(owners);
-      absences.keySet().retainAll(owners);
+      compareSince = compareSince.updated((host, since) -> owners.contains(host) ? since : null);
+      absences = absences.updated((host, absence) -> owners.contains(host) ? absence : null);
       newcomers.retainAll(owners);
     }
   }

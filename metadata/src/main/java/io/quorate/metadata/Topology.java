@@ -1,12 +1,14 @@
 package io.quorate.metadata;
 
+import io.quorate.environment.PersistentMap;
+import io.quorate.environment.PersistentSet;
 import io.quorate.metadata.Transition.Step;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -42,10 +44,10 @@ record Topology(
           new TreeMap<>(), List.of(), new TreeMap<>(), MissedRanges.NONE, 0, new TreeSet<>());
 
   Topology {
-    nodes = Collections.unmodifiableSortedMap(new TreeMap<>(nodes));
+    nodes = PersistentMap.copyOf(nodes);
     transitions = List.copyOf(transitions);
-    newcomers = Collections.unmodifiableSortedMap(new TreeMap<>(newcomers));
-    removed = Collections.unmodifiableSortedSet(new TreeSet<>(removed));
+    newcomers = PersistentMap.copyOf(newcomers);
+    removed = PersistentSet.copyOf(removed);
   }
 
   /** The result of a change. */
@@ -67,6 +69,22 @@ record Topology(
       transition.nodes().forEach(node -> all.putIfAbsent(node.hostId(), node));
     }
     return all;
+  }
+
+  /**
+   * Returns whether an earlier topology has the same nodes, and the same transitions at the same
+   * steps. Compares the sets of nodes by identity, so it may also return false for equal ones.
+   */
+  @SuppressWarnings("ReferenceEquality")
+  boolean hasSameNodes(Topology earlier) {
+    return nodes == earlier.nodes
+        && newcomers == earlier.newcomers
+        && removed == earlier.removed
+        && steps().equals(earlier.steps());
+  }
+
+  private List<Map.Entry<Long, Step>> steps() {
+    return transitions.stream().map(each -> Map.entry(each.number(), each.step())).toList();
   }
 
   /** Returns the nodes after all transitions. */
@@ -155,8 +173,7 @@ record Topology(
     if (rejection != null) {
       return rejection;
     }
-    SortedMap<UUID, NodeInfo> changed = new TreeMap<>(nodes);
-    changed.put(node.hostId(), node);
+    SortedMap<UUID, NodeInfo> changed = PersistentMap.copyOf(nodes).with(node.hostId(), node);
     long owned = known == null && !node.isWitness() ? epoch : ownershipEpoch;
     return new Outcome.Changed(
         new Topology(changed, transitions, newcomers, missed, owned, removed));

@@ -1,5 +1,6 @@
 package io.quorate.metadata;
 
+import io.quorate.environment.PersistentSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.NavigableSet;
@@ -95,8 +96,8 @@ public record Transition(
   public Transition {
     nodes = List.copyOf(nodes);
     dead = Collections.unmodifiableSortedSet(new TreeSet<>(dead));
-    awaited = Collections.unmodifiableSortedSet(new TreeSet<>(awaited));
-    receivers = Collections.unmodifiableSortedSet(new TreeSet<>(receivers));
+    awaited = PersistentSet.copyOf(awaited);
+    receivers = PersistentSet.copyOf(receivers);
     absent = Collections.unmodifiableSortedSet(new TreeSet<>(absent));
   }
 
@@ -221,9 +222,7 @@ public record Transition(
   }
 
   private static SortedSet<UUID> without(SortedSet<UUID> some, Set<UUID> others) {
-    SortedSet<UUID> rest = new TreeSet<>(some);
-    rest.removeAll(others);
-    return rest;
+    return PersistentSet.copyOf(some).without(others);
   }
 
   private Transition with(

@@ -121,6 +121,24 @@ class RepairRoundsTest {
   }
 
   @Test
+  void aReportCanSayThatAllNodesMayLackWrites() {
+    for (int hour = 1; hour <= 3; hour++) {
+      completeRound(hour * HOUR);
+    }
+    for (boolean mayAllLack : List.of(true, false)) {
+      begin((mayAllLack ? 4 : 5) * HOUR);
+      change(
+          new CloseRound(
+              rounds().newest().number(), A, Long.MAX_VALUE, 400, new TreeSet<>(), mayAllLack));
+      close(B, 500);
+      close(C, 500);
+
+      assertThat(compared(B)).isEqualTo(mayAllLack ? 400 : Long.MAX_VALUE);
+      end(A, B, C);
+    }
+  }
+
+  @Test
   void onlyReplicasThatMayLackWritesAreCompared() {
     begin(10 * HOUR);
     for (UUID host : List.of(A, B, C)) {

@@ -24,8 +24,10 @@ class SizeSimulationTest {
 
   @Test
   void anIdleNodeSendsAsManyMessagesInALargerCluster() {
-    Costs small = costs(SMALL, Phase.IDLE).get(Phase.IDLE);
-    Costs large = costs(FACTOR * SMALL, Phase.IDLE).get(Phase.IDLE);
+    Map<Phase, Costs> ofSmall = costs(SMALL, Phase.IDLE);
+    Map<Phase, Costs> ofLarge = costs(FACTOR * SMALL, Phase.IDLE);
+    Costs small = ofSmall.get(Phase.IDLE);
+    Costs large = ofLarge.get(Phase.IDLE);
 
     assertThat(large.messages()).isLessThan(1.1 * small.messages());
     // The leader of the metadata ring sends each learner fewer than three heartbeats a second.
@@ -34,6 +36,8 @@ class SizeSimulationTest {
     // Each gossip message has a digest of each node.
     assertThat(large.sentBytes()).isLessThan(FACTOR * small.sentBytes());
     assertThat(large.allocatedBytes()).isLessThan(FACTOR * small.allocatedBytes());
+    assertThat(ofLarge.get(Phase.REPAIR_ROUND).sentBytes())
+        .isLessThan(FACTOR * ofSmall.get(Phase.REPAIR_ROUND).sentBytes());
   }
 
   @Test

@@ -5,6 +5,7 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange.CloseRound;
 import io.quorate.metadata.RepairRound;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -31,6 +32,9 @@ import org.slf4j.LoggerFactory;
 final class RoundClosing {
   private static final Logger log = LoggerFactory.getLogger(RoundClosing.class);
   private static final long LOOK_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  /** A report names more lacking nodes only if they are at most half of the cluster. */
+  private static final int MAX_NAMED_NODES = 16;
 
   private final RoundServices node;
   private final long round;
@@ -159,6 +163,12 @@ final class RoundClosing {
     }
     node.noteUnreportedWrites();
     waitsFor = "the metadata ring";
-    closed.accept(new CloseRound(round, node.hostId(), startSeconds, least, node.lacking().all()));
+    SortedSet<UUID> lacking = node.lacking().all();
+    // After a power loss, each node would name all nodes, and each node would get all these lists.
+    boolean mayAllLack = lacking.size() > Math.max(MAX_NAMED_NODES, metadata.nodes().size() / 2);
+    if (mayAllLack) {
+      lacking.retainAll(Set.of(node.hostId()));
+    }
+    closed.accept(new CloseRound(round, node.hostId(), startSeconds, least, lacking, mayAllLack));
   }
 }
