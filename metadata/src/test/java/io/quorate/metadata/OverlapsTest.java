@@ -170,11 +170,8 @@ class OverlapsTest {
 
   /** Returns the metadata with a truncated table, as a snapshot has it. */
   private static ClusterMetadata withTruncation(ClusterMetadata metadata) {
-    TableMetadata table = table(FIRST.name(), new UUID(1, 2));
-    ClusterMetadata truncated =
-        applied(
-            applied(metadata, new MetadataChange.CreateTable(table, false)),
-            new MetadataChange.TruncateTable(table.id()));
+    TableMetadata table = metadata.table(FIRST.name(), "t");
+    ClusterMetadata truncated = applied(metadata, new MetadataChange.TruncateTable(table.id()));
     byte[] bytes = MetadataCodec.encode(truncated);
     ClusterMetadata read = MetadataCodec.decode(bytes);
     assertThat(read.truncatedAt(table)).isEqualTo(truncated.epoch());
@@ -294,9 +291,6 @@ class OverlapsTest {
         keyspaces[i] = keyspace("k" + i, replication(datacenters));
       }
       now = cluster(nodes, keyspaces);
-      for (int i = 0; i < keyspaces.length; i++) {
-        now = applied(now, new MetadataChange.CreateTable(table("k" + i, new UUID(1, i)), false));
-      }
       this.datacenters = datacenters;
     }
 
