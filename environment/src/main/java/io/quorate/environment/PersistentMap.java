@@ -1,6 +1,5 @@
 package io.quorate.environment;
 
-import io.quorate.raft.Entry;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
 import java.util.ArrayDeque;
