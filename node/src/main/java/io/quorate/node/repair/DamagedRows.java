@@ -183,7 +183,10 @@ public final class DamagedRows implements NodeService {
    */
   record Piece(TokenRange tokens, List<NodeInfo> sources, long beforeMicros) {}
 
-  /** Returns the damaged tokens that this node owns. */
+  /**
+   * Returns the damaged tokens that this node holds. They include those that it is gaining or
+   * losing: it has fetched their rows, or others still read or fetch them.
+   */
   static List<Piece> pieces(
       ClusterMetadata metadata, UUID hostId, TableMetadata table, List<TokenRange> damaged) {
     boolean purgesByAge = CompactionSettings.purgesByAge(table.options().compaction());
@@ -195,9 +198,11 @@ public final class DamagedRows implements NodeService {
         long last = Math.min(range.last(), metadata.lastTokenOfRange(first));
         last = Math.min(last, rounds.held(table.keyspace()).lastTokenOfRange(first));
         List<NodeInfo> sources = new ArrayList<>(metadata.replicas(table.keyspace(), first));
-        if (sources.removeIf(source -> source.hostId().equals(hostId))) {
+        if (metadata.ownsAll(hostId, table.keyspace(), first, first)) {
           sources.removeIf(source ->
-              isGivenUp(metadata, source) || metadata.missed().lacksRows(source.hostId()));
+              source.hostId().equals(hostId)
+                  || isGivenUp(metadata, source)
+                  || metadata.missed().lacksRows(source.hostId()));
           List<UUID> hostIds = sources.stream().map(NodeInfo::hostId).toList();
           long seconds = rounds.purgeableBeforeSeconds(table.keyspace(), first, hostIds);
           // If tombstones are purged by age, there is no proof that another replica has old rows.
