@@ -222,7 +222,12 @@ public final class SimulatedReplicas {
       }
       PaxosBarrier barrier = new PaxosBarrier(environment.clock(), environment.shards());
       local =
-          new LocalReplica(environment.shards(), engine, new MaybeWaiting(barrier), memory.open());
+          new LocalReplica(
+              environment.shards(),
+              engine,
+              new MaybeWaiting(barrier),
+              table -> null,
+              memory.open());
       hintDelivery =
           new HintDelivery(
               info.hostId(), environment.clock(), ring, internode, local, node -> true);

@@ -66,6 +66,7 @@ import io.quorate.node.monitor.StorageWatch;
 import io.quorate.node.monitor.Tasks;
 import io.quorate.node.ownership.Cleanup;
 import io.quorate.node.ownership.Joining;
+import io.quorate.node.ownership.OutdatedRows;
 import io.quorate.node.ownership.OwnershipLeader;
 import io.quorate.node.ownership.Rebuild;
 import io.quorate.node.ownership.StreamingFactory;
@@ -227,8 +228,9 @@ final class Assembly {
 
     // Replica and coordinator
     PaxosBarrier barrier = new PaxosBarrier(environment.clock(), environment.shards());
+    OutdatedRows outdatedRows = new OutdatedRows(environment, shard, self.hostId(), ring, engine);
     LocalReplica local =
-        new LocalReplica(environment.shards(), engine, barrier, requestMemory.open());
+        new LocalReplica(environment.shards(), engine, barrier, outdatedRows, requestMemory.open());
     ReplicaService requests = new ReplicaService(self.hostId(), ring, internode, local);
 
     ClusterClock clock =
@@ -293,7 +295,7 @@ final class Assembly {
     FileService.serve(environment.shards(), fetches, requests);
     StreamingFactory streamings = streamings(fetches);
     Transitions transitions =
-        new Transitions(environment, shard, self.hostId(), ring, streamings, events);
+        new Transitions(environment, shard, self.hostId(), ring, streamings, outdatedRows, events);
     TableRepairs repairs =
         new TableRepairs(
             shard,
@@ -433,7 +435,6 @@ final class Assembly {
         engine,
         fetches,
         config.dataDirectory(),
-        self.hostId(),
         ring::metadata,
         // A restore to a point in time needs all rows since the last snapshot in the archive.
         // A joining node has no snapshot yet.

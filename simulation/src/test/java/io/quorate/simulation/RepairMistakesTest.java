@@ -82,7 +82,7 @@ class RepairMistakesTest {
     KEEPS_ROWS_THAT_IT_GAVE_UP(
         Fault.MOVE,
         new Edit(
-            "node.ownership.StreamingFactory",
+            "node.ownership.OutdatedRows",
             "!now.hasRows(hostId, piece.keyspace(), piece.firstToken())",
             "false"),
         new Edit("node.ownership.Cleanup", "hasChanged && ", "false && ")),

@@ -675,9 +675,8 @@ public final class Acceptor {
 
     private void read(
         ReadCommand command, Answer<?, ReplicaRefusal> answer, Consumer<ReadResult> then) {
-      engine.read(
-          command,
-          Answer.of(then, failure -> answer.failed(new ReplicaRefusal(failure.message()))));
+      local.read(
+          command, Answer.of(then, refusal -> answer.failed(new ReplicaRefusal(refusal.why()))));
     }
 
     private void load(Partition partition, Answer<PaxosRegister, ReplicaRefusal> answer) {

@@ -27,6 +27,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
@@ -47,13 +48,19 @@ public final class LocalReplica {
   private final MemoryBudget.Account memory;
 
   private final ReadBarrier barrier;
+  private final ReadGuard guard;
 
   /**
    * @param memory accounts for rows that are in transit from the owning shard to the calling one
    */
   public LocalReplica(
-      Shards shards, StorageEngine engine, ReadBarrier barrier, MemoryBudget.Account memory) {
+      Shards shards,
+      StorageEngine engine,
+      ReadBarrier barrier,
+      ReadGuard guard,
+      MemoryBudget.Account memory) {
     this.barrier = barrier;
+    this.guard = guard;
     this.shards = shards;
     this.engine = engine;
     this.memory = memory;
@@ -151,13 +158,41 @@ public final class LocalReplica {
   private void readHere(
       ReadCommand command, AwaitedUpdates updates, Answer<ReadResult, ReplicaRefusal> answer) {
     if (updates.isNone() || barrier.isClear(command.token())) {
-      engine.read(command, new EngineAnswer(answer));
+      readEngine(command, answer);
     } else {
       barrier.await(
           new AwaitedRange(updates, command.tableId(), command.token(), command.token()),
           answer,
-          () -> engine.read(command, new EngineAnswer(answer)));
+          () -> readEngine(command, answer));
     }
+  }
+
+  private void readEngine(ReadCommand command, Answer<ReadResult, ReplicaRefusal> answer) {
+    Predicate<PartitionRows> isOutdated = guard.outdatedIn(command.tableId());
+    Answer<ReadResult, ReplicaRefusal> guarded =
+        isOutdated == null
+            ? answer
+            : refusingIf(
+                rows ->
+                    isOutdated.test(
+                        new PartitionRows(command.token(), command.key(), rows.fragment())),
+                answer);
+    engine.read(command, new EngineAnswer(guarded));
+  }
+
+  private static <T> Answer<T, ReplicaRefusal> refusingIf(
+      Predicate<T> isOutdated, Answer<T, ReplicaRefusal> answer) {
+    return Answer.of(
+        rows -> {
+          if (isOutdated.test(rows)) {
+            answer.failed(
+                new ReplicaRefusal(
+                    "it gains these rows, and has not yet removed their outdated copies"));
+          } else {
+            answer.succeeded(rows);
+          }
+        },
+        answer::failed);
   }
 
   private record EngineAnswer(Answer<ReadResult, ReplicaRefusal> answer)
@@ -265,6 +300,10 @@ public final class LocalReplica {
       RangeCommand command, AwaitedUpdates updates, Answer<RangeRows, ReplicaRefusal> answer) {
     Answer<RangeRows, ReplicaRefusal> back =
         new Back<>(shards.currentOrFirst(), answer, RangeRows::sizeBytes);
+    Predicate<PartitionRows> isOutdated = guard.outdatedIn(command.tableId());
+    if (isOutdated != null) {
+      back = refusingIf(rows -> rows.partitions().stream().anyMatch(isOutdated), back);
+    }
     new RangeWalk(command, updates, back).read();
   }
 

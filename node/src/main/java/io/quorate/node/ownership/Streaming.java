@@ -23,7 +23,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -128,14 +127,6 @@ public final class Streaming {
 
   /** The tables of this node, which receive the rows. */
   interface Tables {
-    /**
-     * Makes the tables ready for a fetch.
-     *
-     * @param untouched the tokens of which nothing was fetched so far
-     * @param then runs on the shard, unless {@code isStopped} becomes true
-     */
-    void prepare(List<Piece> untouched, BooleanSupplier isStopped, Runnable then);
-
     /** Returns whether this node takes files. Otherwise all rows must pass its commit log. */
     boolean takeFiles();
 
@@ -226,6 +217,13 @@ public final class Streaming {
         .map(first -> piece.within(first.firstToken(), piece.lastToken()));
   }
 
+  /** Returns the parts of some pieces of which nothing was fetched so far, from any source. */
+  static List<Piece> untouched(List<Piece> pieces, StreamingLog doneLog) {
+    return pieces.stream()
+        .flatMap(piece -> without(piece, doneLog.tokens(piece.content(), source -> true)))
+        .toList();
+  }
+
   private static Stream<Piece> without(Piece piece, List<TokenRange> tokens) {
     return TokenRange.intersection(List.of(piece.tokens()), TokenRange.complement(tokens)).stream()
         .map(range -> piece.within(range.first(), range.last()));
@@ -282,12 +280,7 @@ public final class Streaming {
 
   void start() {
     task.begin(0);
-    List<Piece> untouched =
-        waiting.stream()
-            .flatMap(fetching -> fetching.left.stream())
-            .flatMap(piece -> without(piece, doneLog.tokens(piece.content(), source -> true)))
-            .toList();
-    tables.prepare(untouched, () -> stopped, this::startNext);
+    startNext();
   }
 
   /** Safe for concurrent use. */

@@ -2,30 +2,20 @@ package io.quorate.node.ownership;
 
 import io.quorate.coordinator.repair.FileFetch;
 import io.quorate.coordinator.repair.RangeFetch;
-import io.quorate.coordinator.replica.PurgeHorizon;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
-import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.TableMetadata;
 import io.quorate.metadata.Transition;
 import io.quorate.sstable.StorageEngine;
-import io.quorate.sstable.compaction.CompactionSettings;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.table.StorageTask;
-import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -48,16 +38,12 @@ public record StreamingFactory(
     StorageEngine engine,
     RangeFetch.Services fetches,
     Path dataDirectory,
-    UUID hostId,
     Supplier<ClusterMetadata> metadata,
     BooleanSupplier takesFiles,
     Predicate<UUID> durable,
     Executor notes,
     Consumer<StorageTask> tasks) {
   private static final Logger log = LoggerFactory.getLogger(StreamingFactory.class);
-
-  /** New writes arrive while old rows are removed. */
-  private static final long MARGIN_SECONDS = 600;
 
   /** Deletes the logs of transitions that are complete or cancelled. */
   void deleteObsoleteLogs(ClusterMetadata now) {
@@ -67,6 +53,11 @@ public record StreamingFactory(
         dataDirectory,
         now.epoch(),
         now.transitions().stream().map(Transition::number).toList());
+  }
+
+  /** Reads the log of a fetch; see {@link #of}. */
+  StreamingLog openLog(String file, long number) {
+    return StreamingLog.open(environment.files(), notes, dataDirectory.resolve(file), number);
   }
 
   /** Deletes the log of a fetch that has finished, then runs {@code then} on the shard. */
@@ -104,74 +95,6 @@ public record StreamingFactory(
 
   private final class NodeTables implements Streaming.Tables {
     private final Backoff backoff = Backoff.afterFailure(environment.random());
-
-    /**
-     * Removes the rows that this node still has from a time when it owned the tokens before. They
-     * may have been deleted since, and the tombstones purged.
-     */
-    @Override
-    public void prepare(List<Streaming.Piece> untouched, BooleanSupplier isStopped, Runnable then) {
-      ClusterMetadata now = metadata.get();
-      Map<UUID, List<TokenRange>> tokens = new TreeMap<>();
-      for (Streaming.Piece piece : untouched) {
-        if (!piece.ofRegisters() && !now.hasRows(hostId, piece.keyspace(), piece.firstToken())) {
-          tokens.computeIfAbsent(piece.table(), id -> new ArrayList<>()).add(piece.tokens());
-        }
-      }
-      ArrayDeque<Map.Entry<UUID, List<TokenRange>>> waiting = new ArrayDeque<>(tokens.entrySet());
-      engine
-          .maintenance()
-          .cancelCleanups(() -> shard.execute(() -> removeNext(waiting, isStopped, then)));
-    }
-
-    private void removeNext(
-        ArrayDeque<Map.Entry<UUID, List<TokenRange>>> waiting,
-        BooleanSupplier isStopped,
-        Runnable then) {
-      if (isStopped.getAsBoolean()) {
-        return;
-      }
-      Map.Entry<UUID, List<TokenRange>> next = waiting.peek();
-      if (next == null) {
-        then.run();
-        return;
-      }
-      UUID table = next.getKey();
-      Runnable again = () -> removeNext(waiting, isStopped, then);
-      Answer<Done, IOException> removed =
-          Answer.of(
-              done -> {
-                waiting.poll();
-                again.run();
-              },
-              failure -> {
-                log.warn(
-                    "cannot remove outdated rows of table {} yet: {}", table, failure.getMessage());
-                shard.schedule(backoff.nextNanos(), again);
-              });
-      removeOutdated(table, TokenRange.union(next.getValue()), removed.on(shard));
-    }
-
-    private void removeOutdated(
-        UUID id, List<TokenRange> tokens, Answer<Done, IOException> removed) {
-      ClusterMetadata now = metadata.get();
-      TableMetadata table = now.table(id);
-      if (table == null) {
-        removed.succeeded(Done.DONE);
-        return;
-      }
-      long nowSeconds = environment.clock().wallSeconds();
-      long beforeSeconds =
-          CompactionSettings.purgesByAge(table.options().compaction())
-              ? nowSeconds - MARGIN_SECONDS
-              : PurgeHorizon.purgedBeforeSeconds(now, table, nowSeconds);
-      long beforeMicros = TimeUnit.SECONDS.toMicros(beforeSeconds);
-      engine.flush(
-          id,
-          Answer.of(
-              flushed -> engine.maintenance().removeOld(id, tokens, beforeMicros, removed),
-              removed::failed));
-    }
 
     @Override
     public boolean takeFiles() {
@@ -231,7 +154,7 @@ public record StreamingFactory(
         pieces,
         new NodeTables(),
         new FromNodes(),
-        StreamingLog.open(environment.files(), notes, dataDirectory.resolve(file), number),
+        openLog(file, number),
         finished,
         task);
   }

@@ -32,6 +32,7 @@ public final class Transitions implements NodeService {
   private final UUID hostId;
   private final RaftMetadataRing ring;
   private final StreamingFactory streamings;
+  private final OutdatedRows outdatedRows;
   private final Owner owner;
 
   /** The steps that this node has acknowledged, or is about to, by transition. */
@@ -43,6 +44,7 @@ public final class Transitions implements NodeService {
   /** For each running fetch, the number of absent nodes for which it was planned. */
   private final Map<Long, Integer> plannedFor = new TreeMap<>();
 
+  private boolean isRemovingRows;
   private boolean isOut;
 
   private record Step(long transition, Transition.Step step) {}
@@ -67,12 +69,14 @@ public final class Transitions implements NodeService {
       UUID hostId,
       RaftMetadataRing ring,
       StreamingFactory streamings,
+      OutdatedRows outdatedRows,
       Owner owner) {
     this.environment = environment;
     this.shard = shard;
     this.hostId = hostId;
     this.ring = ring;
     this.streamings = streamings;
+    this.outdatedRows = outdatedRows;
     this.owner = owner;
   }
 
@@ -103,9 +107,33 @@ public final class Transitions implements NodeService {
       if (transition.awaited().contains(hostId)) {
         acknowledge(new Step(transition.number(), transition.step()));
       }
-      if (transition.mayStream() && transition.receivers().contains(hostId)) {
+      if (transition.receivers().contains(hostId)) {
+        receive(metadata, transition);
+      }
+    }
+  }
+
+  /**
+   * Removes the outdated rows, and then fetches the present ones. Removals run one at a time.
+   * Otherwise that of a cancelled change could hit the rows that were fetched for the next one.
+   */
+  private void receive(ClusterMetadata metadata, Transition transition) {
+    if (outdatedRows.areRemoved(transition)) {
+      if (transition.mayStream()) {
         stream(metadata, transition);
       }
+    } else if (!isRemovingRows) {
+      isRemovingRows = true;
+      long number = transition.number();
+      outdatedRows.remove(
+          transition,
+          Streaming.untouched(
+              Streaming.pieces(metadata, transition, hostId),
+              streamings.openLog(StreamingLog.name(number), number)),
+          () -> {
+            isRemovingRows = false;
+            look();
+          });
     }
   }
 

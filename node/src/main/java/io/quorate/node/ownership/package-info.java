@@ -15,6 +15,8 @@
  *       io.quorate.node.ownership.StreamingFactory} connects both to the parts of the node.
  *   <li>{@link io.quorate.node.ownership.Cleanup}: removes the rows that this node does not own any
  *       more.
+ *   <li>{@link io.quorate.node.ownership.OutdatedRows}: hides and removes the rows that are left in
+ *       a range which this node gains again.
  *   <li>{@link io.quorate.node.ownership.OwnershipPlan}: a preview of a change.
  * </ul>
  *

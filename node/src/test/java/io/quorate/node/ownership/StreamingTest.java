@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -38,14 +37,8 @@ class StreamingTest {
   /** Tables of which only the first has durable writes. */
   private static final class FirstIsDurable implements Streaming.Tables {
     private final List<UUID> flushed = new ArrayList<>();
-    private List<Piece> untouched = List.of();
-    private boolean takeFiles;
 
-    @Override
-    public void prepare(List<Piece> pieces, BooleanSupplier isStopped, Runnable then) {
-      untouched = pieces;
-      then.run();
-    }
+    private boolean takeFiles;
 
     @Override
     public boolean takeFiles() {
@@ -181,7 +174,8 @@ class StreamingTest {
     Piece longer = low.within(200, 400);
     assertThat(start(low, longer).progress().donePieces()).isEqualTo(1);
     assertThat(ofFiles).containsExactly(low.within(251, 400));
-    assertThat(tables.untouched).containsExactly(low.within(251, 400));
+    assertThat(Streaming.untouched(List.of(low, longer), log()))
+        .containsExactly(low.within(251, 400));
   }
 
   @Test

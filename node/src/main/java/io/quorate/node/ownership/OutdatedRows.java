@@ -1,0 +1,215 @@
+package io.quorate.node.ownership;
+
+import io.quorate.coordinator.replica.PurgeHorizon;
+import io.quorate.coordinator.replica.ReadGuard;
+import io.quorate.coordinator.request.Coordinator.PartitionRows;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Backoff;
+import io.quorate.environment.Clock;
+import io.quorate.environment.Done;
+import io.quorate.environment.Environment;
+import io.quorate.environment.Shard;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.Transition;
+import io.quorate.node.metadata.RaftMetadataRing;
+import io.quorate.sstable.StorageEngine;
+import io.quorate.sstable.compaction.CompactionSettings;
+import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.row.TokenRange;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The rows that this node still has from an earlier time, in ranges that it gains again. They may
+ * have been deleted since, and the other replicas may have purged the tombstones. A {@link Cleanup}
+ * that is not complete may also have removed a tombstone, and left its row.
+ *
+ * <p>So the node removes the old data of these ranges before it fetches them. Reads ask it from the
+ * first step of the change on. Until the removal is complete, it refuses those that find old data.
+ * Newer data needs no care, because the other replicas still have its tombstones.
+ *
+ * <p>Owned by the metadata ring's shard. {@link #outdatedIn} is safe for concurrent use.
+ */
+public final class OutdatedRows implements ReadGuard {
+  private static final Logger log = LoggerFactory.getLogger(OutdatedRows.class);
+
+  private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /** If a table purges tombstones by their age, data of this age counts as old. */
+  private static final long OLD_SECONDS = 600;
+
+  private final Clock clock;
+  private final Shard shard;
+  private final UUID hostId;
+  private final RaftMetadataRing ring;
+  private final StorageEngine engine;
+  private final Backoff backoff;
+
+  /** The transitions for which the rows were removed since the start of this node. */
+  private final Set<Long> removedFor = ConcurrentHashMap.newKeySet();
+
+  public OutdatedRows(
+      Environment environment,
+      Shard shard,
+      UUID hostId,
+      RaftMetadataRing ring,
+      StorageEngine engine) {
+    this.clock = environment.clock();
+    this.shard = shard;
+    this.hostId = hostId;
+    this.ring = ring;
+    this.engine = engine;
+    this.backoff = Backoff.afterFailure(environment.random());
+  }
+
+  @Override
+  public @Nullable Predicate<PartitionRows> outdatedIn(UUID tableId) {
+    ClusterMetadata now = ring.metadata();
+    TableMetadata table = now.isChanging() && awaitsRemoval(now) ? now.table(tableId) : null;
+    if (table == null) {
+      return null;
+    }
+    long beforeMicros = oldBeforeMicros(now, table);
+    return rows ->
+        !now.hasRows(hostId, table.keyspace(), rows.token())
+            && Mutation.of(tableId, rows.token(), rows.key(), rows.fragment()).oldestMicros()
+                < beforeMicros;
+  }
+
+  private boolean awaitsRemoval(ClusterMetadata metadata) {
+    for (Transition transition : metadata.transitions()) {
+      boolean hasNotFetched =
+          transition.receivers().contains(hostId) || transition.absent().contains(hostId);
+      if (hasNotFetched
+          && transition.step() == Transition.Step.WRITE_BOTH
+          && !areRemoved(transition)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private long oldBeforeMicros(ClusterMetadata metadata, TableMetadata table) {
+    long nowSeconds = clock.wallSeconds();
+    return TimeUnit.SECONDS.toMicros(
+        CompactionSettings.purgesByAge(table.options().compaction())
+            ? nowSeconds - OLD_SECONDS
+            : PurgeHorizon.purgedBeforeSeconds(metadata, table, nowSeconds));
+  }
+
+  /** Returns whether this node may fetch the rows of a transition, as far as its own rows go. */
+  boolean areRemoved(Transition transition) {
+    return removedFor.contains(transition.number());
+  }
+
+  /**
+   * Removes the outdated rows of a transition. Tries again until that succeeds, or until this node
+   * has nothing to fetch for the transition any more.
+   *
+   * @param untouched the tokens of which nothing was fetched so far
+   * @param ended runs on the shard, in both cases
+   */
+  void remove(Transition transition, List<Streaming.Piece> untouched, Runnable ended) {
+    ClusterMetadata now = ring.metadata();
+    removedFor.removeIf(number -> now.transition(number) == null);
+    NavigableMap<UUID, List<TokenRange>> tokens = new TreeMap<>();
+    for (Streaming.Piece piece : untouched) {
+      if (!piece.ofRegisters() && !now.hasRows(hostId, piece.keyspace(), piece.firstToken())) {
+        tokens.computeIfAbsent(piece.table(), id -> new ArrayList<>()).add(piece.tokens());
+      }
+    }
+    Removal removal = new Removal(transition.number(), tokens, ended);
+    engine
+        .maintenance()
+        .cancelCleanups(
+            () -> shard.execute(tokens.isEmpty() ? removal::removeNext : removal::catchUp));
+  }
+
+  /** The removal for one transition. */
+  private final class Removal {
+    private final long transition;
+    private final NavigableMap<UUID, List<TokenRange>> left;
+    private final Runnable ended;
+
+    Removal(long transition, NavigableMap<UUID, List<TokenRange>> left, Runnable ended) {
+      this.transition = transition;
+      this.left = left;
+      this.ended = ended;
+    }
+
+    /**
+     * After a restart, this node may not know that it has reported the end of its fetch. It would
+     * remove the fetched rows that its {@link StreamingLog} lacks, and never fetch them again.
+     */
+    void catchUp() {
+      ring.catchUp(
+          clock.nanos() + CATCH_UP_NANOS,
+          () -> proceed(this::flush),
+          why -> retry(why, this::catchUp));
+    }
+
+    /** Flushes all tables, so that the commit log lets go of the old rows, too. */
+    private void flush() {
+      engine.flushAll(answer(this::removeNext, this::flush));
+    }
+
+    void removeNext() {
+      ClusterMetadata now = ring.metadata();
+      while (!left.isEmpty()) {
+        TableMetadata table = now.table(left.firstKey());
+        if (table != null) {
+          remove(table, oldBeforeMicros(now, table));
+          return;
+        }
+        left.pollFirstEntry();
+      }
+      removedFor.add(transition);
+      ended.run();
+    }
+
+    private void remove(TableMetadata table, long beforeMicros) {
+      Runnable next =
+          () -> {
+            left.pollFirstEntry();
+            removeNext();
+          };
+      List<TokenRange> tokens = TokenRange.union(left.firstEntry().getValue());
+      engine
+          .maintenance()
+          .removeOld(table.id(), tokens, beforeMicros, answer(next, this::removeNext));
+    }
+
+    private Answer<Done, IOException> answer(Runnable next, Runnable again) {
+      return Answer.<Done, IOException>of(
+              done -> proceed(next), failure -> retry(String.valueOf(failure.getMessage()), again))
+          .on(shard);
+    }
+
+    private void retry(String why, Runnable step) {
+      log.warn("cannot yet remove the outdated rows of the ranges that this node gains: {}", why);
+      shard.schedule(backoff.nextNanos(), () -> proceed(step));
+    }
+
+    /** Takes a step, unless the removal is no longer needed. */
+    private void proceed(Runnable step) {
+      Transition now = ring.metadata().transition(transition);
+      if (now != null && now.receivers().contains(hostId)) {
+        step.run();
+      } else {
+        ended.run();
+      }
+    }
+  }
+}
