@@ -76,9 +76,15 @@ public final class IncomingFiles {
     if ((int) crc.getValue() != chunk.crc()) {
       throw new IOException("the checksum of a fetched file is wrong");
     }
-    if (chunk.sizeBytes() == 0) {
-      return;
+    if (chunk.sizeBytes() > 0) {
+      append(chunk, partBytes);
     }
+    if (chunk.endsPart() && file != null) {
+      throw new IOException("the part ends within a file");
+    }
+  }
+
+  private void append(Chunk chunk, long partBytes) throws IOException {
     if (file == null) {
       requireSpace(Math.max(partBytes, chunk.sizeBytes()));
       number = files.numbers().next();
@@ -86,9 +92,13 @@ public final class IncomingFiles {
     }
     file.append(chunk.bytes().duplicate());
     if (chunk.endsFile()) {
-      complete.add(files.finish(file, table, number, chunk.level()));
+      SSTable fetched = files.finish(file, table, number, chunk.level());
+      complete.add(fetched);
       file = null;
       crc.reset();
+      if (!tokens.contains(fetched.tokens().first()) || !tokens.contains(fetched.tokens().last())) {
+        throw new IOException("a fetched file has other tokens than the wanted ones");
+      }
     }
   }
 

@@ -45,11 +45,16 @@ class FileTransfersTest {
 
   /** A part on its way. */
   private final class Part {
-    final IncomingFiles incoming = receiver.engine.transfers().receive(TABLE, TokenRange.ALL, 0);
+    final IncomingFiles incoming;
     final Offer offer;
     private long number;
 
     Part(List<TokenRange> ranges) {
+      this(ranges, new TokenRange(ranges.getFirst().first(), ranges.getLast().last()));
+    }
+
+    Part(List<TokenRange> ranges, TokenRange expected) {
+      incoming = receiver.engine.transfers().receive(TABLE, expected, 0);
       offer = offer(ranges).value();
     }
 
@@ -181,6 +186,26 @@ class FileTransfersTest {
 
     assertThat(part.write(chunk).failure()).hasMessageContaining("checksum");
     assertThat(part.write(part.read().value()).failure()).hasMessageContaining("given up");
+    assertNothingWasInstalled();
+  }
+
+  @Test
+  void aPartThatEndsWithinAFileIsNotInstalled() {
+    Part part = new Part(ALL);
+    part.copyUntil(Chunk::endsFile).value();
+    Chunk chunk = part.read().value();
+
+    Chunk last = new Chunk(chunk.bytes(), chunk.crc(), 0, false, true);
+
+    assertThat(part.write(last).failure()).hasMessageContaining("within a file");
+    assertNothingWasInstalled();
+  }
+
+  @Test
+  void aFileWithOtherTokensIsNotInstalled() {
+    Part part = new Part(ALL, new TokenRange(0, Long.MAX_VALUE));
+
+    assertThat(part.copyUntil(Chunk::endsFile).failure()).hasMessageContaining("other tokens");
     assertNothingWasInstalled();
   }
 
