@@ -56,6 +56,14 @@ public final class Streaming {
   /** Time between two flushes of a table. A restart repeats at most the pieces of this time. */
   static final long FLUSH_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+  /**
+   * The pause after a failure grows by this much with each further one. An attempt may make the
+   * source flush, and a full disk or a damaged file can last for hours.
+   */
+  private static final long PAUSE_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  private static final long MAX_LONGER_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(9);
+
   /** The registers come first. The pieces of a fetch are in the order of their tokens. */
   private static final Comparator<Piece> ORDER =
       Comparator.comparing((Piece piece) -> !piece.ofRegisters())
@@ -420,7 +428,8 @@ public final class Streaming {
       failures++;
       log.warn("fetching rows of table {} failed; retrying: {}", left.getFirst().table(), why);
       progress = new Progress(donePieces, pieces, progress.bytes(), why);
-      shard.schedule(backoff.nextNanos(), this::resume);
+      long longerNanos = Math.min(failures * PAUSE_STEP_NANOS, MAX_LONGER_PAUSE_NANOS);
+      shard.schedule(backoff.nextNanos() + longerNanos, this::resume);
     }
   }
 

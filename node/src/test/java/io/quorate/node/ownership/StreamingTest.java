@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -76,6 +77,7 @@ class StreamingTest {
 
   private List<Piece> ofFiles = List.of();
   private FileFetch.Listener fileListener;
+  private int fileFetches;
   private final List<String> ended = new ArrayList<>();
 
   private static Piece piece(int table, boolean ofRegisters) {
@@ -95,6 +97,7 @@ class StreamingTest {
     public Runnable files(List<Piece> pieces, int failures, FileFetch.Listener listener) {
       ofFiles = pieces;
       fileListener = listener;
+      fileFetches++;
       return () -> {};
     }
   }
@@ -188,6 +191,22 @@ class StreamingTest {
     assertThat(ofFiles).containsExactly(piece.within(41, 100));
     fileListener.installed(100);
     assertThat(ended).containsExactly("all");
+  }
+
+  /** A receiver with a full disk once made its source write an SSTable each second. */
+  @Test
+  void aFetchThatKeepsFailingIsRepeatedRarely() throws IOException {
+    tables.takeFiles = true;
+    start(piece(1, false));
+    long endNanos = world.nowNanos() + TimeUnit.MINUTES.toNanos(10);
+
+    while (world.nowNanos() < endNanos) {
+      int before = fileFetches;
+      fileListener.failed("No space left on device");
+      assertThat(world.runUntil(() -> fileFetches > before, TimeUnit.SECONDS.toNanos(11))).isTrue();
+    }
+
+    assertThat(fileFetches).isLessThan(120);
   }
 
   /** The next fetch reads the log, which must not claim more than that fetch has seen. */
