@@ -20,6 +20,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
@@ -450,8 +451,8 @@ public final class ConfigFile {
 
   private long repairInterval() {
     long millis = values.duration("repair_interval", "60m");
-    if (millis < 60_000) {
-      throw new ConfigException(source + ": repair_interval must be at least 1m");
+    if (millis < 60_000 || millis > TimeUnit.HOURS.toMillis(720)) {
+      throw new ConfigException(source + ": repair_interval must be at least 1m, and at most 720h");
     }
     return millis;
   }

@@ -204,6 +204,9 @@ public final class NodeSettings {
 
   /** Returns the reason why a value is invalid together with others; null if it is valid. */
   private @Nullable String problem(Map<String, String> others, String key, String text) {
+    if (!CHANGEABLE.contains(key)) {
+      return "it cannot change at run time here";
+    }
     Map<String, String> all = new TreeMap<>(others);
     all.put(key, text);
     try {
@@ -246,19 +249,7 @@ public final class NodeSettings {
     Map<String, String> wanted = new TreeMap<>();
     cluster.values().forEach((key, value) -> wanted.put(key, value.text()));
     wanted.putAll(local);
-    // A node of another release may have accepted a key or a value that this one does not know.
-    Map<String, String> usable = new TreeMap<>();
-    wanted.forEach((key, text) -> {
-      String problem =
-          CHANGEABLE.contains(key)
-              ? problem(usable, key, text)
-              : "it cannot change at run time here";
-      if (problem == null) {
-        usable.put(key, text);
-      } else {
-        log.warn("ignoring the setting {} of the cluster: {}", key, problem);
-      }
-    });
+    Map<String, String> usable = usable(wanted);
     Map<String, String> before = changes;
     changes = usable;
     for (Setting setting : all()) {
@@ -269,5 +260,26 @@ public final class NodeSettings {
     earlierWritesEndNanos = clock.nanos() + writeEndNanos();
     current = usable.isEmpty() ? configured : configured.source().with(usable);
     followers.forEach(follower -> follower.accept(current));
+  }
+
+  /**
+   * Returns the values that this node can use. A node of another release may have accepted a key or
+   * a value that this one does not know.
+   */
+  private Map<String, String> usable(Map<String, String> wanted) {
+    Map<String, String> usable = new TreeMap<>();
+    Map<String, String> rest = new TreeMap<>();
+    wanted.forEach(
+        (key, text) -> (problem(usable, key, text) == null ? usable : rest).put(key, text));
+    // A value may be valid only together with that of a later key.
+    rest.forEach((key, text) -> {
+      String problem = problem(usable, key, text);
+      if (problem == null) {
+        usable.put(key, text);
+      } else {
+        log.warn("ignoring the setting {}: {}", key, problem);
+      }
+    });
+    return usable;
   }
 }

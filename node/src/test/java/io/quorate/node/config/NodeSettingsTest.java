@@ -10,6 +10,7 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.ClusterSettings;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.MetadataCodec;
+import io.quorate.node.ownership.OwnershipPolicy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -99,6 +100,7 @@ class NodeSettingsTest {
           stream_throughput | ""               | needs a single value
           stream_throughput | '1               | not YAML
           repair_interval   | 5s               | must be at least 1m
+          repair_interval   | 999999h          | at most 720h
           auto_compaction   | no               | allowed are true, false
           log_levels        | DEBUG            | is not LOGGER=LEVEL
           log_levels        | Nothing=INFO     | there is no logger 'Nothing'
@@ -121,6 +123,23 @@ class NodeSettingsTest {
     }
     assertThat(metadata.apply(new MetadataChange.ChangeSetting("stream_throughput", huge)))
         .isInstanceOf(ChangeOutcome.Invalid.class);
+  }
+
+  @Test
+  void valuesThatDependOnEachOtherAreValidatedTogether() {
+    NodeConfig file =
+        ConfigFile.parse(
+            "q.yaml",
+            "remove_dead_nodes_after: 1m",
+            Path.of("/"),
+            new Machine(1L << 30, 4L << 30, 2));
+    NodeSettings changed = new NodeSettings(clock, file);
+
+    changed.setLocally("remove_dead_nodes_after", "10m");
+    changed.setLocally("leave_out_nodes_after", "5m");
+
+    assertThat(changed.current().ownershipPolicy())
+        .isEqualTo(new OwnershipPolicy(300_000, 600_000));
   }
 
   @Test
