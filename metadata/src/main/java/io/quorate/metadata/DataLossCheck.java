@@ -8,11 +8,15 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Predicate;
 
 /**
  * Finds the rows that may be lost with dead nodes. A write that was acknowledged at QUORUM is on a
  * quorum of the replicas of its range. If a quorum of them is dead, the write may exist on no other
  * node. The same applies to LOCAL_QUORUM and the replicas in one data centre.
+ *
+ * <p>A replica that has {@linkplain MissedRanges gained} the range counts as dead, because no node
+ * fetches from it. It may have acknowledged writes before the change that it missed was complete.
  */
 final class DataLossCheck {
   private static final int NAMED_KEYSPACES = 5;
@@ -32,6 +36,7 @@ final class DataLossCheck {
       int fewestReplicas) {
     TokenRing ring = owners.ring();
     List<String> losses = new ArrayList<>();
+    NodeInfo behind = null;
     for (KeyspaceMetadata keyspace : keyspaces) {
       int ranges = 0;
       double share = 0;
@@ -39,12 +44,14 @@ final class DataLossCheck {
       for (int range = 0; range < ring.rangeCount() && !keyspace.tables().isEmpty(); range++) {
         List<NodeInfo> replicas = owners.replicas(keyspace.name(), ring.token(range));
         long first = ring.token((range + ring.rangeCount() - 1) % ring.rangeCount());
-        Set<UUID> useless = missed.gainingIn(keyspace.name(), first, ring.token(range));
-        useless.addAll(dead);
-        boolean hasNoCopy =
-            replicas.size() >= fewestReplicas
-                && replicas.stream().map(NodeInfo::hostId).allMatch(useless::contains);
-        if (hasNoCopy || isLost(replicas, dead, fewestReplicas)) {
+        Set<UUID> lacking = missed.gainingIn(keyspace.name(), first, ring.token(range));
+        lacking.removeAll(dead);
+        boolean hasDead = replicas.stream().map(NodeInfo::hostId).anyMatch(dead::contains);
+        if (hasDead
+            && isLost(replicas, id -> dead.contains(id) || lacking.contains(id), fewestReplicas)) {
+          for (NodeInfo replica : replicas) {
+            behind = lacking.contains(replica.hostId()) ? replica : behind;
+          }
           if (ranges == 0) {
             example = "]" + first + ", " + ring.token(range) + "]";
           }
@@ -74,17 +81,20 @@ final class DataLossCheck {
         : "rows that were acknowledged at QUORUM may be lost, because too many of their replicas"
             + " are dead ("
             + String.join("; ", losses)
-            + "); wait for one of them to come back, or accept the loss (nodetool removenode"
+            + "); "
+            + (behind == null ? "" : MissedRanges.catchUpFirst(behind) + "; or ")
+            + "wait for one of them to come back, or accept the loss (nodetool removenode"
             + " --accept-data-loss)";
   }
 
-  private static boolean isLost(List<NodeInfo> replicas, Set<UUID> dead, int fewestReplicas) {
+  private static boolean isLost(
+      List<NodeInfo> replicas, Predicate<UUID> isGone, int fewestReplicas) {
     SortedMap<String, int[]> byDatacenter = new TreeMap<>();
     int gone = 0;
     for (NodeInfo replica : replicas) {
       int[] count = byDatacenter.computeIfAbsent(replica.datacenter(), name -> new int[2]);
       count[0]++;
-      if (dead.contains(replica.hostId())) {
+      if (isGone.test(replica.hostId())) {
         count[1]++;
         gone++;
       }

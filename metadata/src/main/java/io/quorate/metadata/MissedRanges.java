@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>A node may have the only copy of writes at ONE in a range that it has <em>lost</em>. It may
  *       also answer reads at ONE there, as long as it is cut off. So requests that need all
  *       replicas of the range stay unavailable, as they were before the change.
- *   <li>A node lacks the rows of a range that it has <em>gained</em>. So it counts as down.
+ *   <li>A node lacks the rows of a range that it has <em>gained</em>. So it counts as down for this
+ *       range.
  * </ul>
  *
  * <p>Immutable. Empty in a healthy cluster.
@@ -76,9 +77,9 @@ public final class MissedRanges {
     return Collections.unmodifiableSortedSet(nodes);
   }
 
-  /** Returns whether a node lacks the rows of some range. Cheap enough for each request. */
+  /** Returns whether a node lacks the rows of some range. */
   public boolean lacksRows(UUID hostId) {
-    return !gaining.isEmpty() && gaining.contains(hostId);
+    return gaining.contains(hostId);
   }
 
   /** Returns the nodes that have lost a token, and have not handed over its rows. */
@@ -86,9 +87,11 @@ public final class MissedRanges {
     return nodesAt(keyspace, token, false);
   }
 
-  /** Returns the nodes that have gained a token, and have not fetched its rows. */
+  /**
+   * Returns the nodes that have gained a token, and have not fetched its rows. Each request asks.
+   */
   public List<UUID> gainedBy(String keyspace, long token) {
-    return nodesAt(keyspace, token, true);
+    return gaining.isEmpty() ? List.of() : nodesAt(keyspace, token, true);
   }
 
   /** Returns the nodes that have gained some token in {@code ]after, last]}, which may wrap. */
@@ -163,6 +166,12 @@ public final class MissedRanges {
         }
       }
     }
+  }
+
+  /** Returns the remedy for a change that is refused because a node lacks rows. */
+  static String catchUpFirst(NodeInfo behind) {
+    return behind.internode()
+        + " has to catch up first, which it does when it is up and no other change runs";
   }
 
   MissedRanges withoutNodes(Set<UUID> hostIds) {

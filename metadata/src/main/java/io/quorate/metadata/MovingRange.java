@@ -99,13 +99,25 @@ record MovingRange(
   }
 
   /**
+   * Returns the present replicas with which a node that is behind exchanges the rows. If other
+   * replicas in its data centre have the rows, only these count, for the LOCAL_ levels.
+   */
+  List<NodeInfo> partners(Transition catchUp) {
+    NodeInfo behind = catchUp.nodes().getFirst();
+    List<NodeInfo> others = without(next, List.of(behind));
+    others.removeIf(node -> lacking.contains(node.hostId()));
+    List<NodeInfo> near = in(behind.datacenter(), others);
+    return present(near.isEmpty() ? others : near, catchUp);
+  }
+
+  /**
    * Returns whether the present replicas are enough for a change. They have to be a quorum of the
    * old replicas and of the new ones: of all, and of those in each data centre whose replicas
    * change. A catch-up moves no write at QUORUM, so one replica is enough for it.
    */
   boolean hasQuorums(Transition transition) {
     if (transition.kind() == Transition.Kind.CATCH_UP) {
-      return present(next, transition).stream().anyMatch(node -> !transition.isOf(node.hostId()));
+      return !partners(transition).isEmpty();
     }
     for (List<NodeInfo> replicas : List.of(old, next)) {
       if (!hasQuorum(replicas, transition)) {

@@ -144,15 +144,14 @@ public final class Receivers {
    */
   private void addMissed(MovingRange range, MissedRanges missed) {
     NodeInfo behind = transition.nodes().getFirst();
-    List<NodeInfo> others =
-        MovingRange.without(range.present(range.next(), transition), List.of(behind));
+    List<NodeInfo> partners = range.partners(transition);
     if (range.lacking().contains(behind.hostId())) {
-      add(range, behind, others, false);
+      add(range, behind, range.present(range.next(), transition), false);
     }
     boolean isLost =
         missed.lostBy(range.keyspace(), range.tokens().first()).contains(behind.hostId());
-    if (isLost && !others.isEmpty()) {
-      add(range, others.getFirst(), List.of(behind), true);
+    if (isLost && !partners.isEmpty()) {
+      add(range, partners.getFirst(), List.of(behind), true);
     }
   }
 

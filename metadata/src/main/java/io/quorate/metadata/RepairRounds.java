@@ -188,6 +188,28 @@ public record RepairRounds(
     return latestHorizonSeconds;
   }
 
+  /**
+   * Like {@link #purgedBeforeSeconds()}, for some tokens. The time stands still while they are
+   * held. A hold without a horizon tells nothing, because a restore may have reset it.
+   */
+  public long purgedBeforeSeconds(String keyspace, TokenRange tokens) {
+    HeldRanges ranges = held(keyspace);
+    long seconds = 0;
+    long first = tokens.first();
+    while (true) {
+      Hold hold = ranges.at(first);
+      if (hold == null || hold.horizonSeconds() == 0) {
+        return latestHorizonSeconds;
+      }
+      seconds = Math.max(seconds, hold.horizonSeconds());
+      long last = ranges.lastTokenOfRange(first);
+      if (last >= tokens.last()) {
+        return seconds;
+      }
+      first = last + 1;
+    }
+  }
+
   /** Returns whether the newest round skips a token, because it moves or has just moved. */
   public boolean skips(String keyspace, long token) {
     Hold hold = held(keyspace).at(token);

@@ -128,10 +128,30 @@ final class TransitionRules {
 
   private Outcome started(Transition begun) {
     List<MovingRange> moving = moving(begun);
+    NodeInfo behind = neededBehind(begun, moving);
+    if (behind != null) {
+      return new Outcome.Refused(
+          "too few replicas would have the rows: " + MissedRanges.catchUpFirst(behind));
+    }
     SortedSet<UUID> receivers = new TreeSet<>();
     Receivers.fetches(begun, moving, topology).forEach(fetch -> receivers.add(fetch.receiver()));
     Transition first = begun.at(Step.WRITE_BOTH, moving).receivedBy(receivers);
     return new Outcome.Changed(on(topology.with(first).ownedSince(epoch)).waitingFor(first));
+  }
+
+  /**
+   * Returns a node that lacks the rows of a range, which has no quorum without it; null if there is
+   * none. For dead nodes, {@link DataLossCheck} decides this.
+   */
+  private @Nullable NodeInfo neededBehind(Transition begun, List<MovingRange> moving) {
+    if (begun.kind() == Kind.CATCH_UP || !begun.dead().isEmpty()) {
+      return null;
+    }
+    return moving.stream()
+        .filter(range -> !range.lacking().isEmpty() && !range.hasQuorums(begun))
+        .findFirst()
+        .map(range -> nodes.get(range.lacking().getFirst()))
+        .orElse(null);
   }
 
   /**

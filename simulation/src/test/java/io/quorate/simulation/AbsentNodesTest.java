@@ -105,7 +105,8 @@ class AbsentNodesTest {
       }
     },
     /** The same node comes back. */
-    A_NODE_HAS_LOST_RANGES(new Edit("metadata.Receivers", "isLost && !others.isEmpty()", "false")) {
+    A_NODE_HAS_LOST_RANGES(
+        new Edit("metadata.Receivers", "isLost && !partners.isEmpty()", "false")) {
       @Override
       void play(Play play) {
         play.cutOff(4);

@@ -77,10 +77,10 @@ final class PaxosCommit {
     }
   }
 
-  void send(Acceptor local, List<NodeInfo> targets, long deadlineNanos) {
+  void send(Acceptor local, RequestQuorum all, long deadlineNanos) {
     PaxosRequest.Commit commit = new PaxosRequest.Commit(partition, chosen, !waiting.isEmpty());
-    for (NodeInfo replica : targets) {
-      if (replicas.isAlive(replica)) {
+    for (NodeInfo replica : all.targets()) {
+      if (replicas.canAnswer(replica, all)) {
         PaxosRound.send(
             replicas, local, replica, commit, epoch, deadlineNanos, new Applied(replica));
       } else {

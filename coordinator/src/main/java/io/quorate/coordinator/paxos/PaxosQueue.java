@@ -542,6 +542,6 @@ final class PaxosQueue {
       deadlineNanos = Math.max(deadlineNanos, each.deadlineNanos);
       commit.await(owners.quorum(each.commit, each.datacenter), each);
     }
-    commit.send(node.acceptor(), owners.quorum(ConsistencyLevel.ALL).targets(), deadlineNanos);
+    commit.send(node.acceptor(), owners.quorum(ConsistencyLevel.ALL), deadlineNanos);
   }
 }

@@ -106,7 +106,7 @@ final class PaxosRound extends TimeoutWheel.Entry {
         continue;
       }
       unheard++;
-      if (replicas.isAlive(replica)) {
+      if (replicas.canAnswer(replica, quorum)) {
         ask(replica);
       } else {
         refused(replica);

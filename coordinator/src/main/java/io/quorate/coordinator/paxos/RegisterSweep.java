@@ -215,7 +215,7 @@ final class RegisterSweep {
     List<NodeInfo> owners = all.targets();
     if (owners.isEmpty()
         || all.hasTwoSets()
-        || !owners.stream().allMatch(replicas::isAlive)
+        || !owners.stream().allMatch(owner -> replicas.canAnswer(owner, all))
         || !(replicas.isLocal(owners.getFirst()) || isVeryOld)) {
       return;
     }

@@ -110,7 +110,7 @@ final class SerialCoordination extends TimeoutWheel.Entry {
   private void send(RequestQuorum quorum) {
     List<NodeInfo> candidates =
         quorum.targets().stream()
-            .filter(replica -> quorum.weight(replica) > 0 && replicas.isAlive(replica))
+            .filter(replica -> quorum.weight(replica) > 0 && replicas.canAnswer(replica, quorum))
             .toList();
     long left = deadlineNanos - replicas.nowNanos();
     if (candidates.isEmpty() || left <= 0) {

@@ -94,7 +94,9 @@ public final class CausalRequest {
     // If the context is full, later reads run at QUORUM, and find the write without the groups.
     return quorum.with(
         SeenReplicas.ofWrite(
-            session.context().isFull() ? List.of() : groups, quorum.targets(), replicas::isAlive));
+            session.context().isFull() ? List.of() : groups,
+            quorum.targets(),
+            replica -> replicas.canAnswer(replica, quorum)));
   }
 
   private RequestQuorum quorum(

@@ -26,7 +26,7 @@ public final class ReplicaOrder {
     for (int i = 0; i < count; i++) {
       NodeInfo replica = targets.get(i);
       int weight = quorum.weight(replica);
-      if (weight > 0 && replicas.isAlive(replica)) {
+      if (weight > 0 && replicas.canAnswer(replica, quorum)) {
         int rank = rank(distance(replicas, replica), weight, slow.contains(replica, now));
         order[live++] = rank * count + i;
       }

@@ -15,7 +15,6 @@ import io.quorate.environment.Done;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.InternalTable;
-import io.quorate.metadata.MissedRanges;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.sstable.ReadCommand;
@@ -100,12 +99,14 @@ public final class Replicas {
     return replica.hostId().equals(hostId);
   }
 
-  /**
-   * Returns whether a replica can serve requests. A node that lacks the rows of some of its ranges
-   * counts as down, even if it is this node ({@link MissedRanges}).
-   */
+  /** Returns whether a replica is this node, or is believed to be alive. */
   public boolean isAlive(NodeInfo replica) {
-    return isAlive(replica.hostId()) && !ring.metadata().missed().lacksRows(replica.hostId());
+    return isAlive(replica.hostId());
+  }
+
+  /** Returns whether a replica is alive, and has the rows of a request. */
+  public boolean canAnswer(NodeInfo replica, RequestQuorum quorum) {
+    return isAlive(replica) && !quorum.lacksRows(replica);
   }
 
   /** Returns whether a node is this node, or is believed to be alive. */

@@ -40,6 +40,9 @@ public final class RequestQuorum {
   /** A former replica without which the request is unavailable; null for almost all requests. */
   private @Nullable NodeInfo behind;
 
+  /** The replicas that lack the rows, and count as down; empty for almost all requests. */
+  private List<UUID> lacking = List.of();
+
   /** The replicas of a write that have answered or refused: a bit for each position in the sets. */
   private long heard;
 
@@ -70,6 +73,7 @@ public final class RequestQuorum {
     this.otherTracker = plain.otherTracker;
     this.seen = seen;
     this.behind = plain.behind;
+    this.lacking = plain.lacking;
   }
 
   /** Returns a copy that also needs answers from the replicas in a causal context. */
@@ -109,10 +113,11 @@ public final class RequestQuorum {
   }
 
   /**
-   * A request that needs all replicas promises something about requests at ONE. So it also needs a
-   * former replica that may have served these; see {@link MissedRanges}.
+   * Takes account of the {@link MissedRanges}. A request that needs all replicas promises something
+   * about requests at ONE. So it also needs a former replica that may have served these.
    */
   private RequestQuorum withBehind(ClusterMetadata metadata, String keyspace, long token) {
+    lacking = metadata.missed().gainedBy(keyspace, token);
     if (tracker.needsAll() && level() != ConsistencyLevel.ANY) {
       for (UUID hostId : metadata.missed().lostBy(keyspace, token)) {
         NodeInfo node = metadata.node(hostId);
@@ -135,12 +140,15 @@ public final class RequestQuorum {
       long token,
       Set<UUID> without,
       String localDatacenter) {
-    return new RequestQuorum(
-        metadata.epoch(),
-        ConsistencyLevel.ALL,
-        remaining(metadata.replicas(keyspace, token), without),
-        remaining(metadata.otherReplicas(keyspace, token), without),
-        localDatacenter);
+    RequestQuorum quorum =
+        new RequestQuorum(
+            metadata.epoch(),
+            ConsistencyLevel.ALL,
+            remaining(metadata.replicas(keyspace, token), without),
+            remaining(metadata.otherReplicas(keyspace, token), without),
+            localDatacenter);
+    quorum.lacking = metadata.missed().gainedBy(keyspace, token);
+    return quorum;
   }
 
   private static List<NodeInfo> remaining(List<NodeInfo> replicas, Set<UUID> without) {
@@ -223,7 +231,7 @@ public final class RequestQuorum {
     return QuorumTracker.isOfOne(level, replicas, localDatacenter)
         && othersOfRead(metadata, keyspace, token, level).isEmpty()
         && contains(replicas, reader)
-        && !metadata.missed().lacksRows(reader)
+        && metadata.missed().gainedBy(keyspace, token).isEmpty()
         && metadata.missed().lostBy(keyspace, token).isEmpty();
   }
 
@@ -279,11 +287,16 @@ public final class RequestQuorum {
     return -1;
   }
 
+  /** Returns whether a replica has gained the rows while it was down, and has not fetched them. */
+  public boolean lacksRows(NodeInfo replica) {
+    return !lacking.isEmpty() && lacking.contains(replica.hostId());
+  }
+
   /**
    * Checks that enough replicas of each set are alive. Returns the error for the client; empty when
    * enough are.
    */
-  public Optional<RequestFailure> unavailable(Predicate<NodeInfo> alive) {
+  public Optional<RequestFailure> unavailable(Predicate<NodeInfo> isUp) {
     if (replicas.isEmpty()) {
       return Optional.of(RequestFailure.unavailable(level(), Math.max(1, required()), 0));
     }
@@ -291,6 +304,7 @@ public final class RequestQuorum {
       return Optional.of(
           RequestFailure.replicaBehind(level(), required(), behind.internode().toString()));
     }
+    Predicate<NodeInfo> alive = lacking.isEmpty() ? isUp : isUp.and(node -> !lacksRows(node));
     Optional<RequestFailure> unavailable = tracker.unavailable(replicas, alive);
     if (unavailable.isEmpty() && otherTracker != null) {
       unavailable = otherTracker.unavailable(others, alive);

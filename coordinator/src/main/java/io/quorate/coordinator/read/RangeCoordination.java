@@ -23,6 +23,7 @@ import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.MissedRanges;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.row.FragmentDiff;
@@ -180,13 +181,16 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
       ClusterMetadata metadata, String keyspace, long first, long last) {
     List<NodeInfo> owners = metadata.replicas(keyspace, first);
     List<NodeInfo> others = metadata.otherReplicas(keyspace, first);
-    List<UUID> behind = metadata.missed().lostBy(keyspace, first);
+    MissedRanges missed = metadata.missed();
+    List<UUID> lost = missed.lostBy(keyspace, first);
+    List<UUID> gained = missed.gainedBy(keyspace, first);
     long end = metadata.lastTokenOfRange(first);
     while (end < last
         && end != Long.MAX_VALUE
         && areSame(owners, metadata.replicas(keyspace, end + 1))
         && areSame(others, metadata.otherReplicas(keyspace, end + 1))
-        && behind.equals(metadata.missed().lostBy(keyspace, end + 1))) {
+        && lost.equals(missed.lostBy(keyspace, end + 1))
+        && gained.equals(missed.gainedBy(keyspace, end + 1))) {
       end = metadata.lastTokenOfRange(end + 1);
     }
     return Math.min(end, last);

@@ -269,10 +269,12 @@ public final class TableRepair {
     }
     List<NodeInfo> live = new ArrayList<>();
     for (NodeInfo replica : replicas) {
-      if (cluster.isAlive(replica)) {
-        live.add(replica);
-      } else {
+      if (!cluster.isAlive(replica)) {
         problem(replica.internode() + " is down");
+      } else if (metadata.missed().gainedBy(keyspace, first).contains(replica.hostId())) {
+        problem(replica.internode() + " has to catch up first");
+      } else {
+        live.add(replica);
       }
     }
     if (live.size() < 2) {

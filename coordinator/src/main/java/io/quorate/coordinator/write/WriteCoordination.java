@@ -104,7 +104,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
     for (NodeInfo replica : quorum.targets()) {
       if (replicas.isLocal(replica) && hasOwnCopy) {
         acknowledged(replica);
-      } else if (!replicas.isAlive(replica)) {
+      } else if (!replicas.canAnswer(replica, quorum)) {
         keepHint(replica);
       } else if (replicas.isLocal(replica)) {
         trace.asksToStore(replica, mutation.sizeBytes());

@@ -1,6 +1,5 @@
 package io.quorate.node.ownership;
 
-import io.quorate.coordinator.replica.PurgeHorizon;
 import io.quorate.coordinator.replica.ReadGuard;
 import io.quorate.coordinator.request.Coordinator.PartitionRows;
 import io.quorate.environment.Answer;
@@ -10,6 +9,7 @@ import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.metadata.Transition;
 import io.quorate.node.metadata.RaftMetadataRing;
@@ -38,7 +38,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>So the node removes the old data of these ranges before it fetches them. Reads ask it from the
  * first step of the change on. Until the removal is complete, it refuses those that find old data.
- * Newer data needs no care, because the other replicas still have its tombstones.
+ * Newer data needs no care, because the other replicas still have its tombstones. It must stay,
+ * too: this node may have acknowledged it while it was left out of a change.
  *
  * <p>Owned by the metadata ring's shard. {@link #outdatedIn} is safe for concurrent use.
  */
@@ -81,11 +82,10 @@ public final class OutdatedRows implements ReadGuard {
     if (table == null) {
       return null;
     }
-    long beforeMicros = oldBeforeMicros(now, table);
     return rows ->
         !now.hasRows(hostId, table.keyspace(), rows.token())
             && Mutation.of(tableId, rows.token(), rows.key(), rows.fragment()).oldestMicros()
-                < beforeMicros;
+                < oldBeforeMicros(now, table, List.of(new TokenRange(rows.token(), rows.token())));
   }
 
   private boolean awaitsRemoval(ClusterMetadata metadata) {
@@ -101,12 +101,16 @@ public final class OutdatedRows implements ReadGuard {
     return false;
   }
 
-  private long oldBeforeMicros(ClusterMetadata metadata, TableMetadata table) {
-    long nowSeconds = clock.wallSeconds();
+  private long oldBeforeMicros(
+      ClusterMetadata metadata, TableMetadata table, List<TokenRange> tokens) {
+    if (CompactionSettings.purgesByAge(table.options().compaction())) {
+      return TimeUnit.SECONDS.toMicros(clock.wallSeconds() - OLD_SECONDS);
+    }
+    RepairRounds rounds = metadata.repairRounds();
     return TimeUnit.SECONDS.toMicros(
-        CompactionSettings.purgesByAge(table.options().compaction())
-            ? nowSeconds - OLD_SECONDS
-            : PurgeHorizon.purgedBeforeSeconds(metadata, table, nowSeconds));
+        tokens.stream()
+            .mapToLong(range -> rounds.purgedBeforeSeconds(table.keyspace(), range))
+            .reduce(0, Math::max));
   }
 
   /** Returns whether this node may fetch the rows of a transition, as far as its own rows go. */
@@ -170,7 +174,7 @@ public final class OutdatedRows implements ReadGuard {
       while (!left.isEmpty()) {
         TableMetadata table = now.table(left.firstKey());
         if (table != null) {
-          remove(table, oldBeforeMicros(now, table));
+          remove(now, table);
           return;
         }
         left.pollFirstEntry();
@@ -179,13 +183,14 @@ public final class OutdatedRows implements ReadGuard {
       ended.run();
     }
 
-    private void remove(TableMetadata table, long beforeMicros) {
+    private void remove(ClusterMetadata now, TableMetadata table) {
       Runnable next =
           () -> {
             left.pollFirstEntry();
             removeNext();
           };
       List<TokenRange> tokens = TokenRange.union(left.firstEntry().getValue());
+      long beforeMicros = oldBeforeMicros(now, table, tokens);
       engine
           .maintenance()
           .removeOld(table.id(), tokens, beforeMicros, answer(next, this::removeNext));

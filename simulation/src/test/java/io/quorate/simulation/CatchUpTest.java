@@ -1,0 +1,87 @@
+package io.quorate.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.metadata.ChangeOutcome;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.MetadataChange.BeginTransition;
+import io.quorate.metadata.Transition;
+import io.quorate.protocol.ConsistencyLevel;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/** If this breaks, the catch-up of a node makes rows unavailable, or drops acknowledged writes. */
+class CatchUpTest {
+  private final RoundsCluster nodes = new RoundsCluster(8, 1, 6);
+  private final SimulatedHost behind = nodes.cluster.hosts().getLast();
+  private final UUID behindId = nodes.cluster.node(behind).coordinator().localHostId();
+
+  /** Returns a decommission in which the last node gains ranges. */
+  private BeginTransition decommission() {
+    ClusterMetadata metadata = nodes.metadata();
+    return metadata.nodes().stream()
+        .filter(node -> !node.internode().host().equals(nodes.first.name()))
+        .map(node -> BeginTransition.of(Transition.Kind.LEAVE, node, false))
+        .filter(leave ->
+            metadata.apply(leave) instanceof ChangeOutcome.Applied applied
+                && applied.metadata().transitions().getFirst().receivers().contains(behindId))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private void beginWithoutTheNode(BeginTransition leave) {
+    behind.kill();
+    new Registers(nodes.cluster, new History()).change(leave);
+  }
+
+  private void awaitEnd() {
+    nodes.await(
+        () -> nodes.metadata().missed().lacksRows(behindId) && !nodes.metadata().isChanging());
+  }
+
+  /** Starts the node, and lets its catch-up hang at the first fetch. */
+  private void beginCatchUp() {
+    nodes.fetches.stall(TimeUnit.MINUTES.toNanos(10));
+    nodes.restart(behind);
+    nodes.await(() -> nodes.metadata().transitions().stream().anyMatch(Transition::mayStream));
+    nodes.world.runFor(TimeUnit.SECONDS.toNanos(5));
+  }
+
+  @Test
+  void aNodeThatCatchesUpServesItsOtherRows() {
+    int key = nodes.key(each -> nodes.holds(behind, each));
+    beginWithoutTheNode(decommission());
+    awaitEnd();
+    beginCatchUp();
+
+    nodes.write(nodes.first, key, 1, ConsistencyLevel.ALL);
+
+    assertThat(nodes.metadata().missed().lacksRows(behindId)).isTrue();
+  }
+
+  /** The other replica that has acknowledged such a write may be down, or die during the fetch. */
+  @Test
+  void aNodeThatCatchesUpKeepsTheWritesThatItHasAcknowledged() {
+    ClusterMetadata before = nodes.metadata();
+    nodes.fetches.stall(TimeUnit.MINUTES.toNanos(10));
+    beginWithoutTheNode(decommission());
+    nodes.await(() -> nodes.metadata().transitions().stream().anyMatch(Transition::mayStream));
+    nodes.restart(behind);
+    nodes.runRounds(1);
+    int key =
+        nodes.key(each ->
+            nodes.holds(behind, each)
+                && !before.holders("ks", SmallRows.token(each)).contains(behindId));
+    nodes.write(nodes.first, key, 1, ConsistencyLevel.ALL);
+    behind.kill();
+    nodes.fetches.stall(0);
+    awaitEnd();
+    nodes.runRounds(4);
+
+    beginCatchUp();
+
+    assertThat(nodes.table.stored(key)).containsEntry(behind.name(), 1L);
+  }
+}
