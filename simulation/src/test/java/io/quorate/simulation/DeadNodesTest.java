@@ -328,4 +328,67 @@ class DeadNodesTest {
     assertThat(run.metadata().nodes()).hasSize(5);
     assertThat(run.missing()).isEmpty();
   }
+
+  /** When the network is back, the leader hears from some nodes later than from the others. */
+  @Test
+  void theTimeOfAnOutageDoesNotCountForTheRemoval() {
+    OwnershipPolicy policy = new OwnershipPolicy(5_000, 40_000);
+    OwnershipRun run =
+        new OwnershipRun(5, OVER_RACKS, 6, 3, Flaw.NONE, all -> all.setOwnershipPolicy(policy));
+    List<SimulatedHost> hosts = List.copyOf(run.cluster.hosts());
+    hosts.forEach(host -> cutOff(run, host));
+    run.world.runFor(TimeUnit.SECONDS.toNanos(60));
+
+    run.world.links().heal();
+    cutOff(run, hosts.getLast());
+    run.world.runFor(TimeUnit.SECONDS.toNanos(20));
+    run.world.links().heal();
+    run.world.runFor(TimeUnit.SECONDS.toNanos(60));
+
+    assertThat(run.metadata().nodes()).hasSize(6);
+  }
+
+  /** Two nodes were without power, and one of them starts more slowly. */
+  @Test
+  void theLastNodeOfARackThatReturnsIsNotRemoved() {
+    OwnershipPolicy policy = new OwnershipPolicy(5_000, 40_000);
+    OwnershipRun run =
+        new OwnershipRun(5, OVER_RACKS, 6, 3, Flaw.NONE, all -> all.setOwnershipPolicy(policy));
+    List<SimulatedHost> rack = List.of(run.cluster.hosts().get(2), run.cluster.hosts().get(5));
+    rack.forEach(SimulatedHost::crash);
+    run.world.runFor(TimeUnit.SECONDS.toNanos(60));
+
+    for (SimulatedHost host : rack) {
+      run.cluster.start(host);
+      run.world.runFor(TimeUnit.SECONDS.toNanos(20));
+    }
+
+    assertThat(run.metadata().nodes()).hasSize(6);
+  }
+
+  /** A join can take hours, and a node whose join was cancelled stops. */
+  @Test
+  void aJoinSurvivesAnOutageOfTheNetwork() {
+    OwnershipPolicy policy = new OwnershipPolicy(2_000, 0);
+    OwnershipRun run =
+        new OwnershipRun(5, OVER_RACKS, 3, 3, Flaw.NONE, all -> all.setOwnershipPolicy(policy));
+    SimulatedHost joining = run.cluster.addHost();
+    run.cluster.start(joining);
+    run.await(Moment.ANNOUNCED);
+    run.cluster.hosts().forEach(host -> cutOff(run, host));
+    run.world.runFor(TimeUnit.SECONDS.toNanos(60));
+
+    run.world.links().heal();
+    cutOff(run, joining);
+    run.world.runFor(TimeUnit.SECONDS.toNanos(10));
+    run.world.links().heal();
+
+    run.await("it serves", () -> run.cluster.serves(joining));
+  }
+
+  private static void cutOff(OwnershipRun run, SimulatedHost host) {
+    run.cluster.hosts().stream()
+        .filter(other -> other != host)
+        .forEach(other -> run.world.links().cut(host.name(), other.name()));
+  }
 }

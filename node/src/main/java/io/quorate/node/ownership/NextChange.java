@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A newcomer that has died is dropped, and a catch-up that cannot go on is cancelled.
  *   <li>Newcomers replace dead nodes.
  *   <li>Nodes that have been dead for long are removed, if the policy says so.
- *   <li>A node that is behind catches up.
+ *   <li>A node that is behind catches up. A join that has been held up for long gives way to it.
  *   <li>Newcomers join.
  * </ol>
  *
@@ -44,9 +44,6 @@ public final class NextChange {
 
   /** A node whose own change is lost without it gets this many times the usual time to return. */
   private static final int LONG_PATIENCE = 10;
-
-  /** At most one node in this many is removed at once. More suggest a fault of the network. */
-  private static final int REMOVED_SHARE = 5;
 
   private final ClusterMetadata metadata;
   private final OwnershipPolicy policy;
@@ -65,17 +62,19 @@ public final class NextChange {
    * Returns the change that is due.
    *
    * @param expectsNewcomers whether further new nodes are about to ask for a place
+   * @param mayRemove whether few nodes have been down at once, for the time of the policy
    * @param isYoung whether a change, by its number, has begun so recently that it may begin again
    */
-  Optional<MetadataChange> find(boolean expectsNewcomers, LongPredicate isYoung) {
+  Optional<MetadataChange> find(
+      boolean expectsNewcomers, boolean mayRemove, LongPredicate isYoung) {
     return leaveOut()
         .or(this::giveUp)
         .or(() -> expectsNewcomers ? Optional.empty() : replace())
-        .or(this::remove)
+        .or(() -> mayRemove ? remove() : Optional.empty())
         .or(() -> {
           BeginTransition catchUp = dueCatchUp();
           if (catchUp != null) {
-            return Optional.<MetadataChange>of(catchUp).filter(this::canBegin);
+            return Optional.<MetadataChange>of(catchUp).filter(this::canBegin).or(this::giveWay);
           }
           return expectsNewcomers ? Optional.empty() : join(isYoung);
         });
@@ -132,15 +131,22 @@ public final class NextChange {
   private Optional<MetadataChange> replace() {
     long deadMillis = Math.min(DEAD_MILLIS, policy.leaveOutMillis());
     List<Newcomer> ready =
-        waiting().stream()
+        metadata.newcomers().values().stream()
             .filter(each -> each.replaced() != null && isDown(each.replaced()))
+            .filter(each -> !isDown(each.hostId()) && !makesProgress(each))
             .toList();
-    // Nodes that died together are replaced together.
+    // Nodes that died together are replaced together. So are nodes whose replacements need each
+    // other.
     boolean areDead =
         ready.stream()
             .map(each -> Objects.requireNonNull(each.replaced()))
             .allMatch(replaced -> downMillis.applyAsLong(replaced) >= deadMillis);
     return areDead ? begin(ready) : Optional.empty();
+  }
+
+  private boolean makesProgress(Newcomer newcomer) {
+    Transition joining = metadata.transitionOf(newcomer.hostId());
+    return joining != null && metadata.obstacle(joining, this::isDown) == null;
   }
 
   private Optional<MetadataChange> remove() {
@@ -150,13 +156,12 @@ public final class NextChange {
     Set<UUID> taken = new HashSet<>();
     metadata.transitions().forEach(transition -> taken.addAll(transition.dead()));
     metadata.newcomers().values().forEach(newcomer -> taken.add(newcomer.replaced()));
-    List<NodeInfo> down = metadata.nodes().stream().filter(node -> isDown(node.hostId())).toList();
     List<NodeInfo> dead =
-        down.stream()
+        metadata.nodes().stream()
             .filter(node -> downMillis.applyAsLong(node.hostId()) >= policy.removeMillis())
             .filter(node -> !taken.contains(node.hostId()))
             .toList();
-    if (dead.isEmpty() || down.size() > Math.max(1, metadata.nodes().size() / REMOVED_SHARE)) {
+    if (dead.isEmpty()) {
       return Optional.empty();
     }
     return Optional.<MetadataChange>of(BeginTransition.removal(dead, false, false))
@@ -175,6 +180,20 @@ public final class NextChange {
       }
     }
     return null;
+  }
+
+  /**
+   * Cancels a join that has been held up for long, so that a node can catch up. The join may wait
+   * for a dead node, which can be removed only after the catch-up.
+   */
+  private Optional<MetadataChange> giveWay() {
+    long patienceMillis = LONG_PATIENCE * policy.leaveOutMillis();
+    return metadata.transitions().stream()
+        .filter(Transition::addsNodes)
+        .filter(each ->
+            metadata.obstacle(each, id -> downMillis.applyAsLong(id) >= patienceMillis) != null)
+        .findFirst()
+        .map(stuck -> new CancelTransition(stuck.number(), true));
   }
 
   /** A join that has only just begun is cancelled, so that all newcomers can join together. */

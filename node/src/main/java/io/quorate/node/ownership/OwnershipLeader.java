@@ -30,15 +30,22 @@ import org.slf4j.LoggerFactory;
  * the metadata ring does this. The other nodes just record since when their peers are down, so that
  * a new leader need not wait again.
  *
+ * <p>A node that is cut off or paused knows nothing about its peers. After an outage of the network
+ * it finds them one by one, and the last ones would seem to have been down for all that time. So
+ * only the time counts in which this node runs and knows a leader.
+ *
  * <p>Owned by the metadata ring's shard.
  */
 public final class OwnershipLeader implements NodeService, Membership.Listener {
   private static final Logger log = LoggerFactory.getLogger(OwnershipLeader.class);
-  private static final long LOOK_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final long LOOK_EVERY_MILLIS = 500;
   private static final long PROPOSAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /** Nodes that start within this time join in one change. */
   private static final long GATHER_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /** If more than one node in this many is down, this is an outage, and no node is removed. */
+  private static final int OUTAGE_SHARE = 5;
 
   private final Clock clock;
   private final Shard shard;
@@ -47,14 +54,20 @@ public final class OwnershipLeader implements NodeService, Membership.Listener {
   private final Membership membership;
   private final Supplier<OwnershipPolicy> policy;
 
-  /** The times at which nodes were first found down, on the monotonic clock. */
-  private final Map<UUID, Long> downSinceNanos = new TreeMap<>();
+  /** The times at which nodes were first found down, by {@link #watchedMillis}. */
+  private final Map<UUID, Long> downSinceMillis = new TreeMap<>();
 
   /** The times at which gossip reported live nodes that the metadata do not contain. */
   private final Map<UUID, Long> strangerSinceNanos = new TreeMap<>();
 
   /** The times at which this node learned of the running changes, by their numbers. */
   private final Map<Long, Long> begunNanos = new TreeMap<>();
+
+  /** The time for which this node has watched its peers. */
+  private long watchedMillis;
+
+  /** The end of the last outage, by {@link #watchedMillis}. */
+  private long outageEndMillis;
 
   private boolean isProposing;
 
@@ -83,7 +96,7 @@ public final class OwnershipLeader implements NodeService, Membership.Listener {
 
   @Override
   public void onAlive(Member member) {
-    downSinceNanos.remove(member.hostId());
+    downSinceMillis.remove(member.hostId());
     if (ring.metadata().node(member.hostId()) == null) {
       strangerSinceNanos.put(member.hostId(), clock.nanos());
     }
@@ -91,7 +104,7 @@ public final class OwnershipLeader implements NodeService, Membership.Listener {
 
   @Override
   public void onDown(Member member) {
-    downSinceNanos.putIfAbsent(member.hostId(), clock.nanos());
+    downSinceMillis.putIfAbsent(member.hostId(), watchedMillis);
     strangerSinceNanos.remove(member.hostId());
   }
 
@@ -104,13 +117,29 @@ public final class OwnershipLeader implements NodeService, Membership.Listener {
     ClusterMetadata metadata = ring.metadata();
     begunNanos.keySet().removeIf(number -> metadata.transition(number) == null);
     metadata.transitions().forEach(each -> begunNanos.putIfAbsent(each.number(), clock.nanos()));
-    downSinceNanos.keySet().removeIf(metadata::isRemoved);
+    downSinceMillis.keySet().removeIf(hostId -> metadata.member(hostId) == null);
     look();
   }
 
   private void lookAgain() {
+    RaftStatus status = raft.status();
+    if (status != null && status.leader() != null) {
+      watchedMillis += LOOK_EVERY_MILLIS;
+    }
+    if (isOutage(ring.metadata())) {
+      outageEndMillis = watchedMillis;
+    }
     look();
-    shard.schedule(LOOK_EVERY_NANOS, this::lookAgain);
+    shard.schedule(TimeUnit.MILLISECONDS.toNanos(LOOK_EVERY_MILLIS), this::lookAgain);
+  }
+
+  private boolean isOutage(ClusterMetadata metadata) {
+    long down =
+        downSinceMillis.keySet().stream()
+            .map(metadata::node)
+            .filter(node -> node != null && !node.isWitness())
+            .count();
+    return down > Math.max(1, metadata.nodes().size() / OUTAGE_SHARE);
   }
 
   private void look() {
@@ -121,8 +150,9 @@ public final class OwnershipLeader implements NodeService, Membership.Listener {
             || !metadata.missed().isEmpty()
             || policy.get().removeMillis() > 0;
     if (hasWork && !isProposing && isLeader()) {
+      boolean mayRemove = watchedMillis - outageEndMillis >= policy.get().removeMillis();
       new NextChange(metadata, policy.get(), this::downMillis)
-          .find(expectsNewcomers(metadata), number -> isRecent(begunNanos.get(number)))
+          .find(expectsNewcomers(metadata), mayRemove, number -> isRecent(begunNanos.get(number)))
           .ifPresent(change -> propose(metadata, change));
     }
   }
@@ -133,11 +163,9 @@ public final class OwnershipLeader implements NodeService, Membership.Listener {
   }
 
   private long downMillis(UUID hostId) {
-    if (membership.isAlive(hostId)) {
-      return -1;
-    }
-    long now = clock.nanos();
-    return TimeUnit.NANOSECONDS.toMillis(now - downSinceNanos.computeIfAbsent(hostId, id -> now));
+    return membership.isAlive(hostId)
+        ? -1
+        : watchedMillis - downSinceMillis.computeIfAbsent(hostId, id -> watchedMillis);
   }
 
   private boolean expectsNewcomers(ClusterMetadata metadata) {

@@ -1,0 +1,139 @@
+package io.quorate.node.ownership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.environment.Endpoint;
+import io.quorate.metadata.ChangeOutcome;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.ColumnMetadata;
+import io.quorate.metadata.KeyspaceMetadata;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.MetadataChange.AcknowledgeStep;
+import io.quorate.metadata.MetadataChange.AddNewcomer;
+import io.quorate.metadata.MetadataChange.BeginTransition;
+import io.quorate.metadata.MetadataChange.CreateKeyspace;
+import io.quorate.metadata.MetadataChange.CreateTable;
+import io.quorate.metadata.MetadataChange.FinishStreaming;
+import io.quorate.metadata.MetadataChange.RegisterNode;
+import io.quorate.metadata.Newcomer;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.Replication;
+import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.TableOptions;
+import io.quorate.metadata.Transition;
+import io.quorate.protocol.types.CqlType.Scalar;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** If this breaks, changes of ownership wait for each other until an operator cancels one. */
+class NextChangeTest {
+  private final Set<UUID> down = new TreeSet<>();
+  private ClusterMetadata metadata = ClusterMetadata.EMPTY;
+
+  /** Node 1 has the token 1,000, node 2 the token 2,000, and so on. */
+  private void startSevenNodes(int replicas) {
+    for (int number = 1; number <= 7; number++) {
+      change(new RegisterNode(node(number, number * 1_000L)));
+    }
+    Replication replication = new Replication.Simple(replicas);
+    change(new CreateKeyspace(new KeyspaceMetadata("ks", replication, true), false));
+    ColumnMetadata key =
+        new ColumnMetadata("k", Scalar.INT, ColumnMetadata.Kind.PARTITION_KEY, 0, false, 0);
+    change(
+        new CreateTable(
+            new TableMetadata(
+                new UUID(1, 1), "ks", "t", List.of(key), List.of(), 1, TableOptions.DEFAULT),
+            false));
+  }
+
+  private static NodeInfo node(int number, long token) {
+    String host = "10.0.0." + number;
+    return new NodeInfo(
+        id(number),
+        new Endpoint(host, 7000),
+        new Endpoint(host, 9042),
+        "dc",
+        "r",
+        "5",
+        List.of(token));
+  }
+
+  private static UUID id(int number) {
+    return new UUID(0, number);
+  }
+
+  private void change(MetadataChange change) {
+    ChangeOutcome outcome = metadata.apply(change);
+    assertThat(outcome).as(change.toString()).isInstanceOf(ChangeOutcome.Applied.class);
+    metadata = ((ChangeOutcome.Applied) outcome).metadata();
+  }
+
+  /** Node 10 + n asks for the place of node n, which dies. */
+  private void replace(int number) {
+    down.add(id(number));
+    Newcomer newcomer = new Newcomer(node(10 + number, number * 1_000L), id(number), false);
+    change(new AddNewcomer(newcomer, metadata.members().size()));
+  }
+
+  private Optional<MetadataChange> ofLeader() {
+    return new NextChange(
+            metadata, OwnershipPolicy.DEFAULT, hostId -> down.contains(hostId) ? 600_000 : -1)
+        .find(false, false, number -> false);
+  }
+
+  /** Returns the next step of a node that is up. A fetch needs all its sources. */
+  private Optional<MetadataChange> ofOtherNodes() {
+    for (Transition now : metadata.transitions()) {
+      if (Collections.disjoint(metadata.needed(now), down)) {
+        return Optional.of(
+            now.awaited().isEmpty()
+                ? new FinishStreaming(now.number(), now.receivers().first(), now.absent().size())
+                : new AcknowledgeStep(now.number(), now.step(), now.awaited().first()));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private void runToTheEnd() {
+    for (int i = 0; i < 200; i++) {
+      ofLeader().or(this::ofOtherNodes).ifPresent(this::change);
+    }
+  }
+
+  /** Two of four replicas lose no write, but neither can be replaced without the other. */
+  @Test
+  void aReplacementThatIsHeldUpBeginsAgainTogetherWithTheNextOne() {
+    startSevenNodes(4);
+    replace(1);
+    change(ofLeader().orElseThrow());
+
+    replace(2);
+    runToTheEnd();
+
+    assertThat(metadata.removed()).containsExactly(id(1), id(2));
+  }
+
+  /** The join needs node 1, whose replacement needs the catch-up, which waits for the join. */
+  @Test
+  void aJoinThatIsHeldUpGivesWayToACatchUp() {
+    startSevenNodes(3);
+    down.add(id(4));
+    change(BeginTransition.of(Transition.Kind.LEAVE, node(3, 3_000), false));
+    runToTheEnd();
+    change(new AddNewcomer(new Newcomer(node(8, 1_500), null, false), 6));
+    change(ofLeader().orElseThrow());
+
+    down.remove(id(4));
+    replace(1);
+    runToTheEnd();
+
+    assertThat(metadata.removed()).containsExactly(id(1), id(3));
+    assertThat(metadata.newcomers()).isEmpty();
+    assertThat(metadata.missed().nodes()).isEmpty();
+  }
+}
