@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Copies the next <em>part</em> of some token ranges from another node to this one, as SSTables
- * ({@link FileTransfers}). The source chooses where the part ends. Its chunks are requested one
+ * ({@code FileTransfers}). The source chooses where the part ends. Its chunks are requested one
  * after the other, each while the one before is written, and within the rate limits of both nodes.
  * A fetch that fails or is stopped leaves nothing behind.
  *
