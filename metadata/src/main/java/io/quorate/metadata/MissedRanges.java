@@ -4,7 +4,6 @@ import io.quorate.sstable.row.TokenRange;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -45,17 +44,16 @@ public final class MissedRanges {
   // Requests look up the following.
   private final Map<String, List<Missed>> byKeyspace = new HashMap<>();
   private final SortedSet<UUID> nodes = new TreeSet<>();
-  private final Set<UUID> gaining = new HashSet<>();
+  private final boolean hasGained;
   private final NavigableSet<Long> boundaries = new TreeSet<>();
 
   MissedRanges(List<Missed> all) {
     this.all = List.copyOf(all);
+    this.hasGained = all.stream().anyMatch(Missed::isGained);
     for (Missed missed : all) {
       byKeyspace.computeIfAbsent(missed.keyspace, name -> new ArrayList<>()).add(missed);
       nodes.add(missed.hostId);
-      if (missed.isGained) {
-        gaining.add(missed.hostId);
-      }
+
       boundaries.add(missed.tokens.last());
       if (missed.tokens.first() != Long.MIN_VALUE) {
         boundaries.add(missed.tokens.first() - 1);
@@ -77,11 +75,6 @@ public final class MissedRanges {
     return Collections.unmodifiableSortedSet(nodes);
   }
 
-  /** Returns whether a node lacks the rows of some range. */
-  public boolean lacksRows(UUID hostId) {
-    return gaining.contains(hostId);
-  }
-
   /** Returns the nodes that have lost a token, and have not handed over its rows. */
   public List<UUID> lostBy(String keyspace, long token) {
     return nodesAt(keyspace, token, false);
@@ -91,7 +84,7 @@ public final class MissedRanges {
    * Returns the nodes that have gained a token, and have not fetched its rows. Each request asks.
    */
   public List<UUID> gainedBy(String keyspace, long token) {
-    return gaining.isEmpty() ? List.of() : nodesAt(keyspace, token, true);
+    return hasGained ? nodesAt(keyspace, token, true) : List.of();
   }
 
   /** Returns the nodes that have gained some token in {@code ]after, last]}, which may wrap. */

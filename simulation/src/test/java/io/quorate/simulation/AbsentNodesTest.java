@@ -82,7 +82,8 @@ class AbsentNodesTest {
       }
     },
     /** A node comes back, and owns ranges whose rows it has never seen. */
-    A_NODE_HAS_GAINED_RANGES(new Edit("metadata.MissedRanges", "gaining.add(missed.hostId);", "")) {
+    A_NODE_HAS_GAINED_RANGES(
+        new Edit("coordinator.quorum.RequestQuorum", "!lacking.isEmpty() && ", "false && ")) {
       @Override
       void play(Play play) {
         play.write(0, ConsistencyLevel.ALL);

@@ -2,12 +2,17 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.environment.Answer;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange.BeginTransition;
 import io.quorate.metadata.Transition;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.sstable.StorageEngine;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -36,9 +41,12 @@ class CatchUpTest {
     new Registers(nodes.cluster, new History()).change(leave);
   }
 
+  private boolean isBehind() {
+    return nodes.metadata().missed().nodes().contains(behindId);
+  }
+
   private void awaitEnd() {
-    nodes.await(
-        () -> nodes.metadata().missed().lacksRows(behindId) && !nodes.metadata().isChanging());
+    nodes.await(() -> isBehind() && !nodes.metadata().isChanging());
   }
 
   /** Starts the node, and lets its catch-up hang at the first fetch. */
@@ -58,7 +66,44 @@ class CatchUpTest {
 
     nodes.write(nodes.first, key, 1, ConsistencyLevel.ALL);
 
-    assertThat(nodes.metadata().missed().lacksRows(behindId)).isTrue();
+    assertThat(isBehind()).isTrue();
+  }
+
+  @Test
+  void aNodeThatCatchesUpRestoresItsOtherRowsToADamagedReplica() throws IOException {
+    int key = nodes.key(each -> nodes.holds(behind, each) && !nodes.holds(nodes.first, each));
+    beginWithoutTheNode(decommission());
+    awaitEnd();
+    beginCatchUp();
+    List<SimulatedHost> others =
+        nodes.cluster.hosts().stream()
+            .filter(host -> host != behind && nodes.holds(host, key))
+            .toList();
+    others.getLast().kill();
+    nodes.world.runFor(TimeUnit.SECONDS.toNanos(15));
+    nodes.write(nodes.first, key, 1, ConsistencyLevel.QUORUM);
+
+    StorageEngine damaged = damage(others.getFirst());
+    nodes.restart(others.getLast());
+    nodes.await(() -> damaged.repairState().damagedTokens().isEmpty());
+
+    assertThat(nodes.table.stored(key)).containsEntry(others.getFirst().name(), 1L);
+  }
+
+  /** Damages all SSTables of a node, and lets it find the damage. */
+  private StorageEngine damage(SimulatedHost host) throws IOException {
+    UUID table = nodes.table.table().id();
+    StorageEngine engine = nodes.cluster.node(host).engine();
+    engine.flushAll(Answer.ended(() -> {}));
+    nodes.world.runFor(TimeUnit.SECONDS.toNanos(1));
+    for (Path file : host.disk().files()) {
+      if (file.toString().matches(".*/tables/" + table + "/.*[.]sst")) {
+        host.disk().flipBit(file, 80);
+      }
+    }
+    engine.maintenance().verify(table, Answer.ended(() -> {}));
+    nodes.await(() -> !engine.repairState().damagedTokens().isEmpty());
+    return engine;
   }
 
   /** The other replica that has acknowledged such a write may be down, or die during the fetch. */

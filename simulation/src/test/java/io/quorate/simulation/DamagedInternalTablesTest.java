@@ -56,6 +56,11 @@ class DamagedInternalTablesTest {
 
   /** Damages the first block of each SSTable of a table, and waits until the nodes have healed. */
   private void damageAndHeal(UUID table, List<SimulatedHost> victims) throws IOException {
+    damageAndHeal(table, victims, () -> {});
+  }
+
+  private void damageAndHeal(UUID table, List<SimulatedHost> victims, Runnable meanwhile)
+      throws IOException {
     victims.forEach(host -> cluster.node(host).engine().flushAll(Answer.ended(() -> {})));
     world.runFor(TimeUnit.SECONDS.toNanos(2));
     for (SimulatedHost host : victims) {
@@ -79,6 +84,7 @@ class DamagedInternalTablesTest {
                 TimeUnit.SECONDS.toNanos(5)))
         .as("the damage is found")
         .isTrue();
+    meanwhile.run();
     world.runFor(TimeUnit.SECONDS.toNanos(55));
     assertThat(engines)
         .allSatisfy(engine -> assertThat(engine.repairState().damagedTokens()).isEmpty());
@@ -121,6 +127,23 @@ class DamagedInternalTablesTest {
 
     cluster.hosts().getLast().kill(); // now each majority needs the healed node
     world.runFor(TimeUnit.SECONDS.toNanos(10));
+    for (int register = 0; register < 10; register++) {
+      assertThat(swap(register, 0, 2)).isFalse();
+      assertThat(swap(register, 1, 2)).isTrue();
+    }
+  }
+
+  /** The join needs the registers, so they must not wait for its end. */
+  @Test
+  void registersAreRestoredWhileANodeJoins() throws IOException {
+    for (int register = 0; register < 10; register++) {
+      assertThat(swap(register, 0, 1)).isTrue();
+    }
+    SimulatedHost joining = cluster.addHost();
+
+    damageAndHeal(InternalTable.REGISTERS.id(), List.of(victim), () -> cluster.start(joining));
+
+    assertThat(world.runUntil(() -> cluster.serves(joining), TimeUnit.MINUTES.toNanos(2))).isTrue();
     for (int register = 0; register < 10; register++) {
       assertThat(swap(register, 0, 2)).isFalse();
       assertThat(swap(register, 1, 2)).isTrue();

@@ -5,7 +5,6 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.KeyspaceMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.Replication;
-import io.quorate.metadata.TokenRing;
 import io.quorate.node.metadata.RaftMetadataRing;
 import io.quorate.sstable.table.StorageTask;
 import java.util.ArrayList;
@@ -192,18 +191,14 @@ public final class Rebuild {
       UUID self,
       String datacenter,
       Predicate<UUID> alive) {
-    TokenRing tokens = metadata.ring();
     long first = Long.MIN_VALUE;
     while (true) {
-      long last = tokens.lastTokenOfRange(first);
+      long last = metadata.lastTokenOfRange(first);
+      List<UUID> lacking = metadata.missed().gainedBy(keyspace.name(), first);
       List<NodeInfo> replicas = metadata.replicas(keyspace.name(), first);
       if (replicas.stream().anyMatch(replica -> replica.hostId().equals(self))) {
         for (NodeInfo source :
-            sources(
-                replicas,
-                datacenter,
-                self,
-                alive.and(node -> !metadata.missed().lacksRows(node)))) {
+            sources(replicas, datacenter, self, alive.and(node -> !lacking.contains(node)))) {
           pieces.addAll(Streaming.pieces(metadata, source, keyspace, first, last, false));
         }
       }

@@ -171,11 +171,9 @@ public final class DamagedRegisters implements NodeService {
     /** Plans the fetches, as soon as replicas refuse the requests that this node has forgotten. */
     private void plan() {
       ClusterMetadata metadata = node.ring().metadata();
-      if (metadata.isChanging()) {
-        retry("a change of ownership is in progress. If it does not end, cancel it", this::plan);
-        return;
-      }
-      if (metadata.fence() <= forgottenEpoch && metadata.hasTables()) {
+      // A change of ownership is no reason to wait: it may need these registers. Each decision
+      // during a change has a majority of the old replicas and of the new ones.
+      if (metadata.repairRounds().fence() <= forgottenEpoch && metadata.hasTables()) {
         RepairRound round = metadata.repairRounds().newest();
         if (round.step() == RepairRound.Step.COMPARING && !round.absent().contains(node.hostId())) {
           node.leaveRound(); // the comparison may need reads that this node refuses

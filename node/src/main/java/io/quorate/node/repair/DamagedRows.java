@@ -199,10 +199,11 @@ public final class DamagedRows implements NodeService {
         last = Math.min(last, rounds.held(table.keyspace()).lastTokenOfRange(first));
         List<NodeInfo> sources = new ArrayList<>(metadata.replicas(table.keyspace(), first));
         if (metadata.ownsAll(hostId, table.keyspace(), first, first)) {
+          List<UUID> lacking = metadata.missed().gainedBy(table.keyspace(), first);
           sources.removeIf(source ->
               source.hostId().equals(hostId)
                   || isGivenUp(metadata, source)
-                  || metadata.missed().lacksRows(source.hostId()));
+                  || lacking.contains(source.hostId()));
           List<UUID> hostIds = sources.stream().map(NodeInfo::hostId).toList();
           long seconds = rounds.purgeableBeforeSeconds(table.keyspace(), first, hostIds);
           // If tombstones are purged by age, there is no proof that another replica has old rows.
