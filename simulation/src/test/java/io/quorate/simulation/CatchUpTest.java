@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** If this breaks, the catch-up of a node makes rows unavailable, or drops acknowledged writes. */
 class CatchUpTest {
-  private final RoundsCluster nodes = new RoundsCluster(8, 1, 6);
+  private final RoundsCluster nodes = new RoundsCluster(8, 1, 40);
   private final SimulatedHost behind = nodes.cluster.hosts().getLast();
   private final UUID behindId = nodes.cluster.node(behind).coordinator().localHostId();
 
@@ -104,6 +104,23 @@ class CatchUpTest {
     engine.maintenance().verify(table, Answer.ended(() -> {}));
     nodes.await(() -> !engine.repairState().damagedTokens().isEmpty());
     return engine;
+  }
+
+  /** Each round flushes all memtables of the cluster, and a node can be behind for hours. */
+  @Test
+  void aNodeThatIsBehindCausesNoEarlyRounds() {
+    beginWithoutTheNode(decommission());
+    awaitEnd();
+    beginCatchUp();
+    nodes.runRounds(3);
+    long before = nodes.metadata().repairRounds().compared();
+
+    for (int key = 0; key < 120; key++) {
+      nodes.write(behind, key, 1, ConsistencyLevel.QUORUM);
+      nodes.world.runFor(TimeUnit.SECONDS.toNanos(1));
+    }
+
+    assertThat(nodes.metadata().repairRounds().compared() - before).isBetween(2L, 3L);
   }
 
   /** The other replica that has acknowledged such a write may be down, or die during the fetch. */

@@ -22,6 +22,9 @@ public final class LackingNodes {
   /** The nodes, each with the latest epoch at which a missing write may have been planned. */
   private final Map<UUID, Long> epochs = new ConcurrentHashMap<>();
 
+  /** The same for the nodes that are reported only as a precaution. */
+  private final Map<UUID, Long> suspected = new ConcurrentHashMap<>();
+
   /**
    * Adds a node that may lack a write.
    *
@@ -38,16 +41,24 @@ public final class LackingNodes {
     hostIds.forEach(hostId -> add(hostId, epoch));
   }
 
-  public SortedSet<UUID> all() {
-    return new TreeSet<>(epochs.keySet());
+  /** Adds nodes that are not known to lack writes. They are no reason for an early round. */
+  void suspect(Collection<UUID> hostIds, long epoch) {
+    hostIds.forEach(hostId -> suspected.merge(hostId, epoch, Math::max));
   }
 
+  public SortedSet<UUID> all() {
+    SortedSet<UUID> all = new TreeSet<>(epochs.keySet());
+    all.addAll(suspected.keySet());
+    return all;
+  }
+
+  /** Returns whether one of some nodes needs an early round. */
   boolean hasAny(Predicate<UUID> wanted) {
     return epochs.keySet().stream().anyMatch(wanted);
   }
 
   boolean isEmpty() {
-    return epochs.isEmpty();
+    return epochs.isEmpty() && suspected.isEmpty();
   }
 
   /**
@@ -58,5 +69,6 @@ public final class LackingNodes {
    */
   void reported(long roundBefore) {
     epochs.values().removeIf(epoch -> epoch < roundBefore);
+    suspected.values().removeIf(epoch -> epoch < roundBefore);
   }
 }

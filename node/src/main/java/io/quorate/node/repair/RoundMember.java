@@ -37,7 +37,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The live node with the lowest host id begins a round every hour. It leaves out the nodes that
  * have been down for ten minutes. Any node begins a round earlier in two cases: it was left out of
- * the last round, or it knows of a live node that may lack writes.
+ * the last round, or it knows of a live node that may lack writes. A node that is behind does not,
+ * because it stays out of the rounds until it has caught up.
  *
  * <p>Owned by the metadata ring's shard.
  */
@@ -433,10 +434,10 @@ public final class RoundMember implements NodeService {
     long pause = Math.max(Math.min(SHORT_PAUSE_NANOS, intervalNanos), PAUSE_FACTOR * comparedNanos);
     // Tombstones are purged only after a second round. At the beginning, it follows soon.
     boolean isNeeded =
-        (rounds.newest().absent().contains(node.hostId())
-                && !metadata.missed().nodes().contains(node.hostId()))
+        rounds.newest().absent().contains(node.hostId())
             || (isFirst && rounds.compared() < 2)
             || node.lacking().hasAny(host -> host.equals(node.hostId()) || alive.test(host));
+    isNeeded &= !metadata.missed().nodes().contains(node.hostId());
     return rested >= (isNeeded ? Math.min(pause, intervalNanos) : intervalNanos)
         && (isNeeded || isFirst);
   }

@@ -89,7 +89,7 @@ public record RoundServices(
     }
     // An absent node may have a new address that the metadata do not know yet.
     if (!absent.isEmpty() && !others.isEmpty()) {
-      lacking.addAll(metadata.sharingRowsWith(hostId), metadata.epoch());
+      lacking.suspect(metadata.sharingRowsWith(hostId), metadata.epoch());
     }
   }
 
