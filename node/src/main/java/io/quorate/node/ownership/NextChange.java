@@ -11,11 +11,14 @@ import io.quorate.metadata.Newcomer;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.Transition;
 import io.quorate.metadata.Transition.Kind;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
@@ -78,6 +81,34 @@ public final class NextChange {
           }
           return expectsNewcomers ? Optional.empty() : join(isYoung);
         });
+  }
+
+  /**
+   * Returns a value that stays equal as long as {@link #find} gives the same result for the same
+   * arguments. It is cheap, whereas {@code find} computes the replicas of the whole ring.
+   */
+  List<Object> situation() {
+    long[] limitsMillis = {
+      DEAD_MILLIS,
+      policy.leaveOutMillis(),
+      LONG_PATIENCE * policy.leaveOutMillis(),
+      policy.removeMillis()
+    };
+    Map<UUID, Long> passedLimits = new TreeMap<>();
+    for (NodeInfo member : metadata.members()) {
+      long millis = downMillis.applyAsLong(member.hostId());
+      if (millis >= 0) {
+        passedLimits.put(
+            member.hostId(), Arrays.stream(limitsMillis).filter(limit -> millis >= limit).count());
+      }
+    }
+    return List.of(
+        List.copyOf(metadata.members()),
+        metadata.ownershipEpoch(),
+        metadata.transitions(),
+        metadata.schemaVersion(),
+        policy,
+        passedLimits);
   }
 
   private boolean isDown(UUID hostId) {

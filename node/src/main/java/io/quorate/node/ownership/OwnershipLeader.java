@@ -15,6 +15,7 @@ import io.quorate.node.state.NodeService;
 import io.quorate.raft.RaftNode;
 import io.quorate.raft.RaftRole;
 import io.quorate.raft.RaftStatus;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -68,6 +69,9 @@ public final class OwnershipLeader implements NodeService, Membership.Listener {
 
   /** The end of the last outage, by {@link #watchedMillis}. */
   private long outageEndMillis;
+
+  /** The last situation in which nothing was due. It can last for hours. */
+  private List<Object> idleSituation = List.of();
 
   private boolean isProposing;
 
@@ -150,10 +154,20 @@ public final class OwnershipLeader implements NodeService, Membership.Listener {
             || !metadata.missed().isEmpty()
             || policy.get().removeMillis() > 0;
     if (hasWork && !isProposing && isLeader()) {
-      boolean mayRemove = watchedMillis - outageEndMillis >= policy.get().removeMillis();
-      new NextChange(metadata, policy.get(), this::downMillis)
-          .find(expectsNewcomers(metadata), mayRemove, number -> isRecent(begunNanos.get(number)))
-          .ifPresent(change -> propose(metadata, change));
+      proposeNext(metadata);
+    }
+  }
+
+  private void proposeNext(ClusterMetadata metadata) {
+    NextChange next = new NextChange(metadata, policy.get(), this::downMillis);
+    boolean expectsNewcomers = expectsNewcomers(metadata);
+    boolean mayRemove = watchedMillis - outageEndMillis >= policy.get().removeMillis();
+    List<Long> young =
+        begunNanos.keySet().stream().filter(number -> isRecent(begunNanos.get(number))).toList();
+    List<Object> situation = List.of(next.situation(), expectsNewcomers, mayRemove, young);
+    if (!situation.equals(idleSituation)) {
+      next.find(expectsNewcomers, mayRemove, young::contains)
+          .ifPresentOrElse(change -> propose(metadata, change), () -> idleSituation = situation);
     }
   }
 

@@ -30,7 +30,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** If this breaks, changes of ownership wait for each other until an operator cancels one. */
+/** If this breaks, a change of ownership that is due waits until an operator steps in. */
 class NextChangeTest {
   private final Set<UUID> down = new TreeSet<>();
   private ClusterMetadata metadata = ClusterMetadata.EMPTY;
@@ -135,5 +135,25 @@ class NextChangeTest {
     assertThat(metadata.removed()).containsExactly(id(1), id(3));
     assertThat(metadata.newcomers()).isEmpty();
     assertThat(metadata.missed().nodes()).isEmpty();
+  }
+
+  private List<Object> situation(long downMillis) {
+    return new NextChange(
+            metadata, OwnershipPolicy.DEFAULT, hostId -> hostId.equals(id(1)) ? downMillis : -1)
+        .situation();
+  }
+
+  /** Otherwise the leader of a large cluster would compute all replicas twice a second. */
+  @Test
+  void theSituationChangesOnlyWithTheOwnershipAndAtTheLimits() {
+    startSevenNodes(3);
+    List<Object> before = situation(11_000);
+    change(new MetadataChange.BeginRound(0, 1, 0, new TreeSet<>()));
+
+    assertThat(situation(29_000)).isEqualTo(before);
+    assertThat(List.of(situation(-1), situation(0), before, situation(30_000), situation(300_000)))
+        .doesNotHaveDuplicates();
+    change(new AddNewcomer(new Newcomer(node(8, 1_500), null, false), 7));
+    assertThat(situation(29_000)).isNotEqualTo(before);
   }
 }
