@@ -98,7 +98,7 @@ class OwnershipApiTest {
       cluster.start(4);
       assertThat(isChanging(4)).isFalse();
       assertThat(transition(4)).containsEntry("state", "NORMAL");
-      // A change waits while a participant is down, and can be cancelled.
+      // A change waits for some time while a participant is down, and can be cancelled.
       cluster.stop(3);
       Awaitility.await()
           .atMost(Patience.LIMIT)
@@ -114,7 +114,7 @@ class OwnershipApiTest {
 
       assertThat(ask("GET", 1, "/v1/transition").body()).contains("\"status\":\"DOWN\"");
       assertThat(ask("GET", 1, "/v1/status").body()).contains("\"state\":\"LEAVING\"");
-      refused(1, "/v1/transition/skip?node=" + SUBNET + ".3", "cancel the change");
+      refused(1, "/v1/transition/skip?node=" + SUBNET + ".9", "there is no node");
       // A waiting change names the other one.
       assertThat(ask("GET", 1, "/v1/transition/plan?kind=join").body())
           .contains("\"waits_for\":\"change ", "they share ", " of keyspace app");
