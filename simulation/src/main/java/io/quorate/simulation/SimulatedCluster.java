@@ -95,7 +95,9 @@ public final class SimulatedCluster {
     this.rowSizes = world.seed() % 2 == 0 ? RowSizes.DEFAULT : new RowSizes(48, 24, 64, 1 << 20);
     // With most seeds, even a few rows are streamed as files, in several parts and chunks.
     this.transferSizes =
-        world.seed() % 5 == 0 ? TransferSizes.DEFAULT : new TransferSizes(0, 64 << 10, 2 << 10);
+        world.seed() % 5 == 0
+            ? TransferSizes.DEFAULT
+            : new TransferSizes(0, 64 << 10, 100, 2 << 10);
     this.world = world;
     int voterCount = nodeCount >= 5 ? 5 : Math.min(3, nodeCount);
     for (int i = 1; i <= nodeCount; i++) {

@@ -136,7 +136,7 @@ class StreamedFilesTest {
     Run(long seed) {
       world = new SimulatedWorld(seed);
       cluster = new SimulatedCluster(world, 3);
-      cluster.setTransferSizes(new TransferSizes(0, 6 << 10, 1 << 10));
+      cluster.setTransferSizes(new TransferSizes(0, 6 << 10, 100, 1 << 10));
       cluster.filterMessaging(Tap::new);
       isEncrypted = seed % 3 == 1;
       if (isEncrypted) {

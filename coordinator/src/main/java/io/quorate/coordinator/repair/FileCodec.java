@@ -48,6 +48,16 @@ final class FileCodec {
       }
       return new Wanted(table, ranges);
     }
+
+    /** Reads the answer to this request. */
+    Offer readOffer(ByteBuf in) {
+      Offer offer = new Offer(in.readLong(), in.readLong(), in.readLong());
+      if (!TokenRange.anyContains(ranges, offer.lastToken())) {
+        throw new IllegalArgumentException(
+            "an offer ends at token " + offer.lastToken() + ", which is not wanted");
+      }
+      return offer;
+    }
   }
 
   /** A request for a chunk. */
@@ -73,10 +83,6 @@ final class FileCodec {
 
   static ByteBuf writeOffer(ByteBuf out, Offer offer) {
     return out.writeLong(offer.id()).writeLong(offer.lastToken()).writeLong(offer.bytes());
-  }
-
-  static Offer readOffer(ByteBuf in) {
-    return new Offer(in.readLong(), in.readLong(), in.readLong());
   }
 
   static ByteBuf writeChunk(ByteBuf out, long pauseNanos, Chunk chunk) {

@@ -110,7 +110,7 @@ public final class FileFetch {
             wanted::write,
             epoch,
             node.clock().nanos() + TIMEOUT_NANOS * Math.clamp(failures, 1, 3),
-            FileCodec::readOffer,
+            wanted::readOffer,
             Answer.of(this::offered, this::refused));
   }
 

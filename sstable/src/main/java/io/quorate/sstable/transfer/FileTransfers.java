@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * {@linkplain #offer offers} the first of them, up to a certain size.
  *
  * <p>A part is fetched as rows if it is small, or if the source cannot make files of it: its disk
- * is too full for a flush, or one of the SSTables is set aside.
+ * is too full for a flush, one of the SSTables is set aside, or there are too many of them.
  *
  * <p>Safe for concurrent use. Answers are called on any thread.
  */
@@ -163,7 +163,9 @@ public final class FileTransfers {
       }
     }
     long bytes = bytesIn(sstables, part);
-    if (!isFlushed || sstables.stream().anyMatch(this::isSetAside)) {
+    if (!isFlushed
+        || sstables.size() > sizes.partFiles()
+        || sstables.stream().anyMatch(this::isSetAside)) {
       return new Offer(Offer.ROWS, lastToken, bytes);
     }
     if (outgoing.size() >= MAX_OFFERS) {
@@ -311,7 +313,7 @@ public final class FileTransfers {
     if (table == null) {
       return null;
     }
-    IncomingFiles part = new IncomingFiles(this, files, table, tokens, epoch);
+    IncomingFiles part = new IncomingFiles(this, files, table, tokens, epoch, sizes.partFiles());
     thread.execute(() -> {
       incoming.add(part);
       if (isStopped || files.tables().get(tableId) != table) {

@@ -26,6 +26,7 @@ public final class IncomingFiles {
   private final TableFiles files;
   private final TokenRange tokens;
   private final long epoch;
+  private final int maxFiles;
   private final CRC32C crc = new CRC32C();
   private final List<SSTable> complete = new ArrayList<>();
   private @Nullable NewFile file;
@@ -33,12 +34,18 @@ public final class IncomingFiles {
   private boolean isOver;
 
   IncomingFiles(
-      FileTransfers transfers, TableFiles files, Table table, TokenRange tokens, long epoch) {
+      FileTransfers transfers,
+      TableFiles files,
+      Table table,
+      TokenRange tokens,
+      long epoch,
+      int maxFiles) {
     this.transfers = transfers;
     this.files = files;
     this.table = table;
     this.tokens = tokens;
     this.epoch = epoch;
+    this.maxFiles = maxFiles;
     table.keepTombstones(tokens);
   }
 
@@ -86,6 +93,9 @@ public final class IncomingFiles {
 
   private void append(Chunk chunk, long partBytes) throws IOException {
     if (file == null) {
+      if (complete.size() == maxFiles) {
+        throw new IOException("the part has more than " + maxFiles + " files");
+      }
       requireSpace(Math.max(partBytes, chunk.sizeBytes()));
       number = files.numbers().next();
       file = files.newFile(table, number);

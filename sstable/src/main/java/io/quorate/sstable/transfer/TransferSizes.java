@@ -7,10 +7,11 @@ package io.quorate.sstable.transfer;
  * @param leastBytes less data is fetched as rows. It is not worth a flush and files of its own
  * @param partBytes the most data that is installed at once, unless one token has more. A crash
  *     repeats at most this much of a fetch
+ * @param partFiles the most files in a part. A part with more is fetched as rows
  * @param chunkBytes the most bytes of a file in one message
  */
-public record TransferSizes(long leastBytes, long partBytes, int chunkBytes) {
-  public static final TransferSizes DEFAULT = new TransferSizes(1 << 20, 1 << 30, 1 << 20);
+public record TransferSizes(long leastBytes, long partBytes, int partFiles, int chunkBytes) {
+  public static final TransferSizes DEFAULT = new TransferSizes(1 << 20, 1 << 30, 1_024, 1 << 20);
 
   /**
    * Returns the size from which a part ends with its range. Files that span several ranges overlap

@@ -37,7 +37,7 @@ class FileTransfersTest {
 
   FileTransfersTest() throws IOException {
     receiver.createTable(TABLE, TableSettings.DEFAULT);
-    source.engine.transfers().configure(new TransferSizes(0, 1 << 30, 1 << 10));
+    source.engine.transfers().configure(new TransferSizes(0, 1 << 30, 100, 1 << 10));
     for (int i = 0; i < ROWS; i++) {
       source.put("key" + i, "value " + i);
     }
@@ -113,7 +113,7 @@ class FileTransfersTest {
   void rangesArriveInPartsOfBoundedSizeAndSurviveACrash() throws IOException {
     compact(source);
     source.put("key0", "value 0"); // in a memtable
-    source.engine.transfers().configure(new TransferSizes(0, 2 << 10, 1 << 10));
+    source.engine.transfers().configure(new TransferSizes(0, 2 << 10, 100, 1 << 10));
     List<TokenRange> wanted =
         List.of(new TokenRange(Long.MIN_VALUE, -7), new TokenRange(1L << 62, Long.MAX_VALUE));
     int parts = 0;
@@ -199,6 +199,19 @@ class FileTransfersTest {
 
     assertThat(part.write(last).failure()).hasMessageContaining("within a file");
     assertNothingWasInstalled();
+  }
+
+  @Test
+  void aPartHasALimitedNumberOfFiles() {
+    receiver.engine.transfers().configure(new TransferSizes(0, 1 << 30, 1, 1 << 10));
+    Part part = new Part(ALL);
+    source.engine.transfers().configure(new TransferSizes(0, 1 << 30, 1, 1 << 10));
+
+    part.copyUntil(Chunk::endsFile).value();
+
+    assertThat(part.write(part.read().value()).failure()).hasMessageContaining("more than 1 files");
+    assertNothingWasInstalled();
+    assertThat(offer(ALL).value().hasFiles()).as("such a part is fetched as rows").isFalse();
   }
 
   @Test
