@@ -10,7 +10,10 @@ import io.quorate.sstable.table.PurgeRule;
 import io.quorate.sstable.table.Table;
 import io.quorate.sstable.table.TableFiles;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,6 +28,9 @@ import java.util.function.Consumer;
 public final class RepairState {
   /** The file that exists from a restore until the cluster knows of it. */
   static final String RESTORED = "RESTORED";
+
+  /** The file with the time at which this node last fetched rows for new ranges, as text. */
+  static final String FETCHED = "FETCHED";
 
   private final FileSystem disk;
   private final Path directory;
@@ -62,6 +68,17 @@ public final class RepairState {
       }
     }
     return damaged;
+  }
+
+  /**
+   * Records why the damaged rows of a table cannot be restored now. Each refusal then has the
+   * reason, so a node that waits for these rows can show it.
+   */
+  public void explainDamage(UUID tableId, String trouble) {
+    Table table = files.tables().get(tableId);
+    if (table != null) {
+      table.explainDamage(trouble);
+    }
   }
 
   /**
@@ -119,6 +136,19 @@ public final class RepairState {
     files.execute(() -> {
       try {
         files.arrivals().acknowledge();
+        answer.succeeded(Done.DONE);
+      } catch (IOException e) {
+        answer.failed(e);
+      }
+    });
+  }
+
+  /** Records that this node has fetched rows. A {@link Restore} to an earlier time is refused. */
+  public void recordFetch(long wallMicros, Answer<Done, IOException> answer) {
+    String time = Instant.EPOCH.plus(wallMicros, ChronoUnit.MICROS).toString();
+    files.execute(() -> {
+      try {
+        disk.replace(directory.resolve(FETCHED), time.getBytes(StandardCharsets.UTF_8));
         answer.succeeded(Done.DONE);
       } catch (IOException e) {
         answer.failed(e);

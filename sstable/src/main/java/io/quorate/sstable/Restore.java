@@ -1,13 +1,18 @@
 package io.quorate.sstable;
 
 import io.quorate.environment.Environment;
+import io.quorate.environment.FileSystem;
 import io.quorate.sstable.commitlog.Timelines;
 import io.quorate.sstable.row.Partitioner;
 import io.quorate.sstable.table.StorageEvents;
 import io.quorate.sstable.table.TableFiles;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.UUID;
 
@@ -43,7 +48,8 @@ public record Restore(
    * @param directory directory of the storage engine
    * @param archive directory with segments, see {@link EngineOptions#archiveDirectory}
    * @param toMicros microseconds since the epoch; writes with this timestamp are included
-   * @throws IOException when the directory is in use or a disk fails; the restore can be repeated
+   * @throws IOException when the directory is in use, a disk fails, or the node has fetched rows
+   *     after that time; the restore can be repeated
    */
   @SuppressWarnings("try") // the lock is only held
   public static Restore to(
@@ -60,10 +66,34 @@ public record Restore(
     }
     EngineOptions archived = options.withArchiveDirectory(archive);
     try (Closeable lock = environment.files().lock(directory.resolve("lock"))) {
+      requireNoLaterFetch(environment.files(), directory.resolve(RepairState.FETCHED), toMicros);
       TableFiles tables =
           new TableFiles(environment, directory, partitioner, options.tableLimits(), events);
       environment.files().replace(directory.resolve(RepairState.RESTORED), new byte[0]);
       return new Recovery(environment, directory, archived, events, tables).restore(toMicros);
+    }
+  }
+
+  /** The earlier versions of fetched rows are only on their old owners, which do not keep them. */
+  private static void requireNoLaterFetch(FileSystem files, Path file, long toMicros)
+      throws IOException {
+    if (!files.exists(file)) {
+      return;
+    }
+    String remedy = "To restore even if rows are missing, delete " + file;
+    Instant fetched;
+    try {
+      fetched = Instant.parse(new String(files.readAll(file), StandardCharsets.UTF_8));
+    } catch (DateTimeParseException e) {
+      throw new IOException(
+          "the time at which this node last fetched rows is damaged. " + remedy, e);
+    }
+    if (fetched.isAfter(Instant.EPOCH.plus(toMicros, ChronoUnit.MICROS))) {
+      throw new IOException(
+          "this node has fetched rows for a change of ownership or a rebuild at "
+              + fetched
+              + ", and would lack them at an earlier time. Choose a later time on all nodes, or restore a backup. "
+              + remedy);
     }
   }
 }

@@ -61,6 +61,7 @@ import java.util.function.Consumer;
  * directory/commitlog/                segments, see docs/commit-log-format.md
  * directory/TRUNCATIONS               see {@link Truncations}
  * directory/ARRIVALS                  see {@link Arrivals}
+ * directory/FETCHED                   the time of the last fetch; no restore goes back further
  * directory/RESTORED                  exists until the cluster knows of a restore
  * directory/tables/&lt;id&gt;/MANIFEST      settings and SSTables of a table, see {@link TableManifest}
  * directory/tables/&lt;id&gt;/&lt;n&gt;.sst       see docs/sstable-format.md

@@ -80,6 +80,26 @@ class RestoreTest {
   }
 
   @Test
+  void aRestoreToATimeBeforeAFetchIsRefused() throws IOException {
+    EngineFixture fixture = new EngineFixture(ARCHIVED, 2);
+    fixture.createTable(TABLE, TableSettings.DEFAULT);
+    Map<String, String> model = new HashMap<>();
+    fixture.snapshot("nightly");
+    write(fixture, 10, model);
+    long fetchMicros = fixture.timestamp();
+    fixture.succeed(done -> fixture.engine.repairState().recordFetch(fetchMicros, done));
+    fixture.host.crash();
+    putBack(fixture, "nightly");
+
+    assertThatThrownBy(() -> restore(fixture, fetchMicros - 1))
+        .hasMessageContainingAll("change of ownership", "restore a backup");
+
+    fixture.host.crash();
+    restore(fixture, fetchMicros);
+    check(fixture, model);
+  }
+
+  @Test
   void aRestoreReproducesAnyTimeAfterTheSnapshot() throws IOException {
     EngineFixture fixture = new EngineFixture(ARCHIVED, 2);
     fixture.createTable(TABLE, TableSettings.DEFAULT);

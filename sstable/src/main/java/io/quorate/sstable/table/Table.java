@@ -48,6 +48,9 @@ public final class Table {
    */
   private volatile int generation;
 
+  /** The reason why the damaged rows were not restored yet; null if none is known. */
+  private volatile @Nullable String refillTrouble;
+
   /** The counters of each shard. */
   private final List<TableCounters> counters = new CopyOnWriteArrayList<>();
 
@@ -176,8 +179,17 @@ public final class Table {
 
   /** The failure of a read that needs a quarantined SSTable. */
   public ReadFailure refusal(TableManifest.Listed aside) {
+    String trouble = refillTrouble;
     return new ReadFailure(
-        ReadFailure.Reason.DAMAGED, pathOf(aside.number()) + " is damaged and was put aside");
+        ReadFailure.Reason.DAMAGED,
+        pathOf(aside.number())
+            + " is damaged and was put aside"
+            + (trouble == null ? "" : ". Its refill cannot go on: " + trouble));
+  }
+
+  /** Adds a reason to each {@link #refusal}, until the damaged rows have been restored. */
+  public void explainDamage(String trouble) {
+    refillTrouble = trouble;
   }
 
   /**
@@ -303,6 +315,7 @@ public final class Table {
     editing.lock();
     try {
       publish(version.without(numbers));
+      refillTrouble = null;
     } finally {
       editing.unlock();
     }
