@@ -3,15 +3,14 @@ package io.quorate.simulation;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.environment.Answer;
 import io.quorate.environment.FileSystem.Operation;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.Replication;
 import io.quorate.metadata.Transition;
+import io.quorate.node.ownership.Streaming;
 import io.quorate.protocol.ConsistencyLevel;
-import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.maintenance.CompactionOptions;
 import io.quorate.sstable.maintenance.Maintenance;
@@ -38,10 +37,9 @@ class GainedRangesTest {
   }
 
   private void alter(int factor) {
-    new Registers(nodes.cluster, new History())
-        .change(
-            new MetadataChange.AlterKeyspace(
-                "ks", new Replication.Simple(factor), true, SyncMode.DEFAULT));
+    nodes.change(
+        new MetadataChange.AlterKeyspace(
+            "ks", new Replication.Simple(factor), true, SyncMode.DEFAULT));
     nodes.world.runFor(SECONDS.toNanos(1));
   }
 
@@ -101,6 +99,7 @@ class GainedRangesTest {
     alter(3);
     assertThat(read(key, ConsistencyLevel.ALL)).as("the read fails").isEqualTo(-1);
     assertThat(read(key, ConsistencyLevel.QUORUM)).isZero();
+    assertThat(nodes.trouble(last)).contains("outdated rows", "bytes are needed");
     maintenance.configure(CompactionOptions.DEFAULT);
     awaitEnd();
 
@@ -122,18 +121,29 @@ class GainedRangesTest {
     assertThat(read(key, ConsistencyLevel.QUORUM)).isOne();
   }
 
-  /** The node neither knows that its fetch has ended, nor has it recorded any progress. */
+  private Path streamingLog(SimulatedHost host) {
+    return host.disk().files().stream()
+        .filter(file -> file.toString().matches(".*/streaming-[0-9]+"))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private void cutOff(SimulatedHost host) {
+    nodes.cluster.hosts().forEach(other -> nodes.world.links().cut(host.name(), other.name()));
+  }
+
+  /** The node does not know that its fetch has ended. Its log is gone, as after the change. */
   @Test
-  void aRestartJustAfterTheFetchRemovesNoRows() {
+  void aRestartJustAfterTheFetchRemovesNoRows() throws IOException {
     writeOldRows();
     nodes.fetches.stall(SECONDS.toNanos(20));
     SimulatedHost joining = nodes.cluster.addHost();
-    joining.disk().fail(Operation.WRITE, "streaming-");
     nodes.cluster.start(joining);
     nodes.await(() -> nodes.metadata().isChanging());
     nodes.await(() -> nodes.metadata().transitions().getFirst().receivers().isEmpty());
     joining.kill();
-    nodes.cluster.hosts().forEach(other -> nodes.world.links().cut(joining.name(), other.name()));
+    joining.disk().delete(streamingLog(joining));
+    cutOff(joining);
     nodes.fetches.stall(Long.MAX_VALUE / 2);
 
     nodes.cluster.start(joining);
@@ -145,6 +155,32 @@ class GainedRangesTest {
     assertEachReplicaHasItsRows(3);
   }
 
+  /** The report from before the crash commits after the restart, and the log names no piece. */
+  @Test
+  void aLateReportOfTheFetchFindsAllRows() throws IOException {
+    writeOldRows();
+    nodes.fetches.stall(SECONDS.toNanos(20));
+    alter(4);
+    long change = nodes.metadata().transitions().getFirst().number();
+    nodes.await(() -> nodes.progress(last).anyMatch(it -> it.donePieces() == it.pieces()));
+    cutOff(last);
+    nodes.world.runFor(SECONDS.toNanos(1));
+    last.kill();
+    last.disk().flipBit(streamingLog(last), 8);
+    nodes.world.links().heal();
+    nodes.fetches.stall(Long.MAX_VALUE / 2);
+    nodes.restart(last);
+    nodes.world.runFor(SECONDS.toNanos(10));
+    assertThat(nodes.progress(last).map(Streaming.Progress::donePieces)).containsExactly(0);
+
+    nodes.change(new MetadataChange.FinishStreaming(change, hostId(last), 0));
+    nodes.await(() -> !isReceiver(hostId(last)));
+
+    for (int key = 0; key < ROWS; key++) {
+      assertThat(nodes.table.stored(key)).as("row %d", key).containsEntry(last.name(), 1L);
+    }
+  }
+
   @Test
   void fetchedRowsThatAreDamagedDuringTheChangeAreFetchedAgain() throws IOException {
     writeOldRows();
@@ -153,15 +189,8 @@ class GainedRangesTest {
     alter(4);
     nodes.await(() -> !isReceiver(hostId(last)));
 
-    for (Path file : last.disk().files()) {
-      if (file.toString().matches(".*/tables/" + table + "/.*[.]sst")) {
-        last.disk().flipBit(file, 8 * 20);
-      }
-    }
-    StorageEngine engine = nodes.cluster.node(last).engine();
-    engine.maintenance().verify(table, Answer.ended(() -> {}));
-    nodes.await(() -> !engine.repairState().damagedTokens().isEmpty());
-    nodes.await(() -> engine.repairState().damagedTokens().isEmpty());
+    nodes.damage(last, table);
+    nodes.await(() -> !nodes.isDamaged(last));
     assertThat(nodes.metadata().isChanging()).isTrue();
     slow.disk().heal();
     awaitEnd();

@@ -9,20 +9,25 @@ import io.quorate.metadata.KeyspaceMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.Replication;
 import io.quorate.metadata.TableOptions;
+import io.quorate.node.ownership.Streaming;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.StorageEngine;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** A cluster with frequent repair rounds and no hints, for tests that tell one story. */
 final class RoundsCluster {
@@ -127,5 +132,37 @@ final class RoundsCluster {
   void restart(SimulatedHost host) {
     cluster.start(host);
     await(() -> cluster.serves(host));
+  }
+
+  void change(MetadataChange change) {
+    new Registers(cluster, new History()).change(change);
+  }
+
+  /** Returns the progress of a node in each change of ownership for which it fetches rows. */
+  Stream<Streaming.Progress> progress(SimulatedHost host) {
+    return cluster.node(host).parts().transitions().progress().values().stream();
+  }
+
+  /** Returns the reasons why a node cannot fetch, as {@code nodetool cluster status} shows them. */
+  String trouble(SimulatedHost host) {
+    return progress(host)
+        .map(Streaming.Progress::trouble)
+        .filter(Objects::nonNull)
+        .collect(Collectors.joining());
+  }
+
+  /** Damages each SSTable of a table, and returns when the node has noticed it. */
+  void damage(SimulatedHost host, UUID tableId) throws IOException {
+    for (Path file : host.disk().files()) {
+      if (file.toString().matches(".*/tables/" + tableId + "/.*[.]sst")) {
+        host.disk().flipBit(file, 8 * 20);
+      }
+    }
+    cluster.node(host).engine().maintenance().verify(tableId, Answer.ended(() -> {}));
+    await(() -> isDamaged(host));
+  }
+
+  boolean isDamaged(SimulatedHost host) {
+    return !cluster.node(host).engine().repairState().damagedTokens().isEmpty();
   }
 }

@@ -20,6 +20,7 @@ import io.quorate.sstable.row.TokenRange;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
@@ -41,7 +42,12 @@ import org.slf4j.LoggerFactory;
  * Newer data needs no care, because the other replicas still have its tombstones. It must stay,
  * too: this node may have acknowledged it while it was left out of a change.
  *
- * <p>Owned by the metadata ring's shard. {@link #outdatedIn} is safe for concurrent use.
+ * <p>Nothing is removed once the fetch has begun, because fetched rows look like outdated ones. A
+ * report of the complete fetch may commit at any time, even after a restart of this node. The
+ * {@link StreamingLog} of the change exists from the end of the removal on.
+ *
+ * <p>Owned by the metadata ring's shard. {@link #outdatedIn} and {@link #troubles} are safe for
+ * concurrent use.
  */
 public final class OutdatedRows implements ReadGuard {
   private static final Logger log = LoggerFactory.getLogger(OutdatedRows.class);
@@ -60,6 +66,8 @@ public final class OutdatedRows implements ReadGuard {
 
   /** The transitions for which the rows were removed since the start of this node. */
   private final Set<Long> removedFor = ConcurrentHashMap.newKeySet();
+
+  private final Map<Long, String> troubles = new ConcurrentHashMap<>();
 
   public OutdatedRows(
       Environment environment,
@@ -118,23 +126,29 @@ public final class OutdatedRows implements ReadGuard {
     return removedFor.contains(transition.number());
   }
 
+  /** Returns the reason of the last failure of each removal in progress, by transition. */
+  Map<Long, String> troubles() {
+    return Map.copyOf(troubles);
+  }
+
   /**
    * Removes the outdated rows of a transition. Tries again until that succeeds, or until this node
    * has nothing to fetch for the transition any more.
    *
-   * @param untouched the tokens of which nothing was fetched so far
+   * @param fetchLog the log of the transition
    * @param ended runs on the shard, in both cases
    */
-  void remove(Transition transition, List<Streaming.Piece> untouched, Runnable ended) {
+  void remove(
+      Transition transition, List<Streaming.Piece> pieces, StreamingLog fetchLog, Runnable ended) {
     ClusterMetadata now = ring.metadata();
     removedFor.removeIf(number -> now.transition(number) == null);
     NavigableMap<UUID, List<TokenRange>> tokens = new TreeMap<>();
-    for (Streaming.Piece piece : untouched) {
+    for (Streaming.Piece piece : fetchLog.exists() ? List.<Streaming.Piece>of() : pieces) {
       if (!piece.ofRegisters() && !now.hasRows(hostId, piece.keyspace(), piece.firstToken())) {
         tokens.computeIfAbsent(piece.table(), id -> new ArrayList<>()).add(piece.tokens());
       }
     }
-    Removal removal = new Removal(transition.number(), tokens, ended);
+    Removal removal = new Removal(transition.number(), tokens, fetchLog, ended);
     engine
         .maintenance()
         .cancelCleanups(
@@ -145,17 +159,23 @@ public final class OutdatedRows implements ReadGuard {
   private final class Removal {
     private final long transition;
     private final NavigableMap<UUID, List<TokenRange>> left;
+    private final StreamingLog fetchLog;
     private final Runnable ended;
 
-    Removal(long transition, NavigableMap<UUID, List<TokenRange>> left, Runnable ended) {
+    Removal(
+        long transition,
+        NavigableMap<UUID, List<TokenRange>> left,
+        StreamingLog fetchLog,
+        Runnable ended) {
       this.transition = transition;
       this.left = left;
+      this.fetchLog = fetchLog;
       this.ended = ended;
     }
 
     /**
-     * After a restart, this node may not know that it has reported the end of its fetch. It would
-     * remove the fetched rows that its {@link StreamingLog} lacks, and never fetch them again.
+     * After a restart, this node may not know that the change has ended. Its log is deleted then,
+     * so it would remove the fetched rows.
      */
     void catchUp() {
       ring.catchUp(
@@ -179,7 +199,16 @@ public final class OutdatedRows implements ReadGuard {
         }
         left.pollFirstEntry();
       }
+      fetchLog.create(answer(this::complete, this::removeNext));
+    }
+
+    private void complete() {
       removedFor.add(transition);
+      end();
+    }
+
+    private void end() {
+      troubles.remove(transition);
       ended.run();
     }
 
@@ -203,7 +232,9 @@ public final class OutdatedRows implements ReadGuard {
     }
 
     private void retry(String why, Runnable step) {
-      log.warn("cannot yet remove the outdated rows of the ranges that this node gains: {}", why);
+      String trouble = "cannot yet remove the outdated rows of the gained ranges: " + why;
+      log.warn(trouble);
+      troubles.put(transition, trouble);
       shard.schedule(backoff.nextNanos(), () -> proceed(step));
     }
 
@@ -213,7 +244,7 @@ public final class OutdatedRows implements ReadGuard {
       if (now != null && now.receivers().contains(hostId)) {
         step.run();
       } else {
-        ended.run();
+        end();
       }
     }
   }

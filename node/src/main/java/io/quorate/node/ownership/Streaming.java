@@ -2,7 +2,9 @@ package io.quorate.node.ownership;
 
 import io.quorate.coordinator.repair.FileFetch;
 import io.quorate.coordinator.repair.RangeFetch;
+import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
+import io.quorate.environment.Done;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
@@ -14,6 +16,7 @@ import io.quorate.metadata.Transition;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.table.StorageTask;
+import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -151,8 +154,12 @@ public final class Streaming {
      */
     void flush(UUID table, Runnable flushed);
 
-    /** Flushes all tables. When that has succeeded, runs {@code then} on the shard. */
-    void flushAll(Runnable then);
+    /**
+     * Flushes all tables, and records the time for restores to a point in time.
+     *
+     * @param answer called on the shard
+     */
+    void finish(Answer<Done, IOException> answer);
   }
 
   private final Shard shard;
@@ -220,21 +227,10 @@ public final class Streaming {
    * Returns a piece without the tokens at its start that were fetched before; nothing if all were.
    */
   private Stream<Piece> remainder(Piece piece) {
-    return without(piece, doneLog.tokens(piece.content(), piece.source().hostId()::equals))
+    List<TokenRange> fetched = doneLog.tokens(piece.content(), piece.source().hostId());
+    return TokenRange.intersection(List.of(piece.tokens()), TokenRange.complement(fetched)).stream()
         .limit(1)
-        .map(first -> piece.within(first.firstToken(), piece.lastToken()));
-  }
-
-  /** Returns the parts of some pieces of which nothing was fetched so far, from any source. */
-  static List<Piece> untouched(List<Piece> pieces, StreamingLog doneLog) {
-    return pieces.stream()
-        .flatMap(piece -> without(piece, doneLog.tokens(piece.content(), source -> true)))
-        .toList();
-  }
-
-  private static Stream<Piece> without(Piece piece, List<TokenRange> tokens) {
-    return TokenRange.intersection(List.of(piece.tokens()), TokenRange.complement(tokens)).stream()
-        .map(range -> piece.within(range.first(), range.last()));
+        .map(first -> piece.within(first.first(), piece.lastToken()));
   }
 
   private Fetching newFetching(boolean takesFiles) {
@@ -341,6 +337,10 @@ public final class Streaming {
     private @Nullable RangePosition reached;
 
     private int failures;
+
+    /** The reason of the last failure; null if rows were stored since. */
+    private @Nullable String trouble;
+
     private Runnable stop = () -> {};
 
     Fetching(boolean takesFiles) {
@@ -354,6 +354,7 @@ public final class Streaming {
       }
       if (left.isEmpty()) {
         running.remove(this);
+        publish(0);
       } else if (lastRowToken == null || lastRowToken < left.getFirst().firstToken()) {
         stop = fetches.files(List.copyOf(left), failures, this);
       } else {
@@ -392,13 +393,15 @@ public final class Streaming {
       }
       reached = null;
       failures = 0;
+      trouble = null;
+      publish(0);
       resume();
     }
 
     @Override
     public void received(long bytes) {
       task.advance(bytes);
-      progress = new Progress(donePieces, pieces, progress.bytes() + bytes, null);
+      publish(bytes);
     }
 
     @Override
@@ -415,6 +418,7 @@ public final class Streaming {
     @Override
     public void reached(RangePosition position, long bytes) {
       reached = position;
+      trouble = null;
       received(bytes);
     }
 
@@ -427,7 +431,8 @@ public final class Streaming {
     public void failed(String why) {
       failures++;
       log.warn("fetching rows of table {} failed; retrying: {}", left.getFirst().table(), why);
-      progress = new Progress(donePieces, pieces, progress.bytes(), why);
+      trouble = why;
+      publish(0);
       long longerNanos = Math.min(failures * PAUSE_STEP_NANOS, MAX_LONGER_PAUSE_NANOS);
       shard.schedule(backoff.nextNanos() + longerNanos, this::resume);
     }
@@ -436,7 +441,17 @@ public final class Streaming {
   private void countDone(Piece piece) {
     openRegisters -= piece.ofRegisters() ? 1 : 0;
     donePieces++;
-    progress = new Progress(donePieces, pieces, progress.bytes(), null);
+    publish(0);
+  }
+
+  private void publish(long moreBytes) {
+    String trouble =
+        running.stream()
+            .map(each -> each.trouble)
+            .filter(Objects::nonNull)
+            .findFirst()
+            .orElse(null);
+    progress = new Progress(donePieces, pieces, progress.bytes() + moreBytes, trouble);
   }
 
   /** Records a piece that was fetched as rows, when they are durable. Registers always are. */
@@ -471,12 +486,28 @@ public final class Streaming {
 
   private void end() {
     log.info("fetched all {} pieces, {} bytes", pieces, progress.bytes());
-    tables.flushAll(() -> {
-      if (!stopped) {
-        stopped = true;
-        task.end(StorageTask.State.DONE, pieces + " pieces");
-        finished.run();
-      }
-    });
+    finish();
+  }
+
+  private void finish() {
+    if (!stopped) {
+      tables.finish(Answer.of(done -> report(), this::finishLater));
+    }
+  }
+
+  private void finishLater(IOException failure) {
+    String why = "cannot flush the fetched rows: " + failure.getMessage();
+    log.warn("{}; retrying", why);
+    progress = new Progress(donePieces, pieces, progress.bytes(), why);
+    shard.schedule(backoff.nextNanos(), this::finish);
+  }
+
+  private void report() {
+    if (!stopped) {
+      stopped = true;
+      publish(0);
+      task.end(StorageTask.State.DONE, pieces + " pieces");
+      finished.run();
+    }
   }
 }

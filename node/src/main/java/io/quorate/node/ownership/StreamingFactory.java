@@ -3,7 +3,7 @@ package io.quorate.node.ownership;
 import io.quorate.coordinator.repair.FileFetch;
 import io.quorate.coordinator.repair.RangeFetch;
 import io.quorate.environment.Answer;
-import io.quorate.environment.Backoff;
+import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
@@ -12,6 +12,7 @@ import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.table.StorageTask;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
@@ -94,7 +95,6 @@ public record StreamingFactory(
   }
 
   private final class NodeTables implements Streaming.Tables {
-    private final Backoff backoff = Backoff.afterFailure(environment.random());
 
     @Override
     public boolean takeFiles() {
@@ -126,14 +126,12 @@ public record StreamingFactory(
     }
 
     @Override
-    public void flushAll(Runnable then) {
+    public void finish(Answer<Done, IOException> answer) {
+      Answer<Done, IOException> onShard = answer.on(shard);
       engine.flushAll(
           Answer.of(
-              done -> shard.execute(then),
-              failure -> {
-                log.warn("cannot flush the fetched rows; retrying: {}", failure.getMessage());
-                shard.execute(() -> shard.schedule(backoff.nextNanos(), () -> flushAll(then)));
-              }));
+              done -> engine.repairState().recordFetch(environment.clock().wallMicros(), onShard),
+              onShard::failed));
     }
   }
 

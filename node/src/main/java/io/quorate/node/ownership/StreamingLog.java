@@ -1,5 +1,7 @@
 package io.quorate.node.ownership;
 
+import io.quorate.environment.Answer;
+import io.quorate.environment.Done;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.FileSystem.StoredFile;
 import io.quorate.sstable.row.TokenRange;
@@ -12,9 +14,9 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.Executor;
-import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,6 +26,9 @@ import org.slf4j.LoggerFactory;
  * The pieces that have been fetched for a transition, in {@code data/streaming-NUMBER}. Pieces are
  * appended. A line that is damaged, or belongs to another transition, is ignored, since fetching a
  * piece twice has no effect. So are all later lines, because rows must be fetched after registers.
+ *
+ * <p>The file is created before the first fetch. So a node without the file has fetched nothing,
+ * while a node with the file may have more than the lines say.
  *
  * <pre>
  * File := Line*
@@ -167,10 +172,35 @@ final class StreamingLog {
     return Long.toHexString(crc.getValue()) + " " + body;
   }
 
-  /** Returns the tokens that had been fetched from some sources when the file was opened. */
-  List<TokenRange> tokens(String content, Predicate<UUID> sources) {
+  boolean exists() {
+    return files.exists(file);
+  }
+
+  /**
+   * Creates the file durably, unless it exists.
+   *
+   * @param answer called on the background thread
+   */
+  void create(Answer<Done, IOException> answer) {
+    background.execute(() -> {
+      try {
+        if (!exists()) {
+          files.replace(file, new byte[0]);
+        }
+        // An earlier attempt may have failed after the rename.
+        files.syncDirectory(Objects.requireNonNull(file.getParent()));
+      } catch (IOException e) {
+        answer.failed(e);
+        return;
+      }
+      answer.succeeded(Done.DONE);
+    });
+  }
+
+  /** Returns the tokens that had been fetched from a source when the file was opened. */
+  List<TokenRange> tokens(String content, UUID source) {
     return done.getOrDefault(content, List.of()).stream()
-        .filter(entry -> sources.test(entry.source()))
+        .filter(entry -> entry.source().equals(source))
         .map(Entry::tokens)
         .toList();
   }

@@ -92,6 +92,10 @@ public final class Transitions implements NodeService {
   /** Returns the progress of fetching by transition. Safe for concurrent use. */
   public Map<Long, Streaming.Progress> progress() {
     Map<Long, Streaming.Progress> progress = new TreeMap<>();
+    outdatedRows
+        .troubles()
+        .forEach(
+            (transition, why) -> progress.put(transition, new Streaming.Progress(0, 0, 0, why)));
     streaming.forEach((transition, fetching) -> progress.put(transition, fetching.progress()));
     return progress;
   }
@@ -127,9 +131,8 @@ public final class Transitions implements NodeService {
       long number = transition.number();
       outdatedRows.remove(
           transition,
-          Streaming.untouched(
-              Streaming.pieces(metadata, transition, hostId),
-              streamings.openLog(StreamingLog.name(number), number)),
+          Streaming.pieces(metadata, transition, hostId),
+          streamings.openLog(StreamingLog.name(number), number),
           () -> {
             isRemovingRows = false;
             look();

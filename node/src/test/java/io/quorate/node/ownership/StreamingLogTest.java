@@ -32,7 +32,7 @@ class StreamingLogTest {
   }
 
   private static List<Long> done(StreamingLog log) {
-    return log.tokens("a table", source -> true).stream().map(TokenRange::first).toList();
+    return log.tokens("a table", new UUID(0, 9)).stream().map(TokenRange::first).toList();
   }
 
   @Test

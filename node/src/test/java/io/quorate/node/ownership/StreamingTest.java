@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.repair.FileFetch;
 import io.quorate.coordinator.repair.RangeFetch;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Done;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.simulated.SimulatedWorld;
@@ -40,6 +42,7 @@ class StreamingTest {
     private final List<UUID> flushed = new ArrayList<>();
 
     private boolean takeFiles;
+    private boolean isFull;
 
     @Override
     public boolean takeFiles() {
@@ -63,8 +66,12 @@ class StreamingTest {
     }
 
     @Override
-    public void flushAll(Runnable then) {
-      then.run();
+    public void finish(Answer<Done, IOException> answer) {
+      if (isFull) {
+        answer.failed(new IOException("No space left on device"));
+      } else {
+        answer.succeeded(Done.DONE);
+      }
     }
   }
 
@@ -76,8 +83,7 @@ class StreamingTest {
   private final Map<Piece, RangeFetch.Listener> running = new LinkedHashMap<>();
 
   private List<Piece> ofFiles = List.of();
-  private FileFetch.Listener fileListener;
-  private int fileFetches;
+  private final List<FileFetch.Listener> fileListeners = new ArrayList<>();
   private final List<String> ended = new ArrayList<>();
 
   private static Piece piece(int table, boolean ofRegisters) {
@@ -96,8 +102,7 @@ class StreamingTest {
     @Override
     public Runnable files(List<Piece> pieces, int failures, FileFetch.Listener listener) {
       ofFiles = pieces;
-      fileListener = listener;
-      fileFetches++;
+      fileListeners.add(listener);
       return () -> {};
     }
   }
@@ -106,7 +111,8 @@ class StreamingTest {
   private List<Piece> recorded(Piece... pieces) {
     StreamingLog log = log();
     return Stream.of(pieces)
-        .filter(piece -> log.tokens(piece.content(), source -> true).contains(piece.tokens()))
+        .filter(
+            piece -> log.tokens(piece.content(), piece.source().hostId()).contains(piece.tokens()))
         .toList();
   }
 
@@ -171,14 +177,12 @@ class StreamingTest {
     Piece high = low.within(200, 300);
     start(high, low);
     assertThat(ofFiles).containsExactly(low, high);
-    fileListener.installed(250);
+    fileListeners.getLast().installed(250);
 
     // Other pieces than before, as after a change of the sources.
     Piece longer = low.within(200, 400);
     assertThat(start(low, longer).progress().donePieces()).isEqualTo(1);
     assertThat(ofFiles).containsExactly(low.within(251, 400));
-    assertThat(Streaming.untouched(List.of(low, longer), log()))
-        .containsExactly(low.within(251, 400));
   }
 
   @Test
@@ -186,10 +190,10 @@ class StreamingTest {
     tables.takeFiles = true;
     Piece piece = piece(1, false);
     start(piece);
-    fileListener.needsRows(40);
+    fileListeners.getLast().needsRows(40);
     complete(piece.within(0, 40));
     assertThat(ofFiles).containsExactly(piece.within(41, 100));
-    fileListener.installed(100);
+    fileListeners.getLast().installed(100);
     assertThat(ended).containsExactly("all");
   }
 
@@ -201,12 +205,41 @@ class StreamingTest {
     long endNanos = world.nowNanos() + TimeUnit.MINUTES.toNanos(10);
 
     while (world.nowNanos() < endNanos) {
-      int before = fileFetches;
-      fileListener.failed("No space left on device");
-      assertThat(world.runUntil(() -> fileFetches > before, TimeUnit.SECONDS.toNanos(11))).isTrue();
+      int before = fileListeners.size();
+      fileListeners.getLast().failed("No space left on device");
+      assertThat(world.runUntil(() -> fileListeners.size() > before, TimeUnit.SECONDS.toNanos(11)))
+          .isTrue();
     }
 
-    assertThat(fileFetches).isLessThan(120);
+    assertThat(fileListeners).hasSizeLessThan(120);
+  }
+
+  @Test
+  void aFailureIsShownUntilItsOwnFetchMakesProgress() throws IOException {
+    tables.takeFiles = true;
+    Streaming streaming = start(piece(2, false), piece(1, false));
+    FileFetch.Listener failing = fileListeners.getFirst();
+
+    failing.failed("No space left on device");
+    fileListeners.getLast().installed(100);
+    failing.received(1);
+    assertThat(streaming.progress().trouble()).isEqualTo("No space left on device");
+
+    failing.installed(50);
+    assertThat(streaming.progress().trouble()).isNull();
+  }
+
+  @Test
+  void aLastFlushThatFailsIsShownAndRepeated() throws IOException {
+    tables.isFull = true;
+    Streaming streaming = start(piece(2, false));
+    complete(piece(2, false));
+    assertThat(streaming.progress().trouble()).contains("No space left");
+    assertThat(ended).isEmpty();
+
+    tables.isFull = false;
+    world.runFor(TimeUnit.SECONDS.toNanos(5));
+    assertThat(ended).containsExactly("all");
   }
 
   /** The next fetch reads the log, which must not claim more than that fetch has seen. */
