@@ -338,7 +338,7 @@ final class Assembly {
                 membership::isAlive,
                 counters::beginParts,
                 opened.tasks()::add),
-            new DamagedRegisters(roundServices, fetches),
+            new DamagedRegisters(roundServices, fetches, membership::isAlive),
             new Cleanup(environment.clock(), shard, self.hostId(), life, ring, engine),
             canaries);
 

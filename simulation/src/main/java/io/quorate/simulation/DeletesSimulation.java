@@ -217,14 +217,15 @@ public final class DeletesSimulation {
 
   /** Returns whether the cluster keeps its promises under a fault and those that were chosen. */
   private boolean isTolerated(Fault fault, int usualNodes) {
-    // Damaged registers are not restored while ownership changes.
-    boolean mayMove = isDurable && !faults.contains(Fault.DAMAGED_REGISTERS);
     return switch (fault) {
-      case MOVE -> mayMove && usualNodes > 3;
-      case CHURN -> mayMove && !faults.contains(Fault.MEMBERS);
+      case MOVE -> isDurable && usualNodes > 3;
+      case CHURN -> isDurable && !faults.contains(Fault.MEMBERS);
       // A damaged file and a lost node may have been the only two copies of a write.
       case MEMBERS ->
-          mayMove && !faults.contains(Fault.DAMAGED_ROWS) && !faults.contains(Fault.MOVE);
+          isDurable
+              && !faults.contains(Fault.DAMAGED_ROWS)
+              && !faults.contains(Fault.DAMAGED_REGISTERS)
+              && !faults.contains(Fault.MOVE);
       case DAMAGED_REGISTERS -> isDurable && world.random().nextInt(3) == 0;
       default -> true;
     };

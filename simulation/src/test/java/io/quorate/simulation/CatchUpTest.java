@@ -9,9 +9,7 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange.BeginTransition;
 import io.quorate.metadata.Transition;
 import io.quorate.protocol.ConsistencyLevel;
-import io.quorate.sstable.StorageEngine;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -83,27 +81,13 @@ class CatchUpTest {
     nodes.world.runFor(TimeUnit.SECONDS.toNanos(15));
     nodes.write(nodes.first, key, 1, ConsistencyLevel.QUORUM);
 
-    StorageEngine damaged = damage(others.getFirst());
+    nodes.cluster.node(others.getFirst()).engine().flushAll(Answer.ended(() -> {}));
+    nodes.world.runFor(TimeUnit.SECONDS.toNanos(1));
+    nodes.damage(others.getFirst(), nodes.table.table().id());
     nodes.restart(others.getLast());
-    nodes.await(() -> damaged.repairState().damagedTokens().isEmpty());
+    nodes.await(() -> !nodes.isDamaged(others.getFirst()));
 
     assertThat(nodes.table.stored(key)).containsEntry(others.getFirst().name(), 1L);
-  }
-
-  /** Damages all SSTables of a node, and lets it find the damage. */
-  private StorageEngine damage(SimulatedHost host) throws IOException {
-    UUID table = nodes.table.table().id();
-    StorageEngine engine = nodes.cluster.node(host).engine();
-    engine.flushAll(Answer.ended(() -> {}));
-    nodes.world.runFor(TimeUnit.SECONDS.toNanos(1));
-    for (Path file : host.disk().files()) {
-      if (file.toString().matches(".*/tables/" + table + "/.*[.]sst")) {
-        host.disk().flipBit(file, 80);
-      }
-    }
-    engine.maintenance().verify(table, Answer.ended(() -> {}));
-    nodes.await(() -> !engine.repairState().damagedTokens().isEmpty());
-    return engine;
   }
 
   /** Each round flushes all memtables of the cluster, and a node can be behind for hours. */

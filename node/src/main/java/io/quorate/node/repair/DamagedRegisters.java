@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,13 +50,18 @@ public final class DamagedRegisters implements NodeService {
 
   private final RoundServices node;
   private final RangeFetch.Services fetches;
+  private final Predicate<UUID> alive;
 
   /** The reason of the last failure, which is not logged again. */
   private String trouble = "";
 
-  public DamagedRegisters(RoundServices node, RangeFetch.Services fetches) {
+  /**
+   * @param alive returns whether another node is considered alive
+   */
+  public DamagedRegisters(RoundServices node, RangeFetch.Services fetches, Predicate<UUID> alive) {
     this.node = node;
     this.fetches = fetches;
+    this.alive = alive;
   }
 
   @Override
@@ -106,6 +112,7 @@ public final class DamagedRegisters implements NodeService {
         .execute(() -> {
           if (!why.equals(trouble)) {
             trouble = why;
+            node.engine().repairState().explainDamage(InternalTable.REGISTERS.id(), why);
             log.warn("cannot restore the damaged registers of conditional updates yet: {}", why);
           }
           after(LOOK_EVERY_NANOS, step);
@@ -209,6 +216,10 @@ public final class DamagedRegisters implements NodeService {
       if (part == null) {
         node.engine()
             .flushAll(then(() -> fetches.acceptor().forgetRegisters(this::answerRequests)));
+        return;
+      }
+      if (!alive.test(part.source.hostId())) {
+        retry(DamagedRows.waitsFor(part.source), this::plan);
         return;
       }
       RangeFetch.Listener listener =

@@ -220,6 +220,14 @@ public final class DamagedRows implements NodeService {
     return pieces;
   }
 
+  /** Describes the wait for a replica that is down. It may have the only other copy of a write. */
+  static String waitsFor(NodeInfo replica) {
+    return "it waits for "
+        + replica.internode()
+        + ", which is down; start it, replace it (replace_node), or remove it (nodetool removenode)."
+        + " If a change of ownership is in the way, cancel it first (nodetool cluster cancel)";
+  }
+
   /** Returns whether a dead node is being removed or replaced. */
   private static boolean isGivenUp(ClusterMetadata metadata, NodeInfo node) {
     return metadata.transitions().stream()
@@ -274,6 +282,7 @@ public final class DamagedRows implements NodeService {
     private void fail(@Nullable String why) {
       log.warn("cannot restore the damaged rows of {} yet: {}", table, why);
       task.end(StorageTask.State.FAILED, String.valueOf(why));
+      engine.repairState().explainDamage(table.id(), String.valueOf(why));
       pause(table.id());
       ended.run();
     }
@@ -296,7 +305,7 @@ public final class DamagedRows implements NodeService {
         }
         for (NodeInfo source : piece.sources) {
           if (!alive.test(source.hostId())) {
-            fail(source.internode().host() + " is down");
+            fail(waitsFor(source));
             return;
           }
         }
