@@ -20,9 +20,11 @@ import io.quorate.coordinator.quorum.HintedMutation;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.repair.RepairService;
 import io.quorate.coordinator.replica.AwaitedRange;
+import io.quorate.coordinator.replica.GainGuard;
 import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.replica.ReadBarrier;
 import io.quorate.coordinator.replica.ReplicaService;
+import io.quorate.coordinator.request.Coordinator.PartitionRows;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.Coordinator.TableMutation;
 import io.quorate.coordinator.request.PartitionRead;
@@ -85,6 +87,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -226,7 +229,7 @@ public final class SimulatedReplicas {
               environment.shards(),
               engine,
               new MaybeWaiting(barrier),
-              table -> null,
+              new NothingGained(),
               memory.open());
       hintDelivery =
           new HintDelivery(
@@ -698,5 +701,18 @@ public final class SimulatedReplicas {
 
   public static boolean hasRows(byte[] fragment) {
     return new FragmentReader().reset(fragment).next() == FragmentReader.Entry.ROW;
+  }
+
+  /** These nodes have no rows from an earlier time. */
+  private static final class NothingGained implements GainGuard {
+    @Override
+    public @Nullable Predicate<PartitionRows> outdatedIn(UUID tableId) {
+      return null;
+    }
+
+    @Override
+    public boolean wouldLose(Mutation mutation) {
+      return false;
+    }
   }
 }

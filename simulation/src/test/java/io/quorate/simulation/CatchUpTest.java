@@ -10,6 +10,7 @@ import io.quorate.metadata.MetadataChange.BeginTransition;
 import io.quorate.metadata.Transition;
 import io.quorate.protocol.ConsistencyLevel;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -129,5 +130,34 @@ class CatchUpTest {
     beginCatchUp();
 
     assertThat(nodes.table.stored(key)).containsEntry(behind.name(), 1L);
+  }
+
+  /** The catch-up would remove such a write, and a quorum of the new replicas could lack it. */
+  @Test
+  void aNodeThatWasLeftOutAcknowledgesNoWriteThatLooksOutdated() {
+    nodes.runRounds(4);
+    ClusterMetadata before = nodes.metadata();
+    nodes.fetches.stall(TimeUnit.MINUTES.toNanos(10));
+    beginWithoutTheNode(decommission());
+    nodes.await(() -> nodes.metadata().transitions().stream().anyMatch(Transition::mayStream));
+    nodes.restart(behind);
+    nodes.runRounds(1);
+    int gained =
+        nodes.key(each ->
+            nodes.holds(behind, each)
+                && !before.holders("ks", SmallRows.token(each)).contains(behindId));
+    int own = nodes.key(each -> before.holders("ks", SmallRows.token(each)).contains(behindId));
+
+    assertThat(isOldWriteAcknowledged(nodes.first, gained, ConsistencyLevel.ALL)).isFalse();
+    assertThat(isOldWriteAcknowledged(behind, gained, ConsistencyLevel.ALL)).isFalse();
+    assertThat(isOldWriteAcknowledged(nodes.first, gained, ConsistencyLevel.QUORUM)).isTrue();
+    assertThat(isOldWriteAcknowledged(nodes.first, own, ConsistencyLevel.ALL)).isTrue();
+  }
+
+  private boolean isOldWriteAcknowledged(SimulatedHost via, int key, ConsistencyLevel level) {
+    List<Boolean> answers = new ArrayList<>();
+    nodes.table.write(via, key, 1, 1_000, level, answers::add);
+    nodes.await(() -> !answers.isEmpty());
+    return answers.getFirst();
   }
 }

@@ -226,7 +226,7 @@ public final class Replicas {
       if (isStale(epoch)) {
         answer.failed(STALE);
       } else {
-        local.apply(mutation, epoch, answer);
+        local.write(mutation, epoch, answer);
       }
       return;
     }

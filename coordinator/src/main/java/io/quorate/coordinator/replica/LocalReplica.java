@@ -48,7 +48,7 @@ public final class LocalReplica {
   private final MemoryBudget.Account memory;
 
   private final ReadBarrier barrier;
-  private final ReadGuard guard;
+  private final GainGuard guard;
 
   /**
    * @param memory accounts for rows that are in transit from the owning shard to the calling one
@@ -57,7 +57,7 @@ public final class LocalReplica {
       Shards shards,
       StorageEngine engine,
       ReadBarrier barrier,
-      ReadGuard guard,
+      GainGuard guard,
       MemoryBudget.Account memory) {
     this.barrier = barrier;
     this.guard = guard;
@@ -73,6 +73,17 @@ public final class LocalReplica {
   /** Returns the size limit of a mutation on this node, in bytes. */
   public int maxMutationBytes() {
     return engine.maxMutationBytes();
+  }
+
+  /** Like {@link #apply}, for a mutation whose acknowledgement counts for a consistency level. */
+  public void write(Mutation mutation, long epoch, Answer<Done, ReplicaRefusal> answer) {
+    if (!guard.wouldLose(mutation)) {
+      apply(mutation, epoch, answer);
+      return;
+    }
+    ReplicaRefusal refusal =
+        new ReplicaRefusal("it gains this row, and cannot keep old data before it has caught up");
+    shards.currentOrFirst().execute(() -> answer.failed(refusal));
   }
 
   /** Applies a mutation to a table that only this node has. */

@@ -110,7 +110,7 @@ public final class ReplicaService {
         ReadCodec::readMutation,
         Target::of,
         (from, epoch, deadline, mutation, reply) ->
-            local.apply(mutation, epoch, new Written(reply, deadline)));
+            local.write(mutation, epoch, new Written(reply, deadline)));
     for (Verb verb : List.of(Verb.READ, Verb.READ_DIGEST)) {
       onOwned(
           verb,

@@ -7,7 +7,8 @@
  *       epoch. {@code ReadCodec} and {@code IndexRequest} encode them.
  *   <li>{@code ReadBarrier}: holds a read back while updates of its rows are pending. {@code
  *       AwaitedUpdates} and {@code AwaitedRange} select these updates.
- *   <li>{@code ReadGuard}: names the rows that this node must not return while it gains a range.
+ *   <li>{@code GainGuard}: names the reads and writes that this node refuses while it gains a
+ *       range.
  *   <li>{@code Reconciliation}: merges the rows of several replicas.
  *   <li>{@code PurgeHorizon}: tells compaction which tombstones all replicas have.
  * </ul>

@@ -108,7 +108,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
         keepHint(replica);
       } else if (replicas.isLocal(replica)) {
         trace.asksToStore(replica, mutation.sizeBytes());
-        replicas.local().apply(mutation, quorum.epoch(), new OwnCopy(replica));
+        replicas.local().write(mutation, quorum.epoch(), new OwnCopy(replica));
       } else {
         Internode internode = replicas.internode();
         byte[] bytes = mutation.bytes();

@@ -1,6 +1,6 @@
 package io.quorate.node.ownership;
 
-import io.quorate.coordinator.replica.ReadGuard;
+import io.quorate.coordinator.replica.GainGuard;
 import io.quorate.coordinator.request.Coordinator.PartitionRows;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
@@ -46,10 +46,10 @@ import org.slf4j.LoggerFactory;
  * report of the complete fetch may commit at any time, even after a restart of this node. The
  * {@link StreamingLog} of the change exists from the end of the removal on.
  *
- * <p>Owned by the metadata ring's shard. {@link #outdatedIn} and {@link #troubles} are safe for
- * concurrent use.
+ * <p>Owned by the metadata ring's shard. The guard and {@link #troubles} are safe for concurrent
+ * use.
  */
-public final class OutdatedRows implements ReadGuard {
+public final class OutdatedRows implements GainGuard {
   private static final Logger log = LoggerFactory.getLogger(OutdatedRows.class);
 
   private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -94,6 +94,32 @@ public final class OutdatedRows implements ReadGuard {
         !now.hasRows(hostId, table.keyspace(), rows.token())
             && Mutation.of(tableId, rows.token(), rows.key(), rows.fragment()).oldestMicros()
                 < oldBeforeMicros(now, table, List.of(new TokenRange(rows.token(), rows.token())));
+  }
+
+  /**
+   * A node that takes part in a change fetches from an old replica after the removal, and so gets
+   * such a write back. A node that was left out fetches from any one replica, which may lack it.
+   */
+  @Override
+  public boolean wouldLose(Mutation mutation) {
+    ClusterMetadata now = ring.metadata();
+    TableMetadata table = now.isChanging() && isLeftOut(now) ? now.table(mutation.tableId()) : null;
+    if (table == null || now.hasRows(hostId, table.keyspace(), mutation.token())) {
+      return false;
+    }
+    List<TokenRange> token = List.of(new TokenRange(mutation.token(), mutation.token()));
+    // If the table purges by age, each write is old after some minutes.
+    return CompactionSettings.purgesByAge(table.options().compaction())
+        || mutation.oldestMicros() < oldBeforeMicros(now, table, token);
+  }
+
+  private boolean isLeftOut(ClusterMetadata metadata) {
+    for (Transition transition : metadata.transitions()) {
+      if (transition.absent().contains(hostId)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private boolean awaitsRemoval(ClusterMetadata metadata) {
