@@ -116,8 +116,9 @@ final class FlawedMessaging implements Messaging {
         return;
       }
       if (flaw == Flaw.FETCHES_NOTHING && verb == OFFER_FILES) {
-        // All tokens have to be fetched as rows.
-        answer(to, message, ByteBuffer.allocate(24).putLong(8, Long.MAX_VALUE).array());
+        // All wanted tokens have to be fetched as rows. The request ends with the last of them.
+        long lastToken = message.getLong(message.writerIndex() - Long.BYTES);
+        answer(to, message, ByteBuffer.allocate(24).putLong(8, lastToken).array());
         message.release();
         return;
       }
