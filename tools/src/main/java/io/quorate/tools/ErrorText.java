@@ -4,12 +4,17 @@ import io.quorate.client.RequestError;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorDetails;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Formats a {@link RequestError} in one line, with the numbers of replicas that were required and
  * that answered.
  */
 public final class ErrorText {
+  private static final Pattern REPLICAS_FAILED =
+      Pattern.compile("Operation failed - received \\d+ responses and \\d+ failures");
+
   private ErrorText() {}
 
   public static String of(RequestError error) {
@@ -27,7 +32,7 @@ public final class ErrorText {
       case ErrorDetails.ReadTimeout d ->
           kind + ": " + answered(d.consistency(), d.received(), d.required()) + " in time";
       case ErrorDetails.ReadFailure d ->
-          kind + ": " + answered(d.consistency(), d.received(), d.required()) + ", others failed";
+          kind + ": " + readFailure(d, String.valueOf(error.getMessage()));
       case ErrorDetails.WriteFailure d ->
           kind
               + ": "
@@ -43,6 +48,16 @@ public final class ErrorText {
       case ErrorDetails.AlreadyExists d -> kind + ": " + error.getMessage();
       case ErrorDetails.Unprepared d -> kind + ": " + error.getMessage();
     };
+  }
+
+  /** A coordinator that ends a read itself, as for too many tombstones, names only the cause. */
+  private static String readFailure(ErrorDetails.ReadFailure details, String message) {
+    Matcher ofReplicas = REPLICAS_FAILED.matcher(message);
+    return ofReplicas.lookingAt()
+        ? answered(details.consistency(), details.received(), details.required())
+            + ", others failed"
+            + message.substring(ofReplicas.end())
+        : message;
   }
 
   private static String needs(ConsistencyLevel level, int required) {

@@ -482,7 +482,7 @@ public final class Descriptions {
 
   /** Returns the text after the word WITH. */
   private static String tail(TableMetadata table) {
-    return clusteringOrder(table) + options(table.options()) + ";";
+    return clusteringOrder(table) + String.join(AND, options(table.options())) + ";";
   }
 
   private static String clusteringOrder(TableMetadata table) {
@@ -506,29 +506,28 @@ public final class Descriptions {
         .collect(Collectors.joining(", "));
   }
 
-  private static String options(TableOptions options) {
-    List<String> lines =
-        List.of(
-            "additional_write_policy = " + quoted(options.additionalWritePolicy()),
-            "allow_auto_snapshot = " + options.allowAutoSnapshot(),
-            "bloom_filter_fp_chance = " + options.bloomFilterFpChance(),
-            "caching = " + map(options.caching()),
-            "cdc = " + options.cdc(),
-            "comment = " + quoted(options.comment()),
-            "compaction = " + map(options.fullCompaction()),
-            "compression = " + map(options.fullCompression()),
-            "memtable = " + quoted(options.memtable().isEmpty() ? "default" : options.memtable()),
-            "crc_check_chance = " + options.crcCheckChance(),
-            "default_time_to_live = " + options.defaultTimeToLiveSeconds(),
-            "extensions = {}",
-            "gc_grace_seconds = " + options.gcGraceSeconds(),
-            "incremental_backups = " + options.incrementalBackups(),
-            "max_index_interval = " + options.maxIndexInterval(),
-            "memtable_flush_period_in_ms = " + options.memtableFlushPeriodMillis(),
-            "min_index_interval = " + options.minIndexInterval(),
-            "read_repair = " + quoted(options.readRepair()),
-            "speculative_retry = " + quoted(options.speculativeRetry()));
-    return String.join(AND, lines);
+  /** Returns the options of a table as DESCRIBE prints them: {@code cdc = false}, and so on. */
+  public static List<String> options(TableOptions options) {
+    return List.of(
+        "additional_write_policy = " + quoted(options.additionalWritePolicy()),
+        "allow_auto_snapshot = " + options.allowAutoSnapshot(),
+        "bloom_filter_fp_chance = " + options.bloomFilterFpChance(),
+        "caching = " + map(options.caching()),
+        "cdc = " + options.cdc(),
+        "comment = " + quoted(options.comment()),
+        "compaction = " + map(options.fullCompaction()),
+        "compression = " + map(options.fullCompression()),
+        "memtable = " + quoted(options.memtable().isEmpty() ? "default" : options.memtable()),
+        "crc_check_chance = " + options.crcCheckChance(),
+        "default_time_to_live = " + options.defaultTimeToLiveSeconds(),
+        "extensions = {}",
+        "gc_grace_seconds = " + options.gcGraceSeconds(),
+        "incremental_backups = " + options.incrementalBackups(),
+        "max_index_interval = " + options.maxIndexInterval(),
+        "memtable_flush_period_in_ms = " + options.memtableFlushPeriodMillis(),
+        "min_index_interval = " + options.minIndexInterval(),
+        "read_repair = " + quoted(options.readRepair()),
+        "speculative_retry = " + quoted(options.speculativeRetry()));
   }
 
   private static String quoted(String text) {

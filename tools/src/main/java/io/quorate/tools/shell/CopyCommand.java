@@ -17,9 +17,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * COPY table [(column, ...)] TO|FROM 'file' [WITH option = value AND ...]
+ * COPY (SELECT ...) TO 'file' [WITH option = value AND ...]
  * </pre>
  *
  * @param text the command itself
+ * @param source the rows that are copied
  * @param columns the names of the columns; empty if there is no list
  * @param file null for the standard output or input
  * @param options the options that were given
@@ -27,18 +29,29 @@ import org.jspecify.annotations.Nullable;
  */
 record CopyCommand(
     String text,
-    TableName table,
+    Source source,
     List<String> columns,
     boolean isImport,
     @Nullable String file,
     Map<CopyOption, String> options,
     List<String> withoutEffect) {
+  /** A table, or the result of a query. */
+  sealed interface Source {}
+
+  record WholeTable(TableName name) implements Source {}
+
+  record Selected(String query) implements Source {}
+
   private static final String STRING = "'[^']*+(?:''[^']*+)*+'";
   private static final Pattern COMMAND =
       Pattern.compile(
           "COPY\\s+([^\\s(]+)(?:\\s*\\(((?:[^)\"]++|\"[^\"]*+\")*+)\\)\\s*|\\s+)(TO|FROM)\\s+("
               + STRING
               + "|STDOUT|STDIN)(?:\\s+WITH\\s+(.*))?",
+          Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
+  private static final Pattern OF_QUERY =
+      Pattern.compile(
+          "COPY\\s*\\(\\s*(SELECT\\b.*)\\)\\s*TO\\s+(" + STRING + "|STDOUT)(?:\\s+WITH\\s+(.*))?",
           Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
   private static final Pattern COLUMN = Pattern.compile(TableName.IDENTIFIER);
   private static final Pattern OPTION =
@@ -47,25 +60,49 @@ record CopyCommand(
 
   /** Parses a command without its semicolon. */
   static CopyCommand parse(String text, @Nullable String keyspace) {
-    Matcher parts = COMMAND.matcher(text);
+    Matcher parts = OF_QUERY.matcher(text);
+    if (parts.matches()) {
+      Source query = new Selected(parts.group(1));
+      return of(text, query, List.of(), false, parts.group(2), parts.group(3));
+    }
+    parts = COMMAND.matcher(text);
     if (!parts.matches()) {
       throw new CommandFailed(
           "expected COPY table [(columns)] TO|FROM 'file' [WITH options]; see HELP COPY");
     }
-    String columns = parts.group(2) == null ? "" : parts.group(2);
-    String file = parts.group(4);
+    return of(
+        text,
+        new WholeTable(TableName.parse(parts.group(1), keyspace)),
+        names(parts.group(2) == null ? "" : parts.group(2)),
+        parts.group(3).equalsIgnoreCase("FROM"),
+        parts.group(4),
+        parts.group(5));
+  }
+
+  private static CopyCommand of(
+      String text,
+      Source source,
+      List<String> columns,
+      boolean isImport,
+      String file,
+      @Nullable String options) {
     List<String> withoutEffect = new ArrayList<>();
     CopyCommand command =
         new CopyCommand(
             text,
-            TableName.parse(parts.group(1), keyspace),
-            names(columns),
-            parts.group(3).equalsIgnoreCase("FROM"),
+            source,
+            columns,
+            isImport,
             file.startsWith("'") ? FileName.parse(file) : null,
-            options(parts.group(5) == null ? "" : parts.group(5), withoutEffect),
+            options(options == null ? "" : options, withoutEffect),
             withoutEffect);
     command.check();
     return command;
+  }
+
+  /** The table of a command without a query. Each import has one. */
+  TableName table() {
+    return ((WholeTable) source).name();
   }
 
   /** Returns whether a statement is a {@code COPY} that reads the standard input. */
@@ -80,6 +117,12 @@ record CopyCommand(
   }
 
   private void check() {
+    if (source instanceof Selected
+        && (options.containsKey(CopyOption.BEGINTOKEN)
+            || options.containsKey(CopyOption.ENDTOKEN))) {
+      throw new CommandFailed(
+          "a query takes no BEGINTOKEN or ENDTOKEN: write WHERE token(...) > n");
+    }
     CsvFormat csv = csv();
     if (!isImport && csv.dialect().isOfCqlsh()) {
       throw new CommandFailed("this FORMAT is only for imports: cqlsh reads the default format");
@@ -198,7 +241,7 @@ record CopyCommand(
                 + "'"
                 + text.substring(parts.end(4))
             : text;
-    return new CopyCommand(changed, table, columns, isImport, one, options, withoutEffect);
+    return new CopyCommand(changed, source, columns, isImport, one, options, withoutEffect);
   }
 
   private char character(CopyOption option) {
@@ -216,6 +259,6 @@ record CopyCommand(
     Map<CopyOption, String> others = new EnumMap<>(CopyOption.class);
     others.putAll(options);
     others.put(option, Long.toString(value));
-    return new CopyCommand(changed, table, columns, isImport, file, others, withoutEffect);
+    return new CopyCommand(changed, source, columns, isImport, file, others, withoutEffect);
   }
 }

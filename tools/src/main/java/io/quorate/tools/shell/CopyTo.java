@@ -6,6 +6,7 @@ import io.quorate.client.ResultPage;
 import io.quorate.client.Row;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
+import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.tools.Amounts;
 import io.quorate.tools.CommandFailed;
@@ -34,7 +35,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the rows of a table into a file. While it writes a page, the next one is requested.
+ * Writes the rows of a table or a query into a file. While it writes a page, the next one is
+ * requested.
  *
  * <p>The rows are first written into {@code FILE.part}, which replaces the file at the end. So the
  * file is always complete, and an older one stays if the command fails.
@@ -48,13 +50,16 @@ final class CopyTo {
 
   private final CsvFormat csv;
   private final CsvValues texts;
-  private final List<CopyColumn> columns;
+
   private final Statement query;
 
   private Iterator<Row> page = Collections.emptyIterator();
 
   /** Null after the last page. */
   private @Nullable CompletableFuture<ResultPage> nextPage;
+
+  /** The columns of the result; empty before the first page. */
+  private List<ColumnSpec> columns = List.of();
 
   private long rows;
 
@@ -65,17 +70,21 @@ final class CopyTo {
     this.progress = new CopyProgress(screen);
     this.csv = command.csv();
     this.texts = new CsvValues(command, progress::note);
-    List<CopyColumn> all = CopyColumn.of(command.table(), session);
-    this.columns = CopyColumn.choose(all, command.columns(), List.of());
+    String select =
+        switch (command.source()) {
+          case CopyCommand.Selected selected -> selected.query();
+          case CopyCommand.WholeTable table -> select(table.name(), command, session);
+        };
     this.query =
-        Statement.of(
-                "SELECT "
-                    + names(columns.stream())
-                    + " FROM "
-                    + command.table()
-                    + where(command, all))
+        Statement.of(select)
             .withConsistency(consistency)
             .withPageSize(Math.clamp(command.number(CopyOption.PAGESIZE), 1, Integer.MAX_VALUE));
+  }
+
+  private static String select(TableName table, CopyCommand command, Session session) {
+    List<CopyColumn> all = CopyColumn.of(table, session);
+    List<CopyColumn> chosen = CopyColumn.choose(all, command.columns(), List.of());
+    return "SELECT " + names(chosen.stream()) + " FROM " + table + where(command, all);
   }
 
   private static String names(Stream<CopyColumn> columns) {
@@ -154,12 +163,13 @@ final class CopyTo {
 
   private void copy(Writer out, long maxRows) throws IOException {
     if (command.hasHeader()) {
-      out.write(csv.line(columns.stream().map(CopyColumn::name).toList()) + "\n");
+      hasRow(); // the first page names the columns
+      out.write(csv.line(columns.stream().map(ColumnSpec::name).toList()) + "\n");
     }
     for (long count = 0; count < maxRows && hasRow(); count++, rows++) {
       Row row = page.next();
       List<@Nullable String> values = new ArrayList<>();
-      for (int column = 0; column < columns.size(); column++) {
+      for (int column = 0; column < row.columns().size(); column++) {
         values.add(texts.format(row.columns().get(column).type(), row.bytes(column)));
       }
       out.write(csv.line(values) + "\n");
@@ -176,6 +186,7 @@ final class CopyTo {
       ResultPage answer = await(nextPage, rows);
       byte[] state = answer.pagingState();
       nextPage = state == null ? null : request(query.withPagingState(state));
+      columns = answer.columns();
       page = answer.rows().iterator();
     }
     return page.hasNext();

@@ -19,6 +19,7 @@ final class HelpText {
         USE keyspace            the keyspace of names without one
         LOGIN role              continues as another role
         CONSISTENCY [level]     the number of replicas that have to answer
+        SERIAL CONSISTENCY ...  the replicas that decide on IF
         EXPAND ON|OFF|AUTO      one value per line; AUTO does this for wide rows
         PAGING ON|OFF|rows      the rows per page
         FORMAT TABLE|JSON|CSV   the format of results
@@ -27,6 +28,9 @@ final class HelpText {
         CAPTURE 'file'|OFF      writes results into a file
         SHOW VERSION|HOST       the versions, or the node that answers
         SHOW SESSION id         a trace
+        \\d table, \\du           a table without its default options; the roles
+        \\e                      edits the last input in your editor
+        \\watch [seconds [runs]] repeats the last SELECT
         CLEAR, EXIT
 
       COPY table TO 'file'; and COPY table FROM 'file'; write and read CSV files.
@@ -217,6 +221,7 @@ final class HelpText {
 
       COPY
         COPY table [(column, ...)] TO|FROM 'file' [WITH option = value AND ...]
+        COPY (SELECT ...) TO 'file' [WITH option = value AND ...]
         HEADER = true         the first line names the columns
         FORMAT                'escaped' (default), 'csv' (spreadsheets), 'text'
                               (PostgreSQL), 'cqlsh' and 'cqlsh-old' (its exports)
@@ -239,6 +244,13 @@ final class HelpText {
         CONSISTENCY [ONE | QUORUM | LOCAL_QUORUM | ALL | SERIAL | ...]
       Example:
         CONSISTENCY QUORUM
+
+      SERIAL CONSISTENCY
+        SERIAL CONSISTENCY [SERIAL | LOCAL_SERIAL]
+        A majority of the replicas decides on a statement with IF. With LOCAL_SERIAL,
+        only the replicas in the data centre of the node count.
+      Example:
+        SERIAL CONSISTENCY LOCAL_SERIAL
 
       EXPAND
         EXPAND [ON | OFF | AUTO]

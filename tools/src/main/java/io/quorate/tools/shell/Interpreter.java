@@ -25,6 +25,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +60,9 @@ final class Interpreter implements AutoCloseable {
 
   private @Nullable String keyspace;
   private int sourceDepth;
+
+  /** The query that {@code \watch} repeats; null before the first SELECT. */
+  private @Nullable String lastSelect;
 
   /** The trace of the current statement; null if it is not traced. */
   private @Nullable UUID traceId;
@@ -181,10 +185,30 @@ final class Interpreter implements AutoCloseable {
           run(statement.strip(), firstLine, rows);
         }
       } catch (RuntimeException e) {
-        throw file == null ? e : located(e, file, firstLine);
+        RuntimeException failure = withSimilarName(e, plain);
+        throw file == null ? failure : located(failure, file, firstLine);
       }
       line += newlines(text.substring(begin, next));
       begin = next;
+    }
+  }
+
+  /** Adds "did you mean" to an error about an unknown name. */
+  private RuntimeException withSimilarName(RuntimeException failure, String statement) {
+    if (!(failure instanceof RequestError refusal) || refusal.code() != ErrorCode.INVALID) {
+      return failure;
+    }
+    try {
+      String error = String.valueOf(refusal.getMessage());
+      String name = SimilarName.of(error, statement, keyspace, () -> SchemaNames.read(session));
+      return name == null
+          ? failure
+          : new CommandFailed(
+              Quorate.describe(failure) + "; did you mean " + ResultPrinter.escape(name) + "?",
+              failure);
+    } catch (RequestError | ConnectionError e) {
+      failure.addSuppressed(e); // the error of the statement matters more
+      return failure;
     }
   }
 
@@ -207,13 +231,13 @@ final class Interpreter implements AutoCloseable {
   private void run(String statement, int line, @Nullable String rows) {
     String typed = StatementSplitter.withoutComments(statement).strip();
     String plain = Translation.of(typed);
-    String[] words = plain.split("\\s+");
+    String[] words = plain.split("\\s+|(?<=^(?i:COPY))(?=\\()");
     String argument = plain.substring(words[0].length()).strip();
     switch (words[0].toUpperCase(Locale.ROOT)) {
       case "EXIT", "QUIT" -> ended = true;
       case "HELP", "?" -> out.print(HelpText.of(argument));
       case "CLEAR", "CLS" -> out.print("\u001b[H\u001b[2J");
-      case "CONSISTENCY", "EXPAND", "FORMAT", "PAGING", "TRACING" ->
+      case "CONSISTENCY", "EXPAND", "FORMAT", "PAGING", "SERIAL", "TRACING" ->
           out.println(settings.run(words));
       case "SOURCE" -> source(argument);
       case "CAPTURE" -> out.println(capture.run(argument));
@@ -221,15 +245,36 @@ final class Interpreter implements AutoCloseable {
       case "USE" -> use(words);
       case "LOGIN" -> logIn(argument);
       case "COPY" -> copy(plain, rows);
+      case "\\D" -> describeBriefly(argument);
+      case "\\E" -> throw new CommandFailed("\\e works only at the prompt, on a line of its own");
+      case "\\WATCH" -> watch(Watch.parse(argument));
       default -> {
         // The place of a syntax error is that in the text of the user, with its comments.
         traced(() -> query(plain.equals(typed) ? statement : plain, line));
-        if (SCHEMA_CHANGE.matcher(plain).matches()) {
+        if (words[0].equalsIgnoreCase("SELECT")) {
+          lastSelect = statement;
+        } else if (SCHEMA_CHANGE.matcher(plain).matches()) {
           refreshSchema();
         }
       }
     }
     out.flush();
+  }
+
+  private void describeBriefly(String name) {
+    ResultPage page = execute(Statement.of("DESCRIBE " + name), 1);
+    if (!hasStatements(page)) {
+      throw new CommandFailed("\\d takes the name of a keyspace, a table or an index");
+    }
+    describe(page, BriefDescription::of, capture.target().out());
+  }
+
+  private void watch(Watch watch) {
+    String select = lastSelect;
+    if (select == null) {
+      throw new CommandFailed("\\watch repeats the last SELECT, so run a SELECT first");
+    }
+    watch.run(screen, () -> traced(() -> query(select, 1)));
   }
 
   private void source(String argument) {
@@ -421,14 +466,15 @@ final class Interpreter implements AutoCloseable {
     Statement query =
         Statement.of(statement)
             .withConsistency(settings.consistency())
+            .withSerialConsistency(settings.serialConsistency())
             .withPageSize(settings.pageSize());
     waitedNanos = 0;
     ResultPage page = execute(settings.isTracing() ? query.withTracing() : query, line);
     traceId = page.traceId();
     Screen target = capture.target();
     List<ColumnSpec> columns = page.columns();
-    if (columns.stream().anyMatch(column -> column.name().equals("create_statement"))) {
-      describe(page, target.out());
+    if (hasStatements(page)) {
+      describe(page, UnaryOperator.identity(), target.out());
       return;
     }
     ResultPrinter printer = columns.isEmpty() ? rows -> {} : printer(columns, target);
@@ -443,7 +489,8 @@ final class Interpreter implements AutoCloseable {
       page = execute(query.withPagingState(next), line);
     }
     printer.end();
-    page.warnings().forEach(warning -> out.println("warning: " + warning));
+    page.warnings()
+        .forEach(warning -> out.println(screen.paint(Colour.WARNING, "warning: " + warning)));
     summarize(columns, count, target);
   }
 
@@ -462,15 +509,19 @@ final class Interpreter implements AutoCloseable {
       target.out().println(target.isInteractive() ? "" : "\n(" + rows + ")");
     }
     if (screen.isInteractive()) {
-      out.println(rows + " · " + Amounts.latency(waitedNanos));
+      out.println(screen.paint(Colour.FAINT, rows + " · " + Amounts.latency(waitedNanos)));
     }
     target.out().flush();
   }
 
+  private static boolean hasStatements(ResultPage page) {
+    return page.columns().stream().anyMatch(column -> column.name().equals("create_statement"));
+  }
+
   /** Prints the result of DESCRIBE as plain text, so that it can be copied and run. */
-  private static void describe(ResultPage page, PrintWriter out) {
+  private static void describe(ResultPage page, UnaryOperator<String> shorten, PrintWriter out) {
     for (Row row : page) {
-      out.println(row.getString("create_statement"));
+      out.println(shorten.apply(String.valueOf(row.getString("create_statement"))));
       out.println();
     }
     out.flush();

@@ -11,6 +11,7 @@ import java.util.function.IntSupplier;
  * @param messages for everything else; the standard error of a script
  * @param isInteractive whether a person types the statements
  * @param isTerminal whether a person sees the messages
+ * @param hasColours whether the terminal shows colours
  * @param columns the width of the terminal, which changes when its window is resized
  * @param wantsMore called between two pages of a result; false skips the remaining ones
  */
@@ -19,14 +20,24 @@ record Screen(
     PrintWriter messages,
     boolean isInteractive,
     boolean isTerminal,
+    boolean hasColours,
     IntSupplier columns,
     BooleanSupplier wantsMore) {
 
   static Screen ofPerson(PrintWriter out, IntSupplier columns, BooleanSupplier wantsMore) {
-    return new Screen(out, out, true, true, columns, wantsMore);
+    return new Screen(out, out, true, true, false, columns, wantsMore);
   }
 
   static Screen ofScript(PrintWriter out, PrintWriter messages, boolean isTerminal) {
-    return new Screen(out, messages, false, isTerminal, () -> Integer.MAX_VALUE, () -> true);
+    return new Screen(out, messages, false, isTerminal, false, () -> Integer.MAX_VALUE, () -> true);
+  }
+
+  Screen withColours() {
+    return new Screen(out, messages, isInteractive, isTerminal, true, columns, wantsMore);
+  }
+
+  /** Returns a text in a colour, if this screen has colours. */
+  String paint(Colour colour, String text) {
+    return hasColours ? colour.of(text).toAnsi() : text;
   }
 }

@@ -14,6 +14,7 @@ final class Settings {
   private static final int NO_PAGES = -1;
 
   private ConsistencyLevel consistency;
+  private ConsistencyLevel serialConsistency = ConsistencyLevel.SERIAL;
   private ResultFormat format;
   private Expansion expansion = Expansion.AUTO;
   private int pageSize = DEFAULT_PAGE_SIZE;
@@ -26,6 +27,10 @@ final class Settings {
 
   ConsistencyLevel consistency() {
     return consistency;
+  }
+
+  ConsistencyLevel serialConsistency() {
+    return serialConsistency;
   }
 
   ResultFormat format() {
@@ -61,6 +66,7 @@ final class Settings {
         format = value.isEmpty() ? format : choice(ResultFormat.class, words[0], value);
         yield "format is " + format.name().toLowerCase(Locale.ROOT);
       }
+      case "SERIAL" -> serial(words);
       case "PAGING" -> paging(value);
       case "TRACING" -> tracing(value);
       default -> throw new IllegalArgumentException(words[0]);
@@ -75,6 +81,16 @@ final class Settings {
       throw new CommandFailed(
           command.toUpperCase(Locale.ROOT) + " takes " + allowed + ", and not " + value, e);
     }
+  }
+
+  private String serial(String[] words) {
+    switch (String.join(" ", words).toUpperCase(Locale.ROOT)) {
+      case "SERIAL CONSISTENCY" -> {}
+      case "SERIAL CONSISTENCY SERIAL" -> serialConsistency = ConsistencyLevel.SERIAL;
+      case "SERIAL CONSISTENCY LOCAL_SERIAL" -> serialConsistency = ConsistencyLevel.LOCAL_SERIAL;
+      default -> throw new CommandFailed("SERIAL CONSISTENCY takes SERIAL or LOCAL_SERIAL");
+    }
+    return "serial consistency level is " + serialConsistency;
   }
 
   private String tracing(String value) {

@@ -2,6 +2,7 @@ package io.quorate.tools.shell;
 
 import io.quorate.client.SessionBuilder;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.types.Identifiers;
 import io.quorate.tools.CredentialOptions;
 import io.quorate.tools.HostPort;
 import io.quorate.tools.Quorate;
@@ -10,19 +11,23 @@ import java.io.Console;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
 import org.jline.reader.CompletingParsedLine;
 import org.jline.reader.EOFError;
 import org.jline.reader.EndOfFileException;
+import org.jline.reader.History;
 import org.jline.reader.LineReader;
 import org.jline.reader.LineReaderBuilder;
 import org.jline.reader.ParsedLine;
 import org.jline.reader.Parser;
 import org.jline.reader.UserInterruptException;
+import org.jline.reader.impl.DefaultHighlighter;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +37,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 /** {@code quorate shell}. */
@@ -48,6 +54,8 @@ public final class ShellCommand implements Callable<Integer> {
 
   /** The width of a terminal that does not tell it. */
   private static final int DEFAULT_COLUMNS = 80;
+
+  private static final Pattern EDIT = Pattern.compile("(?i)\\s*\\\\e\\s*;?\\s*");
 
   @Parameters(
       index = "0",
@@ -97,6 +105,12 @@ public final class ShellCommand implements Callable<Integer> {
       paramLabel = "SECONDS",
       description = "time limit of a statement (default: ${DEFAULT-VALUE})")
   private int timeoutSeconds = 20;
+
+  @Option(
+      names = "--rc",
+      paramLabel = "FILE",
+      description = "commands to run before the first prompt (default: ~/.quoraterc)")
+  private @Nullable Path rcFile;
 
   @Mixin private CredentialOptions login = new CredentialOptions();
 
@@ -154,35 +168,102 @@ public final class ShellCommand implements Callable<Integer> {
   private void type(SessionBuilder builder) throws IOException {
     try (Terminal terminal = TerminalBuilder.builder().system(true).build()) {
       PrintWriter out = terminal.writer();
-      LineReader reader = reader(terminal, null);
-      Screen screen = Screen.ofPerson(out, () -> columns(terminal), () -> wantsMore(reader));
+      LineReader reader = plainReader(terminal).build();
+      Screen plain = Screen.ofPerson(out, () -> columns(terminal), () -> wantsMore(reader));
+      Screen screen =
+          Colour.areWanted(terminal.getType(), System.getenv()) ? plain.withColours() : plain;
       Thread shell = Thread.currentThread();
       terminal.handle(Terminal.Signal.INT, signal -> shell.interrupt());
       try (Interpreter interpreter = new Interpreter(builder, consistency, format, screen)) {
         interpreter.askPasswordsWith(() -> reader.readLine("Password: ", '\0'));
         interpreter.askRowsWith(() -> readRow(reader));
-        LineReader typed = reader(terminal, interpreter);
         out.println("Quorate shell at " + node + ". HELP lists commands; EXIT quits.");
-        while (!interpreter.hasEnded()) {
-          try {
-            String keyspaceNow = interpreter.keyspace();
-            String prompt = keyspaceNow == null ? "cql> " : "cql:" + keyspaceNow + "> ";
-            interpreter.runAll(typed.readLine(prompt));
-          } catch (UserInterruptException e) {
-            continue; // Ctrl-C discards the input
-          } catch (EndOfFileException e) {
-            return;
-          } catch (SyntaxFailure e) {
-            out.println(e.getMessage());
-          } catch (RuntimeException e) {
-            out.println(Quorate.describe(e));
-          } finally {
-            Thread.interrupted(); // Ctrl-C has ended the statement
-          }
-          out.flush();
-        }
+        reporting(screen, () -> runRcFile(interpreter));
+        prompt(statementReader(terminal, interpreter, screen), interpreter, screen);
+      } catch (EndOfFileException e) {
+        // Ctrl-D leaves the shell.
       }
     }
+  }
+
+  /** Runs the rc file. The options of the command line win over its commands. */
+  private void runRcFile(Interpreter interpreter) {
+    Path rc = rcFile == null ? inHome(".quoraterc") : rcFile;
+    if (rcFile == null && !Files.exists(rc)) {
+      return;
+    }
+    try {
+      interpreter.runFile(rc.toString());
+    } finally {
+      ParseResult given = spec.commandLine().getParseResult();
+      if (given.hasMatchedOption("--consistency")) {
+        interpreter.runAll("CONSISTENCY " + consistency);
+      }
+      if (given.hasMatchedOption("--format")) {
+        interpreter.runAll("FORMAT " + format);
+      }
+      if (keyspace != null) {
+        interpreter.runAll("USE " + Identifiers.quoteIfNeeded(keyspace));
+      }
+    }
+  }
+
+  private static Path inHome(String name) {
+    return Path.of(System.getProperty("user.home", "."), name);
+  }
+
+  private static void prompt(LineReader reader, Interpreter interpreter, Screen screen) {
+    while (!interpreter.hasEnded()) {
+      String keyspace = interpreter.keyspace();
+      String prompt = keyspace == null ? "cql> " : "cql:" + keyspace + "> ";
+      reporting(screen, () -> interpreter.runAll(read(reader, prompt)));
+    }
+  }
+
+  /** Reads statements. After {@code \e}, the edited text stands at the prompt. */
+  private static String read(LineReader reader, String prompt) {
+    String line = reader.readLine(prompt);
+    while (EDIT.matcher(line).matches()) {
+      String edited;
+      reader.getTerminal().pause();
+      try {
+        edited = ExternalEditor.edit(ExternalEditor.command(System.getenv()), lastInput(reader));
+      } finally {
+        reader.getTerminal().resume();
+      }
+      line = reader.readLine(prompt, null, edited);
+    }
+    return line;
+  }
+
+  private static String lastInput(LineReader reader) {
+    History history = reader.getHistory();
+    for (int index = history.last(); index >= history.first(); index--) {
+      if (!EDIT.matcher(history.get(index)).matches()) {
+        return history.get(index);
+      }
+    }
+    return "";
+  }
+
+  /** Runs a step, and prints its error. */
+  private static void reporting(Screen screen, Runnable step) {
+    try {
+      step.run();
+    } catch (UserInterruptException e) {
+      // Ctrl-C discards the input.
+    } catch (EndOfFileException e) {
+      throw e;
+    } catch (SyntaxFailure e) {
+      String[] lines = String.valueOf(e.getMessage()).split("\n", 2);
+      lines[0] = screen.paint(Colour.ERROR, lines[0]);
+      screen.out().println(String.join("\n", lines));
+    } catch (RuntimeException e) {
+      screen.out().println(screen.paint(Colour.ERROR, Quorate.describe(e)));
+    } finally {
+      Thread.interrupted(); // Ctrl-C has ended the statement
+    }
+    screen.out().flush();
   }
 
   /** Reads a row of {@code COPY FROM STDIN}. Ctrl-D ends the rows. */
@@ -207,26 +288,25 @@ public final class ShellCommand implements Callable<Integer> {
     }
   }
 
-  /** Returns a reader of statements; without an interpreter, of plain lines. */
-  private static LineReader reader(Terminal terminal, @Nullable Interpreter interpreter) {
-    LineReaderBuilder builder =
-        LineReaderBuilder.builder()
-            .terminal(terminal)
-            .appName("quorate")
-            // Otherwise the reader removes backslashes.
-            .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true);
-    if (interpreter != null) {
-      builder
-          .history(new DiscreetHistory())
-          .parser(new StatementParser())
-          .completer(new Completions(interpreter))
-          .variable(LineReader.SECONDARY_PROMPT_PATTERN, "%P ...> ")
-          .variable(
-              LineReader.HISTORY_FILE,
-              Path.of(System.getProperty("user.home", "."), ".quorate_history"))
-          .option(LineReader.Option.CASE_INSENSITIVE, true);
-    }
-    return builder.build();
+  private static LineReaderBuilder plainReader(Terminal terminal) {
+    return LineReaderBuilder.builder()
+        .terminal(terminal)
+        .appName("quorate")
+        // Otherwise the reader removes backslashes.
+        .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true);
+  }
+
+  private static LineReader statementReader(
+      Terminal terminal, Interpreter interpreter, Screen screen) {
+    return plainReader(terminal)
+        .history(new DiscreetHistory())
+        .parser(new StatementParser())
+        .completer(new Completions(interpreter))
+        .highlighter(screen.hasColours() ? new InputColours() : new DefaultHighlighter())
+        .variable(LineReader.SECONDARY_PROMPT_PATTERN, "%P ...> ")
+        .variable(LineReader.HISTORY_FILE, inHome(".quorate_history"))
+        .option(LineReader.Option.CASE_INSENSITIVE, true)
+        .build();
   }
 
   /** Prompts for further lines until the statement is complete. */

@@ -101,7 +101,7 @@ public final class StatementSplitter {
         .find(Math.max(0, statement.length() - MAX_BATCH_END_LENGTH));
   }
 
-  private static boolean isComment(String text, int at) {
+  static boolean isComment(String text, int at) {
     return text.startsWith("--", at) || text.startsWith("//", at) || text.startsWith("/*", at);
   }
 

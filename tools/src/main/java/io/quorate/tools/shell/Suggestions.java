@@ -32,15 +32,7 @@ final class Suggestions {
    * Keywords of statements that are not supported, and old names. They would only be in the way.
    */
   private static final Set<String> HIDDEN =
-      Set.of(
-          "?",
-          "AGGREGATE",
-          "COLUMNFAMILY",
-          "FUNCTION",
-          "MATERIALIZED",
-          "SERIAL",
-          "TRIGGER",
-          "USER");
+      Set.of("?", "AGGREGATE", "COLUMNFAMILY", "FUNCTION", "MATERIALIZED", "TRIGGER", "USER");
 
   /** Keywords that decide which names follow. */
   private static final Set<String> CLAUSES =
@@ -102,6 +94,13 @@ final class Suggestions {
     List<String> arguments = ARGUMENTS.get(cursor.first());
     if (arguments != null) {
       return cursor.before().size() == 1 ? inCaseOfUser(arguments) : List.of();
+    }
+    if (cursor.first().equals("SERIAL")) {
+      return switch (cursor.before().size()) {
+        case 1 -> inCaseOfUser(List.of("CONSISTENCY"));
+        case 2 -> inCaseOfUser(List.of("SERIAL", "LOCAL_SERIAL"));
+        default -> List.of();
+      };
     }
     if (cursor.first().equals("COPY")) {
       return ofCopy();

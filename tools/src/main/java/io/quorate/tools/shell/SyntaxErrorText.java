@@ -70,7 +70,7 @@ final class SyntaxErrorText {
       return "syntax error: " + reason + marked(line, column, firstLine + index);
     }
     String before = String.join("\n", lines.subList(0, index)) + "\n" + line.substring(0, column);
-    String advice = advice(found, ExpectedTokens.after(before));
+    String advice = advice(statement, found, ExpectedTokens.after(before));
     return "syntax error at "
         + where
         + marked(line, column, firstLine + index)
@@ -115,7 +115,7 @@ final class SyntaxErrorText {
         + "^";
   }
 
-  private static String advice(String found, ExpectedTokens expected) {
+  private static String advice(String statement, String found, ExpectedTokens expected) {
     String word = found.toUpperCase(Locale.ROOT);
     String similar =
         expected.words().stream()
@@ -124,6 +124,10 @@ final class SyntaxErrorText {
             .orElse(null);
     if (similar != null) {
       return "\ndid you mean " + similar + "?";
+    }
+    String lesson = SqlLessons.of(statement);
+    if (lesson != null) {
+      return "\n" + lesson;
     }
     List<String> all = new ArrayList<>();
     if (expected.acceptsName()) {

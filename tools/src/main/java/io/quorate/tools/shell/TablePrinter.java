@@ -7,6 +7,7 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Prints a result as a table. Expanded rows have one value per line instead:
@@ -55,14 +56,14 @@ final class TablePrinter implements ResultPrinter {
       expansion = Expansion.ON; // also for the pages that follow
     }
     if (expansion == Expansion.ON) {
-      page.forEach(this::printExpanded);
+      IntStream.range(0, rows.size()).forEach(i -> printExpanded(page.get(i), rows.get(i)));
       return;
     }
     // A script expects one heading. A person sees that the columns have moved.
     if (!hasHeading || (screen.isInteractive() && tableWidth() > widthBefore)) {
       printHeading();
     }
-    page.forEach(this::printLine);
+    IntStream.range(0, rows.size()).forEach(i -> printLine(page.get(i), rows.get(i)));
     rowCount += page.size();
   }
 
@@ -86,30 +87,39 @@ final class TablePrinter implements ResultPrinter {
   }
 
   private void printHeading() {
-    printLine(names);
+    printLine(names, null);
     out.println(
         String.join("+", IntStream.of(widths).mapToObj(width -> "-".repeat(width + 2)).toList()));
     hasHeading = true;
   }
 
-  private void printLine(List<String> cells) {
+  /** Colours a cell. A null is faint, so that it differs from the text "null". */
+  private String painted(String cell, @Nullable Row row, int column) {
+    if (row == null) {
+      return screen.paint(Colour.HEADING, cell);
+    }
+    return row.isNull(column) ? screen.paint(Colour.FAINT, cell) : cell;
+  }
+
+  /** Prints the cells of a row, or without a row those of the heading. */
+  private void printLine(List<String> cells, @Nullable Row row) {
     StringBuilder line = new StringBuilder();
     for (int column = 0; column < widths.length; column++) {
-      String cell = cells.get(column);
-      String padding = " ".repeat(widths[column] - TextWidth.of(cell));
+      String cell = painted(cells.get(column), row, column);
+      String padding = " ".repeat(widths[column] - TextWidth.of(cells.get(column)));
       boolean isNumber = columns.get(column).type() instanceof Scalar type && type.isNumeric();
       line.append(column == 0 ? " " : " | ").append(isNumber ? padding + cell : cell + padding);
     }
     out.println(line.toString().stripTrailing());
   }
 
-  private void printExpanded(List<String> cells) {
+  private void printExpanded(List<String> cells, Row row) {
     int widest = names.stream().mapToInt(TextWidth::of).max().orElse(0);
-    out.println("@ Row " + ++rowCount);
+    out.println(screen.paint(Colour.HEADING, "@ Row " + ++rowCount));
     for (int column = 0; column < widths.length; column++) {
       String name = names.get(column);
       String padding = " ".repeat(widest - TextWidth.of(name));
-      out.println(" " + name + padding + " | " + cells.get(column));
+      out.println(" " + name + padding + " | " + painted(cells.get(column), row, column));
     }
   }
 }

@@ -4,6 +4,7 @@ import io.quorate.tools.CommandFailed;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Understands commands of psql, MySQL and cqlsh that this shell does not have. They are replaced by
@@ -16,11 +17,11 @@ final class Translation {
           Map.entry("\\C", "USE"),
           Map.entry("\\CONNECT", "USE"),
           Map.entry("\\CONNINFO", "SHOW HOST"),
-          Map.entry("\\D", "DESCRIBE"),
           Map.entry("\\D+", "DESCRIBE"),
           Map.entry("\\DN", "DESCRIBE KEYSPACES"),
           Map.entry("\\DT", "DESCRIBE TABLES"),
           Map.entry("\\DT+", "DESCRIBE TABLES"),
+          Map.entry("\\DU", "LIST ROLES"),
           Map.entry("\\H", "HELP"),
           Map.entry("\\I", "SOURCE"),
           Map.entry("\\L", "DESCRIBE KEYSPACES"),
@@ -49,8 +50,10 @@ final class Translation {
           "\\TIMING", "the time is always printed after the result",
           "COMMIT", "there are no transactions; see HELP BATCH, and IF in HELP UPDATE",
           "EXPLAIN", "there is no EXPLAIN; TRACING ON shows the steps of each statement",
-          "ROLLBACK", "there are no transactions; see HELP BATCH, and IF in HELP UPDATE",
-          "SERIAL", "conditional updates use SERIAL; another level cannot be chosen yet");
+          "ROLLBACK", "there are no transactions; see HELP BATCH, and IF in HELP UPDATE");
+
+  /** Commands of psql that have no other name here. */
+  private static final Set<String> OWN = Set.of("\\D", "\\E", "\\WATCH");
 
   /** The longest of the commands above. */
   private static final int MAX_WORDS = 3;
@@ -79,7 +82,7 @@ final class Translation {
         return rest.isEmpty() ? same : same + " " + String.join(" ", rest);
       }
     }
-    if (first.startsWith("\\")) {
+    if (first.startsWith("\\") && !OWN.contains(first)) {
       throw new CommandFailed("there is no command " + text + "; HELP lists the commands");
     }
     return text;

@@ -6,9 +6,13 @@
  *       a file, an option or a pipe. {@code DiscreetHistory} keeps passwords out of its history.
  *   <li>{@link io.quorate.tools.shell.Interpreter}: runs statements and the shell's own commands.
  *       {@link io.quorate.tools.shell.Translation} understands commands of psql and MySQL.
- *   <li>{@link io.quorate.tools.shell.Screen}: the terminal, or the output of a script.
+ *   <li>{@link io.quorate.tools.shell.Screen}: the terminal, or the output of a script. {@code
+ *       Colour} and {@code InputColours} colour the terminal.
  *   <li>{@link io.quorate.tools.shell.StatementSplitter}: splits text into statements; pure.
  *   <li>{@link io.quorate.tools.shell.SyntaxErrorText}: shows the place of a syntax error; pure.
+ *       {@code SqlLessons} explains what CQL lacks of SQL, and {@code SimilarName} corrects a name.
+ *   <li>{@code BriefDescription}, {@code Watch}, {@code ExternalEditor}: {@code \d}, {@code \watch}
+ *       and {@code \e}.
  *   <li>{@link io.quorate.tools.shell.ResultPrinter}: prints rows as a table, JSON or CSV. {@link
  *       io.quorate.tools.shell.TracePrinter} prints the trace of a statement.
  *   <li>{@link io.quorate.tools.shell.CopyCommand}: a parsed {@code COPY}. {@link

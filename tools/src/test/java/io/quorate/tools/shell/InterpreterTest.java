@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.Session;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.tools.Quorate;
 import io.quorate.tools.TestServer;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** If this breaks, a person who types statements sees something that does not help. */
@@ -37,7 +39,10 @@ class InterpreterTest {
 
   @BeforeAll
   static void start() throws Exception {
-    server = new TestServer(directory, ADDRESS, "").awaitReady();
+    server =
+        new TestServer(
+                directory, ADDRESS, "tombstone_warn_threshold: 2\ntombstone_failure_threshold: 3")
+            .awaitReady();
     try (Interpreter script =
         new Interpreter(
             Session.builder().contactPoint(ADDRESS).onlyContactPoints(),
@@ -198,5 +203,132 @@ class InterpreterTest {
     assertThatThrownBy(() -> run("SHOW SESSION x")).hasMessageContaining("takes the id of a trace");
     assertThatThrownBy(() -> run("SHOW SESSION " + new UUID(1, 1)))
         .hasMessageStartingWith("there is no trace");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {
+        "SELECT * FROM a JOIN b ON a.k = b.k | CQL has no JOIN",
+        "SELECT x.v FROM a x LEFT JOIN b y ON x.k = y.k | CQL has no JOIN",
+        "SELECT * FROM a WHERE k = 1 OR k = 2 | CQL has no OR",
+        "SELECT * FROM a LIMIT 5 OFFSET 10 | CQL has no OFFSET",
+        "CREATE TABLE a (k varchar(20) PRIMARY KEY) | no maximum length",
+        "create database shop | A database is a keyspace",
+        "SELECT * FROM a WHERE name = \"anna\" | single quotes",
+        "SELECT * FROM a WHERE name = \"anna\" AND k = 1 | single quotes",
+        "INSERT INTO a (k, v) VALUES (1, \"anna\") | single quotes",
+        "SELECT * FORM a WHERE k = 1 OR k = 2 | did you mean FROM?",
+        "SELECT * FROM a WHERE v = 'this OR that' LIMIT x | expected a value"
+      })
+  void aHabitOfSqlIsExplained(String statement, String lesson) {
+    assertThatThrownBy(() -> run(statement))
+        .hasMessageContaining(lesson)
+        .satisfies(error ->
+            assertThat(error.getMessage().lines()).allMatch(line -> line.length() <= COLUMNS));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "SELECT * FROM shp.orders | ; did you mean shop?",
+        "USE shoq | ; did you mean shop?",
+        "SELECT * FROM shop.order_s | ; did you mean orders?",
+        "USE shop; SELECT * FROM ordres | ; did you mean orders?",
+        "DROP TABLE shop.ordes | ; did you mean orders?",
+        "\\d shop.ordes | ; did you mean orders?",
+        "SELECT iten FROM shop.orders | ; did you mean item?",
+        "SELECT \"Item\" FROM shop.orders | ; did you mean item?",
+        "SELECT * FROM shop.elephants | does not exist"
+      })
+  void aMisspeltNameGetsASuggestion(String statement, String end) {
+    assertThatThrownBy(() -> run(statement)).hasMessageEndingWith(end);
+  }
+
+  @Test
+  void aBriefDescriptionHasOnlyTheOptionsThatDiffer() {
+    assertThat(run("\\d shop.orders")).endsWith("    PRIMARY KEY (customer, placed)\n);\n\n");
+    String table =
+        """
+        CREATE TABLE shop.brief (
+            k int,
+            c int,
+            PRIMARY KEY (k, c)
+        ) WITH CLUSTERING ORDER BY (c DESC)
+            AND comment = 'a
+            AND cdc = false
+            AND b'
+            AND gc_grace_seconds = 8640000;
+        """;
+    run(table);
+    assertThat(run("\\d shop.brief")).isEqualTo(table + "\n");
+    assertThat(run("\\d+ shop.brief")).contains("AND min_index_interval = 128");
+  }
+
+  @Test
+  void theSerialLevelIsSentWithConditionalUpdates() {
+    assertThat(run("SERIAL CONSISTENCY")).isEqualTo("serial consistency level is SERIAL\n");
+    assertThatThrownBy(() -> run("SERIAL CONSISTENCY ONE")).hasMessageContaining("takes SERIAL or");
+    run("serial consistency local_serial\nTRACING ON");
+    String traced = run("DELETE FROM shop.orders WHERE customer = 'x' AND placed = 1 IF EXISTS;");
+    String id = traced.replaceFirst("(?s).*\ntrace ([-0-9a-f]+):.*", "$1");
+    assertThat(run("SELECT parameters FROM system_traces.sessions WHERE session_id = " + id))
+        .contains("LOCAL_SERIAL");
+  }
+
+  @Test
+  void watchRepeatsTheLastSelectAndNoWrite() {
+    assertThatThrownBy(() -> run("\\watch")).hasMessageContaining("run a SELECT first");
+    run("SELECT item FROM shop.orders LIMIT 1; DELETE FROM shop.orders WHERE customer = 'x';");
+    assertThat(run("\\watch 0.01 3").lines()).filteredOn(" lamp"::equals).hasSize(3);
+    assertThatThrownBy(() -> run("\\watch often")).hasMessageContaining("takes seconds");
+    Thread.currentThread().interrupt();
+    assertThat(run("\\watch 1000")).isBlank();
+  }
+
+  @Test
+  void theResultOfAQueryIsCopied() {
+    String select = "SELECT item AS thing, placed FROM shop.orders WHERE customer IN ('anna', ')')";
+    assertThat(run("COPY (" + select + ") TO STDOUT WITH HEADER = true AND PAGESIZE = 1;"))
+        .startsWith("thing,placed\nlamp,1\nchair,2\n");
+    Path file = directory.resolve("none.csv");
+    run(
+        "copy(SELECT item FROM shop.orders WHERE customer = 'x') TO '"
+            + file
+            + "' WITH HEADER = true");
+    assertThat(file).hasContent("item\n");
+    assertThatThrownBy(() -> run("COPY (" + select + ") TO STDOUT WITH BEGINTOKEN = 1"))
+        .hasMessageContaining("WHERE token(");
+    assertThatThrownBy(() -> run("COPY (TRUNCATE shop.orders) TO STDOUT"))
+        .hasMessageStartingWith("expected COPY");
+  }
+
+  @Test
+  void aReadOfTooManyTombstonesSaysSo() {
+    run("CREATE TABLE shop.queue (k int, c int, PRIMARY KEY (k, c));");
+    run("DELETE FROM shop.queue WHERE k = 1 AND c IN (1, 2, 3, 4, 5);");
+    assertThatThrownBy(() -> run("SELECT * FROM shop.queue WHERE k = 1;"))
+        .extracting(Quorate::describe)
+        .asString()
+        .startsWith("read failure: Scanned over 3 tombstones of table shop.queue");
+  }
+
+  @Test
+  void coloursDoNotMoveTheColumns() {
+    String query = "SELECT item, ttl(item) AS remaining, placed FROM shop.orders;";
+    StringWriter coloured = new StringWriter();
+    try (Interpreter painting =
+        new Interpreter(
+            Session.builder().contactPoint(ADDRESS).onlyContactPoints(),
+            ConsistencyLevel.ONE,
+            ResultFormat.TABLE,
+            Screen.ofPerson(new PrintWriter(coloured), () -> COLUMNS, () -> true).withColours())) {
+      painting.runAll(query);
+    }
+    assertThat(coloured.toString()).contains("\u001b[1mitem", "\u001b[2mnull");
+    assertThat(coloured.toString().replaceAll("\u001b\\[\\d*m", "").replaceAll("· .*", "· 0 ms"))
+        .isEqualTo(run(query));
   }
 }

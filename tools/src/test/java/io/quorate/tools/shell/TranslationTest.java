@@ -15,7 +15,8 @@ class TranslationTest {
       quoteCharacter = '`',
       value = {
         "\\d                    | DESCRIBE TABLES",
-        "\\d shop.orders        | DESCRIBE shop.orders",
+        "\\d+ shop.orders       | DESCRIBE shop.orders",
+        "\\du                   | LIST ROLES",
         "\\dt                   | DESCRIBE TABLES",
         "\\l                    | DESCRIBE KEYSPACES",
         "\\c shop               | USE shop",
