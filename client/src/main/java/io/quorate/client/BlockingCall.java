@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import io.quorate.protocol.types.InvalidValueException;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -25,11 +26,7 @@ final class BlockingCall {
     try {
       return future.get(timeoutMillis, TimeUnit.MILLISECONDS);
     } catch (ExecutionException e) {
-      Throwable cause = e.getCause();
-      while (cause instanceof CompletionException && cause.getCause() != null) {
-        cause = cause.getCause();
-      }
-      throw forCaller(cause);
+      throw forCaller(unwrapped(Objects.requireNonNullElse(e.getCause(), e)));
     } catch (TimeoutException e) {
       throw new ConnectionError("no answer within " + timeoutMillis + " ms", e);
     } catch (InterruptedException e) {
@@ -53,5 +50,11 @@ final class BlockingCall {
       return new IllegalArgumentException(cause.getMessage(), cause);
     }
     return new IllegalStateException("the driver failed", cause);
+  }
+
+  /** Returns the error that a stage of a future has wrapped. */
+  static Throwable unwrapped(Throwable error) {
+    Throwable cause = error.getCause();
+    return error instanceof CompletionException && cause != null ? unwrapped(cause) : error;
   }
 }

@@ -4,6 +4,7 @@ import io.quorate.protocol.CausalContext;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.CustomPayload;
 import io.quorate.protocol.ErrorCode;
+import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.ProtocolVersion;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Request;
@@ -71,7 +72,9 @@ final class Execution implements Connection.Callback {
   /** The causal context of the last response; null if it had none. */
   private @Nullable CausalContext seen;
 
-  private boolean preparedAgain;
+  /** The number of statements that were prepared again on the present node. */
+  private int preparations;
+
   private boolean hasAskedAnother;
 
   /** True if the request was also sent to a second node, because the first one was late. */
@@ -133,7 +136,7 @@ final class Execution implements Connection.Callback {
         connection = next.connection(nodes.token());
       }
     }
-    preparedAgain = false;
+    preparations = 0;
     return connection;
   }
 
@@ -186,10 +189,10 @@ final class Execution implements Connection.Callback {
   }
 
   private void send(Connection to) {
-    PreparedStatement prepared = statement.prepared();
-    if (prepared != null && prepared.isStale()) {
+    PreparedStatement stale = statement.stale();
+    if (stale != null) {
       // The values are encoded for the old types. Only the application can bind them again.
-      future.completeExceptionally(prepared.staleError());
+      future.completeExceptionally(stale.staleError());
       return;
     }
     health().sending();
@@ -222,6 +225,10 @@ final class Execution implements Connection.Callback {
             prepared == null ? to.named(keyspace) : null,
             QueryParameters.NO_NOW,
             scope == null ? null : new CustomPayload(null, scope.context()));
+    BatchParts batch = statement.batch();
+    if (batch != null) {
+      return batch.request(parameters);
+    }
     return prepared == null || columns == null
         ? new Request.Query(statement.text(), parameters)
         : new Request.Execute(prepared.id(), columns.id(), parameters);
@@ -314,10 +321,10 @@ final class Execution implements Connection.Callback {
       return; // the second node had the result
     }
     ErrorCode code = failure.code();
-    PreparedStatement prepared = statement.prepared();
-    if (code == ErrorCode.UNPREPARED && prepared != null && !preparedAgain && !prepared.isStale()) {
-      preparedAgain = true;
-      prepareAgain(prepared);
+    PreparedStatement unknown = unknownStatement(failure);
+    if (unknown != null) {
+      preparations++;
+      prepareAgain(unknown);
     } else if (concernsNode(code)) {
       RequestError error = new RequestError(failure, traceId);
       refusal = error;
@@ -325,6 +332,22 @@ final class Execution implements Connection.Callback {
     } else if (!mayAskAnother(code) || isTooLate() || !sendToNext(false)) {
       future.completeExceptionally(new RequestError(failure, traceId));
     }
+  }
+
+  /** Returns the statement to prepare again after an error; null if that would not help. */
+  private @Nullable PreparedStatement unknownStatement(Response.Failure failure) {
+    if (!(failure.details() instanceof ErrorDetails.Unprepared unknown)) {
+      return null;
+    }
+    List<PreparedStatement> all = statement.allPrepared();
+    if (preparations >= all.size() || statement.stale() != null) {
+      return null;
+    }
+    // None has the id if another execution has just prepared the statement under a new one.
+    return all.stream()
+        .filter(each -> each.id().equals(unknown.statementId()))
+        .findAny()
+        .orElse(all.get(0));
   }
 
   /** Returns whether an error says that this node cannot serve any request now. */
@@ -438,9 +461,8 @@ final class Execution implements Connection.Callback {
    */
   private void sendCopy() {
     NodePool next = nodes.nextNearby();
-    PreparedStatement prepared = statement.prepared();
     if (hasCopy
-        || (prepared != null && prepared.isStale())
+        || statement.stale() != null
         || next == null
         || next.isAvoided()
         || next.health().isOverloaded()

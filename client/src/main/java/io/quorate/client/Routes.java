@@ -112,6 +112,10 @@ final class Routes {
    * @param rotation the number of the statement, which selects the first node of each group
    */
   Route of(Statement statement, int rotation) {
+    BatchParts batch = statement.batch();
+    if (batch != null) {
+      return of(batch.statements().get(0), rotation);
+    }
     PreparedStatement prepared = statement.prepared();
     long token = token(prepared, statement.values());
     NodePool[] owners = replicas(prepared, token);

@@ -339,6 +339,20 @@ public final class Row {
     return new Row(fields, bytes, places);
   }
 
+  /**
+   * Returns this row as a record. Each component gets the column of its name: {@code unitPrice}
+   * gets {@code "unitPrice"}, {@code unit_price} or {@code unitprice}. Other columns are ignored.
+   *
+   * <p>A component has the Java type of its column, its primitive type, or an {@link Optional} of
+   * it. A user type can be a record too, also inside a collection.
+   *
+   * @throws IllegalArgumentException if a component has no column, or a wrong type
+   * @throws IllegalStateException if the value for a primitive type is null
+   */
+  public <T extends Record> T as(Class<T> type) {
+    return RecordMapper.map(this, type);
+  }
+
   /** The values by name, such as {@code {id=1, name=Anna}}. */
   @Override
   public String toString() {

@@ -4,10 +4,13 @@ import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.types.InvalidValueException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,6 +101,37 @@ public final class Session implements AutoCloseable {
 
   /** Like {@link #execute(Statement)}, without waiting. */
   public CompletableFuture<ResultPage> executeAsync(Statement statement) {
+    StatementObserver observer = config.observer();
+    return observer == null
+        ? start(statement)
+        : ObservedExecution.start(observer, statement, this::start);
+  }
+
+  /**
+   * Returns the rows of a statement as a reactive stream. Each subscriber executes the statement
+   * anew, when it first requests a row. A further page is read when the subscriber wants its rows.
+   * The subscriber is called on the threads of the driver, so it must not block.
+   */
+  public Flow.Publisher<Row> publish(Statement statement) {
+    return subscriber -> RowSubscription.start(subscriber, () -> executeAsync(statement));
+  }
+
+  /**
+   * Reads the definitions of a keyspace and its tables. The result does not follow later changes.
+   *
+   * @param keyspace the name without quotes
+   * @return empty if there is no such keyspace
+   */
+  public Optional<KeyspaceSchema> schema(String keyspace) {
+    return await(schemaAsync(keyspace), config.requestTimeout().toMillis());
+  }
+
+  /** Like {@link #schema}, without waiting. */
+  public CompletableFuture<Optional<KeyspaceSchema>> schemaAsync(String keyspace) {
+    return SchemaReader.read(this, keyspace);
+  }
+
+  private CompletableFuture<ResultPage> start(Statement statement) {
     if (cluster.isClosed()) {
       return CompletableFuture.failedFuture(closedError());
     }
@@ -112,6 +146,10 @@ public final class Session implements AutoCloseable {
   }
 
   private CompletableFuture<ResultPage> bindAndExecute(Statement statement, long deadlineNanos) {
+    BatchParts batch = statement.batch();
+    if (batch != null) {
+      return bindAndExecuteBatch(statement, batch, keyspace, deadlineNanos, true);
+    }
     StatementCache.Text text = new StatementCache.Text(statement.text(), keyspace);
     CompletableFuture<PreparedStatement> preparation = statements.get(text);
     return executeWhenPrepared(statement, preparation, deadlineNanos)
@@ -121,6 +159,37 @@ public final class Session implements AutoCloseable {
           }
           statements.remove(text, preparation);
           return executeWhenPrepared(statement, statements.get(text), deadlineNanos);
+        });
+  }
+
+  /** Prepares the texts of a batch. Like a single statement, it is repeated once for new types. */
+  private CompletableFuture<ResultPage> bindAndExecuteBatch(
+      Statement statement,
+      BatchParts batch,
+      @Nullable String inKeyspace,
+      long deadlineNanos,
+      boolean mayRepeat) {
+    Map<String, CompletableFuture<PreparedStatement>> byText = new HashMap<>();
+    for (Statement part : batch.statements()) {
+      if (part.isUnbound()) {
+        byText.computeIfAbsent(
+            part.text(), cql -> statements.get(new StatementCache.Text(cql, inKeyspace)));
+      }
+    }
+    return untilDeadline(
+            CompletableFuture.allOf(byText.values().toArray(CompletableFuture<?>[]::new)),
+            deadlineNanos)
+        .thenApply(all -> batch.boundTo(cql -> Objects.requireNonNull(byText.get(cql)).join()))
+        .thenCompose(bound ->
+            Execution.start(this, statement.with(bound).inKeyspace(inKeyspace), deadlineNanos))
+        .exceptionallyCompose(error -> {
+          if (!mayRepeat
+              || byText.values().stream().noneMatch(each -> mayHaveOldTypes(error, each))) {
+            return CompletableFuture.failedFuture(error);
+          }
+          byText.forEach(
+              (cql, old) -> statements.remove(new StatementCache.Text(cql, inKeyspace), old));
+          return bindAndExecuteBatch(statement, batch, inKeyspace, deadlineNanos, false);
         });
   }
 
@@ -134,12 +203,12 @@ public final class Session implements AutoCloseable {
    * Returns a future that fails at the deadline. Other statements with the same text may wait for
    * the preparation longer.
    */
-  private CompletableFuture<PreparedStatement> untilDeadline(
-      CompletableFuture<PreparedStatement> preparation, long deadlineNanos) {
+  private <T> CompletableFuture<T> untilDeadline(
+      CompletableFuture<T> preparation, long deadlineNanos) {
     if (preparation.isDone()) {
       return preparation;
     }
-    CompletableFuture<PreparedStatement> waiting = preparation.copy();
+    CompletableFuture<T> waiting = preparation.copy();
     cluster.later(
         Math.max(0, deadlineNanos - System.nanoTime()),
         () ->
@@ -156,8 +225,7 @@ public final class Session implements AutoCloseable {
    */
   private static boolean mayHaveOldTypes(
       Throwable error, CompletableFuture<PreparedStatement> preparation) {
-    Throwable cause =
-        error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
+    Throwable cause = BlockingCall.unwrapped(error);
     return cause instanceof InvalidValueException
         ? preparation.join().mayHaveOldTypes()
         : cause instanceof RequestError refused && refused.code() == ErrorCode.UNPREPARED;

@@ -45,6 +45,7 @@ public final class SessionBuilder {
   private boolean compression;
   private @Nullable PasswordLogin login;
   private @Nullable SessionTls encryption;
+  private @Nullable StatementObserver observer;
 
   SessionBuilder() {}
 
@@ -195,6 +196,12 @@ public final class SessionBuilder {
     return this;
   }
 
+  /** Sets the observer of all statements, for metrics or tracing. */
+  public SessionBuilder observer(StatementObserver observer) {
+    this.observer = observer;
+    return this;
+  }
+
   /** Returns a builder with the same settings, which then change independently. */
   public SessionBuilder copy() {
     SessionBuilder copy = new SessionBuilder();
@@ -211,6 +218,7 @@ public final class SessionBuilder {
     copy.compression = compression;
     copy.login = login;
     copy.encryption = encryption;
+    copy.observer = observer;
     return copy;
   }
 
@@ -243,6 +251,7 @@ public final class SessionBuilder {
         onlyContactPoints,
         compression,
         login,
-        encryption);
+        encryption,
+        observer);
   }
 }

@@ -20,7 +20,8 @@ record SessionConfig(
     boolean onlyContactPoints,
     boolean compression,
     @Nullable PasswordLogin login,
-    @Nullable SessionTls encryption) {
+    @Nullable SessionTls encryption,
+    @Nullable StatementObserver observer) {
 
   SessionConfig {
     contactPoints = List.copyOf(contactPoints);

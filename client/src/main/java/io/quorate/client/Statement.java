@@ -3,7 +3,9 @@ package io.quorate.client;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
+import io.quorate.protocol.Request;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +46,9 @@ public final class Statement {
    */
   private final @Nullable Object arguments;
 
+  /** Null unless this is a batch. Set on a new copy, like the options. */
+  private @Nullable BatchParts batch;
+
   // The options are set on a new copy, and do not change after that.
   private @Nullable ConsistencyLevel consistency;
   private byte @Nullable [] pagingState;
@@ -82,6 +87,7 @@ public final class Statement {
       BoundValues values,
       @Nullable Object arguments) {
     this(options.text, prepared, values, arguments);
+    this.batch = options.batch;
     this.consistency = options.consistency;
     this.pagingState = options.pagingState;
     this.pageSize = options.pageSize;
@@ -112,13 +118,64 @@ public final class Statement {
     return new Statement(text, null, BoundValues.NONE, values.copy());
   }
 
+  /**
+   * Creates a logged batch: in the end, all of its writes are applied or none. Options, such as the
+   * consistency level, are set on the batch. It is sent to a replica of its first statement.
+   *
+   * @throws IllegalArgumentException if there is no statement, or one has options of its own
+   */
+  public static Statement batch(List<Statement> statements) {
+    return of("").with(new BatchParts(Request.Batch.Kind.LOGGED, statements));
+  }
+
+  /** Like {@link #batch}, but faster. After a failure, only some partitions may have changed. */
+  public static Statement unloggedBatch(List<Statement> statements) {
+    return of("").with(new BatchParts(Request.Batch.Kind.UNLOGGED, statements));
+  }
+
+  /** Like {@link #unloggedBatch}, for updates of counters. */
+  public static Statement counterBatch(List<Statement> statements) {
+    return of("").with(new BatchParts(Request.Batch.Kind.COUNTER, statements));
+  }
+
+  Statement with(BatchParts parts) {
+    Statement copy = copy();
+    copy.batch = parts;
+    return copy;
+  }
+
+  @Nullable BatchParts batch() {
+    return batch;
+  }
+
+  /** Returns whether this has an option that a batch would ignore. */
+  boolean hasOptions() {
+    return consistency != null || traced || !rare.equals(RareOptions.NONE);
+  }
+
+  /** Returns a prepared statement of this one that must not be executed any more, or null. */
+  @Nullable PreparedStatement stale() {
+    if (batch != null) {
+      return batch.prepared().stream().filter(PreparedStatement::isStale).findAny().orElse(null);
+    }
+    return prepared != null && prepared.isStale() ? prepared : null;
+  }
+
+  /** The prepared statements that a node must know to execute this one. */
+  List<PreparedStatement> allPrepared() {
+    if (batch != null) {
+      return batch.prepared();
+    }
+    return prepared == null ? List.of() : List.of(prepared);
+  }
+
   static Statement bound(PreparedStatement prepared, BoundValues values) {
     return new Statement("", prepared, values, null);
   }
 
   /** Returns whether the session must prepare the text, because its values are not encoded yet. */
   boolean isUnbound() {
-    return arguments != null;
+    return arguments != null || (batch != null && batch.isUnbound());
   }
 
   /** Returns this statement with encoded values. */
@@ -130,7 +187,7 @@ public final class Statement {
     return new Statement(this, target, bound.values, null);
   }
 
-  /** The CQL text; empty for the statement of a {@link PreparedStatement}. */
+  /** The CQL text; empty for a batch, and for the statement of a {@link PreparedStatement}. */
   public String text() {
     return text;
   }
@@ -295,6 +352,9 @@ public final class Statement {
   }
 
   private String query() {
+    if (batch != null) {
+      return batch.toString();
+    }
     return prepared == null ? text : prepared.query();
   }
 

@@ -8,6 +8,11 @@
  *       io.quorate.client.NamedValues}: statements with their values and options. {@link
  *       io.quorate.client.ResultPage}, {@link io.quorate.client.Row}: results. {@code
  *       StatementCache}: the prepared statements of texts that are executed with values.
+ *   <li>{@code BatchParts}: the statements of a batch. {@code RecordMapper}: rows as records.
+ *       {@code RowSubscription}: rows as a reactive stream.
+ *   <li>{@link io.quorate.client.KeyspaceSchema}: tables and columns, from {@code SchemaReader}.
+ *   <li>{@link io.quorate.client.StatementObserver}: the hook for metrics and tracing, which {@code
+ *       ObservedExecution} calls.
  *   <li>{@link io.quorate.client.CausalScope}: lets users find their own writes at ONE.
  *   <li>{@link io.quorate.client.RequestError}: an error that the cluster returned. {@link
  *       io.quorate.client.ConnectionError}: no node has answered.

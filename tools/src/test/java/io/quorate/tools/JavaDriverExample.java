@@ -1,7 +1,11 @@
 package io.quorate.tools;
 
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
 import io.quorate.client.CausalScope;
 import io.quorate.client.ConnectionError;
+import io.quorate.client.KeyspaceSchema;
+import io.quorate.client.KeyspaceSchema.ColumnSchema;
 import io.quorate.client.Latencies;
 import io.quorate.client.NamedValues;
 import io.quorate.client.NodeMetrics;
@@ -10,6 +14,7 @@ import io.quorate.client.RequestError;
 import io.quorate.client.ResultPage;
 import io.quorate.client.Row;
 import io.quorate.client.Session;
+import io.quorate.client.SessionBuilder;
 import io.quorate.client.Statement;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.types.InvalidValueException;
@@ -18,8 +23,11 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -46,13 +54,17 @@ final class JavaDriverExample {
     writeAndRead();
     names();
     nulls();
+    records();
     wrongType();
     levels();
     scope();
     prepare();
+    batch();
     readPages();
     readLater();
     readAsync();
+    publish();
+    schema();
     handleErrors(Statement.of("UPDATE orders SET amount = 5 WHERE customer = 'anna'"));
     measure();
   }
@@ -179,5 +191,46 @@ final class JavaDriverExample {
     NodeMetrics after = session.metrics().values().iterator().next();
     Latencies recent = after.latencies().since(before.latencies());
     out.println(recent.percentile(99).toMillis() + " ms or less for 99 % of the requests");
+  }
+
+  private void records() {
+    record Order(String item, Optional<Integer> amount) {}
+    for (Row row : session.execute("SELECT * FROM orders WHERE customer = ?", "anna")) {
+      out.println(row.as(Order.class));
+    }
+  }
+
+  private void batch() {
+    Instant placed = Instant.parse("2026-12-02T08:15:00Z");
+    Statement batch =
+        Statement.batch(
+            List.of(
+                Statement.of("DELETE FROM orders WHERE customer = ? AND placed = ?", "ben", placed),
+                Statement.of(
+                    "INSERT INTO orders (customer, placed, item) VALUES (?, ?, ?)",
+                    "dora",
+                    placed,
+                    "desk")));
+    session.execute(batch.withConsistency(ConsistencyLevel.QUORUM));
+  }
+
+  private Flow.Publisher<Row> publish() {
+    Flow.Publisher<Row> rows = session.publish(Statement.of("SELECT * FROM orders"));
+    return rows;
+  }
+
+  private void schema() {
+    KeyspaceSchema shop = session.schema("shop").orElseThrow();
+    for (ColumnSchema column : shop.tables().get("orders").columns()) {
+      out.println(column.name() + " " + column.type() + " " + column.kind());
+    }
+  }
+
+  static void observe(SessionBuilder builder, MeterRegistry registry) {
+    builder.observer(statement -> {
+      Timer.Sample sample = Timer.start(registry);
+      return failure ->
+          sample.stop(registry.timer("cql", "outcome", failure == null ? "success" : "error"));
+    });
   }
 }
