@@ -98,9 +98,13 @@ final class Cut implements Drill {
             "%,d of %,d requests to the majority failed",
             totals.failed() + totals.unknown(),
             totals.requests()));
-    report.timeLimit(
-        back != null && back < BACK_LIMIT_SECONDS,
-        String.format(Locale.ROOT, "the other nodes reported it UP %.1f s after the heal", back));
+    if (back == null) {
+      report.promise(false, "the other nodes did not report it UP after the heal");
+    } else {
+      report.timeLimit(
+          back < BACK_LIMIT_SECONDS,
+          String.format(Locale.ROOT, "the other nodes reported it UP %.1f s after the heal", back));
+    }
     report.promise(
         downs == 0,
         String.format(

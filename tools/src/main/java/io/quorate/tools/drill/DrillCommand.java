@@ -36,7 +36,8 @@ import picocli.CommandLine.Spec;
       "Drills: leader-killed, cut, slow-node, rolling-restart, all-killed, rack-replaced,"
           + " disk-lost; by default all."
           + " Prints a timeline, request metrics and the checked guarantees; fails when one was"
-          + " violated. The drill 'cut' needs root and the command 'ip'.",
+          + " violated, but not for a missed speed goal."
+          + " The drill 'cut' needs root and the command 'ip'.",
       "'drill restore' tries a backup instead."
     })
 public final class DrillCommand implements Callable<Integer> {
@@ -115,7 +116,7 @@ public final class DrillCommand implements Callable<Integer> {
     }
     Report only = reports.getFirst();
     if (reports.size() == 1 && only.isSkipped()) {
-      throw new CommandFailed("the drill was not run: " + only.verdict());
+      throw new CommandFailed("the drill was not run: " + only.text().strip());
     }
     return 0;
   }
@@ -223,7 +224,7 @@ public final class DrillCommand implements Callable<Integer> {
           report.total(DrillWorkload.Totals::failed),
           report.total(DrillWorkload.Totals::unknown),
           report.isSkipped() ? "" : report.lost(),
-          report.isSkipped() ? "skipped" : report.broken().isEmpty() ? "held" : "BROKEN");
+          report.verdict());
     }
     return table.toString();
   }

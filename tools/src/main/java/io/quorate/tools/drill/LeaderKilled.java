@@ -42,8 +42,11 @@ final class LeaderKilled implements Drill {
     stage.stepBack(leader, restarted, "its start");
     stage.stepHints(restarted, "its start");
     stage.verifyWrites(restarted);
-    report.timeLimit(
-        elected != null && elected < ELECTION_LIMIT_SECONDS, "a new leader in under 2 s");
+    if (elected == null) {
+      report.promise(false, "no new leader was elected");
+    } else {
+      report.timeLimit(elected < ELECTION_LIMIT_SECONDS, "a new leader in under 2 s");
+    }
     stage.promiseNoFailure();
   }
 }

@@ -34,9 +34,9 @@ final class Report {
   private record Step(String name, @Nullable Double seconds, String text) {}
 
   /**
-   * A guarantee that the drill has checked.
+   * A guarantee or a speed goal that the drill has checked.
    *
-   * @param isTimeLimit whether it depends on the speed of the machine
+   * @param isTimeLimit true for a speed goal
    */
   private record Promise(boolean isKept, boolean isTimeLimit, String text) {}
 
@@ -78,7 +78,7 @@ final class Report {
     promises.add(new Promise(isKept, false, text));
   }
 
-  /** Adds a guarantee that something happened in time. */
+  /** Adds a speed goal. A busy machine can miss it, and that breaks no guarantee. */
   void timeLimit(boolean isKept, String text) {
     promises.add(new Promise(isKept, true, text));
   }
@@ -109,8 +109,21 @@ final class Report {
         .orElse(null);
   }
 
+  /** The guarantees that did not hold. */
   List<String> broken() {
-    return promises.stream().filter(promise -> !promise.isKept()).map(Promise::text).toList();
+    return notKept(false);
+  }
+
+  /** The speed goals that were missed. */
+  List<String> missed() {
+    return notKept(true);
+  }
+
+  private List<String> notKept(boolean isTimeLimit) {
+    return promises.stream()
+        .filter(promise -> !promise.isKept() && promise.isTimeLimit() == isTimeLimit)
+        .map(Promise::text)
+        .toList();
   }
 
   /** Returns the number of acknowledged writes that were missing at the end; "-" if unknown. */
@@ -118,13 +131,12 @@ final class Report {
     return String.valueOf(facts.getOrDefault("lost_writes", "-"));
   }
 
-  /** Returns the result in one line. */
+  /** Returns the result in a word or two. */
   String verdict() {
     if (skipped != null) {
-      return "skipped: " + skipped;
+      return "skipped";
     }
-    List<String> broken = broken();
-    return broken.isEmpty() ? "held" : "BROKEN: " + String.join("; ", broken);
+    return !broken().isEmpty() ? "BROKEN" : missed().isEmpty() ? "held" : "held, but slow";
   }
 
   long total(java.util.function.ToLongFunction<DrillWorkload.Totals> metric) {
@@ -160,7 +172,11 @@ final class Report {
     text.append('\n').append(table).append('\n');
     errors().forEach((error, count) -> text.append(count).append(" × ").append(error).append('\n'));
     for (Promise promise : promises) {
-      text.append(promise.isKept() ? " ✓ " : " ✗ ").append(promise.text()).append('\n');
+      String mark = promise.isKept() ? " ✓ " : promise.isTimeLimit() ? " ~ too slow: " : " ✗ ";
+      text.append(mark).append(promise.text()).append('\n');
+    }
+    if (broken().isEmpty() && !missed().isEmpty()) {
+      text.append("All guarantees held. A speed goal was missed: is the machine busy?\n");
     }
     return text.toString();
   }
@@ -217,6 +233,7 @@ final class Report {
     }
     json.put("promises", checked);
     json.put("held", broken().isEmpty());
+    json.put("fast_enough", missed().isEmpty());
     return json;
   }
 }
