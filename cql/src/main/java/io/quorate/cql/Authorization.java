@@ -8,11 +8,13 @@ import static io.quorate.metadata.roles.Permission.UNMASK;
 import io.quorate.cql.read.SelectPlan;
 import io.quorate.cql.request.Permissions;
 import io.quorate.cql.request.RequestException;
+import io.quorate.cql.system.ActivityTables;
 import io.quorate.cql.system.SystemTables;
 import io.quorate.cql.write.ModificationPlan;
 import io.quorate.metadata.ColumnMetadata;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.metadata.roles.Access;
+import io.quorate.metadata.roles.Resource;
 import java.util.List;
 
 /**
@@ -37,8 +39,11 @@ final class Authorization {
       case Plan.Write write -> check(write.modification(), access);
       case Plan.WriteBatch batch -> batch.modifications().forEach(each -> check(each, access));
       case Plan.ReadVirtual virtual -> {
-        if (virtual.select().table().keyspace().equals(SystemTables.AUTH)) {
-          Permissions.require(access, SELECT, virtual.select().table());
+        TableMetadata table = virtual.select().table();
+        // A role that may look at the nodes gets the same facts from nodetool.
+        if (table.keyspace().equals(SystemTables.AUTH)
+            || (ActivityTables.has(table) && !access.has(SELECT, Resource.ALL_NODES))) {
+          Permissions.require(access, SELECT, table);
         }
       }
       case Plan.Direct direct -> {} // checked when its names have been looked up

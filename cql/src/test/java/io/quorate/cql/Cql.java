@@ -35,6 +35,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A client of a query processor, with a coordinator in memory. Statements and results are text. */
 public final class Cql {
+  final FixedActivity activity = new FixedActivity();
+
   final FakeCoordinator coordinator = new FakeCoordinator();
   final MemoryBudget memory = new MemoryBudget(64 << 20);
   final ClientState client = new ClientState(memory.open(), null);
@@ -99,7 +101,8 @@ public final class Cql {
             "test cluster",
             (table, tokens) -> new SizeEstimate(0, 0),
             table -> outliers,
-            List::of),
+            List::of,
+            activity),
         shards.shards(),
         Runnable::run,
         new Passwords(shards.shards(), Runnable::run, randomness),

@@ -269,13 +269,17 @@ final class Assembly {
         new Tracing(
             self.hostId(), identity.generation(), environment.clock(), environment.random());
     LargeData largeData = new LargeData(() -> guardrails().storedData(), engine.status()::outliers);
+    LocalActivity activity =
+        new LocalActivity(environment.shards(), engine.status(), opened.tasks());
     QueryProcessor processor =
-        queryProcessor(coordinator, new TraceLookup(replicas, tracing), passwords, largeData);
+        queryProcessor(
+            coordinator, new TraceLookup(replicas, tracing), passwords, largeData, activity);
     processor.rehearse();
     ForwardedStatements.serve(replicas, requests, serial, processor::decode);
     Queries queries = new Queries(environment, ring, processor, authenticator, audit);
     Clients clients =
         new Clients(environment, settings, self.nativeTransport(), queries, requestMemory, tracing);
+    activity.show(clients);
     ring.onMetadata(clients::metadataChanged);
     membership.addListener(new PeerEvents(ring, membership, hints, clock, clients));
 
@@ -479,7 +483,11 @@ final class Assembly {
   }
 
   private QueryProcessor queryProcessor(
-      RingCoordinator coordinator, Traces traces, Passwords passwords, LargeData largeData) {
+      RingCoordinator coordinator,
+      Traces traces,
+      Passwords passwords,
+      LargeData largeData,
+      LocalActivity activity) {
     return new QueryProcessor(
         coordinator,
         new SystemTables(
@@ -488,7 +496,8 @@ final class Assembly {
             config.clusterName(),
             engine.status()::estimateSize,
             engine.status()::outliers,
-            settings::all),
+            settings::all,
+            activity),
         environment.shards(),
         environment.background().serial("large-requests"),
         passwords,

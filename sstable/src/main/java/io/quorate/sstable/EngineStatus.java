@@ -15,6 +15,7 @@ import io.quorate.sstable.table.TableManifest;
 import io.quorate.sstable.table.TableStats;
 import io.quorate.sstable.table.TableUse;
 import io.quorate.sstable.table.Version;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -179,6 +180,21 @@ public final class EngineStatus {
       bytes += share * sstable.statistics().dataBytes();
     }
     return new SizeEstimate(Math.round(partitions), Math.round(bytes));
+  }
+
+  /**
+   * Gives the SSTables that have rows or tombstones with a token, on a background thread. An
+   * SSTable that cannot be read is among them.
+   */
+  public void sstablesWith(UUID tableId, long token, Consumer<List<Path>> done) {
+    files.execute(() -> {
+      Table table = files.tables().get(tableId);
+      List<SSTable> found =
+          table == null
+              ? List.of()
+              : files.withEntriesIn(table, List.of(new TokenRange(token, token)));
+      done.accept(found.stream().map(SSTable::path).toList());
+    });
   }
 
   /** Returns the use of each table. May be called from any thread. */

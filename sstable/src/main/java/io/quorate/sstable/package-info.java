@@ -36,6 +36,7 @@
  * <ul>
  *   <li>{@link io.quorate.sstable.EngineStatus}: counters, sizes and failures. A {@code
  *       PartitionSampler} finds the most used partitions of each shard.
+ *   <li>{@link io.quorate.sstable.OfflineScan}: the entries of one SSTable, without an engine.
  *   <li>{@link io.quorate.sstable.RepairState}: damaged tokens and recent data, for anti-entropy
  *       repair.
  * </ul>

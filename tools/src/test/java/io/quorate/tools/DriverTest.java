@@ -348,4 +348,15 @@ class DriverTest {
         .isInstanceOf(ConnectionError.class)
         .hasMessage("the session is closed");
   }
+
+  @Test
+  void theStatusOfAKeyspaceCountsItsReplicas() throws Exception {
+    double sum = 0;
+    for (JsonValue node :
+        JsonValue.parse(first.tool(0, "-o", "json", "status", "pairs")).at("nodes").elements()) {
+      sum += node.real("owns");
+    }
+    assertThat(Math.round(100 * sum)).isEqualTo(200);
+    assertThat(first.tool(1, "status", "none")).contains("keyspace 'none' does not exist");
+  }
 }

@@ -130,6 +130,14 @@ class EncryptionCommandsTest {
       assertThat(first.tool(0, "encryption", "status"))
           .contains("tables", "hints", "metadata", "snapshots", "archive", "exports")
           .doesNotContain("unencrypted");
+      first.tool(0, "flush");
+      String file =
+          first.tool(0, "getsstables", "app.t", MARKER + 0).lines().findFirst().orElseThrow();
+      assertThat(first.tool(1, "sstabledump", file)).contains("is encrypted: give");
+      assertThat(
+              first.tool(
+                  0, "sstabledump", "--key-file", directory.resolve("keys").toString(), file))
+          .contains("\"value\": \"" + MARKER);
     }
   }
 

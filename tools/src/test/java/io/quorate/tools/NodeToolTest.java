@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
+import io.quorate.client.Session;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -333,6 +335,120 @@ class NodeToolTest {
     assertThat(tool("flush shop")).isEqualTo("flushed 2 tables\n");
     for (String incomplete : List.of("shop", "shop orders", "shop.orders")) {
       assertThat(fails(2, "getendpoints " + incomplete)).contains("name a table and a key");
+    }
+  }
+
+  /** Runs statements in the keyspace dumps, flushes a table, and returns its files with a key. */
+  private List<String> sstablesAfter(String table, String key, String... statements) {
+    try (Session session = Session.builder().contactPoint(ADDRESS).build()) {
+      session.execute(
+          "CREATE KEYSPACE IF NOT EXISTS dumps WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}");
+      session.execute("USE dumps");
+      List.of(statements).forEach(session::execute);
+    }
+    tool("flush dumps " + table);
+    return tool("getsstables dumps." + table + " " + key).lines().toList();
+  }
+
+  @Test
+  void onlyTheSSTablesWithAKeyAreNamed() {
+    String create = "CREATE TABLE files (k int PRIMARY KEY)";
+    assertThat(sstablesAfter("files", "1", create, "INSERT INTO files (k) VALUES (2)")).isEmpty();
+    assertThat(sstablesAfter("files", "1", "INSERT INTO files (k) VALUES (1)")).hasSize(1);
+    assertThat(sstablesAfter("files", "1", "DELETE FROM files WHERE k = 1"))
+        .hasSize(2)
+        .allSatisfy(path -> assertThat(Path.of(path)).isAbsolute().exists());
+    assertThat(fails(1, "getsstables dumps.files one")).contains("one");
+  }
+
+  @Test
+  void aDumpShowsEachKindOfCellAndDeletion() throws IOException {
+    String file =
+        sstablesAfter(
+                "kinds",
+                "a:1",
+                "CREATE TYPE point (x int, y int)",
+                "CREATE TABLE kinds (k text, n int, c int, d decimal, s text static, f float, m map<decimal, text>,"
+                    + " e set<int>, l list<int>, p point, old int, PRIMARY KEY ((k, n), c, d)) WITH CLUSTERING ORDER BY (c DESC, d ASC)",
+                "DELETE FROM kinds USING TIMESTAMP 1 WHERE k = 'a' AND n = 1",
+                "DELETE FROM kinds USING TIMESTAMP 2 WHERE k = 'a' AND n = 1 AND c > 256 AND c <= 512",
+                "DELETE FROM kinds USING TIMESTAMP 3 WHERE k = 'a' AND n = 1 AND c < 0",
+                "DELETE FROM kinds USING TIMESTAMP 4 WHERE k = 'a' AND n = 1 AND c = 2 AND d = 0",
+                "INSERT INTO kinds (k, n, c, d, s, f, old) VALUES ('a', 1, 1, 2.50, 'say \"hi\"', NaN, 7) USING TIMESTAMP 5",
+                "UPDATE kinds USING TIMESTAMP 6 AND TTL 999 SET m[1.0] = 'x', e = e + {3}, l = l + [4], p.y = 5 WHERE k = 'a' AND n = 1 AND c = 1 AND d = 2.50",
+                "DELETE m[2] FROM kinds USING TIMESTAMP 7 WHERE k = 'a' AND n = 1 AND c = 1 AND d = 2.50")
+            .getFirst();
+    sstablesAfter("kinds", "a:1", "ALTER TABLE kinds DROP old");
+    String dump = tool("sstabledump " + file);
+    for (String line : (dump + tool("sstabledump --raw " + file)).lines().toList()) {
+      assertThat(JsonValue.parse(line).text("type")).isNotEmpty();
+    }
+    assertThat(dump.replace("\"", "").replaceAll(", (made_at|expires_at|token): [^,}]+", ""))
+        .contains(
+            "{key: [a, 1], type: partition_deletion, deletion: {timestamp: 1}}\n",
+            "start: {clustering: [512], inclusive: true}, end: {clustering: [256], inclusive: false}",
+            "start: {clustering: [0], inclusive: false}, end: null, deletion: {timestamp: 3}",
+            "type: static_row, cells: [{column: s, value: say \\hi\\, timestamp: 5}]",
+            "type: row, clustering: [2, 0], deletion: {timestamp: 4}, cells: []",
+            "type: row, clustering: [1, 2.50], timestamp: 5, cells: [",
+            "{column: f, value: NaN, timestamp: 5}",
+            "{column: old, dropped: true, value: 7, timestamp: 5}",
+            "{column: m, path: 1.0, value: x, timestamp: 6, ttl: 999}",
+            "{column: m, path: 2, deletion: {timestamp: 7}}",
+            "{column: e, path: 3, timestamp: 6, ttl: 999}",
+            ", value: 4, timestamp: 6, ttl: 999}",
+            "{column: p, path: y, value: 5, timestamp: 6, ttl: 999}");
+  }
+
+  @Test
+  void aLargeRowIsDumpedInPiecesAndADamagedFileFails() throws IOException {
+    String entries =
+        IntStream.range(0, 2_000)
+            .mapToObj(i -> i + ": '" + "x".repeat(500) + "'")
+            .collect(Collectors.joining(", "));
+    String file =
+        sstablesAfter(
+                "large",
+                "1",
+                "CREATE TABLE large (k int PRIMARY KEY, m map<int, text>)",
+                "UPDATE large SET m = m + {" + entries + "} WHERE k = 1")
+            .getFirst();
+    String dump = tool("sstabledump " + file);
+    assertThat(dump.split("\"path\": ", -1)).hasSize(2_001);
+    assertThat(dump.lines().skip(1))
+        .hasSizeGreaterThan(5)
+        .allMatch(line -> line.contains("\"continued\": true"));
+
+    Path copy = Files.copy(Path.of(file), directory.resolve("copy.sst"));
+    assertThat(fails(1, "sstabledump " + copy)).contains("give --table or --raw");
+    assertThat(tool("sstabledump --table dumps.large " + copy)).isEqualTo(dump);
+    byte[] bytes = Files.readAllBytes(copy);
+    bytes[bytes.length / 3] ^= 1;
+    Files.write(copy, bytes);
+    assertThat(fails(1, "sstabledump --raw " + copy)).contains("cannot dump " + copy);
+  }
+
+  @Test
+  void theViewsShowClientsAndSizesAndNoSecrets() {
+    sstablesAfter(
+        "sized", "1", "CREATE TABLE sized (k int PRIMARY KEY)", "INSERT INTO sized (k) VALUES (1)");
+    try (CqlSession session = node.connect()) {
+      session.execute("USE shop");
+      String clients = "SELECT * FROM system_views.clients WHERE keyspace_name = ?";
+      assertThat(session.execute(session.prepare(clients).bind("shop").setPageSize(1)).all())
+          .isNotEmpty()
+          .allMatch(row -> row.getString("connection_stage").equals("ready"))
+          .allMatch(row ->
+              row.getString("username").equals("anonymous") && !row.getBoolean("ssl_enabled"))
+          .allMatch(row ->
+              row.getString("driver_name").contains("Java") && row.getLong("request_count") > 0);
+      String size =
+          "SELECT mebibytes FROM system_views.disk_usage WHERE keyspace_name = 'dumps' AND table_name = 'sized'";
+      assertThat(session.execute(size).one().getLong(0)).isOne();
+      assertThat(session.execute("SELECT name FROM system_views.settings").all())
+          .isNotEmpty()
+          .noneMatch(row ->
+              row.getString(0).matches(".*(password|secret|token|key|_file|_command|directory).*"));
     }
   }
 }

@@ -85,16 +85,13 @@ final class VirtualExecution {
       throw RequestException.notYet("ORDER BY over several partitions of a system table");
     }
     byte[] key = key(plan, context);
+    Consumer<List<VirtualTable.Row>> select =
+        rows -> Errors.answering(answer, () -> answer.accept(run(plan, rows, context)));
     if (key == null || !table.isSpread()) {
-      answer.accept(run(plan, table.rows(wanted(key, plan, context)), context));
+      table.rows(wanted(key, plan, context), select);
       return;
     }
-    table.find(
-        key,
-        deadlineNanos,
-        Answer.of(
-            rows -> Errors.answering(answer, () -> answer.accept(run(plan, rows, context))),
-            failure -> answer.accept(failure.response())));
+    table.find(key, deadlineNanos, Answer.of(select, failure -> answer.accept(failure.response())));
   }
 
   /** Returns the only partition key of the statement; null if it has none, or several. */

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** All virtual tables, by name. Immutable, safe for concurrent use. */
 public final class SystemTables {
-  /** The keyspace with the roles. It is the only system keyspace that needs a permission. */
+  /** The keyspace with the roles. Each of its tables needs a permission. */
   public static final String AUTH = "system_auth";
 
   /**
@@ -43,7 +43,8 @@ public final class SystemTables {
       String clusterName,
       Sizes sizes,
       Function<UUID, List<Outlier>> outliers,
-      Supplier<List<SettingsTable.Setting>> settings) {
+      Supplier<List<SettingsTable.Setting>> settings,
+      NodeActivity activity) {
     this.clusterName = clusterName;
     Map<String, VirtualTable> sorted = new TreeMap<>();
     for (VirtualTable table : new NodeTables(cluster, clusterName).all()) {
@@ -55,6 +56,9 @@ public final class SystemTables {
     }
     for (VirtualTable table :
         List.of(LargeDataTable.of(cluster, outliers), SettingsTable.of(settings))) {
+      sorted.put(table.metadata().toString(), table);
+    }
+    for (VirtualTable table : new ActivityTables(cluster, activity).all()) {
       sorted.put(table.metadata().toString(), table);
     }
     for (VirtualTable table : new TraceTables(cluster, traces).all()) {

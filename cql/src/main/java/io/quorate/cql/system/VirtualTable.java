@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +25,9 @@ import org.jspecify.annotations.Nullable;
 /** A table whose rows are computed for each query. Immutable, safe for concurrent use. */
 public final class VirtualTable {
   private final TableMetadata metadata;
-  private final Consumer<Rows> fill;
+
+  /** Adds the rows, and then runs its second argument on the same shard. */
+  private final BiConsumer<Rows, Runnable> fill;
 
   /** Null if every node can compute all rows. */
   private final @Nullable Finder finder;
@@ -129,7 +132,8 @@ public final class VirtualTable {
     }
   }
 
-  private VirtualTable(TableMetadata metadata, Consumer<Rows> fill, @Nullable Finder finder) {
+  private VirtualTable(
+      TableMetadata metadata, BiConsumer<Rows, Runnable> fill, @Nullable Finder finder) {
     this.metadata = metadata;
     this.fill = fill;
     this.finder = finder;
@@ -154,7 +158,22 @@ public final class VirtualTable {
 
   private static VirtualTable of(
       String keyspace, String name, String columns, Consumer<Rows> fill, @Nullable Finder finder) {
-    return new VirtualTable(metadata(keyspace, name, columns), fill, finder);
+    BiConsumer<Rows, Runnable> atOnce =
+        (rows, done) -> {
+          fill.accept(rows);
+          done.run();
+        };
+    return new VirtualTable(metadata(keyspace, name, columns), atOnce, finder);
+  }
+
+  /**
+   * Creates a table whose rows come from several shards.
+   *
+   * @param fill adds the rows, and then runs its second argument on the calling shard
+   */
+  static VirtualTable gathered(
+      String keyspace, String name, String columns, BiConsumer<Rows, Runnable> fill) {
+    return new VirtualTable(metadata(keyspace, name, columns), fill, null);
   }
 
   private static TableMetadata metadata(String keyspace, String name, String columns) {
@@ -204,15 +223,15 @@ public final class VirtualTable {
   }
 
   /**
-   * The current rows, as far as this node has them.
+   * Gives the current rows, as far as this node has them.
    *
    * @param isWanted tests the values of the first two columns, if they are texts. Rows that fail
    *     this test may be left out
+   * @param answer called on this shard, usually before the call returns
    */
-  public List<Row> rows(BiPredicate<String, String> isWanted) {
+  public void rows(BiPredicate<String, String> isWanted, Consumer<List<Row>> answer) {
     Rows rows = new Rows(metadata, isWanted);
-    fill.accept(rows);
-    return rows.rows;
+    fill.accept(rows, () -> answer.accept(rows.rows));
   }
 
   /** Returns whether each node has other rows, so that {@link #find} can find more than these. */

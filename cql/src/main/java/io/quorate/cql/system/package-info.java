@@ -4,7 +4,8 @@
  * from Cassandra 5.0. {@link io.quorate.cql.system.SystemTables} contains all of them. A {@link
  * io.quorate.cql.system.VirtualTable} has metadata, and rows that are computed from the cluster
  * metadata for each query. The estimates of sizes and the largest partitions come from the storage
- * engine. Immutable, safe for concurrent use.
+ * engine. The clients and tasks come from {@link io.quorate.cql.system.NodeActivity}. Immutable,
+ * safe for concurrent use.
  */
 @NullMarked
 package io.quorate.cql.system;

@@ -47,8 +47,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   GET  /health/live  /health/ready  /metrics
- *   GET  /v1/status  /v1/info  /v1/ring?keyspace=  /v1/describecluster  /v1/gossip
- *        /v1/version
+ *   GET  /v1/status?keyspace=  /v1/info  /v1/ring?keyspace=  /v1/describecluster
+ *        /v1/gossip  /v1/version
  *   POST /v1/hints/truncate?node=      deletes the hints for a node, or for all nodes
  * </pre>
  */
@@ -79,7 +79,12 @@ final class StatusApi {
     server.get("/health/live", (request, reply) -> reply.accept(live()));
     server.get("/health/ready", (request, reply) -> reply.accept(ready()));
     server.get("/metrics", (request, reply) -> reply.accept(metrics()));
-    server.get("/v1/status", afterUpdate(this::status));
+    server.get(
+        "/v1/status",
+        (request, reply) -> {
+          Map<UUID, Double> owned = shares(request.parameter("keyspace"));
+          afterUpdate(() -> status(owned)).handle(request, reply);
+        });
     server.get("/v1/info", afterUpdate(this::info));
     server.get("/v1/ring", AdminServer.json(this::ring));
     server.get("/v1/describecluster", AdminServer.json(request -> describeCluster()));
@@ -145,11 +150,31 @@ final class StatusApi {
     };
   }
 
-  private Status status() {
+  /** Returns each node's share of the tokens; for a keyspace, of its rows with their replicas. */
+  private Map<UUID, Double> shares(@Nullable String keyspace) {
+    ClusterMetadata metadata = node.metadata();
+    TokenRing ring = metadata.ring();
+    if (keyspace == null) {
+      return ring.shares();
+    }
+    TablesApi.keyspace(metadata, keyspace);
+    Map<UUID, Double> shares = new HashMap<>();
+    int count = ring.rangeCount();
+    for (int range = 0; range < count; range++) {
+      long width = ring.token(range) - ring.token((range + count - 1) % count);
+      double share = count == 1 ? 1 : (width >>> 1) / 0x1.0p63;
+      for (NodeInfo replica : metadata.replicas(keyspace, ring.token(range))) {
+        shares.merge(replica.hostId(), share, Double::sum);
+      }
+    }
+    return shares;
+  }
+
+  private Status status(Map<UUID, Double> owned) {
     ClusterMetadata metadata = node.metadata();
     Map<UUID, Member> members = new TreeMap<>();
     node.membership().members().forEach(member -> members.put(member.hostId(), member));
-    Map<UUID, Double> owned = metadata.ring().shares();
+
     List<NodeStatus> nodes = new ArrayList<>();
     for (NodeInfo info : metadata.members()) {
       Member member = members.get(info.hostId());

@@ -3,12 +3,15 @@ package io.quorate.node.admin;
 import io.quorate.environment.Answer;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.KeyspaceMetadata;
+import io.quorate.metadata.MetadataCodec;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
 import io.quorate.node.api.TableAnswers.Endpoints;
 import io.quorate.node.api.TableAnswers.Flushed;
+import io.quorate.node.api.TableAnswers.PartitionFiles;
+import io.quorate.node.api.TableAnswers.TableDefinition;
 import io.quorate.node.api.TableAnswers.TableInfo;
 import io.quorate.node.api.TableAnswers.TableSize;
 import io.quorate.node.monitor.AdministeredNode;
@@ -20,8 +23,12 @@ import io.quorate.protocol.types.Literals;
 import io.quorate.sstable.row.Lifetime;
 import io.quorate.sstable.table.TableStats;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +39,8 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   GET  /v1/tables?keyspace=&amp;table=              size of the tables
  *   GET  /v1/endpoints?keyspace=&amp;table=&amp;key=     replicas of a partition
+ *   GET  /v1/sstables?keyspace=&amp;table=&amp;key=      SSTables with a partition
+ *   GET  /v1/tables/definition?id=                   the columns, to read an SSTable
  *   POST /v1/flush?keyspace=&amp;table=
  * </pre>
  */
@@ -45,6 +54,8 @@ final class TablesApi {
   void addTo(AdminServer server) {
     server.get("/v1/tables", this::tables);
     server.get("/v1/endpoints", AdminServer.json(this::endpoints));
+    server.get("/v1/sstables", this::sstables);
+    server.get("/v1/tables/definition", AdminServer.json(this::definition));
     server.post("/v1/flush", this::flush);
   }
 
@@ -104,6 +115,37 @@ final class TablesApi {
         metadata.replicas(table.keyspace(), token).stream()
             .map(NodeInfo::nativeTransport)
             .toList());
+  }
+
+  private void sstables(Request request, Consumer<Reply> reply) {
+    TableMetadata table = table(node.metadata(), request);
+    long token = Murmur3.token(partitionKey(table, request.required("key")));
+    node.engine()
+        .status()
+        .sstablesWith(
+            table.id(),
+            token,
+            paths -> {
+              List<String> files =
+                  paths.stream().map(path -> path.toAbsolutePath().normalize().toString()).toList();
+              reply.accept(Reply.json(new PartitionFiles(files)));
+            });
+  }
+
+  /** The table is named by its id, or by its keyspace and name. */
+  private TableDefinition definition(Request request) {
+    ClusterMetadata metadata = node.metadata();
+    String id = request.parameter("id");
+    TableMetadata table =
+        id == null ? table(metadata, request) : metadata.table(UUID.fromString(id));
+    if (table == null) {
+      throw new IllegalArgumentException("no table of the schema has the id " + id);
+    }
+    KeyspaceMetadata keyspace = keyspace(metadata, table.keyspace());
+    KeyspaceMetadata alone =
+        keyspace.with(new TreeMap<>(Map.of(table.name(), table)), keyspace.types());
+    return new TableDefinition(
+        Base64.getEncoder().encodeToString(MetadataCodec.encodeSchema(List.of(alone))));
   }
 
   /** Parses a partition key as in {@code nodetool getendpoints}: components separated by colons. */

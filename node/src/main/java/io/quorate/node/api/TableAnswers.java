@@ -37,6 +37,17 @@ public interface TableAnswers {
   /** {@code /v1/endpoints}. The key is in hexadecimal. */
   record Endpoints(String token, String key, List<Endpoint> replicas) {}
 
+  /** {@code /v1/sstables}: absolute paths on the node's machine. */
+  record PartitionFiles(List<String> sstables) {}
+
+  /**
+   * {@code /v1/tables/definition}.
+   *
+   * @param schema the table's keyspace without its other tables, from {@code MetadataCodec}, in
+   *     Base64
+   */
+  record TableDefinition(String schema) {}
+
   /** {@code /v1/flush}. */
   record Flushed(int tables) {}
 

@@ -1,6 +1,7 @@
 package io.quorate.node.clients;
 
 import io.quorate.environment.Endpoint;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A connection of a CQL client.
@@ -13,6 +14,9 @@ import io.quorate.environment.Endpoint;
  * @param requests number of requests since the connection was opened
  * @param runningRequests requests that have no answer yet
  * @param waitingRequests requests that were received and wait for memory
+ * @param isReady false until the client may send statements
+ * @param keyspace the keyspace of the last USE; null before it
+ * @param tlsProtocol null without TLS, like {@code cipherSuite}
  */
 public record ConnectedClient(
     Endpoint address,
@@ -23,4 +27,8 @@ public record ConnectedClient(
     int protocolVersion,
     long requests,
     int runningRequests,
-    int waitingRequests) {}
+    int waitingRequests,
+    boolean isReady,
+    @Nullable String keyspace,
+    @Nullable String tlsProtocol,
+    @Nullable String cipherSuite) {}

@@ -15,6 +15,7 @@ import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.Network.Connection;
 import io.quorate.environment.Network.Handler;
 import io.quorate.environment.Timer;
+import io.quorate.environment.TlsSession;
 import io.quorate.node.config.RequestLimits;
 import io.quorate.protocol.CausalContext;
 import io.quorate.protocol.Compression;
@@ -796,8 +797,10 @@ final class CqlConnection implements Handler {
 
   /** Describes this connection for administrators. */
   ConnectedClient describe() {
+    TlsSession tls = connection.tls();
     return new ConnectedClient(
-        new Endpoint(connection.remote().getHostString(), connection.remote().getPort()),
+        new Endpoint(
+            connection.remote().getAddress().getHostAddress(), connection.remote().getPort()),
         admission.role(),
         connection.shard().index(),
         driver,
@@ -805,7 +808,11 @@ final class CqlConnection implements Handler {
         version == null ? 0 : version.number(),
         requests,
         inFlight,
-        waiting.size());
+        waiting.size(),
+        session != null,
+        session == null ? null : session.keyspace(),
+        tls == null ? null : tls.protocol(),
+        tls == null ? null : tls.cipherSuite());
   }
 
   boolean isIdle() {

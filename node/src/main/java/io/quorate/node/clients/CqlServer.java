@@ -89,6 +89,11 @@ public final class CqlServer {
      *     answer counts; a request that causes an exception may give a second one
      */
     void process(Request request, ResponseReceiver answer);
+
+    /** The keyspace of the last USE; null before it. */
+    default @Nullable String keyspace() {
+      return null;
+    }
   }
 
   /**

@@ -105,6 +105,11 @@ public final class Queries {
       processor.process(request, client, new Attempts(ring.metadata().epoch(), request, answer));
     }
 
+    @Override
+    public @Nullable String keyspace() {
+      return client.keyspace();
+    }
+
     /** The first attempt to execute a request, and the retry. */
     private final class Attempts implements ResponseReceiver {
       private final long epoch;

@@ -50,7 +50,7 @@ public final class StoredRanges implements RangeTombstones {
   }
 
   /** Returns the range at which a cursor is. */
-  static RangeTombstone read(EntryCursor entry) {
+  public static RangeTombstone read(EntryCursor entry) {
     int endOffset = entry.keyOffset + StoreKey.partitionLength(entry.keyBytes, entry.keyOffset) + 1;
     byte[] end = Arrays.copyOfRange(entry.keyBytes, endOffset, entry.keyOffset + entry.keyLength);
     ByteReader in = new ByteReader();

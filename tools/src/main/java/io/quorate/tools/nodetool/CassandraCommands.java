@@ -113,7 +113,6 @@ public final class CassandraCommands {
         all,
         "enablebackup disablebackup statusbackup",
         "'commitlog_archive_directory' in quorate.yaml keeps all writes for a restore to any time");
-    add(all, "getsstables", "'tablestats' shows the number of files of each table");
     add(all, "cfstats", "'tablestats' shows the tables");
     add(all, "cfhistograms", "'tablehistograms' shows the histograms of a table");
     add(

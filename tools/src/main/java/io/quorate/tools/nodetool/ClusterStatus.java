@@ -60,8 +60,11 @@ record ClusterStatus(@Inline Status status, List<View> answers) {
     }
   }
 
-  static ClusterStatus ask(AdminClient contacted) {
-    Status own = contacted.get("/v1/status", Status.class);
+  /**
+   * @param parameters of each request: empty, or the keyspace whose shares are wanted
+   */
+  static ClusterStatus ask(AdminClient contacted, Map<String, String> parameters) {
+    Status own = contacted.get("/v1/status", parameters, Status.class);
     List<Answer> answers = new ArrayList<>();
     String address = "";
     List<NodeStatus> others = new ArrayList<>();
@@ -73,7 +76,7 @@ record ClusterStatus(@Inline Status status, List<View> answers) {
       }
     }
     answers.add(new Answer(own.hostId(), address, own, null));
-    answers.addAll(askAll(others, contacted));
+    answers.addAll(askAll(others, contacted, parameters));
     Status seen =
         answers.stream()
             .map(Answer::status)
@@ -93,9 +96,10 @@ record ClusterStatus(@Inline Status status, List<View> answers) {
         answers.stream().map(Answer::view).toList());
   }
 
-  private static List<Answer> askAll(List<NodeStatus> nodes, AdminClient contacted) {
+  private static List<Answer> askAll(
+      List<NodeStatus> nodes, AdminClient contacted, Map<String, String> parameters) {
     List<Callable<Answer>> questions = new ArrayList<>();
-    nodes.forEach(node -> questions.add(() -> ask(node, contacted)));
+    nodes.forEach(node -> questions.add(() -> ask(node, contacted, parameters)));
     List<Answer> answers = new ArrayList<>();
     ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     try {
@@ -116,10 +120,13 @@ record ClusterStatus(@Inline Status status, List<View> answers) {
     return answers;
   }
 
-  private static Answer ask(NodeStatus node, AdminClient contacted) {
+  private static Answer ask(
+      NodeStatus node, AdminClient contacted, Map<String, String> parameters) {
     try {
       Status status =
-          contacted.at(node.address().host(), OTHERS_MILLIS).get("/v1/status", Status.class);
+          contacted
+              .at(node.address().host(), OTHERS_MILLIS)
+              .get("/v1/status", parameters, Status.class);
       return status.hostId().equals(node.hostId())
           ? new Answer(node.hostId(), node.address().toString(), status, null)
           : none(node, "another node answers at this address");

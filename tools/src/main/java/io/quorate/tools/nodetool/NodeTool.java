@@ -21,6 +21,7 @@ import io.quorate.node.api.SnapshotAnswers.Verified;
 import io.quorate.node.api.TableAnswers.Endpoints;
 import io.quorate.node.api.TableAnswers.Flushed;
 import io.quorate.node.api.TableAnswers.Largest;
+import io.quorate.node.api.TableAnswers.PartitionFiles;
 import io.quorate.node.api.TableAnswers.RequestDistributions;
 import io.quorate.node.api.TableAnswers.TableDistributions;
 import io.quorate.node.api.TableAnswers.TableInfo;
@@ -50,6 +51,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -75,7 +77,8 @@ import picocli.CommandLine.Spec;
       ClusterCommands.class,
       MetadataCommands.class,
       EncryptionCommands.class,
-      TopCommand.class
+      TopCommand.class,
+      DumpCommand.class
     })
 public final class NodeTool implements Callable<Integer> {
   /** Label of an argument that names a keyspace, or a table if no further argument does. */
@@ -277,14 +280,19 @@ public final class NodeTool implements Callable<Integer> {
   }
 
   @Command(description = "Shows the nodes, as all of them see each other: status, load, share.")
-  int status() {
-    return showCluster(StatusReport::of);
+  int status(
+      @Parameters(
+              arity = "0..1",
+              paramLabel = "KEYSPACE",
+              description = "show each node's share of its rows, with replicas")
+          @Nullable String keyspace) {
+    return showCluster(keyspace, StatusReport::of);
   }
 
   /** Shows the state of the cluster, as all nodes see it. */
-  int showCluster(Function<ClusterStatus, String> report) {
+  int showCluster(@Nullable String keyspace, Function<ClusterStatus, String> report) {
     AdminClient node = node(ClusterStatus.ANSWER_MILLIS);
-    return print(ClusterStatus.ask(node), report);
+    return print(ClusterStatus.ask(node, tables(keyspace, null)), report);
   }
 
   @Command(description = "Shows the token ring; with a keyspace, the replicas of each range.")
@@ -549,16 +557,41 @@ public final class NodeTool implements Callable<Integer> {
       @Parameters(index = "0", paramLabel = TABLES) String keyspace,
       @Parameters(arity = "0..1", index = "1", paramLabel = "TABLE") @Nullable String table,
       @Parameters(arity = "0..1", index = "2", paramLabel = "KEY") @Nullable String key) {
+    return show(
+        "/v1/endpoints",
+        partition("getendpoints", keyspace, table, key),
+        Endpoints.class,
+        Reports::endpoints);
+  }
+
+  @Command(description = "Shows the SSTables of a node that have a partition key.")
+  int getsstables(
+      @Parameters(index = "0", paramLabel = TABLES) String keyspace,
+      @Parameters(arity = "0..1", index = "1", paramLabel = "TABLE") @Nullable String table,
+      @Parameters(arity = "0..1", index = "2", paramLabel = "KEY") @Nullable String key) {
+    return show(
+        "/v1/sstables",
+        partition("getsstables", keyspace, table, key),
+        PartitionFiles.class,
+        answer ->
+            answer.sstables().stream().map(path -> path + "\n").collect(Collectors.joining()));
+  }
+
+  /**
+   * Returns the request parameters for {@code KEYSPACE TABLE KEY} or {@code KEYSPACE.TABLE KEY}.
+   */
+  private Map<String, String> partition(
+      String command, String keyspace, @Nullable String table, @Nullable String key) {
     boolean isDotted = key == null && keyspace.contains(".");
     String wanted = isDotted ? table : key;
     if (wanted == null) {
       throw new CommandLine.ParameterException(
-          spec.commandLine().getSubcommands().get("getendpoints"),
-          "name a table and a key: getendpoints KEYSPACE TABLE KEY");
+          spec.commandLine().getSubcommands().get(command),
+          "name a table and a key: " + command + " KEYSPACE TABLE KEY");
     }
     Map<String, String> parameters = tables(keyspace, isDotted ? null : table);
     parameters.put("key", wanted);
-    return show("/v1/endpoints", parameters, Endpoints.class, Reports::endpoints);
+    return parameters;
   }
 
   @Command(description = "Stops accepting requests, completes the running ones, and flushes.")

@@ -65,6 +65,6 @@ final class RepairCommand implements Callable<Integer> {
 
   @Command(description = "Shows which writes all replicas have, and which nodes may lack some.")
   int status() {
-    return nodetool().showCluster(RepairReport::of);
+    return nodetool().showCluster(null, RepairReport::of);
   }
 }

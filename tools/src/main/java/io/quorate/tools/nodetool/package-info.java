@@ -9,6 +9,7 @@
  *   <li>{@code ClusterStatus}: asks all nodes for the state of the others. {@code StatusReport}
  *       formats it.
  *   <li>{@code TopCommand}: the whole cluster on one screen. {@code TopReport} formats it.
+ *   <li>{@code DumpCommand}: reads an SSTable. {@code SSTableJson} prints its entries.
  *   <li>{@code CassandraCommands}: answers to commands of Cassandra that Quorate does not have.
  *   <li>{@code BackupCommand}, {@code RestoreCommand}, {@code ClusterBackup}: backup and restore of
  *       the whole cluster.

@@ -1,0 +1,96 @@
+package io.quorate.node;
+
+import io.quorate.cql.system.NodeActivity;
+import io.quorate.environment.Shard;
+import io.quorate.environment.Shards;
+import io.quorate.node.clients.Clients;
+import io.quorate.node.clients.ConnectedClient;
+import io.quorate.node.monitor.Tasks;
+import io.quorate.sstable.EngineStatus;
+import io.quorate.sstable.table.StorageTask;
+import io.quorate.sstable.table.TableUse;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the rows of {@code system_views} from the parts of a node. Safe for concurrent use. */
+final class LocalActivity implements NodeActivity {
+  private final Shards shards;
+  private final EngineStatus engine;
+  private final Tasks tasks;
+
+  /** Set last, because the server for clients needs the tables first. */
+  private volatile @Nullable Clients clients;
+
+  LocalActivity(Shards shards, EngineStatus engine, Tasks tasks) {
+    this.shards = shards;
+    this.engine = engine;
+    this.tasks = tasks;
+  }
+
+  void show(Clients server) {
+    clients = server;
+  }
+
+  @Override
+  public void clients(Consumer<List<ClientRow>> answer) {
+    Shard here = shards.currentOrFirst();
+    Objects.requireNonNull(clients)
+        .describe(open ->
+            here.execute(() -> answer.accept(open.stream().map(LocalActivity::row).toList())));
+  }
+
+  private static ClientRow row(ConnectedClient client) {
+    return new ClientRow(
+        new InetSocketAddress(
+            InetAddress.ofLiteral(client.address().host()), client.address().port()),
+        client.isReady(),
+        client.role().isEmpty() && client.isReady() ? "anonymous" : given(client.role()),
+        client.keyspace(),
+        given(client.driverName()),
+        given(client.driverVersion()),
+        client.protocolVersion(),
+        client.requests(),
+        client.tlsProtocol(),
+        client.cipherSuite());
+  }
+
+  private static @Nullable String given(String text) {
+    return text.isEmpty() ? null : text;
+  }
+
+  @Override
+  public Map<UUID, Long> diskBytes() {
+    return engine.tableUse().stream()
+        .collect(Collectors.toMap(TableUse::tableId, TableUse::diskBytes, Long::max));
+  }
+
+  @Override
+  public List<TaskRow> tasks() {
+    List<TaskRow> running = new ArrayList<>();
+    for (Tasks.Task task : tasks.all()) {
+      StorageTask work = task.work();
+      UUID tableId = work.tableId();
+      if (tableId != null && work.state() == StorageTask.State.RUNNING) {
+        String kind = work.kind().name().toLowerCase(Locale.ROOT).replace('_', ' ');
+        running.add(
+            new TaskRow(
+                tableId,
+                task.id(),
+                task.startedMicros(),
+                kind,
+                work.doneBytes(),
+                work.totalBytes()));
+      }
+    }
+    return running;
+  }
+}
