@@ -552,7 +552,7 @@ final class Assembly {
             ring,
             this::send,
             new RingEvents(events::metadataLogRead, events::ringFailed));
-    ring.setRaft(raft);
+    ring.setRaft(raft, membership::isAlive);
     raft.contacts(this::contacts);
     internode.onOneWay(
         Verb.RAFT,

@@ -14,12 +14,17 @@ import java.util.regex.Pattern;
 public final class ErrorText {
   private static final Pattern REPLICAS_FAILED =
       Pattern.compile("Operation failed - received \\d+ responses and \\d+ failures");
+  private static final String OF_REPLICAS = "Cannot achieve consistency level";
 
   private ErrorText() {}
 
   public static String of(RequestError error) {
     String kind = error.code().name().toLowerCase(Locale.ROOT).replace('_', ' ');
     return switch (error.details()) {
+      // The cause is not the replicas of a row, but the metadata ring.
+      case ErrorDetails.Unavailable _
+          when !String.valueOf(error.getMessage()).startsWith(OF_REPLICAS) ->
+          kind + ": " + error.getMessage();
       case ErrorDetails.Unavailable d ->
           kind + ": " + needs(d.consistency(), d.required()) + ", " + d.alive() + " alive";
       case ErrorDetails.WriteTimeout d ->

@@ -149,9 +149,21 @@ public record RequestFailure(
   }
 
   /**
-   * A metadata change was refused because this node cannot reach a majority of the metadata ring.
-   * Nothing was changed.
+   * A metadata change was refused because this node knows no leader of the metadata ring. Nothing
+   * was changed, so drivers may try another node.
+   *
+   * @param majority the number of voters that elect a leader
+   * @param alive the number of voters that are up
    */
+  public static RequestFailure noMetadataLeader(String message, int majority, int alive) {
+    return new RequestFailure(
+        ErrorCode.UNAVAILABLE,
+        message,
+        new ErrorDetails.Unavailable(ConsistencyLevel.QUORUM, majority, alive),
+        true);
+  }
+
+  /** A metadata change was refused for another reason. Nothing was changed. */
   public static RequestFailure metadataUnavailable(String message) {
     return new RequestFailure(ErrorCode.SERVER_ERROR, message, new ErrorDetails.None(), true);
   }

@@ -16,6 +16,7 @@ import io.quorate.metadata.NodeInfo;
 import io.quorate.raft.PeerId;
 import io.quorate.raft.ProposalOutcome;
 import io.quorate.raft.RaftNode;
+import io.quorate.raft.RaftStatus;
 import io.quorate.raft.ReadOutcome;
 import io.quorate.raft.Refusal;
 import io.quorate.raft.StateHash;
@@ -27,10 +28,12 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -81,6 +84,7 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
   private long publishedIndex;
   private volatile ClusterMetadata metadata = ClusterMetadata.EMPTY;
   private @Nullable RaftNode raft;
+  private volatile Predicate<UUID> isAlive = hostId -> false;
 
   /** Prepares this node for requests with new metadata. */
   public interface Preparation {
@@ -104,8 +108,13 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
     return new PeerId(node.internode().toString());
   }
 
-  /** Sets the Raft node. Called before it starts. */
-  public void setRaft(RaftNode node) {
+  /**
+   * Sets the Raft node. Called before it starts.
+   *
+   * @param isAlive tells whether another node is up, for the error when there is no leader
+   */
+  public void setRaft(RaftNode node, Predicate<UUID> isAlive) {
+    this.isAlive = isAlive;
     raft = node;
   }
 
@@ -155,8 +164,7 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
               epochOf(committed.result()),
               Long.MAX_VALUE,
               () -> answer.succeeded(decode(committed.result(), metadata)));
-      case ProposalOutcome.Rejected rejected ->
-          answer.failed(RequestFailure.metadataUnavailable(refusal(rejected.reason())));
+      case ProposalOutcome.Rejected rejected -> answer.failed(refusal(rejected.reason()));
       case ProposalOutcome.Unknown unknown ->
           answer.failed(
               RequestFailure.metadataUnknown(
@@ -164,8 +172,24 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
     }
   }
 
-  private static String refusal(Refusal reason) {
-    return "nothing was changed: " + reason.explanation();
+  private RequestFailure refusal(Refusal reason) {
+    String message = "nothing was changed: " + reason.explanation();
+    return switch (reason) {
+      case NO_LEADER -> noLeader(message);
+      case OVERLOADED -> RequestFailure.overloaded(message);
+      case TOO_LARGE, TIMED_OUT, NOT_RUNNING, FORGOTTEN ->
+          RequestFailure.metadataUnavailable(message);
+    };
+  }
+
+  private RequestFailure noLeader(String message) {
+    RaftStatus status = raft().status();
+    long alive =
+        metadata.members().stream()
+            .filter(node -> status.voters().contains(peer(node)))
+            .filter(node -> peer(node).equals(status.self()) || isAlive.test(node.hostId()))
+            .count();
+    return RequestFailure.noMetadataLeader(message, status.voters().size() / 2 + 1, (int) alive);
   }
 
   /** Completes once all changes that were committed before this call are published on this node. */
