@@ -451,6 +451,21 @@ public final class ClusterMetadata {
             && !missed().gainedBy(keyspace, token).contains(hostId));
   }
 
+  /**
+   * Returns whether each token has the same replicas in two keyspaces. May return false although it
+   * has, for example while the replication of one of them changes.
+   */
+  public boolean hasSameReplicas(String keyspace, String otherKeyspace) {
+    KeyspaceMetadata first = keyspaces.get(keyspace);
+    KeyspaceMetadata second = keyspaces.get(otherKeyspace);
+    return first != null
+        && second != null
+        && first.replication().equals(second.replication())
+        && !isMoving(keyspace)
+        && !isMoving(otherKeyspace)
+        && missed().isSameIn(keyspace, otherKeyspace);
+  }
+
   /** Returns the last token, from {@code token} on, that has the same replicas. */
   public long lastTokenOfRange(long token) {
     long end = Math.min(reading.ring().lastTokenOfRange(token), missed().lastTokenOfRange(token));

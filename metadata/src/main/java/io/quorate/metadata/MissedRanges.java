@@ -113,6 +113,14 @@ public final class MissedRanges {
     return found;
   }
 
+  /** Returns whether the same nodes have missed the same ranges in two keyspaces. */
+  boolean isSameIn(String keyspace, String other) {
+    return byKeyspace.getOrDefault(keyspace, List.of()).stream()
+        .map(each -> new Missed(each.hostId, other, each.tokens, each.isGained))
+        .toList()
+        .equals(byKeyspace.getOrDefault(other, List.of()));
+  }
+
   /** Returns the last token, from {@code token} on, that the same nodes have lost and gained. */
   long lastTokenOfRange(long token) {
     Long last = all.isEmpty() ? null : boundaries.ceiling(token);

@@ -13,6 +13,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -188,6 +189,11 @@ public final class LocalCluster {
       }
       found.world.close();
     }
+  }
+
+  /** Ends the threads and sockets of a node, which says goodbye to nobody. */
+  void kill(int number) {
+    Objects.requireNonNull(running.remove(number)).world.close();
   }
 
   public void close() throws InterruptedException {

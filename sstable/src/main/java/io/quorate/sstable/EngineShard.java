@@ -212,6 +212,14 @@ final class EngineShard {
     }
   }
 
+  /** Adds the memory that the writes in the memtables of each table take. */
+  void addMemtableBytes(Map<UUID, Long> bytesByTable) {
+    tables.forEach((id, table) -> {
+      long unused = table.active.isEmpty() ? table.active.memoryBytes() : 0;
+      bytesByTable.merge(id, table.memoryBytes() - unused, Long::sum);
+    });
+  }
+
   /** Ends all use of the tables, so that their files can be closed. */
   void forgetTables() {
     tables.clear();

@@ -17,7 +17,9 @@ import io.quorate.sstable.table.TableUse;
 import io.quorate.sstable.table.Version;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -133,6 +135,16 @@ public final class EngineStatus {
 
   private static String more(List<?> all) {
     return all.size() == 1 ? "" : " (and " + (all.size() - 1) + " more files)";
+  }
+
+  /**
+   * Gives the memory that the writes in memtables take, by table ID.
+   *
+   * @param done called on a shard
+   */
+  public void memtableBytes(Consumer<Map<UUID, Long>> done) {
+    Map<UUID, Long> bytes = new HashMap<>();
+    shards.onEach(shard -> shard.addMemtableBytes(bytes), () -> done.accept(bytes));
   }
 
   /** Gives the metrics of a table, or null when the table does not exist. */

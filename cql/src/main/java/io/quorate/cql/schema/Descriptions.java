@@ -277,6 +277,11 @@ public final class Descriptions {
         .flatMap(entries -> entries);
   }
 
+  /** Returns the statements that create a table and its indexes, separated by empty lines. */
+  public static String script(TableMetadata table) {
+    return withIndexes(table, false).map(Entry::statement).collect(Collectors.joining("\n\n"));
+  }
+
   /** Returns the statements that create some keyspaces, separated by empty lines. */
   public static String script(Collection<KeyspaceMetadata> keyspaces) {
     return keyspaces.stream()

@@ -86,7 +86,7 @@ final class StatusApi {
           afterUpdate(() -> status(owned)).handle(request, reply);
         });
     server.get("/v1/info", afterUpdate(this::info));
-    server.get("/v1/ring", AdminServer.json(this::ring));
+    server.get("/v1/ring", this::ring);
     server.get("/v1/describecluster", AdminServer.json(request -> describeCluster()));
     server.get(
         "/v1/gossip",
@@ -256,8 +256,17 @@ final class StatusApi {
         problems.ofThisNode().stream().map(Problem::what).toList());
   }
 
-  private List<RingToken> ring(Request request) {
+  /** Answers on a background thread, because a large cluster has many thousands of tokens. */
+  private void ring(Request request, Consumer<Reply> reply) {
     ClusterMetadata metadata = node.metadata();
+    String keyspace = request.parameter("keyspace");
+    if (keyspace != null) {
+      TablesApi.keyspace(metadata, keyspace);
+    }
+    problems.thread().execute(() -> reply.accept(Reply.json(tokens(metadata, keyspace))));
+  }
+
+  private List<RingToken> tokens(ClusterMetadata metadata, @Nullable String keyspace) {
     TokenRing now = metadata.ring();
     TokenRing after = metadata.settled().ring();
     SortedMap<Long, NodeInfo> owners = new TreeMap<>();
@@ -266,10 +275,6 @@ final class StatusApi {
     }
     for (int range = 0; range < now.rangeCount(); range++) {
       owners.put(now.token(range), now.owner(range));
-    }
-    String keyspace = request.parameter("keyspace");
-    if (keyspace != null) {
-      TablesApi.keyspace(metadata, keyspace);
     }
     List<RingToken> tokens = new ArrayList<>();
     owners.forEach((token, owner) ->

@@ -1,5 +1,6 @@
 package io.quorate.node.admin;
 
+import io.quorate.cql.schema.Descriptions;
 import io.quorate.environment.Answer;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.KeyspaceMetadata;
@@ -13,6 +14,7 @@ import io.quorate.node.api.TableAnswers.Flushed;
 import io.quorate.node.api.TableAnswers.PartitionFiles;
 import io.quorate.node.api.TableAnswers.TableDefinition;
 import io.quorate.node.api.TableAnswers.TableInfo;
+import io.quorate.node.api.TableAnswers.TableSchema;
 import io.quorate.node.api.TableAnswers.TableSize;
 import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.protocol.Murmur3;
@@ -38,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   GET  /v1/tables?keyspace=&amp;table=              size of the tables
+ *   GET  /v1/schema?keyspace=&amp;table=              definition of a table in CQL
  *   GET  /v1/endpoints?keyspace=&amp;table=&amp;key=     replicas of a partition
  *   GET  /v1/sstables?keyspace=&amp;table=&amp;key=      SSTables with a partition
  *   GET  /v1/tables/definition?id=                   the columns, to read an SSTable
@@ -56,6 +59,10 @@ final class TablesApi {
     server.get("/v1/endpoints", AdminServer.json(this::endpoints));
     server.get("/v1/sstables", this::sstables);
     server.get("/v1/tables/definition", AdminServer.json(this::definition));
+    server.get(
+        "/v1/schema",
+        AdminServer.json(
+            request -> new TableSchema(Descriptions.script(table(node.metadata(), request)))));
     server.post("/v1/flush", this::flush);
   }
 

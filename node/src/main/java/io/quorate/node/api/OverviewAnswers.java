@@ -11,27 +11,70 @@ import org.jspecify.annotations.Nullable;
 /** The metrics and problems of all nodes, for the console and {@code nodetool top}. */
 public interface OverviewAnswers {
 
-  /** {@code /v1/overview}. */
+  /**
+   * {@code /v1/overview}.
+   *
+   * @param works null if the answering node was drained
+   * @param problems each cause is followed by its symptoms
+   */
   record ClusterOverview(
       String cluster,
       Endpoint answeredBy,
+      @Nullable WhatWorks works,
       List<SeenProblem> problems,
       List<NodeOverview> nodes,
       List<TableLoad> tables,
       int moreTables,
       List<NodeWork> tasks,
+      List<WaitingHints> hints,
       RingOverview metadata) {}
 
-  /** An element of {@code /v1/problems}. In the overview it has the hosts that report it. */
+  /**
+   * The requests that have enough replicas, if the answering node coordinates them.
+   *
+   * @param datacenter the data centre that LOCAL_QUORUM refers to
+   * @param keyspaces the least available ones first
+   * @param moreKeyspaces the number of keyspaces that are not listed
+   * @param schemaObstacle the reason why the schema cannot change; null if it can
+   */
+  record WhatWorks(
+      String datacenter,
+      List<KeyspaceAvailability> keyspaces,
+      int moreKeyspaces,
+      boolean schemaChanges,
+      @Nullable String schemaObstacle) {}
+
+  /** The replication factor is the sum over all data centres. */
+  record KeyspaceAvailability(String keyspace, int replicationFactor, List<LevelShares> levels) {}
+
+  /**
+   * The shares of the tokens, from 0 to 1, whose rows can be read and written at a consistency
+   * level. Statements with {@code IF} are the writes at {@code SERIAL}.
+   */
+  record LevelShares(String level, double reads, double writes) {}
+
+  /**
+   * An element of {@code /v1/problems}.
+   *
+   * @param seenBy in the overview: the hosts that report it
+   * @param symptomOf in the overview: the name of another problem that is its likely cause
+   */
   record SeenProblem(
-      String problem, String severity, String what, String next, @Nullable List<String> seenBy) {
-    public static SeenProblem of(Problem problem, @Nullable List<String> seenBy) {
+      String problem,
+      String severity,
+      String what,
+      String next,
+      @Nullable List<String> seenBy,
+      @Nullable String symptomOf) {
+    public static SeenProblem of(
+        Problem problem, @Nullable List<String> seenBy, @Nullable String symptomOf) {
       return new SeenProblem(
           problem.name(),
           Problem.severity(problem.isCritical()),
           problem.what(),
           problem.next(),
-          seenBy);
+          seenBy,
+          symptomOf);
     }
   }
 
@@ -49,6 +92,7 @@ public interface OverviewAnswers {
 
   record Reported(@Inline NodeLoad load, int problems, int tasks, long metadataLag) {}
 
+  /** The load is the size of the SSTables. The connections are those of CQL clients. */
   record NodeLoad(
       String version,
       double requestsPerSecond,
@@ -56,23 +100,52 @@ public interface OverviewAnswers {
       Latency reads,
       Latency writes,
       long loadBytes,
+      long memtableBytes,
+      int connections,
       long diskUsableBytes,
       long diskTotalBytes) {}
 
   /** The percentiles are 0 if there were no requests. */
   record Latency(double perSecond, long p50Micros, long p99Micros) {}
 
-  /** The sums over all nodes. They are incomplete if a node has sent only busier tables. */
+  /**
+   * The sums over all nodes. They are incomplete if a node has sent no metrics, or only those of
+   * busier tables.
+   */
   record TableLoad(
       String keyspace,
       String table,
       long diskBytes,
+      long memtableBytes,
       double readsPerSecond,
       double writesPerSecond,
       @Nullable Boolean incomplete) {}
 
   record NodeWork(Endpoint address, @Inline TaskAnswers.Work work) {}
 
+  /** The hints that the nodes which have sent metrics keep for one node. */
+  record WaitingHints(Endpoint target, long hints, long bytes, long oldestSeconds) {}
+
+  /**
+   * The indexes are the highest ones that a node has reported. The replicas of a row change only
+   * with the ownership epoch or the schema version.
+   */
   record RingOverview(
-      @Nullable PeerId leader, long term, long epoch, long appliedIndex, List<PeerId> voters) {}
+      @Nullable PeerId leader,
+      long term,
+      long epoch,
+      long ownershipEpoch,
+      UUID schemaVersion,
+      long appliedIndex,
+      long commitIndex,
+      List<PeerId> voters,
+      List<VoterLog> logs) {}
+
+  /**
+   * The Raft log of a voter.
+   *
+   * @param lastIndex its last entry, as the voter or else the leader reports it; null if neither
+   *     knows it
+   */
+  record VoterLog(PeerId voter, @Nullable Long lastIndex) {}
 }

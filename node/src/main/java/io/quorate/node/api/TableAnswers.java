@@ -48,6 +48,9 @@ public interface TableAnswers {
    */
   record TableDefinition(String schema) {}
 
+  /** {@code /v1/schema}: the statements that create a table and its indexes. */
+  record TableSchema(String cql) {}
+
   /** {@code /v1/flush}. */
   record Flushed(int tables) {}
 

@@ -89,7 +89,7 @@ public final class ClusterPoll {
   /**
    * Asks all nodes.
    *
-   * @param done gets the answers by host ID, on the first shard. Silent nodes are missing
+   * @param done gets a copy of the answers by host ID, on the first shard. Silent nodes are missing
    */
   public void ask(Consumer<Map<UUID, Heard>> done) {
     shard.execute(() -> {
@@ -157,7 +157,7 @@ public final class ClusterPoll {
 
     void join(Consumer<Map<UUID, Heard>> done) {
       if (isOver) {
-        done.accept(answers);
+        done.accept(new TreeMap<>(answers));
       } else {
         waiting.add(done);
       }
@@ -191,7 +191,7 @@ public final class ClusterPoll {
           limit.cancel();
         }
         awaited.forEach(hostId -> silentRounds.merge(hostId, 1, Integer::sum));
-        waiting.forEach(done -> done.accept(answers));
+        waiting.forEach(done -> done.accept(new TreeMap<>(answers)));
       }
     }
   }

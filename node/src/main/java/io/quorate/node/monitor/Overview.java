@@ -1,5 +1,6 @@
 package io.quorate.node.monitor;
 
+import io.quorate.environment.Endpoint;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.TableMetadata;
@@ -10,6 +11,8 @@ import io.quorate.node.api.OverviewAnswers.Reported;
 import io.quorate.node.api.OverviewAnswers.RingOverview;
 import io.quorate.node.api.OverviewAnswers.SeenProblem;
 import io.quorate.node.api.OverviewAnswers.TableLoad;
+import io.quorate.node.api.OverviewAnswers.VoterLog;
+import io.quorate.node.api.OverviewAnswers.WaitingHints;
 import io.quorate.node.monitor.ClusterPoll.Heard;
 import io.quorate.node.state.Alert;
 import io.quorate.node.state.Problem;
@@ -24,11 +27,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The metrics of all nodes as one answer.
+ * The metrics of all nodes as one answer. Computed on the thread of {@link ProblemWatch}, because a
+ * cluster may have a thousand nodes.
  *
  * @param answers of the nodes, by host ID
  * @param silent the nodes that have not answered several times in a row
@@ -36,19 +42,32 @@ import org.jspecify.annotations.Nullable;
 public record Overview(AdministeredNode node, Map<UUID, Heard> answers, Set<UUID> silent) {
   private static final int MAX_TABLES = 50;
 
-  public ClusterOverview describe() {
+  public ClusterOverview describe(AvailabilityWatch availability) {
     ClusterMetadata metadata = node.metadata();
     Map<UUID, Double> owned = metadata.ring().shares();
     long newestIndex = newestIndex();
     return new ClusterOverview(
         node.config().clusterName(),
         node.self().internode(),
+        availability.now(metadata, refusingWrites()),
         problems(metadata),
         members(metadata).stream().map(info -> node(metadata, info, owned, newestIndex)).toList(),
         tables(metadata),
         Math.max(0, tableCount() - MAX_TABLES),
         tasks(metadata),
+        hints(),
         ring(metadata));
+  }
+
+  private Set<UUID> refusingWrites() {
+    Set<UUID> refusing = new TreeSet<>();
+    answers.forEach((hostId, heard) -> {
+      ReportedMetrics metrics = heard.metrics();
+      if (metrics != null && metrics.refusesWrites()) {
+        refusing.add(hostId);
+      }
+    });
+    return refusing;
   }
 
   private static List<NodeInfo> members(ClusterMetadata metadata) {
@@ -126,12 +145,27 @@ public record Overview(AdministeredNode node, Map<UUID, Heard> answers, Set<UUID
               "no answer within a second from " + String.join(", ", silentHosts)),
           List.of(node.self().internode().host()));
     }
-    return seenBy.entrySet().stream()
-        .sorted(
-            Comparator.comparing(
-                    (Map.Entry<Problem, List<String>> each) -> each.getKey().isCritical())
-                .reversed())
-        .map(each -> SeenProblem.of(each.getKey(), each.getValue()))
+    return causesFirst(seenBy);
+  }
+
+  /** Sorts problems: critical ones first, and the symptoms of a problem directly after it. */
+  static List<SeenProblem> causesFirst(Map<Problem, List<String>> seenBy) {
+    Set<String> names = seenBy.keySet().stream().map(Problem::name).collect(Collectors.toSet());
+    Map<String, String> causes = new TreeMap<>();
+    for (Alert cause : Alert.values()) {
+      if (names.contains(cause.alert())) {
+        cause.symptoms().forEach(symptom -> causes.putIfAbsent(symptom.alert(), cause.alert()));
+      }
+    }
+    Comparator<Problem> order =
+        Comparator.comparing(
+                (Problem each) -> !each.isCritical() && !causes.containsKey(each.name()))
+            .thenComparing(each -> causes.getOrDefault(each.name(), each.name()))
+            .thenComparing(each -> causes.containsKey(each.name()))
+            .thenComparing(each -> !each.isCritical());
+    return seenBy.keySet().stream()
+        .sorted(order)
+        .map(each -> SeenProblem.of(each, seenBy.get(each), causes.get(each.name())))
         .toList();
   }
 
@@ -145,8 +179,8 @@ public record Overview(AdministeredNode node, Map<UUID, Heard> answers, Set<UUID
   }
 
   /**
-   * Returns the sums over all nodes, busiest tables first. A sum is incomplete if a node has sent a
-   * part of its tables, without this one.
+   * Returns the sums over all nodes, busiest tables first. A sum is incomplete if a node has sent
+   * no metrics, or a part of its tables without this one.
    */
   private List<TableLoad> tables(ClusterMetadata metadata) {
     Map<UUID, ReportedMetrics.OfTable> sums = new TreeMap<>();
@@ -161,6 +195,7 @@ public record Overview(AdministeredNode node, Map<UUID, Heard> answers, Set<UUID
         parts.add(sent);
       }
     }
+    boolean lacksNode = metadata.nodes().stream().anyMatch(info -> metricsOf(info) == null);
     return sums.values().stream()
         .sorted(
             Comparator.comparingDouble(
@@ -171,10 +206,16 @@ public record Overview(AdministeredNode node, Map<UUID, Heard> answers, Set<UUID
         .limit(MAX_TABLES)
         .map(sum -> {
           TableMetadata table = Objects.requireNonNull(metadata.table(sum.id()));
-          Boolean incomplete =
-              parts.stream().allMatch(sent -> sent.contains(sum.id())) ? null : true;
+          boolean isComplete =
+              !lacksNode && parts.stream().allMatch(sent -> sent.contains(sum.id()));
           return new TableLoad(
-              table.keyspace(), table.name(), sum.bytes(), sum.reads(), sum.writes(), incomplete);
+              table.keyspace(),
+              table.name(),
+              sum.bytes(),
+              sum.memtableBytes(),
+              sum.reads(),
+              sum.writes(),
+              isComplete ? null : true);
         })
         .toList();
   }
@@ -190,6 +231,22 @@ public record Overview(AdministeredNode node, Map<UUID, Heard> answers, Set<UUID
     return tasks;
   }
 
+  private List<WaitingHints> hints() {
+    Map<Endpoint, WaitingHints> byTarget = new TreeMap<>();
+    for (ReportedMetrics metrics : allMetrics()) {
+      metrics.hints().forEach(each -> byTarget.merge(each.target(), each, Overview::together));
+    }
+    return List.copyOf(byTarget.values());
+  }
+
+  private static WaitingHints together(WaitingHints some, WaitingHints others) {
+    return new WaitingHints(
+        some.target(),
+        some.hints() + others.hints(),
+        some.bytes() + others.bytes(),
+        Math.max(some.oldestSeconds(), others.oldestSeconds()));
+  }
+
   /** Describes the metadata ring, as the node with the latest term sees it. */
   private RingOverview ring(ClusterMetadata metadata) {
     RaftStatus raft = node.raft().status();
@@ -201,7 +258,29 @@ public record Overview(AdministeredNode node, Map<UUID, Heard> answers, Set<UUID
         leader = metrics.leader();
       }
     }
+    List<PeerId> voters = raft.voters().stream().sorted().toList();
     return new RingOverview(
-        leader, term, metadata.epoch(), newestIndex(), raft.voters().stream().sorted().toList());
+        leader,
+        term,
+        metadata.epoch(),
+        metadata.ownershipEpoch(),
+        metadata.schemaVersion(),
+        newestIndex(),
+        allMetrics().stream().mapToLong(ReportedMetrics::commitIndex).max().orElse(0),
+        voters,
+        voters.stream().map(this::logOf).toList());
+  }
+
+  /** Returns the longest log that a voter or its leader reports for it. */
+  private VoterLog logOf(PeerId voter) {
+    return new VoterLog(
+        voter,
+        allMetrics().stream()
+            .flatMap(metrics -> metrics.logs().stream())
+            .filter(log -> log.voter().equals(voter))
+            .map(VoterLog::lastIndex)
+            .filter(Objects::nonNull)
+            .max(Comparator.naturalOrder())
+            .orElse(null));
   }
 }

@@ -2,15 +2,23 @@ package io.quorate.node.monitor;
 
 import io.quorate.environment.Clock;
 import io.quorate.environment.Histogram;
+import io.quorate.hintedhandoff.HintStats;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.NodeInfo;
 import io.quorate.node.api.OverviewAnswers.Latency;
 import io.quorate.node.api.OverviewAnswers.NodeLoad;
+import io.quorate.node.api.OverviewAnswers.VoterLog;
+import io.quorate.node.api.OverviewAnswers.WaitingHints;
 import io.quorate.node.clients.RequestStats;
 import io.quorate.node.config.ReleaseVersion;
 import io.quorate.node.monitor.ReportedMetrics.OfTable;
 import io.quorate.raft.RaftStatus;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -42,26 +50,37 @@ public final class OwnMetrics {
    * @param done called on the thread
    */
   void ask(Consumer<ReportedMetrics> done) {
-    problems
-        .thread()
-        .execute(() -> {
-          ReportedMetrics metrics = last;
-          if (metrics == null || clock.nanos() - lastNanos >= FRESH_NANOS) {
-            metrics = collect();
-            last = metrics;
-            lastNanos = clock.nanos();
-          }
-          done.accept(metrics);
-        });
+    Executor thread = problems.thread();
+    thread.execute(() -> {
+      if (last != null && clock.nanos() - lastNanos < FRESH_NANOS) {
+        done.accept(last);
+        return;
+      }
+      node.engine()
+          .status()
+          .memtableBytes(memtables -> thread.execute(() -> done.accept(refreshed(memtables))));
+    });
   }
 
-  private ReportedMetrics collect() {
+  private ReportedMetrics refreshed(Map<UUID, Long> memtables) {
+    if (last == null || clock.nanos() - lastNanos >= FRESH_NANOS) {
+      last = collect(memtables);
+      lastNanos = clock.nanos();
+    }
+    return last;
+  }
+
+  /**
+   * @param memtables the bytes in memtables, by table ID
+   */
+  private ReportedMetrics collect(Map<UUID, Long> memtables) {
     Load load = problems.recentLoad().now();
     List<Load.OfTable> tables = known(load);
     RaftStatus raft = node.raft().status();
     StorageWatch.Space space = node.watch().space();
     return new ReportedMetrics(
         node.life().state().name(),
+        node.engine().status().writeRefusal() != null,
         new NodeLoad(
             ReleaseVersion.OWN,
             load.perSecond(load.requests()),
@@ -69,18 +88,52 @@ public final class OwnMetrics {
             latency(load, load.reads()),
             latency(load, load.writes()),
             node.watch().metrics().tableBytes(),
+            tables.stream().mapToLong(table -> memtables.getOrDefault(table.id(), 0L)).sum(),
+            node.clients().connectionCount(),
             space.usableBytes(),
             space.totalBytes()),
         raft.term(),
         raft.appliedIndex(),
+        raft.commitIndex(),
+        logs(raft),
         raft.leader(),
         tables.size(),
-        busiest(tables, load),
+        busiest(tables, load, memtables),
         node.tasks().all().stream()
             .filter(task -> !task.isOver())
             .map(task -> node.describe(task.work()))
             .toList(),
+        hints(),
         problems.all());
+  }
+
+  private static List<VoterLog> logs(RaftStatus raft) {
+    List<VoterLog> logs = new ArrayList<>();
+    if (raft.voters().contains(raft.self())) {
+      logs.add(new VoterLog(raft.self(), raft.lastIndex()));
+    }
+    for (RaftStatus.PeerStatus peer : raft.peers()) {
+      // The match index is 0 until a follower has answered this leader.
+      if (peer.isVoter() && peer.matchIndex() > 0) {
+        logs.add(new VoterLog(peer.peer(), peer.matchIndex()));
+      }
+    }
+    return logs;
+  }
+
+  /** Returns the hints on this node, beginning with the target that has most. */
+  private List<WaitingHints> hints() {
+    long nowMillis = clock.wallMicros() / 1_000;
+    List<WaitingHints> all = new ArrayList<>();
+    for (HintStats.Target each : node.hints().stats().targets()) {
+      NodeInfo target = node.metadata().member(each.target());
+      if (target != null && each.hints() > 0) {
+        long ageSeconds = Math.max(0, nowMillis - each.oldestMillis()) / 1_000;
+        all.add(new WaitingHints(target.internode(), each.hints(), each.bytes(), ageSeconds));
+      }
+    }
+    all.sort(Comparator.comparingLong(WaitingHints::hints).reversed());
+    return all;
   }
 
   private static Latency latency(Load load, Histogram micros) {
@@ -96,7 +149,8 @@ public final class OwnMetrics {
     return load.tables().stream().filter(table -> metadata.table(table.id()) != null).toList();
   }
 
-  private static List<OfTable> busiest(List<Load.OfTable> tables, Load load) {
+  private static List<OfTable> busiest(
+      List<Load.OfTable> tables, Load load, Map<UUID, Long> memtables) {
     return tables.stream()
         .sorted(
             Comparator.comparingLong(
@@ -108,6 +162,7 @@ public final class OwnMetrics {
             new OfTable(
                 table.id(),
                 table.diskBytes(),
+                memtables.getOrDefault(table.id(), 0L),
                 load.perSecond(table.reads() + table.scans()),
                 load.perSecond(table.writes())))
         .toList();

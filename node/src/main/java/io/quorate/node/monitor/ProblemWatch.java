@@ -80,7 +80,7 @@ public final class ProblemWatch {
   }
 
   /** Returns the thread that reads the counters. */
-  Executor thread() {
+  public Executor thread() {
     return thread;
   }
 

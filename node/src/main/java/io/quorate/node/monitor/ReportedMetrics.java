@@ -4,6 +4,8 @@ import io.netty.buffer.ByteBuf;
 import io.quorate.node.api.Json;
 import io.quorate.node.api.OverviewAnswers.Latency;
 import io.quorate.node.api.OverviewAnswers.NodeLoad;
+import io.quorate.node.api.OverviewAnswers.VoterLog;
+import io.quorate.node.api.OverviewAnswers.WaitingHints;
 import io.quorate.node.api.TaskAnswers.Work;
 import io.quorate.node.state.Problem;
 import io.quorate.raft.PeerId;
@@ -17,52 +19,73 @@ import org.jspecify.annotations.Nullable;
  * The metrics of one node for the overview of the cluster. A message has them as {@link Json}.
  *
  * @param state state of the node, such as {@code JOINING}
+ * @param refusesWrites whether its storage takes no writes, for example because the disk is full
  * @param term term of the metadata ring
  * @param appliedIndex last entry of the metadata ring that the node has applied
+ * @param commitIndex last entry that the node knows to be committed
+ * @param logs the log of this node if it votes; for a leader, also those of the other voters
  * @param leader leader of the metadata ring that the node follows
  * @param tableCount number of all tables
  * @param tables the tables with most requests
  */
 record ReportedMetrics(
     String state,
+    boolean refusesWrites,
     NodeLoad load,
     long term,
     long appliedIndex,
+    long commitIndex,
+    List<VoterLog> logs,
     @Nullable PeerId leader,
     int tableCount,
     List<OfTable> tables,
     List<Work> tasks,
+    List<WaitingHints> hints,
     List<Problem> problems) {
   static final int MAX_TABLES = 100;
   static final int MAX_TASKS = 20;
+  static final int MAX_HINT_TARGETS = 50;
   static final int MAX_PROBLEMS = 50;
   private static final int MAX_BYTES = 1 << 20;
 
   /** The size of a table on the node, and its reads and writes a second. */
-  record OfTable(UUID id, long bytes, double reads, double writes) {
+  record OfTable(UUID id, long bytes, long memtableBytes, double reads, double writes) {
     OfTable {
-      requireAmounts(bytes, reads, writes);
+      requireAmounts(bytes, memtableBytes, reads, writes);
     }
 
     /** Returns the use of the table on this node and on another one. */
     OfTable plus(OfTable other) {
-      return new OfTable(id, bytes + other.bytes, reads + other.reads, writes + other.writes);
+      return new OfTable(
+          id,
+          bytes + other.bytes,
+          memtableBytes + other.memtableBytes,
+          reads + other.reads,
+          writes + other.writes);
     }
   }
 
   ReportedMetrics {
     requireAmounts(
-        term, appliedIndex, tableCount, load.requestsPerSecond(), load.errorsPerSecond());
+        term,
+        appliedIndex,
+        commitIndex,
+        tableCount,
+        load.requestsPerSecond(),
+        load.errorsPerSecond());
     requireAmounts(load.loadBytes(), load.diskUsableBytes(), load.diskTotalBytes());
     for (Latency latency : List.of(load.reads(), load.writes())) {
       requireAmounts(latency.perSecond(), latency.p50Micros(), latency.p99Micros());
     }
+    requireAmounts(load.memtableBytes(), load.connections());
+    hints.forEach(each -> requireAmounts(each.hints(), each.bytes(), each.oldestSeconds()));
     tasks.forEach(task -> requireAmounts(task.doneBytes(), task.totalBytes()));
     if (problems.stream().anyMatch(problem -> problem.what().isEmpty())) {
       throw new IllegalArgumentException("a problem has no text");
     }
     tables = tables.stream().limit(MAX_TABLES).toList();
     tasks = tasks.stream().limit(MAX_TASKS).toList();
+    hints = hints.stream().limit(MAX_HINT_TARGETS).toList();
     problems = problems.stream().limit(MAX_PROBLEMS).toList();
   }
 

@@ -13,6 +13,8 @@
  *   <li>{@link io.quorate.node.monitor.Overview}: the metrics of all nodes. {@code ClusterPoll}
  *       asks the nodes. Each answers with its {@code ReportedMetrics}, which {@code OwnMetrics}
  *       collects.
+ *   <li>{@link io.quorate.node.monitor.AvailabilityWatch}: the requests that work now. {@code
+ *       Availability} computes the share of the rows that each consistency level reaches.
  *   <li>{@code RepairStatus}: the state of the repair rounds.
  *   <li>{@code KeyText}: shows a partition key.
  * </ul>
@@ -28,7 +30,7 @@
  * </ul>
  *
  * <p>Threads: {@code ProblemWatch} and {@code OwnMetrics} read the counters on one background
- * thread, because a node may have thousands of tables.
+ * thread, because a node may have thousands of tables. The overview is computed there too.
  */
 @NullMarked
 package io.quorate.node.monitor;

@@ -1,5 +1,7 @@
 package io.quorate.node.state;
 
+import java.util.List;
+
 /**
  * The problems that a node finds by itself. Each has the name, the severity and the advice of an
  * alert in {@code docs/monitoring/alerts.yml}, so that an operator reads the same text everywhere.
@@ -152,6 +154,22 @@ public enum Alert {
   /** Returns the advice to the operator. */
   public String next() {
     return next;
+  }
+
+  /** Returns the problems that this one causes, and that usually end with it. */
+  public List<Alert> symptoms() {
+    return switch (this) {
+      case NODE_DOWN ->
+          List.of(
+              NO_METADATA_LEADER,
+              REQUESTS_FAIL,
+              CANARY_LATE,
+              HINTS_WAITING,
+              HINTS_REFUSED,
+              REPAIR_LATE);
+      case WRITES_REFUSED, COMMIT_LOG_FAILED -> List.of(REQUESTS_FAIL, CANARY_LATE);
+      default -> List.of();
+    };
   }
 
   /**

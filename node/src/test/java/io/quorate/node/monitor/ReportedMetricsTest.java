@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.quorate.environment.Endpoint;
 import io.quorate.node.api.OverviewAnswers.Latency;
 import io.quorate.node.api.OverviewAnswers.NodeLoad;
+import io.quorate.node.api.OverviewAnswers.VoterLog;
+import io.quorate.node.api.OverviewAnswers.WaitingHints;
 import io.quorate.node.api.TaskAnswers.Work;
 import io.quorate.node.state.Alert;
 import io.quorate.raft.PeerId;
@@ -22,6 +25,7 @@ class ReportedMetricsTest {
   private static final ReportedMetrics METRICS =
       new ReportedMetrics(
           "NORMAL",
+          false,
           new NodeLoad(
               "0.1.0",
               12.5,
@@ -29,14 +33,19 @@ class ReportedMetricsTest {
               new Latency(10, 300, 4_000),
               new Latency(0, 0, 0),
               1 << 20,
+              1 << 10,
+              2,
               5L << 30,
               9L << 30),
           3,
           41,
+          42,
+          List.of(new VoterLog(new PeerId("10.0.0.1:7000"), 43L)),
           new PeerId("10.0.0.1:7000"),
           250,
-          List.of(new ReportedMetrics.OfTable(new UUID(1, 2), 1 << 20, 10, 0.25)),
+          List.of(new ReportedMetrics.OfTable(new UUID(1, 2), 1 << 20, 1 << 10, 10, 0.25)),
           List.of(new Work("compaction", "shop.orders", "RUNNING", 5, 10)),
+          List.of(new WaitingHints(new Endpoint("10.0.0.3", 7000), 7, 700, 60)),
           List.of(Alert.NODE_DOWN.because("10.0.0.3 is down, or cannot be reached")));
 
   private static byte[] encoded() {

@@ -33,12 +33,13 @@ final class TopReport {
   static String of(ClusterOverview overview) {
     List<NodeOverview> nodes = overview.nodes();
     long up = nodes.stream().filter(node -> node.state().equals("UP")).count();
+    String atLeast = nodes.stream().anyMatch(node -> node.reported() == null) ? "≥ " : "";
     StringBuilder out = new StringBuilder();
     out.append(overview.cluster())
         .append(": ")
         .append(up + " of " + nodes.size() + " nodes up · ")
-        .append(rate(sum(nodes, NodeLoad::requestsPerSecond)) + " requests/s · ")
-        .append(rate(sum(nodes, NodeLoad::errorsPerSecond)) + " errors/s · ");
+        .append(atLeast + rate(sum(nodes, NodeLoad::requestsPerSecond)) + " requests/s · ")
+        .append(atLeast + rate(sum(nodes, NodeLoad::errorsPerSecond)) + " errors/s · ");
     List<SeenProblem> problems = overview.problems();
     out.append(
             problems.isEmpty() ? "no problems" : SnapshotReports.count(problems.size(), "problem"))
@@ -110,7 +111,7 @@ final class TopReport {
               rate(load.errorsPerSecond()),
               latency(load.reads()),
               latency(load.writes()),
-              Amounts.bytes(load.loadBytes()),
+              Amounts.bytes(load.loadBytes() + load.memtableBytes()),
               usedShare(load));
         });
     return table;
@@ -138,7 +139,7 @@ final class TopReport {
           cut(table.keyspace() + "." + table.table(), NAME_WIDTH),
           atLeast + rate(table.readsPerSecond()),
           atLeast + rate(table.writesPerSecond()),
-          atLeast + Amounts.bytes(table.diskBytes()));
+          atLeast + Amounts.bytes(table.diskBytes() + table.memtableBytes()));
     }
     int more = tables.size() - MAX_TABLES + overview.moreTables();
     return text + (more > 0 ? "and " + more + " more\n" : "");

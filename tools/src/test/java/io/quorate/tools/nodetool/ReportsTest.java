@@ -126,7 +126,7 @@ class ReportsTest {
                    "errors_per_second": 0.25,
                    "reads": {"per_second": 1, "p50_micros": 1, "p99_micros": 1250000},
                    "writes": {"per_second": 1, "p50_micros": 1, "p99_micros": 3000},
-                   "load_bytes": 22020096,
+                   "load_bytes": 20971520, "memtable_bytes": 1048576, "connections": 1,
                    "disk_usable_bytes": 66, "disk_total_bytes": 100}],
                  "tables": [{"keyspace": "app", "table": "a\\u001b[2Jb", "disk_bytes": 1024,
                   "reads_per_second": 12, "writes_per_second": 3.25, "incomplete": true}],
@@ -137,7 +137,7 @@ class ReportsTest {
     assertThat(frame)
         .isEqualTo(
             """
-            shop: 1 of 2 nodes up · 123,457 requests/s · 0.3 errors/s · 1 problem
+            shop: 1 of 2 nodes up · ≥ 123,457 requests/s · ≥ 0.3 errors/s · 1 problem
 
             ! 10.0.0.3 is down, or cannot be reached
               Run 'nodetool status' to see which, and start them within three hours: after

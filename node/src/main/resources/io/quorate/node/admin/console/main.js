@@ -1,0 +1,118 @@
+// The console. It asks the node for /v1/overview every two seconds, and shows one page.
+//
+//   main.js       the list of pages, navigation and polling
+//   page-*.js     one page each: a function from the overview and the URL's parameters to elements
+//   works.js      "What works now"         problems.js   the problems, causes first
+//   ring.js       the data ring            voters.js     the Raft logs of the voters
+//   load.js       requests and latencies   parts.js      sections, tables and other shared parts
+//   dom.js        creates elements, and updates the page in place
+//   api.js        requests to the node     format.js     amounts and names as text
+//
+// The URL has all that the user has chosen, as in #tables?table=shop.orders. So links, forms and
+// the back button need no code in the pages. To add a page, write its function and list it below.
+
+import {ask} from './api.js';
+import {h, update} from './dom.js';
+import {host, plural} from './format.js';
+import {recordLoad} from './load.js';
+import {clientsPage} from './page-clients.js';
+import {nodesPage} from './page-nodes.js';
+import {overviewPage} from './page-overview.js';
+import {repairPage} from './page-repair.js';
+import {tablesPage} from './page-tables.js';
+import {tasksPage} from './page-tasks.js';
+
+const PAUSE_MILLIS = 2000;
+
+const PAGES = [
+  {name: 'overview', title: 'Overview', render: overviewPage},
+  {name: 'nodes', title: 'Nodes', render: nodesPage},
+  {name: 'tables', title: 'Tables', render: tablesPage},
+  {name: 'clients', title: 'Clients', render: clientsPage},
+  {name: 'repair', title: 'Repair', render: repairPage},
+  {name: 'tasks', title: 'Tasks', render: tasksPage},
+];
+
+const main = document.querySelector('main');
+const silence = document.getElementById('silence');
+
+let overview = null;
+let answeredAt = null;
+let timer = 0;
+let isPolling = false;
+
+/** Returns the page and the parameters in the URL. */
+function route() {
+  const [name, query] = location.hash.slice(1).split('?');
+  const page = PAGES.find(each => each.name === name) ?? PAGES[0];
+  return {page, parameters: new URLSearchParams(query)};
+}
+
+function header(current) {
+  const problems = overview.problems.length;
+  return [
+    h('p', {class: 'cluster'}, overview.cluster),
+    h('nav', {'aria-label': 'Pages'}, PAGES.map(page =>
+      h('a', {href: '#' + page.name, 'aria-current': page === current && 'page'}, page.title,
+        page === PAGES[0] && problems > 0
+          && h('span', {class: 'badge', 'aria-label': plural(problems, 'problem')}, problems)))),
+    h('p', {class: 'source'},
+      `seen by ${host(overview.answered_by)} at ${answeredAt.toLocaleTimeString()}`),
+  ];
+}
+
+async function show() {
+  if (!overview) return;
+  const address = location.hash;
+  const {page, parameters} = route();
+  const problems = overview.problems.length;
+  document.title = [problems > 0 && plural(problems, 'problem'), page.title, overview.cluster]
+    .filter(Boolean).join(' · ');
+  update(document.querySelector('header'), header(page));
+  const content = await page.render(overview, parameters);
+  if (address !== location.hash) return; // the user has gone on
+  if (main.dataset.page !== page.name) {
+    main.replaceChildren();
+    main.dataset.page = page.name;
+  }
+  update(main, content);
+}
+
+async function poll() {
+  if (isPolling) return;
+  isPolling = true;
+  clearTimeout(timer);
+  try {
+    const answer = await ask('overview');
+    showSilence(answer.failure);
+    if (answer.value) {
+      overview = answer.value;
+      answeredAt = new Date();
+      recordLoad(overview.nodes);
+      await show();
+    }
+  } finally {
+    isPolling = false;
+    if (!document.hidden) timer = setTimeout(poll, PAUSE_MILLIS);
+  }
+}
+
+function showSilence(failure) {
+  silence.hidden = !failure;
+  main.classList.toggle('old', Boolean(failure));
+  update(silence, failure && [`No overview from ${location.host}: ${failure}.`,
+    answeredAt && ` The page shows the state at ${answeredAt.toLocaleTimeString()}.`]);
+}
+
+/** Puts the fields of a form into the URL. */
+function submit(event) {
+  event.preventDefault();
+  const fields = [...new FormData(event.target)].filter(([, value]) => value !== '');
+  location.hash = `${route().page.name}?${new URLSearchParams(fields)}`;
+}
+
+main.addEventListener('submit', submit);
+main.addEventListener('change', ({target}) => target.matches('select') && target.form.requestSubmit());
+window.addEventListener('hashchange', show);
+document.addEventListener('visibilitychange', () => document.hidden ? clearTimeout(timer) : poll());
+poll();

@@ -1,0 +1,66 @@
+// The parts that several pages use.
+
+import {h} from './dom.js';
+import {plural, sentence, words} from './format.js';
+
+const MAX_ROWS = 1000;
+const addressOrder = new Intl.Collator('en', {numeric: true});
+
+export const section = (title, ...content) => h('section', {}, h('h2', {}, title), content);
+export const note = (...content) => h('p', {class: 'note'}, content);
+export const bad = content => h('span', {class: 'bad'}, content);
+
+export function link(page, parameters, content) {
+  return h('a', {href: `#${page}?${new URLSearchParams(parameters)}`}, content);
+}
+
+/** Renders the value of an answer, or shows why there is none. */
+export function answered(answer, render) {
+  return answer.failure ? h('p', {class: 'bad'}, sentence(answer.failure)) : render(answer.value);
+}
+
+/** Returns a list of [name, content]. Entries that are false are left out. */
+export function facts(entries) {
+  return h('dl', {class: 'facts'},
+    entries.filter(Boolean).map(([name, content]) => [h('dt', {}, name), h('dd', {}, content)]));
+}
+
+/** A column of a table. Its function returns the content of the cell for an item. */
+export const textColumn = (title, cell) => ({title, cell, style: 'text'});
+export const numberColumn = (title, cell) => ({title, cell, style: 'number'});
+
+/** Returns a table with a row for each item. On a phone, each row is a block of labelled values. */
+export function table(items, columns, whenEmpty) {
+  if (items.length === 0) return h('p', {class: 'empty'}, whenEmpty);
+  const [first, ...others] = columns;
+  return [
+    h('table', {class: 'list', role: 'table'},
+      h('thead', {}, h('tr', {}, columns.map(column =>
+        h('th', {scope: 'col', class: column.style}, column.title)))),
+      h('tbody', {}, items.slice(0, MAX_ROWS).map(item => h('tr', {role: 'row'},
+        h('th', {scope: 'row', role: 'rowheader'}, first.cell(item)),
+        others.map(column => h('td', {role: 'cell', class: column.style, 'data-label': column.title},
+          column.cell(item))))))),
+    items.length > MAX_ROWS && note(`Not shown: ${plural(items.length - MAX_ROWS, 'more row')}.`),
+  ];
+}
+
+export function sortedNodes(nodes) {
+  const key = node => `${node.datacenter} ${node.address}`;
+  return [...nodes].sort((a, b) => addressOrder.compare(key(a), key(b)));
+}
+
+export const isDown = node => ['DOWN', 'DRAINED'].includes(node.state);
+export const hasMetrics = node => 'reads' in node;
+export const datacenters = nodes => new Set(nodes.map(node => node.datacenter));
+
+export function nodeState(node) {
+  const style = isDown(node) ? 'no' : node.state === 'UP' ? 'yes' : 'partly';
+  return h('span', {class: 'state ' + style}, words(node.state));
+}
+
+/** Says that sums lack the nodes that have sent no metrics. */
+export function missingNodesNote(nodes) {
+  const missing = nodes.filter(node => !hasMetrics(node)).length;
+  return missing > 0 && note(`≥ means at least: ${missing} of ${nodes.length} nodes sent no metrics.`);
+}
