@@ -9,8 +9,11 @@ import io.quorate.simulation.History.Operation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Compares the consistency levels of a cluster with two data centres while the link between them is
@@ -56,12 +59,14 @@ public final class DatacenterLab {
    *
    * @param breakQuorum a negative control: the operations that are reported as LOCAL_QUORUM use
    *     LOCAL_ONE, so the report must contain a broken promise
+   * @param progress gets the name of each phase when it begins
    */
-  public static DatacenterReport run(long seed, boolean breakQuorum) {
-    return new DatacenterLab(seed, breakQuorum).run();
+  public static DatacenterReport run(long seed, boolean breakQuorum, Consumer<String> progress) {
+    return new DatacenterLab(seed, breakQuorum).run(progress);
   }
 
-  private DatacenterReport run() {
+  private DatacenterReport run(Consumer<String> progress) {
+    progress.accept("the nodes start");
     for (int i = 0; i < cluster.hosts().size(); i++) {
       cluster.setDatacenter(cluster.hosts().get(i), "dc" + (1 + i / NODES_EACH));
     }
@@ -83,9 +88,12 @@ public final class DatacenterLab {
       }
     }
     Timeline timeline = new Timeline(world.nowNanos());
+    progress.accept("the clients work");
     world.runFor(Timeline.CALM_NANOS);
+    progress.accept("the network is cut");
     world.links().partition(names(0), names(1));
     world.runFor(Timeline.CUT_NANOS);
+    progress.accept("the network is healed");
     world.links().heal();
     List<Convergence> convergences =
         groups.stream()
@@ -124,7 +132,7 @@ public final class DatacenterLab {
 
   private DatacenterReport.Level report(Group group, Timeline timeline, long convergedAfter) {
     History history = group.history;
-    List<Operation> stale = history.staleReads(real(group.writes), real(group.reads));
+    Set<Operation> stale = Set.copyOf(history.staleReads(real(group.writes), real(group.reads)));
     long staleHere =
         stale.stream()
             .filter(read -> names(group.writtenIn(read.register())).contains(read.node()))
@@ -136,30 +144,28 @@ public final class DatacenterLab {
     return new DatacenterReport.Level(
         group.writes,
         group.reads,
-        site(history, timeline, 0),
-        site(history, timeline, 1),
+        site(history, stale, timeline, 0),
+        site(history, stale, timeline, 1),
         staleHere,
         stale.size() - staleHere,
         lost,
         convergedAfter);
   }
 
-  private DatacenterReport.Site site(History history, Timeline timeline, int datacenter) {
-    return new DatacenterReport.Site(
-        side(history, timeline, datacenter, Kind.WRITE),
-        side(history, timeline, datacenter, Kind.READ));
-  }
-
-  private LabReport.Side side(History history, Timeline timeline, int datacenter, Kind kind) {
+  private DatacenterReport.Site site(
+      History history, Set<Operation> stale, Timeline timeline, int datacenter) {
     List<String> nodes = names(datacenter);
-    return timeline.side(
-        history.operations().stream()
-            .filter(operation ->
-                operation.client() >= 0
-                    && operation.kind() == kind
-                    && nodes.contains(operation.node()))
-            .map(operation -> new Timeline.Attempt(operation.beginNanos(), operation.outcome()))
-            .toList());
+    Function<Kind, LabReport.Side> side =
+        kind ->
+            timeline.side(
+                history.operations().stream()
+                    .filter(operation ->
+                        operation.client() >= 0
+                            && operation.kind() == kind
+                            && nodes.contains(operation.node()))
+                    .map(operation -> Timeline.Attempt.of(operation, stale))
+                    .toList());
+    return new DatacenterReport.Site(side.apply(Kind.WRITE), side.apply(Kind.READ));
   }
 
   /** Writes its own registers and reads those of its group, through its own data centre. */

@@ -115,12 +115,7 @@ public record DatacenterReport(long seed, List<Level> levels, List<String> broke
     line(out, "own DC: rows that are written in the reader's data centre");
     line(out, "other DC: rows that are written in the other data centre");
     line(out, "");
-    line(out, "Second by second: # served  + partly  - refused  ? unknown (timed out)");
-    line(out, "%-24s %s".formatted("", Timeline.ruler()));
-    for (Level level : levels) {
-      line(out, "%-13s writes dc1 %s".formatted(level.writes, level.first.writes().picture()));
-      line(out, "%-13s        dc2 %s".formatted("", level.second.writes().picture()));
-    }
+    Strip.draw(strips()).forEach(text -> line(out, text));
     line(out, "");
     if (broken.isEmpty()) {
       line(out, "As promised: each data centre serves the LOCAL_ levels while the link is cut. At");
@@ -139,5 +134,18 @@ public record DatacenterReport(long seed, List<Level> levels, List<String> broke
 
   private static void line(StringBuilder out, String text) {
     out.append(text.stripTrailing()).append('\n');
+  }
+
+  /** Returns the requests over time, by the level of the writes, and by data centre. */
+  public List<Strip> strips() {
+    List<Strip> strips = new ArrayList<>();
+    for (Level level : levels) {
+      String clients = level.writes.name();
+      strips.add(new Strip(clients, "dc1 writes", level.first.writes().seconds()));
+      strips.add(new Strip(clients, "dc2 writes", level.second.writes().seconds()));
+      strips.add(new Strip(clients, "dc1 reads", level.first.reads().seconds()));
+      strips.add(new Strip(clients, "dc2 reads", level.second.reads().seconds()));
+    }
+    return strips;
   }
 }

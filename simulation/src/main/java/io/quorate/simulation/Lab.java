@@ -11,7 +11,9 @@ import io.quorate.simulation.History.Operation;
 import io.quorate.simulation.History.Outcome;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * Compares consistency levels and the metadata ring in a simulated network partition. Clients write
@@ -65,12 +67,14 @@ public final class Lab {
    *
    * @param breakQuorum a negative control: the operations that are reported as QUORUM use ONE, so
    *     the report must contain a broken promise
+   * @param progress gets the name of each phase when it begins
    */
-  public static LabReport run(long seed, boolean breakQuorum) {
-    return new Lab(seed, breakQuorum).run();
+  public static LabReport run(long seed, boolean breakQuorum, Consumer<String> progress) {
+    return new Lab(seed, breakQuorum).run(progress);
   }
 
-  private LabReport run() {
+  private LabReport run(Consumer<String> progress) {
+    progress.accept("the nodes start");
     cluster.startAll();
     for (ConsistencyLevel level : LEVELS) {
       History history = new History();
@@ -100,9 +104,12 @@ public final class Lab {
     changeMetadata(false);
     changeMetadata(true);
     timeline = new Timeline(world.nowNanos());
+    progress.accept("the clients work");
     world.runFor(Timeline.CALM_NANOS);
+    progress.accept("the network is cut");
     world.links().partition(List.of("10.0.0.1", "10.0.0.2"), List.of("10.0.0.3"));
     world.runFor(Timeline.CUT_NANOS);
+    progress.accept("the network is healed");
     world.links().heal();
     List<Convergence> convergences =
         groups.stream()
@@ -138,8 +145,8 @@ public final class Lab {
     List<Operation> operations = clients.operations();
     return new LabReport.Expectations(
         clients.haveContexts(),
-        side(operations, false),
-        side(operations, true),
+        side(operations, Set.of(), false),
+        side(operations, Set.of(), true),
         operations.stream()
             .filter(done -> done.kind() == Kind.READ && done.outcome() == Outcome.OK)
             .count(),
@@ -180,6 +187,7 @@ public final class Lab {
   private LabReport.Level report(Group group, Convergence convergence) {
     History history = group.history;
     ConsistencyLevel real = real(group.level);
+    Set<Operation> stale = Set.copyOf(history.staleReads(real, real));
     long lost = 0;
     for (var entry : history.acknowledged().entrySet()) {
       if (group.registers.readAtAll(entry.getKey()) < entry.getValue()) {
@@ -188,21 +196,22 @@ public final class Lab {
     }
     return new LabReport.Level(
         group.level.name(),
-        side(history.operations(), false),
-        side(history.operations(), true),
+        side(history.operations(), stale, false),
+        side(history.operations(), stale, true),
         history.count(Kind.READ, null, Outcome.OK),
-        history.staleReads(real, real).size(),
+        stale.size(),
         history.count(Kind.WRITE, null, Outcome.OK),
         lost,
         convergence.afterMillis());
   }
 
-  private LabReport.Side side(List<Operation> operations, boolean inMinority) {
+  private LabReport.Side side(
+      List<Operation> operations, Set<Operation> stale, boolean inMinority) {
     return timeline.side(
         operations.stream()
             .filter(operation ->
                 operation.client() >= 0 && operation.node().equals("10.0.0.3") == inMinority)
-            .map(operation -> new Timeline.Attempt(operation.beginNanos(), operation.outcome()))
+            .map(operation -> Timeline.Attempt.of(operation, stale))
             .toList());
   }
 
@@ -224,7 +233,8 @@ public final class Lab {
     return timeline.side(
         attempts.stream()
             .filter(attempt -> attempt.inMinority() == inMinority)
-            .map(attempt -> new Timeline.Attempt(attempt.beginNanos(), attempt.outcome()))
+            .map(attempt ->
+                new Timeline.Attempt(attempt.beginNanos, attempt.endNanos, attempt.outcome, false))
             .toList());
   }
 

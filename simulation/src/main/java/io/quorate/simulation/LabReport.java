@@ -21,9 +21,14 @@ public record LabReport(
   /**
    * The requests on one side of the partition.
    *
-   * @param picture a character for each second of the whole scenario
+   * @param seconds the requests of the whole scenario
    */
-  public record Side(long ok, long refused, long unknown, String picture) {
+  public record Side(long ok, long refused, long unknown, List<Strip.Second> seconds) {
+    /** Returns a character for each second. */
+    public String picture() {
+      return Strip.picture(seconds);
+    }
+
     long total() {
       return ok + refused + unknown;
     }
@@ -149,6 +154,21 @@ public record LabReport(
     return new LabReport(seed, levels, sums, expectations, metadata, broken, traceHash);
   }
 
+  /** Returns the requests over time, by clients and side of the cut. */
+  public List<Strip> strips() {
+    List<Strip> strips = new ArrayList<>();
+    levels.forEach(level -> add(strips, level.name, level.majority, level.minority));
+    // The first way of adding uses QUORUM, which has its strips already.
+    sums.stream().skip(1).forEach(sum -> add(strips, sum.name(), sum.majority, sum.minority));
+    add(strips, "schema (Raft)", metadata.majority, metadata.minority);
+    return strips;
+  }
+
+  private static void add(List<Strip> strips, String clients, Side majority, Side minority) {
+    strips.add(new Strip(clients, "majority", majority.seconds));
+    strips.add(new Strip(clients, "minority", minority.seconds));
+  }
+
   /** Formats the report as a table of at most 80 columns, with the availability over time. */
   public String text() {
     StringBuilder out = new StringBuilder();
@@ -216,18 +236,7 @@ public record LabReport(
                   clients.violations));
     }
     line(out, "");
-    line(out, "Second by second: # served  + partly  - refused  ? unknown (timed out)");
-    line(out, "%-18s %s".formatted("", Timeline.ruler()));
-    for (Level level : levels) {
-      line(out, "%-9s majority %s".formatted(level.name, level.majority.picture));
-      line(out, "%-9s minority %s".formatted("", level.minority.picture));
-    }
-    for (Sum sum : sums.subList(1, sums.size())) {
-      line(out, "%-9s majority %s".formatted(sum.name(), sum.majority.picture));
-      line(out, "%-9s minority %s".formatted("", sum.minority.picture));
-    }
-    line(out, "%-9s majority %s".formatted("metadata", metadata.majority.picture));
-    line(out, "%-9s minority %s".formatted("", metadata.minority.picture));
+    Strip.draw(strips()).forEach(text -> line(out, text));
     line(out, "");
     if (broken.isEmpty()) {
       line(out, "As promised: QUORUM is never stale and loses nothing; ONE serves both sides, may");

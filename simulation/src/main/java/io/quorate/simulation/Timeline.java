@@ -1,19 +1,22 @@
 package io.quorate.simulation;
 
+import io.quorate.simulation.History.Operation;
 import io.quorate.simulation.History.Outcome;
+import io.quorate.simulation.Strip.Second;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The times of a scenario of the lab: the network is whole, then cut, then healed. Requests are
  * counted by the second in which they began.
  */
 final class Timeline {
-  static final long CALM_NANOS = TimeUnit.SECONDS.toNanos(5);
-  static final long CUT_NANOS = TimeUnit.SECONDS.toNanos(15);
-  static final long HEALED_NANOS = TimeUnit.SECONDS.toNanos(10);
+  static final long CALM_NANOS = TimeUnit.SECONDS.toNanos(Strip.CUT_SECOND);
+  static final long CUT_NANOS = TimeUnit.SECONDS.toNanos(Strip.HEALED_SECOND - Strip.CUT_SECOND);
+  static final long HEALED_NANOS = TimeUnit.SECONDS.toNanos(Strip.SECONDS - Strip.HEALED_SECOND);
 
   private final long beginNanos;
 
@@ -21,8 +24,25 @@ final class Timeline {
     this.beginNanos = beginNanos;
   }
 
-  /** The start time and the result of a request. */
-  record Attempt(long beginNanos, Outcome outcome) {}
+  /** The times and the result of a request. */
+  record Attempt(long beginNanos, long endNanos, Outcome outcome, boolean isStale) {
+    static Attempt of(Operation operation, Set<Operation> staleReads) {
+      return new Attempt(
+          operation.beginNanos(),
+          operation.endNanos(),
+          operation.outcome(),
+          staleReads.contains(operation));
+    }
+
+    private Second counted() {
+      long nanos = endNanos - beginNanos;
+      return switch (outcome) {
+        case OK -> isStale ? new Second(0, 1, 0, 0, nanos) : new Second(1, 0, 0, 0, nanos);
+        case REFUSED -> new Second(0, 0, 1, 0, nanos);
+        case UNKNOWN -> new Second(0, 0, 0, 1, nanos);
+      };
+    }
+  }
 
   /** Returns whether the network was cut at a time. */
   boolean isCut(long nanos) {
@@ -30,54 +50,19 @@ final class Timeline {
     return nanos >= cut && nanos < cut + CUT_NANOS;
   }
 
-  /** Counts the requests that began during the cut, and draws all of them over the time. */
+  /** Counts the requests that began during the cut, and those of each second. */
   LabReport.Side side(List<Attempt> attempts) {
-    int seconds = (int) TimeUnit.NANOSECONDS.toSeconds(CALM_NANOS + CUT_NANOS + HEALED_NANOS);
-    List<Counts> bySecond = Stream.generate(Counts::new).limit(seconds).toList();
-    Counts duringCut = new Counts();
+    List<Second> seconds = new ArrayList<>(Collections.nCopies(Strip.SECONDS, Second.EMPTY));
     for (Attempt attempt : attempts) {
       int second = (int) TimeUnit.NANOSECONDS.toSeconds(attempt.beginNanos - beginNanos);
-      if (attempt.beginNanos >= beginNanos && second < seconds) {
-        bySecond.get(second).add(attempt.outcome);
-      }
-      if (isCut(attempt.beginNanos)) {
-        duringCut.add(attempt.outcome);
+      if (attempt.beginNanos >= beginNanos && second < seconds.size()) {
+        seconds.set(second, seconds.get(second).plus(attempt.counted()));
       }
     }
-    String picture = bySecond.stream().map(Counts::picture).collect(Collectors.joining());
-    return new LabReport.Side(duringCut.ok, duringCut.refused, duringCut.unknown, picture);
-  }
-
-  private static final class Counts {
-    long ok;
-    long refused;
-    long unknown;
-
-    void add(Outcome outcome) {
-      switch (outcome) {
-        case OK -> ok++;
-        case REFUSED -> refused++;
-        case UNKNOWN -> unknown++;
-      }
-    }
-
-    /** {@code #} all served, {@code +} some, {@code -} refused, {@code ?} unknown. */
-    String picture() {
-      if (ok > 0) {
-        return refused + unknown == 0 ? "#" : "+";
-      }
-      if (refused + unknown > 0) {
-        return refused >= unknown ? "-" : "?";
-      }
-      return " ";
-    }
-  }
-
-  /** Returns a line that marks the time of the cut. It is printed above the pictures. */
-  static String ruler() {
-    return " ".repeat((int) TimeUnit.NANOSECONDS.toSeconds(CALM_NANOS))
-        + "|"
-        + "-".repeat((int) TimeUnit.NANOSECONDS.toSeconds(CUT_NANOS) - 2)
-        + "|  <- cut";
+    Second cut =
+        seconds.subList(Strip.CUT_SECOND, Strip.HEALED_SECOND).stream()
+            .reduce(Second.EMPTY, Second::plus);
+    return new LabReport.Side(
+        cut.fresh() + cut.stale(), cut.refused(), cut.unknown(), List.copyOf(seconds));
   }
 }

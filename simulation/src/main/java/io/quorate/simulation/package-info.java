@@ -27,7 +27,8 @@
  *   <li>{@link io.quorate.simulation.AbsenceLab}: shows a long absence on two tables, one of which
  *       purges tombstones by age.
  *   <li>{@link io.quorate.simulation.Lab}: compares the consistency levels and the metadata ring in
- *       a network partition. {@code Additions}: clients that add to the same numbers.
+ *       a network partition. {@code Additions}: clients that add to the same numbers. {@link
+ *       io.quorate.simulation.Strip}: their requests over time.
  *   <li>{@link io.quorate.simulation.ElleHistory}: the conditional updates of a run, as input for
  *       {@code elle-cli}.
  * </ul>

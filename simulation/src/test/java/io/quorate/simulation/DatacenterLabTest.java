@@ -9,7 +9,7 @@ class DatacenterLabTest {
   @Test
   void aDatacenterThatIsCutOffServesTheLocalLevels() {
     for (long seed = 1; seed <= 2; seed++) {
-      DatacenterReport report = DatacenterLab.run(seed, false);
+      DatacenterReport report = DatacenterLab.run(seed, false, phase -> {});
       System.out.println(report.text());
       assertThat(report.broken()).as("seed " + seed).isEmpty();
       assertThat(report.text().lines()).allMatch(line -> line.length() <= 80);
@@ -18,7 +18,7 @@ class DatacenterLabTest {
 
   @Test
   void theLabReportsStaleReadsWhenLocalQuorumIsBroken() {
-    assertThat(DatacenterLab.run(1, true).broken())
+    assertThat(DatacenterLab.run(1, true, phase -> {}).broken())
         .anyMatch(promise ->
             promise.startsWith("LOCAL_QUORUM") && promise.contains("in the writer's data centre"));
   }

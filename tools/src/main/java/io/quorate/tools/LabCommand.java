@@ -1,6 +1,9 @@
 package io.quorate.tools;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import com.fasterxml.jackson.jr.ob.JSON;
+import io.quorate.environment.FileFailure;
 import io.quorate.simulation.AbsenceLab;
 import io.quorate.simulation.AbsenceReport;
 import io.quorate.simulation.DatacenterLab;
@@ -9,11 +12,15 @@ import io.quorate.simulation.Lab;
 import io.quorate.simulation.LabReport;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -71,17 +78,40 @@ public final class LabCommand implements Callable<Integer> {
       description = "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE})")
   private Output output = Output.TEXT;
 
+  @Option(
+      names = "--html",
+      paramLabel = "FILE",
+      description = "also draw the requests of each second on a page, which needs no other file")
+  private @Nullable Path html;
+
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Override
   public Integer call() throws IOException {
+    if (LoggerFactory.getLogger("io.quorate") instanceof Logger log) {
+      log.setLevel(Level.OFF); // the simulated nodes complain about the faults of the scenario
+    }
     return switch (scenario) {
       case NODES -> {
-        LabReport report = Lab.run(seed, breakQuorum);
+        LabReport report = Lab.run(seed, breakQuorum, this::progress);
+        write(
+            new LabPage(
+                "Three nodes, cut into two and one",
+                seed,
+                report.strips(),
+                report.broken(),
+                report.text()));
         yield print(report.text(), json(report), report.broken());
       }
       case DATACENTERS -> {
-        DatacenterReport report = DatacenterLab.run(seed, breakQuorum);
+        DatacenterReport report = DatacenterLab.run(seed, breakQuorum, this::progress);
+        write(
+            new LabPage(
+                "Two data centres without their link",
+                seed,
+                report.strips(),
+                report.broken(),
+                report.text()));
         yield print(report.text(), json(report), report.broken());
       }
       case ABSENCE -> {
@@ -90,10 +120,34 @@ public final class LabCommand implements Callable<Integer> {
               spec.commandLine(),
               "--break-quorum cannot be used with ABSENCE, which has its own negative control");
         }
+        if (html != null) {
+          throw new CommandLine.ParameterException(
+              spec.commandLine(),
+              "--html cannot be used with ABSENCE, which has no requests to draw");
+        }
+        progress("a node is down for a simulated minute");
         AbsenceReport report = AbsenceLab.run(seed);
         yield print(report.text(), json(report), report.broken());
       }
     };
+  }
+
+  private void progress(String phase) {
+    PrintWriter err = spec.commandLine().getErr();
+    err.println("  " + phase);
+    err.flush();
+  }
+
+  private void write(LabPage page) {
+    if (html == null) {
+      return;
+    }
+    try {
+      Files.writeString(html, page.html());
+    } catch (IOException e) {
+      throw new CommandFailed("cannot write the page: " + FileFailure.describe(e), e);
+    }
+    progress("the page is in " + html);
   }
 
   private int print(String text, Map<String, Object> json, List<String> broken) throws IOException {

@@ -9,6 +9,8 @@
  *       a {@link io.quorate.tools.LocalLogin} give the {@link io.quorate.tools.ClientCredentials}.
  *       {@code CertificatesCommand} makes certificates.
  *   <li>{@link io.quorate.tools.TextTable}, {@link io.quorate.tools.Amounts}: formatting.
+ *   <li>{@code SimCommand}, {@code LabCommand}: runs of the simulator. {@code LabPage} draws a run
+ *       of the lab.
  *   <li>{@link io.quorate.tools.TrainingRun}: makes the startup cache.
  *   <li>Packages: {@code cluster} ({@code up} and {@code down}), {@code nodetool}, {@code shell},
  *       {@code bench}, {@code demo}, {@code drill} (faults in real processes).
