@@ -236,10 +236,11 @@ public final class ShellCommand implements Callable<Integer> {
     return line;
   }
 
+  /** Returns the last input that is no command with a backslash. */
   private static String lastInput(LineReader reader) {
     History history = reader.getHistory();
     for (int index = history.last(); index >= history.first(); index--) {
-      if (!EDIT.matcher(history.get(index)).matches()) {
+      if (!history.get(index).strip().startsWith("\\")) {
         return history.get(index);
       }
     }
