@@ -36,6 +36,7 @@ final class Authorization {
     }
     switch (plan) {
       case Plan.Read read -> check(read.select(), access);
+      case Plan.Explained explained -> check(explained.select(), access);
       case Plan.Write write -> check(write.modification(), access);
       case Plan.WriteBatch batch -> batch.modifications().forEach(each -> check(each, access));
       case Plan.ReadVirtual virtual -> {

@@ -1,6 +1,7 @@
 package io.quorate.cql;
 
 import io.quorate.cql.parser.ParsedStatement;
+import io.quorate.cql.read.Explanation;
 import io.quorate.cql.read.SelectPlan;
 import io.quorate.cql.system.VirtualTable;
 import io.quorate.cql.write.ModificationPlan;
@@ -41,6 +42,19 @@ sealed interface Plan {
     @Override
     public List<TableMetadata> tables() {
       return List.of();
+    }
+  }
+
+  /** Shows the plan of a read. */
+  record Explained(SelectPlan select) implements Plan {
+    @Override
+    public ResultMetadata result() {
+      return Explanation.COLUMNS;
+    }
+
+    @Override
+    public List<TableMetadata> tables() {
+      return List.of(select.table());
     }
   }
 

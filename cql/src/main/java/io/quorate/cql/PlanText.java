@@ -12,6 +12,7 @@ final class PlanText {
     return switch (plan) {
       case Plan.Read read -> of(read.select());
       case Plan.ReadVirtual virtual -> "reading the system table " + virtual.select().table();
+      case Plan.Explained explained -> "explaining a read of " + explained.select().table();
       case Plan.Write write ->
           "writing to "
               + write.modification().table()

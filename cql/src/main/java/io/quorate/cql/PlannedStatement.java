@@ -47,6 +47,7 @@ record PlannedStatement(
     return switch (plan) {
       case Plan.Read _, Plan.Write _, Plan.WriteBatch _ -> Subject.ROWS;
       case Plan.ReadVirtual _ -> usesAny(Set.of(SystemTables.AUTH)) ? Subject.ROWS : Subject.OTHER;
+      case Plan.Explained _ -> Subject.OTHER;
       case Plan.Direct direct ->
           switch (direct.statement()) {
             case ParsedStatement.SchemaStatement _, ParsedStatement.Truncate _ -> Subject.SCHEMA;

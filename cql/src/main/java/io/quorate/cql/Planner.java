@@ -85,7 +85,7 @@ final class Planner {
           batch.tables().size() == 1
               ? partitionKeyIndexes(batch.tables().get(0), markers)
               : List.of();
-      case Plan.ReadVirtual virtual -> List.of();
+      case Plan.ReadVirtual _, Plan.Explained _ -> List.of();
       case Plan.Direct direct -> List.of();
     };
   }
@@ -99,6 +99,12 @@ final class Planner {
       ParsedStatement statement, String query, Schema schema, Markers markers, PlanSize size) {
     return switch (statement) {
       case ParsedStatement.Select select -> select(select, schema, markers, size);
+      case ParsedStatement.Explain explain -> {
+        if (!(select(explain.select(), schema, markers, size) instanceof Plan.Read read)) {
+          throw RequestException.invalid("A system table has no plan: the node computes its rows");
+        }
+        yield new Plan.Explained(read.select());
+      }
       case ParsedStatement.Modification modification ->
           new Plan.Write(modification(modification, schema, markers, size));
       case ParsedStatement.Batch batch -> batch(batch, schema, markers, size);

@@ -7,6 +7,7 @@ import io.quorate.cql.expression.PlanSize;
 import io.quorate.cql.functions.TimeUuids;
 import io.quorate.cql.parser.ParsedStatement;
 import io.quorate.cql.parser.ParserMemory;
+import io.quorate.cql.read.Explanation;
 import io.quorate.cql.read.Reads;
 import io.quorate.cql.request.ClientState;
 import io.quorate.cql.request.Errors;
@@ -359,6 +360,7 @@ public final class QueryProcessor {
     switch (statement.plan()) {
       case Plan.Read read -> reads.read(read.select(), context, knownMetadata, client);
       case Plan.ReadVirtual virtual -> reads.read(virtual.select(), virtual.table(), context);
+      case Plan.Explained explained -> answer.accept(Explanation.of(explained.select(), context));
       case Plan.Write write -> writes.write(write.modification(), context, client);
       case Plan.WriteBatch batch -> {
         List<BoundModification> parts =
@@ -481,6 +483,7 @@ public final class QueryProcessor {
       case ParsedStatement.RoleListing listing ->
           answer.accept(new RoleListings(schema, context.access()).list(listing));
       case ParsedStatement.Select select -> throw planned();
+      case ParsedStatement.Explain explain -> throw planned();
       case ParsedStatement.Modification modification -> throw planned();
       case ParsedStatement.Batch batch -> throw planned();
       case ParsedStatement.Unsupported unsupported -> throw planned();

@@ -43,7 +43,9 @@ final class TimeoutClauses {
           new ExpressionBuilder(markers, size, schema.userTypes(keyspace), List.of())
               .build(term, new ColumnSpec(keyspace, table.name(), "[timeout]", Scalar.DURATION)));
     }
-    if (statement instanceof ParsedStatement.Batch batch) {
+    if (statement instanceof ParsedStatement.Explain explain) {
+      add(explain.select(), schema, markers, size);
+    } else if (statement instanceof ParsedStatement.Batch batch) {
       batch.modifications().forEach(each -> add(each, schema, markers, size));
     }
   }

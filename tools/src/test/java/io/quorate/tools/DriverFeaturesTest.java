@@ -15,6 +15,7 @@ import io.quorate.client.Session;
 import io.quorate.client.SessionBuilder;
 import io.quorate.client.Statement;
 import io.quorate.client.StatementObserver;
+import io.quorate.protocol.types.CqlDuration;
 import io.quorate.protocol.types.InvalidValueException;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -306,5 +307,16 @@ class DriverFeaturesTest {
     try (Session own = builder().observer(broken).build()) {
       assertThat(own.execute("SELECT v FROM shop.t WHERE k = 0 LIMIT 1").rows()).hasSize(1);
     }
+  }
+
+  @Test
+  void aPlanIsExplainedWithBoundValues() {
+    assertThat(
+            session.execute(
+                "EXPLAIN SELECT v FROM t WHERE k = ? USING TIMEOUT ?",
+                1,
+                new CqlDuration(0, 0, 1_000_000_000)))
+        .extracting(row -> row.getString("plan"))
+        .contains("1, found by the partition key", ADDRESS, "LOCAL_ONE");
   }
 }

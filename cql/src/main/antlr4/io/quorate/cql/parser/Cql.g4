@@ -10,6 +10,7 @@ query : statement ';'* EOF ;
 
 statement
     : selectStatement
+    | explainStatement
     | insertStatement
     | updateStatement
     | deleteStatement
@@ -46,6 +47,9 @@ selectStatement
       (BYPASS CACHE)?
       usingTimeout?
     ;
+
+// Cassandra has no such statement.
+explainStatement : EXPLAIN selectStatement ;
 
 // This clause and BYPASS CACHE are those of ScyllaDB, whose drivers send them to a node with shards.
 usingTimeout : USING TIMEOUT term ;
@@ -419,7 +423,7 @@ cassandraKeyword
     ;
 
 // Keywords that are plain names in Cassandra 5.0.
-ownKeyword : BETWEEN | BYPASS | CACHE | GENERATED | INDEXES | NODES | TIMEOUT ;
+ownKeyword : BETWEEN | BYPASS | CACHE | EXPLAIN | GENERATED | INDEXES | NODES | TIMEOUT ;
 
 // ---- identifiers and keywords
 
@@ -464,6 +468,7 @@ DROP : 'DROP' ;
 ENTRIES : 'ENTRIES' ;
 EXECUTE : 'EXECUTE' ;
 EXISTS : 'EXISTS' ;
+EXPLAIN : 'EXPLAIN' ;
 FILTERING : 'FILTERING' ;
 FROM : 'FROM' ;
 FROZEN : 'FROZEN' ;

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 /** A parsed statement. */
 public sealed interface ParsedStatement {
 
+  /** An EXPLAIN statement, which shows the plan of a SELECT and does not run it. */
+  record Explain(Select select) implements ParsedStatement {}
+
   /** A SELECT statement. {@code selectors} is empty for {@code *}. */
   record Select(
       QualifiedName table,

@@ -29,6 +29,13 @@ final class StatementBuilder {
     ParserRuleContext child = (ParserRuleContext) tree.getChild(0);
     return switch (child.getRuleIndex()) {
       case CqlParser.RULE_selectStatement -> select(tree.selectStatement());
+      case CqlParser.RULE_explainStatement -> {
+        ParsedStatement query = select(tree.explainStatement().selectStatement());
+        // A query that is not supported is refused as it is.
+        yield query instanceof ParsedStatement.Select select
+            ? new ParsedStatement.Explain(select)
+            : query;
+      }
       case CqlParser.RULE_insertStatement -> insert(tree.insertStatement());
       case CqlParser.RULE_updateStatement -> update(tree.updateStatement());
       case CqlParser.RULE_deleteStatement -> delete(tree.deleteStatement());

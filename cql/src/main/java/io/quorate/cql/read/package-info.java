@@ -14,6 +14,7 @@
  *   <li>{@code PageBudget}: the number of rows that the page may still have. {@code PagingState}:
  *       the position of the next page.
  *   <li>{@code VirtualExecution}: executes a SELECT on a system table.
+ *   <li>{@code Explanation}: the answer to EXPLAIN.
  * </ul>
  *
  * <p>Threading: a plan is immutable. An execution stays on the shard that starts it.

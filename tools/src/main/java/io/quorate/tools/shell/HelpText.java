@@ -49,6 +49,13 @@ final class HelpText {
       Example:
         SELECT item, amount FROM shop.orders WHERE customer = 'anna' LIMIT 10;
 
+      EXPLAIN
+        EXPLAIN SELECT ...
+        Shows the partitions, indexes, filters and replicas of a query, and does not
+        run it. TRACING ON shows the steps of a statement that runs.
+      Example:
+        EXPLAIN SELECT * FROM shop.orders WHERE customer = 'anna';
+
       INSERT
         INSERT INTO table (column, ...) VALUES (value, ...)
             [IF NOT EXISTS] [USING TTL seconds]

@@ -49,7 +49,6 @@ final class Translation {
           "\\COPY", "type COPY table TO 'file' WITH HEADER = true; see HELP COPY",
           "\\TIMING", "the time is always printed after the result",
           "COMMIT", "there are no transactions; see HELP BATCH, and IF in HELP UPDATE",
-          "EXPLAIN", "there is no EXPLAIN; TRACING ON shows the steps of each statement",
           "ROLLBACK", "there are no transactions; see HELP BATCH, and IF in HELP UPDATE");
 
   /** Commands of psql that have no other name here. */
@@ -70,6 +69,10 @@ final class Translation {
     String first = words[0].toUpperCase(Locale.ROOT);
     if (ANSWERS.containsKey(first)) {
       throw new CommandFailed(ANSWERS.get(first));
+    }
+    if (first.equals("EXPLAIN") && words.length > 1 && words[1].equalsIgnoreCase("ANALYZE")) {
+      throw new CommandFailed(
+          "there is no EXPLAIN ANALYZE; TRACING ON shows the steps of a statement");
     }
     if (words.length == 1 && ALONE.containsKey(first)) {
       return ALONE.get(first);

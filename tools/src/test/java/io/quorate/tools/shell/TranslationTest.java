@@ -37,7 +37,7 @@ class TranslationTest {
 
   @Test
   void otherCommandsAreAnswered() {
-    assertThatThrownBy(() -> Translation.of("EXPLAIN SELECT 1"))
+    assertThatThrownBy(() -> Translation.of("EXPLAIN ANALYZE SELECT 1"))
         .hasMessageStartingWith("there is no");
     assertThatThrownBy(() -> Translation.of("\\dx"))
         .hasMessage("there is no command \\dx; HELP lists the commands");

@@ -1,0 +1,130 @@
+package io.quorate.cql.read;
+
+import io.quorate.coordinator.index.ColumnIndex;
+import io.quorate.coordinator.request.Coordinator;
+import io.quorate.cql.expression.ResultRows;
+import io.quorate.cql.request.ExecutionContext;
+import io.quorate.cql.where.Restrictions;
+import io.quorate.metadata.ColumnMetadata;
+import io.quorate.protocol.ColumnSpec;
+import io.quorate.protocol.Response;
+import io.quorate.protocol.ResultMetadata;
+import io.quorate.protocol.types.CqlType.Scalar;
+import io.quorate.protocol.types.Identifiers;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The answer to {@code EXPLAIN SELECT}: the partitions, rows, indexes, filters and replicas of a
+ * plan. It reads no rows. Used for one statement.
+ */
+public final class Explanation {
+  public static final ResultMetadata COLUMNS =
+      new ResultMetadata(
+          Stream.of("step", "plan")
+              .map(name -> new ColumnSpec("system", "explain", name, Scalar.TEXT))
+              .toList());
+
+  /** The replicas of further partitions are not listed. */
+  private static final int MAX_PARTITIONS = 10;
+
+  private final SelectPlan plan;
+  private final Restrictions where;
+  private final Coordinator cluster;
+  private final ResultRows rows = new ResultRows();
+
+  private Explanation(SelectPlan plan, Coordinator cluster) {
+    this.plan = plan;
+    this.where = plan.restrictions();
+    this.cluster = cluster;
+  }
+
+  public static Response.Rows of(SelectPlan plan, ExecutionContext context) {
+    plan.checkLimits(context);
+    List<PartitionKey> keys = plan.isByKey() ? PartitionKey.all(plan, context) : List.of();
+    Explanation explanation = new Explanation(plan, context.coordinator());
+    explanation.add("partitions", explanation.partitions(keys.size()));
+    explanation.add("rows", explanation.rowsOfPartition());
+    explanation.addFilters();
+    explanation.addReplicas(keys);
+    explanation.add("consistency", context.parameters().consistency().name());
+    return explanation.rows.toResponse(COLUMNS, true, false, null);
+  }
+
+  private void add(String step, String text) {
+    List<byte @Nullable []> values = new ArrayList<>();
+    values.add(step.getBytes(StandardCharsets.UTF_8));
+    values.add(text.getBytes(StandardCharsets.UTF_8));
+    rows.add(values);
+  }
+
+  private String partitions(int keyCount) {
+    if (plan.isByKey()) {
+      return keyCount + ", found by the partition key";
+    }
+    if (where.usesIndex()) {
+      return "those that an index finds" + (where.hasTokenRange() ? " in a range of tokens" : "");
+    }
+    return where.hasTokenRange() ? "all in a range of tokens" : "all: a scan of the whole table";
+  }
+
+  private String rowsOfPartition() {
+    if (plan.table().clustering().isEmpty()) {
+      return "one in each partition";
+    }
+    String columns =
+        where.clustering().stream()
+            .flatMap(each -> each.columns().stream())
+            .map(Explanation::name)
+            .collect(Collectors.joining(", "));
+    String found =
+        columns.isEmpty() ? "not restricted by a clustering column" : "found by " + columns;
+    return found + (plan.reversed() ? ", in reverse order" : "");
+  }
+
+  private void addFilters() {
+    for (Restrictions.Filter filter : where.filters()) {
+      String relation =
+          name(filter.column())
+              + (filter.elementKey() == null ? " " : "[…] ")
+              + filter.operator()
+              + " …";
+      ColumnIndex index = filter.index();
+      if (index == null) {
+        add("filter", relation + " is tested after a row is read");
+      } else {
+        add("index", Identifiers.quoteIfNeeded(index.metadata().name()) + " finds " + relation);
+      }
+    }
+  }
+
+  private void addReplicas(List<PartitionKey> keys) {
+    if (!plan.isByKey()) {
+      add(
+          "replicas",
+          where.usesIndex()
+              ? "those of many token ranges at once"
+              : "those of one token range after the other");
+    }
+    for (PartitionKey key : keys.subList(0, Math.min(keys.size(), MAX_PARTITIONS))) {
+      add("token", Long.toString(key.token()));
+      add(
+          "replicas",
+          cluster.metadata().replicas(plan.table().keyspace(), key.token()).stream()
+              .map(node ->
+                  node.internode().host() + (cluster.isAlive(node.hostId()) ? "" : " (down)"))
+              .collect(Collectors.joining(", ")));
+    }
+    if (keys.size() > MAX_PARTITIONS) {
+      add("replicas", "those of " + (keys.size() - MAX_PARTITIONS) + " more partitions");
+    }
+  }
+
+  private static String name(ColumnMetadata column) {
+    return Identifiers.quoteIfNeeded(column.name());
+  }
+}
