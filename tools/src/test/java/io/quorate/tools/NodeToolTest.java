@@ -6,14 +6,18 @@ import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import io.quorate.client.Session;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -173,8 +177,39 @@ class NodeToolTest {
                       warning -> warning.startsWith("Guardrail items_per_collection violated")));
       assertThat(tool("-o json info"))
           .contains("the collection items of big.carts where shop = 'lamps'");
+      assertThat(debugZip())
+          .as("a file for a bug report has the problem, but not its key")
+          .anySatisfy((name, text) -> assertThat(text).containsPattern("QuorateLargeData\"} [1-9]"))
+          .allSatisfy((name, text) -> assertThat(text).as(name).doesNotContain("lamps", "desks"));
       session.execute("DROP KEYSPACE big");
     }
+  }
+
+  @Test
+  void theStateOfTheClusterIsCollectedForABugReport() throws IOException {
+    Map<String, String> files = debugZip();
+    assertThat(files).doesNotContainKey("missing.txt");
+    assertThat(files.get("schema.cql")).contains("CREATE TABLE shop.orders");
+    assertThat(JsonValue.parse(files.get("nodes/" + ADDRESS + "_7000/raft.json")).text("role"))
+        .isEqualTo("LEADER");
+    Path existing = Files.writeString(directory.resolve("existing.zip"), "mine");
+    assertThat(fails(1, "debug-zip " + existing)).contains("exists already");
+    assertThat(existing).hasContent("mine");
+  }
+
+  /** Returns the files that {@code debug-zip} collects, by name. */
+  private Map<String, String> debugZip() throws IOException {
+    Path file = directory.resolve("debug.zip");
+    assertThat(tool("debug-zip " + file))
+        .isEqualTo("wrote " + file + ", with the state of 1 of 1 nodes\n");
+    Map<String, String> files = new TreeMap<>();
+    try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(file))) {
+      for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+        files.put(entry.getName(), new String(zip.readAllBytes(), StandardCharsets.UTF_8));
+      }
+    }
+    Files.delete(file);
+    return files;
   }
 
   /** Scripts read these tables, so they have the columns of Cassandra 5.0. */

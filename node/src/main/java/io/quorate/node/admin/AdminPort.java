@@ -40,7 +40,7 @@ public final class AdminPort {
     new ClientsApi(environment, node).addTo(server);
     new ThreadsApi(environment, node).addTo(server);
     new SettingsApi(environment.clock(), node).addTo(server);
-    new TablesApi(node).addTo(server);
+    new TablesApi(environment, node).addTo(server);
     new PartitionsApi(node).addTo(server);
     new HistogramsApi(node).addTo(server);
     new MaintenanceApi(environment, node).addTo(server);

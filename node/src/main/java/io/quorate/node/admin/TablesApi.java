@@ -2,6 +2,7 @@ package io.quorate.node.admin;
 
 import io.quorate.cql.schema.Descriptions;
 import io.quorate.environment.Answer;
+import io.quorate.environment.Environment;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.KeyspaceMetadata;
 import io.quorate.metadata.MetadataCodec;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   GET  /v1/tables?keyspace=&amp;table=              size of the tables
- *   GET  /v1/schema?keyspace=&amp;table=              definition of a table in CQL
+ *   GET  /v1/schema?keyspace=&amp;table=              a table in CQL; by default all keyspaces
  *   GET  /v1/endpoints?keyspace=&amp;table=&amp;key=     replicas of a partition
  *   GET  /v1/sstables?keyspace=&amp;table=&amp;key=      SSTables with a partition
  *   GET  /v1/tables/definition?id=                   the columns, to read an SSTable
@@ -48,9 +50,11 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class TablesApi {
+  private final Executor background;
   private final AdministeredNode node;
 
-  TablesApi(AdministeredNode node) {
+  TablesApi(Environment environment, AdministeredNode node) {
+    this.background = environment.background().pool();
     this.node = node;
   }
 
@@ -59,10 +63,7 @@ final class TablesApi {
     server.get("/v1/endpoints", AdminServer.json(this::endpoints));
     server.get("/v1/sstables", this::sstables);
     server.get("/v1/tables/definition", AdminServer.json(this::definition));
-    server.get(
-        "/v1/schema",
-        AdminServer.json(
-            request -> new TableSchema(Descriptions.script(table(node.metadata(), request)))));
+    server.get("/v1/schema", this::schema);
     server.post("/v1/flush", this::flush);
   }
 
@@ -109,6 +110,16 @@ final class TablesApi {
             stats.pendingCompactions(),
             stats.estimatedPartitions(),
             stats.tombstones());
+  }
+
+  private void schema(Request request, Consumer<Reply> reply) {
+    ClusterMetadata metadata = node.metadata();
+    Consumer<String> answer = cql -> reply.accept(Reply.json(new TableSchema(cql)));
+    if (request.parameters().isEmpty()) { // there may be thousands of tables
+      background.execute(() -> answer.accept(Descriptions.script(metadata.keyspaces())));
+    } else {
+      answer.accept(Descriptions.script(table(metadata, request)));
+    }
   }
 
   private Endpoints endpoints(Request request) {

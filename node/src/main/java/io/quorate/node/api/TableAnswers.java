@@ -48,7 +48,7 @@ public interface TableAnswers {
    */
   record TableDefinition(String schema) {}
 
-  /** {@code /v1/schema}: the statements that create a table and its indexes. */
+  /** {@code /v1/schema}: the statements that create a table and its indexes, or all keyspaces. */
   record TableSchema(String cql) {}
 
   /** {@code /v1/flush}. */

@@ -78,6 +78,7 @@ import picocli.CommandLine.Spec;
       MetadataCommands.class,
       EncryptionCommands.class,
       TopCommand.class,
+      DebugZipCommand.class,
       DumpCommand.class
     })
 public final class NodeTool implements Callable<Integer> {

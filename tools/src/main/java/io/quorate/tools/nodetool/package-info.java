@@ -10,6 +10,7 @@
  *       formats it.
  *   <li>{@code TopCommand}: the whole cluster on one screen. {@code TopReport} formats it.
  *   <li>{@code DumpCommand}: reads an SSTable. {@code SSTableJson} prints its entries.
+ *   <li>{@code DebugZipCommand}: the state of all nodes in one file, for a bug report.
  *   <li>{@code CassandraCommands}: answers to commands of Cassandra that Quorate does not have.
  *   <li>{@code BackupCommand}, {@code RestoreCommand}, {@code ClusterBackup}: backup and restore of
  *       the whole cluster.

@@ -1,0 +1,175 @@
+package io.quorate.tools.nodetool;
+
+import io.quorate.node.api.ClusterAnswers.NodeStatus;
+import io.quorate.node.api.ClusterAnswers.Status;
+import io.quorate.node.api.Json;
+import io.quorate.node.api.NodeAnswers.InfoAnswer;
+import io.quorate.node.api.TableAnswers.TableSchema;
+import io.quorate.tools.AdminClient;
+import io.quorate.tools.CommandFailed;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/**
+ * {@code nodetool debug-zip}: the state of all nodes in one file, for a bug report.
+ *
+ * <pre>
+ *   schema.cql, overview.json, …     the cluster, as the contacted node sees it
+ *   nodes/10.0.0.1_7000/info.json, … the answers of each node
+ *   missing.txt                      the requests that have failed, if there are any
+ * </pre>
+ *
+ * <p>The file must have no secret and no value of a row. So it has only the answers that are listed
+ * here, and none of the fields that may quote a key.
+ */
+@Command(
+    name = "debug-zip",
+    description = {
+      "Collects the state of all nodes in one file, for a bug report.",
+      "It has the schema and the addresses, but no rows, keys, roles, passwords or logs."
+    })
+final class DebugZipCommand implements Callable<Integer> {
+  private static final int ANSWER_MILLIS = 10_000;
+
+  private static final List<String> OF_CLUSTER = List.of("overview", "describecluster", "ring");
+
+  private static final List<String> OF_EACH_NODE =
+      List.of(
+          "status",
+          "settings",
+          "raft",
+          "gossip",
+          "transition",
+          "threads",
+          "tables",
+          "tasks",
+          "compactionstats",
+          "compactionhistory",
+          "proxyhistograms");
+
+  /** The texts of problems and the results of tasks. The metrics have the names of the problems. */
+  private static final Set<String> FIELDS_WITH_KEYS = Set.of("problems", "outcome", "result");
+
+  @ParentCommand private @Nullable NodeTool parent;
+
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "FILE",
+      description = "a new file (default: ${DEFAULT-VALUE})")
+  private Path file = Path.of("quorate-debug.zip");
+
+  private final List<String> missing = new ArrayList<>();
+
+  /** The result of the command. */
+  record Collected(String file, int nodes, int clusterNodes, List<String> missing) {}
+
+  @Override
+  public Integer call() {
+    NodeTool nodetool = Objects.requireNonNull(parent);
+    AdminClient contacted = nodetool.node(ANSWER_MILLIS);
+    Status status = contacted.get("/v1/status", Status.class);
+    int answered = 0;
+    try (ZipOutputStream zip =
+        new ZipOutputStream(Files.newOutputStream(file, StandardOpenOption.CREATE_NEW))) {
+      add(zip, "schema.cql", () -> contacted.get("/v1/schema", TableSchema.class).cql());
+      for (String name : OF_CLUSTER) {
+        add(zip, name + ".json", () -> withoutKeys(contacted, name));
+      }
+      for (NodeStatus node : status.nodes()) {
+        boolean isContacted = node.hostId().equals(status.hostId());
+        AdminClient client =
+            isContacted ? contacted : contacted.at(node.address().host(), ANSWER_MILLIS);
+        answered += addNode(zip, node, client) ? 1 : 0;
+      }
+      if (!missing.isEmpty()) {
+        add(zip, "missing.txt", () -> String.join("\n", missing) + "\n");
+      }
+    } catch (FileAlreadyExistsException e) {
+      throw new CommandFailed(file + " exists already; delete it, or name another file", e);
+    } catch (IOException e) {
+      throw new CommandFailed("cannot write " + file + ": " + e, e);
+    }
+    return nodetool.print(
+        new Collected(file.toString(), answered, status.nodes().size(), missing),
+        DebugZipCommand::report);
+  }
+
+  /** Returns false if the node does not answer. It is asked only once then. */
+  private boolean addNode(ZipOutputStream zip, NodeStatus node, AdminClient client)
+      throws IOException {
+    String directory = "nodes/" + node.address().toString().replaceAll("[^\\w.-]", "_") + "/";
+    // A node that replaces a dead one may have its address.
+    Supplier<String> info =
+        () -> {
+          if (!client.get("/v1/info", InfoAnswer.class).hostId().equals(node.hostId())) {
+            throw new CommandFailed("another node answers at this address");
+          }
+          return withoutKeys(client, "info");
+        };
+    if (!add(zip, directory + "info.json", info)) {
+      return false;
+    }
+    for (String name : OF_EACH_NODE) {
+      add(zip, directory + name + ".json", () -> withoutKeys(client, name));
+    }
+    add(zip, directory + "metrics.txt", () -> client.get("/metrics", Map.of()));
+    return true;
+  }
+
+  /** Adds a file. If the request for its content fails, notes the reason and returns false. */
+  private boolean add(ZipOutputStream zip, String name, Supplier<String> content)
+      throws IOException {
+    String text;
+    try {
+      text = content.get();
+    } catch (CommandFailed failure) {
+      missing.add(name + ": " + failure.getMessage());
+      return false;
+    }
+    zip.putNextEntry(new ZipEntry(name));
+    zip.write(text.getBytes(StandardCharsets.UTF_8));
+    return true;
+  }
+
+  private static String withoutKeys(AdminClient node, String name) {
+    Object answer = node.get("/v1/" + name, Object.class);
+    removeKeys(answer);
+    return Json.writeIndented(answer) + "\n";
+  }
+
+  private static void removeKeys(@Nullable Object json) {
+    if (json instanceof Map<?, ?> fields && !fields.isEmpty()) {
+      fields.keySet().removeAll(FIELDS_WITH_KEYS);
+      fields.values().forEach(DebugZipCommand::removeKeys);
+    } else if (json instanceof List<?> elements) {
+      elements.forEach(DebugZipCommand::removeKeys);
+    }
+  }
+
+  private static String report(Collected collected) {
+    StringBuilder out = new StringBuilder();
+    collected
+        .missing()
+        .forEach(each -> out.append(Reports.wrapped(2, "missing: " + each)).append('\n'));
+    return out
+        + "wrote %s, with the state of %d of %d nodes\n"
+            .formatted(collected.file(), collected.nodes(), collected.clusterNodes());
+  }
+}
