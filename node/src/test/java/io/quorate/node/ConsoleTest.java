@@ -34,7 +34,7 @@ class ConsoleTest {
 
   private static final List<String> COLUMNS = List.of("ONE", "QUORUM", "ALL", "IF");
   private static final Pattern CELL =
-      Pattern.compile("works for all rows|fails for all rows|partly for (\\d+)%");
+      Pattern.compile("works for all rows|fails for all rows|partly (\\d+)% of rows");
 
   private LocalCluster cluster;
   private Browser browser;
@@ -208,8 +208,14 @@ class ConsoleTest {
         """
         const form = document.forms[0];
         [form.keyspace.value, form.table.value, form.key.value] = ['rf3', 't', '7'];
-        form.requestSubmit();
+        form.key.focus();
         """);
+    List<String> lastUpdate = browser.texts(".source");
+    browser.await(() -> assertThat(browser.texts(".source")).isNotEqualTo(lastUpdate));
+    assertThat(browser.evaluate("document.activeElement.value"))
+        .as("the focus and the typed text survive an update")
+        .isEqualTo("7");
+    browser.evaluate("document.activeElement.form.requestSubmit()");
     browser.awaitText("The row with key 7 is on " + SUBNET, "3 replicas each");
 
     follow("Nodes");

@@ -149,7 +149,7 @@ public record Overview(AdministeredNode node, Map<UUID, Heard> answers, Set<UUID
   }
 
   /** Sorts problems: critical ones first, and the symptoms of a problem directly after it. */
-  static List<SeenProblem> causesFirst(Map<Problem, List<String>> seenBy) {
+  private static List<SeenProblem> causesFirst(Map<Problem, List<String>> seenBy) {
     Set<String> names = seenBy.keySet().stream().map(Problem::name).collect(Collectors.toSet());
     Map<String, String> causes = new TreeMap<>();
     for (Alert cause : Alert.values()) {

@@ -133,7 +133,7 @@ class ConsolePageTest {
           "Partition <img src=x onerror=alert(1)> of shop.orders is hot.",
           "LOCAL_QUORUM",
           "<b>shop</b> 2 replicas partly reads 100%, writes 50% works for all rows",
-          "partly for > 99.9% of rows partly for < 0.1% of rows fails for all rows",
+          "partly > 99.9% of rows work partly < 0.1% of rows work fails for all rows",
           "Behind 10.0.0.2 by 55",
           "≥ 1,235",
           "4.0 ms");

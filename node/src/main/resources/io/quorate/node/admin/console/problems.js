@@ -1,14 +1,14 @@
 // The health of the cluster in one line, and its problems. A cause stands above its symptoms.
 
 import {h} from './dom.js';
-import {plural, sentence, some} from './format.js';
+import {count, plural, sentence, some} from './format.js';
 import {hasMetrics, isDown, section} from './parts.js';
 
 export function verdict({nodes, problems}) {
   const all = nodes.length;
   const up = nodes.filter(node => !isDown(node) && (hasMetrics(node) || node.note)).length;
-  const state = up < all ? `${up} of ${all} nodes ${up === 1 ? 'is' : 'are'} up`
-    : all === 1 ? 'The node is up' : `All ${all} nodes are up`;
+  const state = up < all ? `${count(up)} of ${count(all)} nodes ${up === 1 ? 'is' : 'are'} up`
+    : all === 1 ? 'The node is up' : `All ${count(all)} nodes are up`;
   const found = problems.length === 0 ? 'no problems' : plural(problems.length, 'problem');
   return h('h1', {'aria-live': 'polite'}, `${state}, ${found}`);
 }

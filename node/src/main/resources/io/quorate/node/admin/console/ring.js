@@ -11,7 +11,7 @@ const OUTER_RADIUS = 100;
 const MAX_WIDTH = 42;
 const MAX_LANE_WIDTH = 16;
 
-/** The number of colours in the style sheet. In a larger cluster, all nodes have the same one. */
+/** The number of colours in the style sheet. A larger ring marks only the nodes that are down. */
 const COLOURS = 8;
 
 const askRing = cached('ring');
@@ -50,32 +50,44 @@ function mostReplicated(keyspaces) {
 
 function figure(tokens, allNodes, keyspace, row) {
   const arcs = arcsByAddress(tokens);
-  const nodes = sortedNodes(allNodes).filter(node => arcs.has(node.address));
+  const owners = sortedNodes(allNodes).filter(node => arcs.has(node.address));
+  const isLarge = owners.length > COLOURS;
+  const nodes = owners.map((node, index) => ({
+    ...node,
+    arcs: arcs.get(node.address),
+    colour: isDown(node) ? 'down' : 'colour-' + (isLarge ? 0 : index),
+  }));
   const lanes = tokens.reduce((most, token) => Math.max(most, token.replicas?.length ?? 1), 1);
   const width = Math.min(MAX_LANE_WIDTH, MAX_WIDTH / lanes);
-  const colour = (node, index) =>
-    isDown(node) ? 'down' : 'colour-' + (nodes.length > COLOURS ? 0 : index);
-  const share = node =>
-    Number(arcs.get(node.address).reduce((all, arc) => all + arc.to - arc.from, 0).toFixed(9));
-  const label = `The ring of ${plural(tokens.length, 'token range')}`;
-  return h('div', {class: 'ring'},
-    svg('svg', {viewBox: '-108 -108 216 216', role: 'img', 'aria-label': label},
-      svg('pattern',
-        {id: 'hatch', width: 3, height: 3, patternUnits: 'userSpaceOnUse', patternTransform: 'rotate(45)'},
-        svg('rect', {width: 0.8, height: 3})),
-      nodes.map((node, index) => svg('path', {
-        class: 'ranges ' + colour(node, index),
-        d: arcs.get(node.address).map(arc => arcPath(arc, width)).join(''),
-      }, svg('title', {}, host(node.address)))),
+  const wholeLanes = Array.from({length: lanes}, (_, lane) => ({from: 0, to: 1, lane}));
+  const drawn = isLarge ? [{arcs: wholeLanes, colour: 'colour-0'}, ...nodes.filter(isDown)] : nodes;
+  return h('div', {class: isLarge ? 'ring large' : 'ring'},
+    svg('svg', {viewBox: '-108 -108 216 216', role: 'img', 'aria-label': 'The token ring'},
+      hatching(),
+      drawn.map(each => svg('path', {
+        class: 'ranges ' + each.colour,
+        d: each.arcs.map(arc => arcPath(arc, width)).join(''),
+      }, each.address && svg('title', {}, host(each.address)))),
       row && marker(turnOf(row.token), lanes * width),
       svg('text', {y: -2, class: 'amount'}, plural(tokens.length, 'range')),
       svg('text', {y: 12}, keyspace ? `${plural(lanes, 'replica')} each` : 'first owners')),
-    h('div', {},
-      h('ul', {class: 'legend', tabindex: nodes.length > COLOURS && 0}, nodes.map((node, index) =>
-        h('li', {}, h('span', {class: 'swatch ' + colour(node, index)}),
-          h('span', {class: 'name'}, host(node.address), ' ', node.state !== 'UP' && nodeState(node)),
-          h('span', {class: 'quiet'}, percent(share(node)))))),
-      note('The share of the rows on each node. Each lane is one replica.')));
+    legend(isLarge ? nodes.toSorted((a, b) => isDown(b) - isDown(a)) : nodes));
+}
+
+function hatching() {
+  const tile = {width: 3, height: 3, patternUnits: 'userSpaceOnUse', patternTransform: 'rotate(45)'};
+  return svg('pattern', {id: 'hatch', ...tile}, svg('rect', {width: 0.8, height: 3}));
+}
+
+function legend(nodes) {
+  // Rounded, because the arcs of a whole ring add up to 0.9999999999999999.
+  const share = node => Number(node.arcs.reduce((all, arc) => all + arc.to - arc.from, 0).toFixed(9));
+  return h('div', {},
+    h('ul', {class: 'legend', tabindex: nodes.length > COLOURS && 0}, nodes.map(node => h('li', {},
+      h('span', {class: 'swatch ' + node.colour}),
+      h('span', {class: 'name'}, host(node.address), ' ', node.state !== 'UP' && nodeState(node)),
+      h('span', {class: 'quiet'}, percent(share(node)))))),
+    note('The share of the rows on each node.'));
 }
 
 /** Returns the arcs of each node. An arc goes from one part of a full turn to another. */

@@ -21,15 +21,21 @@ export function whatWorks({works, nodes, answered_by}) {
   const columns = COLUMNS.filter(column => column.level !== 'LOCAL_QUORUM' || hasDatacenters);
   const groups = equalKeyspaces(works.keyspaces);
   return section('What works now',
-    h('table', {id: 'works', role: 'table'},
+    h('table', {id: 'works', role: 'table', class: hasDatacenters && 'dense'},
       h('thead', {}, groups.length > 0 && h('tr', {role: 'row'},
         h('th', {scope: 'col'}, 'Keyspace'),
-        columns.map(column => h('th', {scope: 'col'}, column.title, h('small', {}, column.needs))))),
+        columns.map(heading))),
       h('tbody', {}, groups.map(group => keyspaceRow(group, columns)), schemaRow(works, columns))),
     note(groups.length === 0 && 'There is no keyspace yet. ',
       `For requests that ${host(answered_by)} coordinates`,
       hasDatacenters && `, in ${works.datacenter}`, '. ',
       works.more_keyspaces > 0 && `Not shown: ${plural(works.more_keyspaces, 'more keyspace')}.`));
+}
+
+/** On a phone, a title may break after an underscore. */
+function heading({title, needs}) {
+  return h('th', {scope: 'col'},
+    title.split(/(?<=_)/).map(part => [part, h('wbr', {})]), h('small', {}, needs));
 }
 
 /** Puts the keyspaces whose rows in the table would be equal into one row. */
@@ -48,7 +54,7 @@ function equalKeyspaces(keyspaces) {
 function keyspaceRow({names, replication_factor, levels}, columns) {
   return h('tr', {role: 'row'},
     h('th', {scope: 'row', role: 'rowheader', title: names.join(', ')},
-      some(names, 3), h('small', {}, plural(replication_factor, 'replica'))),
+      some(names, 2), h('small', {}, plural(replication_factor, 'replica'))),
     columns.map(column => levelCell(levels.find(each => each.level === column.level))));
 }
 
@@ -58,7 +64,7 @@ function levelCell({reads, writes}) {
   }
   if (reads === 1) return cell('yes', 'works', 'for all rows');
   if (reads === 0) return cell('no', 'fails', 'for all rows');
-  return cell('partly', 'partly', `for ${percent(reads)} of rows`);
+  return cell('partly', 'partly', `${percent(reads)} of rows work`);
 }
 
 function schemaRow(works, columns) {
