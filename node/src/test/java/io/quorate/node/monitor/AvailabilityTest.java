@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 /** If this breaks, the console names a wrong share of the rows as available. */
 class AvailabilityTest {
   private ClusterMetadata metadata = ClusterMetadata.EMPTY;
+  private boolean hasOneDatacenter;
 
   /** Four nodes with a quarter of the ring each. Nodes 1 and 3 are in the data centre "odd". */
   private void startFourNodes() {
@@ -43,17 +44,17 @@ class AvailabilityTest {
     }
   }
 
-  private static NodeInfo quarter(int number) {
+  private NodeInfo quarter(int number) {
     return node(number, List.of((long) number << 62));
   }
 
-  private static NodeInfo node(int number, List<Long> tokens) {
+  private NodeInfo node(int number, List<Long> tokens) {
     String host = "10.0." + number / 256 + "." + number % 256;
     return new NodeInfo(
         id(number),
         new Endpoint(host, 7000),
         new Endpoint(host, 9042),
-        number % 2 == 1 ? "odd" : "even",
+        number % 2 == 1 || hasOneDatacenter ? "odd" : "even",
         "r",
         "5",
         tokens);
@@ -64,7 +65,9 @@ class AvailabilityTest {
   }
 
   private void change(MetadataChange change) {
-    metadata = ((ChangeOutcome.Applied) metadata.apply(change)).metadata();
+    ChangeOutcome outcome = metadata.apply(change);
+    assertThat(outcome).isInstanceOf(ChangeOutcome.Applied.class);
+    metadata = ((ChangeOutcome.Applied) outcome).metadata();
   }
 
   private void create(String keyspace, Replication replication) {
@@ -137,6 +140,29 @@ class AvailabilityTest {
     change(new AlterKeyspace("altered", new Replication.Simple(3), true, SyncMode.DEFAULT));
     assertThat(levels(without(2), "altered")).contains(new LevelShares("ONE", 0.75, 0.75));
     assertThat(levels(without(2), "settled")).contains(new LevelShares("ONE", 1, 1));
+  }
+
+  /** Node 1 is down while it gains a quarter of the ring, and comes back without its rows. */
+  @Test
+  void aNodeThatLacksTheRowsOfARangeDoesNotCountThere() {
+    hasOneDatacenter = true;
+    startFourNodes();
+    create("early", new Replication.Simple(3));
+    createTable("early");
+    change(BeginTransition.of(Transition.Kind.LEAVE, quarter(4), false));
+    change(new MetadataChange.LeaveOutOfTransition(metadata.epoch(), id(1)));
+    while (metadata.isChanging()) {
+      Transition now = metadata.transitions().getFirst();
+      change(
+          now.awaited().isEmpty()
+              ? new MetadataChange.FinishStreaming(
+                  now.number(), now.receivers().first(), now.absent().size())
+              : new MetadataChange.AcknowledgeStep(
+                  now.number(), now.step(), now.awaited().first()));
+    }
+    create("late", new Replication.Simple(3));
+    assertThat(levels(without(), "early")).contains(new LevelShares("ALL", 0.75, 0.75));
+    assertThat(levels(without(), "late")).contains(new LevelShares("ALL", 1, 1));
   }
 
   @Test
