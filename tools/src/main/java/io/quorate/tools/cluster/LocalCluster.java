@@ -310,6 +310,12 @@ public final class LocalCluster {
     }
   }
 
+  /** Starts a node that does not run, and does not wait for it. */
+  public void launch(NodeDirectory node) {
+    requireFreePorts(node, node.config());
+    node.start(launcher, heap, commandPrefix.apply(node));
+  }
+
   static Path relative(Path path) {
     Path here = Path.of("").toAbsolutePath();
     return path.startsWith(here) ? here.relativize(path) : path;

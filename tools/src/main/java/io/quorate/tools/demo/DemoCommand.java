@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** {@code quorate demo}. */
@@ -37,14 +39,37 @@ public final class DemoCommand implements Callable<Integer> {
   @Option(names = "--keep", description = "leave the cluster running and print its directory")
   private boolean keep;
 
+  @Option(
+      names = "--live",
+      description = "instead of the tour, serve a web page on which you break the cluster yourself")
+  private boolean live;
+
+  @Option(names = "--port", description = "port of the page of --live (default: any free port)")
+  private int port;
+
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() throws IOException, InterruptedException {
+    if (live ? keep : port != 0) {
+      throw new ParameterException(
+          spec.commandLine(), live ? "--keep does not work with --live" : "--port needs --live");
+    }
+    if (port < 0 || port > 65_535) {
+      throw new ParameterException(spec.commandLine(), "--port must be from 0 to 65535");
+    }
+    if (live && ModuleLayer.boot().findModule("jdk.httpserver").isEmpty()) {
+      throw new CommandFailed(
+          "--live needs a full JDK; the container image has only a part of one");
+    }
     long begin = System.nanoTime();
     PrintWriter out = spec.commandLine().getOut();
     Path directory = Files.createTempDirectory("quorate-demo");
     LocalCluster cluster = new LocalCluster(directory, "512m", out);
+    if (live) {
+      play(cluster, out);
+      return 0;
+    }
     TourOutput output = new TourOutput(out);
     boolean ended = false;
     try {
@@ -74,5 +99,33 @@ public final class DemoCommand implements Callable<Integer> {
     out.printf(Locale.ROOT, "%nAll claims held, in %.0f s.%n", (System.nanoTime() - begin) / 1e9);
     out.flush();
     return 0;
+  }
+
+  /** Runs the playground until the process ends. The logs stay if the cluster does not start. */
+  private void play(LocalCluster cluster, PrintWriter out) throws InterruptedException {
+    try (Playground playground = new Playground(cluster, address);
+        PlaygroundServer server = new PlaygroundServer(playground, port)) {
+      AtomicBoolean hasStarted = new AtomicBoolean();
+      stopAtExit(playground, cluster, hasStarted);
+      out.println("Starting three nodes, files in " + cluster.directory());
+      out.flush();
+      playground.start();
+      hasStarted.set(true);
+      out.println("Open " + server.url() + " in a browser. Ctrl-C stops the nodes.");
+      out.flush();
+      Thread.currentThread().join();
+    }
+  }
+
+  private static void stopAtExit(
+      Playground playground, LocalCluster cluster, AtomicBoolean hasStarted) {
+    Runnable stop =
+        () -> {
+          playground.close();
+          if (hasStarted.get()) {
+            cluster.delete();
+          }
+        };
+    Runtime.getRuntime().addShutdownHook(new Thread(stop, "stop the playground"));
   }
 }

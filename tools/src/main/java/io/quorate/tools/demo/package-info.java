@@ -10,6 +10,19 @@
  *   <li>{@link io.quorate.tools.demo.TourOutput}: prints the tour and collects failed claims.
  *   <li>{@link io.quorate.tools.demo.SteadyLoad}: writes and reads in the background.
  * </ul>
+ *
+ * <p>{@code demo --live} is the playground: a web page on which a person breaks a cluster. The
+ * files of the page are the resources in {@code playground}.
+ *
+ * <ul>
+ *   <li>{@code Playground}: the cluster, its tables and its clients.
+ *   <li>{@code PlaygroundNode}: one node, the faults that it has, and its last report.
+ *   <li>{@code FaultProxy}: delays or holds back the messages between nodes.
+ *   <li>{@code Traffic}: one client, and the outcomes of its requests.
+ *   <li>{@code QuorumExperiment}: a traced write and read with chosen N, R and W.
+ *   <li>{@code LostUpdate}: two clients that add to one balance, with or without {@code IF}.
+ *   <li>{@code PlaygroundServer}: the HTTP interface for the page.
+ * </ul>
  */
 @NullMarked
 package io.quorate.tools.demo;

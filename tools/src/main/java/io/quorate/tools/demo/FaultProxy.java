@@ -1,0 +1,129 @@
+package io.quorate.tools.demo;
+
+import io.quorate.node.config.NodeConfig;
+import io.quorate.tools.CommandFailed;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Function;
+
+/**
+ * The network in front of one node of the playground. The node advertises the address of its proxy,
+ * so all messages from other nodes pass through it. This needs neither root nor a switch in the
+ * node. Clients connect to the node directly.
+ *
+ * <p>A connection between nodes carries messages in one direction, and names its sender in the
+ * first bytes. While either end is cut off, the proxy holds the bytes back, as TCP does.
+ *
+ * <p>Safe for concurrent use.
+ */
+final class FaultProxy implements AutoCloseable {
+  /** The state of the network of a node. */
+  enum Link {
+    HEALTHY,
+    SLOW,
+    CUT
+  }
+
+  /** Bytes that arrive during a delay wait for the next one, so a message takes up to two. */
+  private static final Duration DELAY = Duration.ofMillis(100);
+
+  private static final Duration CUT_POLL = Duration.ofMillis(100);
+  private static final int BUFFER_BYTES = 64 << 10;
+  private static final int MAGIC_AND_VERSION_BYTES = 5;
+
+  private final ServerSocket listener;
+  private final InetSocketAddress target;
+  private final String host;
+  private final Function<String, Link> linkOfHost;
+  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+
+  /**
+   * @param linkOfHost returns the present state of the node that advertises a host
+   */
+  FaultProxy(NodeConfig node, Function<String, Link> linkOfHost) {
+    this.host = node.broadcastAddress();
+    this.target = new InetSocketAddress(node.listenAddress(), node.internodePort());
+    this.linkOfHost = linkOfHost;
+    try {
+      this.listener = new ServerSocket(node.internodePort(), 0, InetAddress.getByName(host));
+    } catch (IOException e) {
+      throw new CommandFailed(
+          "cannot listen at " + host + " (" + e.getMessage() + "); choose another --address", e);
+    }
+    threads.execute(this::accept);
+  }
+
+  private void accept() {
+    try (listener) {
+      while (true) {
+        Socket sender = listener.accept();
+        threads.execute(() -> forward(sender));
+      }
+    } catch (IOException | RejectedExecutionException e) {
+      if (!threads.isShutdown()) {
+        throw new IllegalStateException("the proxy at " + host + " has failed", e);
+      }
+    }
+  }
+
+  private void forward(Socket sender) {
+    try (sender;
+        Socket receiver = new Socket()) {
+      receiver.setTcpNoDelay(true);
+      receiver.connect(target);
+      Thread.startVirtualThread(() -> closeAfter(receiver, sender));
+      DataInputStream in = new DataInputStream(sender.getInputStream());
+      OutputStream out = receiver.getOutputStream();
+      out.write(in.readNBytes(MAGIC_AND_VERSION_BYTES));
+      forwardText(in, out); // the name of the cluster
+      String senderHost = forwardText(in, out);
+      byte[] buffer = new byte[BUFFER_BYTES];
+      for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
+        while (isEitherEnd(Link.CUT, senderHost)) {
+          Thread.sleep(CUT_POLL);
+        }
+        if (isEitherEnd(Link.SLOW, senderHost)) {
+          Thread.sleep(DELAY);
+        }
+        out.write(buffer, 0, length);
+      }
+    } catch (IOException | InterruptedException ended) {
+      // A node was killed, or the playground ends. The other node sees its connection close.
+    }
+  }
+
+  private boolean isEitherEnd(Link link, String senderHost) {
+    return linkOfHost.apply(host) == link || linkOfHost.apply(senderHost) == link;
+  }
+
+  private static String forwardText(DataInputStream in, OutputStream out) throws IOException {
+    byte[] text = in.readNBytes(in.readUnsignedByte());
+    out.write(text.length);
+    out.write(text);
+    return new String(text, StandardCharsets.UTF_8);
+  }
+
+  private static void closeAfter(Socket receiver, Socket sender) {
+    try (sender) {
+      receiver.getInputStream().transferTo(OutputStream.nullOutputStream());
+    } catch (IOException ended) {
+      // A reset ends the connection, too.
+    }
+  }
+
+  /** Closes all sockets: an interrupt closes the socket on which a virtual thread waits. */
+  @Override
+  public void close() {
+    threads.shutdownNow();
+  }
+}
