@@ -53,6 +53,7 @@ class AttackTest {
   /** One statement of each kind that needs a permission. */
   private static final List<String> STATEMENTS =
       List.of(
+          "EXPLAIN SELECT * FROM shop.orders WHERE id = 1",
           "SELECT * FROM shop.orders",
           "SELECT count(*) FROM system_auth.roles",
           "INSERT INTO shop.orders (id) VALUES (2)",
