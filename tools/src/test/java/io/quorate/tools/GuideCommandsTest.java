@@ -3,20 +3,28 @@ package io.quorate.tools;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import com.datastax.oss.driver.api.core.CqlSession;
+import io.quorate.node.config.LogLevels;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** If this breaks, a reader copies a command from the documentation, and it does not work. */
 class GuideCommandsTest {
+  private final Map<String, String> logLevels = LogLevels.present();
+
   private static final Pattern COMMAND =
       Pattern.compile("^ *\\$ (?:\\w+=\\S+ )?\\./quorate (.*)$", Pattern.MULTILINE);
   private static final Pattern WORD = Pattern.compile("'([^']*)'|\"([^\"]*)\"|(\\S+)");
@@ -107,5 +115,13 @@ class GuideCommandsTest {
       }
     }
     assertThat(run).isGreaterThan(10);
+  }
+
+  /** The guide changes log levels. They belong to the JVM, in which other tests follow. */
+  @AfterEach
+  void restoreLogLevels() {
+    for (String name : LogLevels.present().keySet()) {
+      ((Logger) LoggerFactory.getLogger(name)).setLevel(Level.toLevel(logLevels.get(name), null));
+    }
   }
 }
