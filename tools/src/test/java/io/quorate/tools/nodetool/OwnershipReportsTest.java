@@ -15,7 +15,7 @@ class OwnershipReportsTest {
   private static final String JOIN =
       """
       {"epoch": 9, "transitions": [{"number": 7, "kind": "JOIN", "step": "WRITE_BOTH",
-       "node": {"host_id": "1f746063-7f5d-4a17-9255-ddb1e9ad7e9f", "address": "127.0.0.4:7000"},
+       "nodes": [{"host_id": "1f746063-7f5d-4a17-9255-ddb1e9ad7e9f", "address": "127.0.0.4:7000"}],
        "awaited": [%s],
        "receivers": [{"address": "127.0.0.4:7000", "status": "UP", "fetching":
          {"done_pieces": 12, "pieces": 48, "bytes": 2097152, "trouble": null}}]}]}
@@ -28,11 +28,30 @@ class OwnershipReportsTest {
     assertThat(text)
         .contains("Change 7            JOIN of 127.0.0.4:7000\n")
         .contains("Awaited             127.0.0.2:7000 (DOWN)\n")
-        .contains("nodetool cluster cancel 7'");
+        .contains("Held up             nodes that stay down are left out");
     assertThat(
             OwnershipReports.line(
                 PartialAnswer.of(Changes.class, JOIN.formatted(down)).transitions().getFirst()))
         .isEqualTo("JOIN of 127.0.0.4:7000, WRITE_BOTH: waiting for 127.0.0.2:7000 (DOWN)");
+  }
+
+  @Test
+  void theObstacleAndTheNodesThatAreLeftOutBehindOrWaitingAreNamed() throws IOException {
+    Changes answer =
+        PartialAnswer.of(
+            Changes.class,
+            """
+            {"transitions": [{"kind": "JOIN", "step": "WRITE_BOTH", "obstacle": "waits for b:1",
+              "nodes": [{"address": "a:1"}], "absent": [{"address": "c:1", "status": "DOWN"}]}],
+             "waiting": [{"node": {"address": "d:1", "status": "UP"}, "reason": "waits for e:1"}],
+             "behind": [{"address": "f:1", "status": "UP"}]}
+            """);
+    assertThat(OwnershipReports.status(answer))
+        .contains(
+            "Left out            c:1 (DOWN)\n", "Held up             the change waits for b:1")
+        .contains("New node            d:1 waits for e:1", "Behind              f:1 has missed");
+    assertThat(OwnershipReports.line(answer.transitions().getFirst()))
+        .isEqualTo("JOIN of a:1, WRITE_BOTH: waits for b:1");
   }
 
   @Test
@@ -61,7 +80,7 @@ class OwnershipReportsTest {
             Change.class,
             """
             {"kind": "LEAVE", "step": "WRITE_BOTH", "awaited": [], "receivers": [%s, %s, %s],
-             "node": {"address": "127.0.0.1:7000"}}
+             "nodes": [{"address": "127.0.0.1:7000"}]}
             """
                 .formatted(
                     receiver.formatted(2, "null"),
@@ -78,7 +97,7 @@ class OwnershipReportsTest {
     String change =
         """
         {"number": %d, "kind": "LEAVE", "step": "%s", "awaited": [], "receivers": [],
-         "node": {"host_id": "0-0-0-0-1", "address": "127.0.0.%d:7000"}}
+         "nodes": [{"host_id": "0-0-0-0-1", "address": "127.0.0.%d:7000"}]}
         """;
     Changes both =
         PartialAnswer.of(
@@ -148,8 +167,7 @@ class OwnershipReportsTest {
             Changes.class,
             """
             {"epoch": 9, "transitions": [{"number": 7, "kind": "REPLICATION", "step": "WRITE_BOTH",
-              "node": null, "keyspace": "shop", "replaced": null, "others": [], "awaited": [],
-              "receivers": []}]}
+              "nodes": [], "keyspace": "shop", "awaited": [], "receivers": []}]}
             """);
     assertThat(OwnershipReports.status(answer))
         .contains("Change 7", "REPLICATION of keyspace shop\n")
