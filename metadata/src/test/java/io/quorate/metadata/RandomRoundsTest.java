@@ -40,7 +40,7 @@ class RandomRoundsTest {
 
   /** The proof that all holders of a token are equal. */
   private static final class Proof {
-    /** Whether the token has had the same holders, all of them replicas, since the round began. */
+    /** True if the token has had the same holders, all of them replicas, since the round began. */
     boolean isSteady;
 
     /** The start of the last round that has compared all holders. */

@@ -93,7 +93,7 @@ public final class ShapeSimulation {
   /** Whether the number of replicas changes while clients work. */
   private final boolean altersReplication;
 
-  /** Whether nodes die for good, and take their writes at ONE with them. */
+  /** True if nodes die for good. Their writes at ONE may then be lost. */
   private final boolean kills;
 
   private boolean working = true;
