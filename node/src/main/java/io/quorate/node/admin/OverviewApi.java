@@ -17,6 +17,7 @@ import java.util.function.Consumer;
  * <pre>
  *   GET  /                 the console
  *   GET  /console/&lt;file&gt;   its style sheet and its scripts
+ *   GET  /webjars/...      its libraries
  *   GET  /v1/overview      the requests that work now, and the metrics of all nodes
  *   GET  /v1/problems      problems that this node sees, and what to do
  * </pre>
@@ -37,9 +38,7 @@ final class OverviewApi {
   }
 
   void addTo(AdminServer server) {
-    ConsolePage console = new ConsolePage();
-    server.get("/", console);
-    server.get("/console/*", console);
+    new ConsolePage().addTo(server);
     server.get("/v1/overview", (request, reply) -> overview(reply));
     server.get(
         "/v1/problems",

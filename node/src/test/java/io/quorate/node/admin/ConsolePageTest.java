@@ -6,7 +6,6 @@ import com.sun.net.httpserver.HttpServer;
 import io.quorate.node.Browser;
 import io.quorate.node.Patience;
 import io.quorate.node.admin.AdminServer.Reply;
-import io.quorate.node.admin.AdminServer.Request;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -15,8 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -69,9 +66,7 @@ class ConsolePageTest {
       """;
 
   private static Reply file(String name) {
-    AtomicReference<Reply> file = new AtomicReference<>();
-    new ConsolePage().handle(new Request(Map.of("id", List.of(name)), ""), file::set);
-    return Objects.requireNonNull(file.get());
+    return new ConsolePage().file("/console/" + name);
   }
 
   @Test
@@ -88,6 +83,15 @@ class ConsolePageTest {
                 .doesNotContain("http://", "https://", "innerHTML", "insertAdjacentHTML");
           });
     }
+  }
+
+  @Test
+  void aLibraryIsServedWithoutItsVersionInThePath() {
+    Reply library = new ConsolePage().file("/webjars/uplot/uPlot.esm.js");
+    assertThat(library.contentType()).startsWith("text/javascript");
+    assertThat(library.body()).contains("export { uPlot as default }");
+    assertThat(new ConsolePage().file("/webjars/uplot/../dist/uPlot.esm.js").status())
+        .isEqualTo(404);
   }
 
   @Test
@@ -110,7 +114,7 @@ class ConsolePageTest {
         "/",
         exchange -> {
           String path = exchange.getRequestURI().getPath();
-          Reply reply = answers.getOrDefault(path, file(path.replace("/console/", "")));
+          Reply reply = answers.getOrDefault(path, new ConsolePage().file(path));
           exchange.getResponseHeaders().set("Content-Type", reply.contentType());
           reply.headers().forEach((name, value) -> exchange.getResponseHeaders().set(name, value));
           byte[] body = reply.body().getBytes(StandardCharsets.UTF_8);
