@@ -3,6 +3,7 @@ package io.quorate.tools.demo;
 import io.quorate.client.Statement;
 import io.quorate.environment.Endpoint;
 import io.quorate.node.api.ClusterAnswers.RingToken;
+import io.quorate.node.api.NodeAnswers.DeletedHints;
 import io.quorate.node.api.TableAnswers.Endpoints;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.tools.AdminClient;
@@ -231,6 +232,23 @@ final class Playground implements AutoCloseable {
         Stream.of(admin.get("/v1/ring", RingToken[].class))
             .map(token -> new OwnedToken(token.token(), numberOf(token.address())))
             .toList());
+  }
+
+  /** Returns the values that the replicas of a key store, in the order of the nodes. */
+  List<QuorumExperiment.Copy> copies(String key, int n) {
+    return place(key, n).replicas().stream()
+        .sorted()
+        .map(number -> QuorumExperiment.copy(nodes.get(number - 1), key, n))
+        .toList();
+  }
+
+  /** Deletes the hints of the running nodes, and returns their number. */
+  long deleteHints() {
+    return nodes.stream()
+        .filter(PlaygroundNode::isRunning)
+        .mapToLong(
+            node -> node.admin().post("/v1/hints/truncate", Map.of(), DeletedHints.class).deleted())
+        .sum();
   }
 
   private int numberOf(Endpoint address) {

@@ -31,6 +31,9 @@ import java.util.stream.Stream;
  * <pre>
  *   GET  /state                                    nodes, clients and actions of the last minute
  *   GET  /placement?key=&amp;n=                        the ring, and the replicas of a key
+ *   GET  /copies?key=&amp;n=                           the value of a key on each replica
+ *   POST /read-all?key=&amp;n=                         reads a key at ALL
+ *   POST /lose-hints                               deletes the hints of the running nodes
  *   POST /node?node=&amp;action=                       kills, pauses, slows, cuts off or heals a node
  *   POST /experiment?key=&amp;n=&amp;w=&amp;r=&amp;writer=&amp;reader= writes and reads a key, with traces
  *   POST /deposits?if=                             lets two clients add to one balance
@@ -126,6 +129,11 @@ final class PlaygroundServer implements AutoCloseable {
       case "GET /" -> file("/index.html");
       case "GET /state" -> Reply.json(playground.view());
       case "GET /placement" -> Reply.json(playground.place(given.key(), given.number("n")));
+      case "GET /copies" -> Reply.json(playground.copies(given.key(), given.number("n")));
+      case "POST /read-all" ->
+          Reply.json(
+              QuorumExperiment.readAll(playground.runningNode(), given.key(), given.number("n")));
+      case "POST /lose-hints" -> Reply.json(playground.deleteHints());
       case "POST /node" -> Reply.json(playground.apply(node(given, "node"), given.action()));
       case "POST /experiment" ->
           Reply.json(experiment.run(given.choice(), node(given, "writer"), node(given, "reader")));

@@ -55,6 +55,13 @@ final class QuorumExperiment {
 
   record Report(Traced write, Traced read, Outcome outcome, String explanation) {}
 
+  /**
+   * The value that one replica stores.
+   *
+   * @param value 0 if the replica has no row; null if it does not answer
+   */
+  record Copy(int node, @Nullable Long value) {}
+
   private static final List<ConsistencyLevel> LEVELS =
       List.of(ConsistencyLevel.ONE, ConsistencyLevel.TWO, ConsistencyLevel.THREE);
   private static final Pattern REQUEST = Pattern.compile("(?:asking|.*: sending) node (\\d)");
@@ -79,15 +86,36 @@ final class QuorumExperiment {
     long value = lastValue.incrementAndGet();
     Statement update =
         Statement.of("UPDATE " + table + " SET value = ? WHERE key = ?", value, choice.key());
-    Statement select = Statement.of("SELECT value FROM " + table + " WHERE key = ?", choice.key());
+
     // The read follows the write at once. The traces are fetched afterwards.
     Sent written = send(writer, update, choice.w());
-    Sent found = send(reader, select, choice.r());
-    Row row = found.row();
+    Sent found = send(reader, select(choice.key(), choice.n()), choice.r());
+
     return explain(
-        choice,
-        trace(writer, written, value),
-        trace(reader, found, row == null ? 0 : row.getLong("value")));
+        choice, trace(writer, written, value), trace(reader, found, valueOf(found.row())));
+  }
+
+  /** Asks a replica for its own value. At ONE, a replica asks no other node, and repairs none. */
+  static Copy copy(PlaygroundNode replica, String key, int n) {
+    try {
+      Statement select = select(key, n).withConsistency(ConsistencyLevel.ONE);
+      return new Copy(replica.number(), valueOf(replica.execute(select).first()));
+    } catch (CommandFailed | RequestError | ConnectionError noAnswer) {
+      return new Copy(replica.number(), null);
+    }
+  }
+
+  /** Reads a key from all replicas. Read repair updates those that are behind. */
+  static long readAll(PlaygroundNode reader, String key, int n) {
+    return valueOf(reader.execute(select(key, n).withConsistency(ConsistencyLevel.ALL)).first());
+  }
+
+  private static Statement select(String key, int n) {
+    return Statement.of("SELECT value FROM " + keyspace(n) + ".numbers WHERE key = ?", key);
+  }
+
+  private static long valueOf(@Nullable Row row) {
+    return row == null ? 0 : row.getLong("value");
   }
 
   private record Sent(@Nullable UUID traceId, @Nullable Row row, @Nullable String error) {}

@@ -82,8 +82,12 @@ class PlaygroundTest {
 
   @Test
   void withTwoOfThreeNodesKilledOnlyOneWorks() {
-    browser.press("Kill node 2");
+    browser.press("A lost majority");
+    shows("#scene-text", "All three nodes are up.*");
     browser.press("Kill node 3");
+    shows("#scene-text", "ALL has stopped.*");
+    browser.press("Kill node 2");
+    shows("#scene-text", "One node is not a majority.*");
     says("QUORUM", "does not work");
     says("SERIAL", "does not work");
     says("schema", "does not work");
@@ -124,6 +128,40 @@ class PlaygroundTest {
     shows(".explanation", "The read failed.*");
     browser.press("Read at node 2");
     shows(".explanation", "The read was fresh.* by nodes 1 and 2\\. .* by nodes 1 and 2 .*");
+  }
+
+  @Test
+  void theSceneShowsReadRepairAndAntiEntropy() {
+    browser.press("A replica catches up");
+    browser.press("Let node 3 miss a write");
+    shows("#scene-text", "We killed node 3.*");
+    browser.press("Read from all three");
+    shows("#scene-text", ".*That is read repair.*");
+    shows("#copy3", "Node 3 \\d+ newest");
+    browser.press("Miss another write");
+    browser.press("Wait (about a minute)");
+    shows("#scene-text", ".*That is anti-entropy.*");
+    shows("#copy3", "Node 3 \\d+ newest");
+  }
+
+  @Test
+  void aSlowNodeGivesStaleReadsAtOneAndFreshReadsAtQuorum() throws Exception {
+    browser.press("Slow node 3");
+    shows("#node3 h3", ".*slow");
+    browser.evaluate("with (document.forms.request) { n.value = 3; w.value = r.value = 1 }");
+    browser.evaluate("with (document.forms.request) { writer.value = 1; reader.value = 3 }");
+    // The read has 100 ms to overtake the write. A busy machine may need several attempts.
+    await()
+        .atMost(LIMIT)
+        .until(() -> {
+          browser.press("Write, then read");
+          shows(".explanation", "The read was .*");
+          return browser.text(".explanation").startsWith("The read was stale");
+        });
+    browser.evaluate("with (document.forms.request) { w.value = r.value = 2 }");
+    browser.press("Write, then read");
+    shows(".explanation", "The read was fresh.* is greater than N.*");
+    says("ALL", "works");
   }
 
   @Test

@@ -1,6 +1,7 @@
 // Polls the playground and draws its state.
 
 import {showClients} from './clients.js';
+import {showCopies} from './copies.js';
 import {showNodes} from './nodes.js';
 import {byId, get, sleep} from './page.js';
 import {showRing} from './ring.js';
@@ -13,6 +14,7 @@ for (;;) {
     showNodes(state.nodes);
     showClients(state);
     showRing(state.nodes);
+    showCopies();
   }
   await sleep(500);
 }

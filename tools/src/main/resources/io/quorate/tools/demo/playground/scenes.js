@@ -2,15 +2,16 @@
 // shown what the text says.
 
 import {workingNodes} from './clients.js';
+import {copies, loseHints, readAll} from './copies.js';
 import {deposit, writeAndRead} from './experiment.js';
 import {act, isHealthy} from './nodes.js';
 import {byId, enable, get, html, onPress, sleep} from './page.js';
 
-const PATIENCE_MILLIS = 90_000;
+const PATIENCE_MILLIS = 180_000;
 
 async function until(condition) {
   const deadline = Date.now() + PATIENCE_MILLIS;
-  while (!condition(await get('state'))) {
+  while (!await condition(await get('state'))) {
     if (Date.now() > deadline) throw new Error('the cluster did not reach the state that this scene needs');
     await sleep(300);
   }
@@ -31,6 +32,22 @@ async function healAll() {
 async function expect(result, wanted) {
   const found = await result;
   if (found !== wanted) throw new Error(`the scene expected ${wanted} and found ${found}; try the step again`);
+}
+
+async function areCopiesEqual() {
+  const values = (await copies()).map(({value}) => value);
+  return values.every((value) => value !== null && value === values[0]);
+}
+
+/** Node 3 is down during a write, and no hint is left for it. Repeats if a repair comes first. */
+async function missWrite() {
+  do {
+    await act(3, 'KILL');
+    await until(({nodes}) => nodes[0].report.nodes_seen_up === 2);
+    await expect(writeAndRead({n: 3, w: 2, r: 2, writer: 1, reader: 2}), 'FRESH');
+    await loseHints();
+    await healAll();
+  } while (await areCopiesEqual());
 }
 
 const heal = {
@@ -82,6 +99,37 @@ const SCENES = {
       text: 'Two replicas have the write, and the read asks two. Among three replicas, these pairs must share one.',
     },
     heal,
+  ],
+  'A replica catches up': [
+    {
+      look: 'experiment',
+      run: () => healAll().then(() => expect(writeAndRead({n: 3, w: 3, r: 1, writer: 1, reader: 1}), 'FRESH')),
+      text: 'All three replicas store the same number. A node that misses a write usually gets it as a hint. ' +
+        'What if the hint is lost?',
+    },
+    {
+      button: 'Let node 3 miss a write', look: 'experiment', run: missWrite,
+      text: 'We killed node 3, wrote a new number, deleted the hints, and restarted node 3. It is behind.',
+    },
+    {
+      button: 'Read from all three', look: 'experiment',
+      run: async () => {
+        if (await areCopiesEqual()) await missWrite();
+        await readAll();
+        await expect(areCopiesEqual(), true);
+      },
+      text: 'The read found that the replicas differ, and sent the newer number to node 3 before it answered. ' +
+        'That is read repair. But what about rows that nobody reads?',
+    },
+    {
+      button: 'Miss another write', look: 'experiment', run: missWrite,
+      text: 'Node 3 is behind again. This time nobody reads from several replicas.',
+    },
+    {
+      button: 'Wait (about a minute)', look: 'experiment', run: () => until(areCopiesEqual),
+      text: 'The replicas compared their rows by themselves, and node 3 got the number. That is anti-entropy. ' +
+        'Here it runs each minute, and by default each hour.',
+    },
   ],
   'A lost update': [
     {run: healAll, look: 'experiment', text: 'An account holds 100. Anna and Ben each read it and add 10, at QUORUM.'},
