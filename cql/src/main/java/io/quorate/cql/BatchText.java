@@ -1,14 +1,19 @@
 package io.quorate.cql;
 
+import io.quorate.cql.parser.Fingerprint;
 import io.quorate.cql.request.ExecutedStatement;
 import io.quorate.metadata.TableMetadata;
+import io.quorate.protocol.Request;
+import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Describes a batch that a client has sent as several statements. */
-record BatchText(List<PlannedStatement> statements) implements ExecutedStatement {
+record BatchText(Request.Batch.Kind kind, List<PlannedStatement> statements)
+    implements ExecutedStatement {
   /** A batch can have thousands of statements. */
   private static final int SHOWN = 10;
 
@@ -39,6 +44,38 @@ record BatchText(List<PlannedStatement> statements) implements ExecutedStatement
             .map(text -> text.substring(0, Math.min(SHOWN_LENGTH, text.length())))
             .collect(Collectors.joining("; "));
     return "batch of " + statements.size() + " statements: " + shown;
+  }
+
+  /** Equal for batches of the same statements, in any number and order. */
+  @Override
+  public long fingerprintId() {
+    long[] ids = new long[statements.size()];
+    for (int i = 0; i < ids.length; i++) {
+      if (!(statements.get(i).plan() instanceof Plan.Write)) {
+        return NOT_COUNTED; // the batch is refused
+      }
+      ids[i] = statements.get(i).fingerprint().id();
+    }
+    Arrays.sort(ids);
+    long sum = kind == Request.Batch.Kind.LOGGED ? 1 : 2;
+    for (int i = 0; i < ids.length; i++) {
+      sum += i > 0 && ids[i] == ids[i - 1] ? 0 : ids[i];
+    }
+    return sum;
+  }
+
+  @Override
+  public Fingerprint fingerprint() {
+    StringBuilder text =
+        new StringBuilder(
+            kind == Request.Batch.Kind.LOGGED ? "BEGIN BATCH " : "BEGIN " + kind + " BATCH ");
+    Set<Long> shown = new HashSet<>();
+    for (PlannedStatement statement : statements) {
+      if (text.length() <= Fingerprint.MAX_LENGTH && shown.add(statement.fingerprint().id())) {
+        text.append(statement.fingerprint().text()).append("; ");
+      }
+    }
+    return new Fingerprint(fingerprintId(), text + "APPLY BATCH");
   }
 
   @Override

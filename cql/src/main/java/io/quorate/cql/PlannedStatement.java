@@ -1,5 +1,6 @@
 package io.quorate.cql;
 
+import io.quorate.cql.parser.Fingerprint;
 import io.quorate.cql.parser.ParsedStatement;
 import io.quorate.cql.request.ExecutedStatement;
 import io.quorate.cql.system.SystemTables;
@@ -29,6 +30,7 @@ record PlannedStatement(
     Md5 id,
     String query,
     @Nullable String keyspace,
+    Fingerprint fingerprint,
     Plan plan,
     TimeoutClauses timeouts,
     List<Map<String, UserType>> userTypes,
@@ -68,6 +70,14 @@ record PlannedStatement(
   }
 
   @Override
+  public long fingerprintId() {
+    return switch (plan) {
+      case Plan.Read _, Plan.Write _, Plan.WriteBatch _ -> fingerprint.id();
+      case Plan.ReadVirtual _, Plan.Explained _, Plan.Direct _ -> NOT_COUNTED;
+    };
+  }
+
+  @Override
   public String tables() {
     return usedTables().stream().map(TableMetadata::toString).collect(Collectors.joining(", "));
   }
@@ -104,6 +114,7 @@ record PlannedStatement(
         id,
         query,
         keyspace,
+        fingerprint,
         plan,
         timeouts,
         userTypes,
@@ -133,7 +144,8 @@ record PlannedStatement(
   }
 
   int weightBytes() {
-    int characters = query.length() + (keyspace == null ? 0 : keyspace.length());
+    int characters =
+        query.length() + fingerprint.text().length() + (keyspace == null ? 0 : keyspace.length());
     return characters * 2 + PLAN_BYTES + termBytes + MARKER_BYTES * markers.columns().size();
   }
 }

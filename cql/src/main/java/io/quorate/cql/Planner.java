@@ -58,6 +58,7 @@ final class Planner {
         StatementId.of(query, keyspace, specs, schema.metadata()),
         query,
         keyspace,
+        keyspace == null ? parsed.fingerprint() : parsed.fingerprint().in(keyspace),
         plan,
         timeouts,
         PlannedStatement.userTypesOf(plan, schema.metadata()),

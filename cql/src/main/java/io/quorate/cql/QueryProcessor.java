@@ -228,7 +228,8 @@ public final class QueryProcessor {
       List<PlannedStatement> statements,
       ClientState client,
       ResponseReceiver answer) {
-    answer.executes(statements.size() == 1 ? statements.getFirst() : new BatchText(statements));
+    answer.executes(
+        statements.size() == 1 ? statements.getFirst() : new BatchText(request.kind(), statements));
     ExecutionContext context = context(request.parameters(), client, answer);
     List<ModificationPlan> modifications = new ArrayList<>(statements.size());
     for (PlannedStatement statement : statements) {

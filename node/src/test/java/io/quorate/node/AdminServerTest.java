@@ -103,7 +103,7 @@ class AdminServerTest {
         .startsWith(OK)
         .contains("frame-ancestors 'none'", "X-Content-Type-Options: nosniff", "<title>Quorate<");
     assertThat(ask("GET /v1/overview", host, "Sec-Fetch-Site: same-origin")).startsWith(OK);
-    for (String path : List.of("/", "/v1/overview", "/v1/problems")) {
+    for (String path : List.of("/", "/v1/overview", "/v1/problems", "/v1/statements")) {
       assertThat(ask("GET " + path, host, "Sec-Fetch-Site: cross-site")).startsWith(REFUSED);
       assertThat(ask("GET " + path, "Host: evil.example")).startsWith(REFUSED);
     }

@@ -115,6 +115,9 @@ class ConsoleTest {
     browser.open(CONSOLE + "#tables");
     browser.await(
         () -> assertThat(browser.texts("tbody tr")).anyMatch(row -> row.startsWith("rf3.t ≥")));
+    browser.open(CONSOLE + "#statements");
+    browser.awaitText(
+        "2 of 3 nodes did not answer", "UPDATE rf3.t SET v = ? WHERE k = ? IF EXISTS", "≥");
     browser.open(CONSOLE + "#repair");
     browser.awaitText("For node", SUBNET + ".2 ≥");
 
@@ -235,6 +238,19 @@ class ConsoleTest {
     assertThat(browser.texts("img")).isEmpty();
     browser.open(CONSOLE + "#tables?table=rf3.missing");
     browser.awaitText("Table 'rf3.missing' does not exist.");
+
+    follow("Statements");
+    browser.awaitText(
+        "INSERT INTO rf3.notes (k) VALUES (?) not prepared", "Prepare the statement once");
+    answered("SELECT v FROM rf1.t WHERE k = %d", "TWO", 3);
+    follow("Errors");
+    browser.await(() -> {
+      assertThat(browser.texts("[aria-sort]")).containsExactly("Errors");
+      assertThat(browser.texts("tbody tr").getFirst())
+          .startsWith("SELECT v FROM rf1.t WHERE k = ? ")
+          .endsWith(" 3 – –");
+    });
+    assertThat(browser.texts("main").getFirst()).doesNotContain("alert", "≥");
 
     follow("Clients");
     browser.awaitText("Java Driver");

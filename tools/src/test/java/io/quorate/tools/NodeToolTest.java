@@ -3,6 +3,9 @@ package io.quorate.tools;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.cql.BatchStatement;
+import com.datastax.oss.driver.api.core.cql.BatchStatementBuilder;
+import com.datastax.oss.driver.api.core.cql.BatchType;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import io.quorate.client.Session;
 import java.io.IOException;
@@ -127,6 +130,56 @@ class NodeToolTest {
       fitsInto80Columns(top);
     }
     assertThat(tool("toppartitions shop items")).doesNotContain("orders");
+  }
+
+  @Test
+  void statementsAreShownWithAdviceAndWithoutValues() throws Exception {
+    try (CqlSession session = node.connect()) {
+      session.execute(
+          "CREATE KEYSPACE mail WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}");
+      session.execute("CREATE TABLE mail.queue (k int, c int, v text, PRIMARY KEY (k, c))");
+      session.execute("USE mail");
+      PreparedStatement insert =
+          session.prepare("INSERT INTO mail.queue (k, c, v) VALUES (1, ?, 'secret')");
+      for (int length = 2, c = 0; length <= 20; length++) {
+        BatchStatementBuilder batch = BatchStatement.builder(BatchType.UNLOGGED);
+        for (int i = 0; i < length; i++) {
+          batch.addStatement(insert.bind(c++));
+        }
+        session.execute(batch.build());
+      }
+      session.execute("SELECT c FROM queue WHERE v = 'secret?' ALLOW FILTERING");
+      for (int c = 0; c < 200; c++) {
+        session.execute("DELETE FROM mail.queue WHERE k = 1 AND c = " + c);
+      }
+      session.execute("SELECT c FROM mail.queue WHERE k = 1 LIMIT 5");
+      session.execute("DROP KEYSPACE mail");
+    }
+    assertThat(
+            json("statements -k 200").at("statements").elements().stream()
+                .filter(each -> each.text("text").contains("queue"))
+                .map(each ->
+                    "%s: %d calls, %d of %d rows, %d tombstones %s"
+                        .formatted(
+                            each.text("text"),
+                            each.number("calls"),
+                            each.number("rows_returned"),
+                            each.number("rows_read"),
+                            each.number("tombstones"),
+                            each.at("advice").elements().stream()
+                                .map(advice -> advice.text("name"))
+                                .toList())))
+        .containsExactlyInAnyOrder(
+            "BEGIN UNLOGGED BATCH INSERT INTO mail.queue (k, c, v) VALUES (?, ?, ?); APPLY BATCH: 19 calls, 0 of 0 rows, 0 tombstones []",
+            "SELECT c FROM queue WHERE v = ? ALLOW FILTERING: 1 calls, 0 of 209 rows, 0 tombstones [filtering]",
+            "DELETE FROM mail.queue WHERE k = ? AND c = ?: 200 calls, 0 of 0 rows, 0 tombstones [not prepared]",
+            "SELECT c FROM mail.queue WHERE k = ? LIMIT ?: 1 calls, 5 of 5 rows, 200 tombstones [many tombstones]");
+    String report = tool("statements --sort rows -k 1");
+    assertThat(report)
+        .contains(
+            "\n1   in mail: SELECT c FROM queue WHERE v = ? ALLOW FILTERING\n    ! filtering: ");
+    fitsInto80Columns(report);
+    assertThat(debugZip().get("statements.json")).contains("mail.queue").doesNotContain("secret");
   }
 
   @Test

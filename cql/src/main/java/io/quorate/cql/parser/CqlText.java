@@ -19,7 +19,7 @@ public final class CqlText {
    *
    * @param markerCount the number of bind markers, with and without names
    */
-  public record Parsed(ParsedStatement statement, int markerCount) {}
+  public record Parsed(ParsedStatement statement, int markerCount, Fingerprint fingerprint) {}
 
   /** Parses a statement that is alone in its request. */
   public static Parsed parse(String text) {
@@ -60,7 +60,9 @@ public final class CqlText {
     QueryContext query = parser.query();
     pruning.finish(query);
     return new Parsed(
-        new StatementBuilder(terms).statement(query.statement()), terms.markerCount());
+        new StatementBuilder(terms).statement(query.statement()),
+        terms.markerCount(),
+        tokens.fingerprint());
   }
 
   /**

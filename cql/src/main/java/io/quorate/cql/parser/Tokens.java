@@ -13,11 +13,13 @@ final class Tokens extends CommonTokenStream {
 
   private final Nesting nesting = new Nesting();
   private final ParserMemory memory;
+  private final Fingerprint.Builder fingerprint;
   private int forgotten;
 
   Tokens(String text, ParserMemory memory) {
     super(lexer(text));
     this.memory = memory;
+    this.fingerprint = new Fingerprint.Builder(text);
   }
 
   static CqlLexer lexer(String text) {
@@ -32,8 +34,14 @@ final class Tokens extends CommonTokenStream {
     for (int i = size() - fetched; i < size(); i++) {
       nesting.add(get(i));
       memory.addToken();
+      fingerprint.add(get(i));
     }
     return fetched;
+  }
+
+  /** Returns the fingerprint of the tokens that were read. */
+  Fingerprint fingerprint() {
+    return fingerprint.build();
   }
 
   /** Forgets the tokens that neither the parser nor an error message can need. */

@@ -64,6 +64,11 @@ abstract class SelectCursor {
   /** True while {@link #addPartition} has stopped because the time slice was over. */
   private boolean isPaused;
 
+  /** The number of live rows that were read, and of those among them that the filter rejected. */
+  long examinedRows;
+
+  long filteredRows;
+
   /** True if the last partition was left before its last row. */
   boolean stoppedInside;
 
@@ -217,7 +222,9 @@ abstract class SelectCursor {
   }
 
   private void addRow(byte @Nullable [] sortKey) {
+    examinedRows++;
     if (!filter.accepts(row)) {
+      filteredRows++;
       return;
     }
     Grouping grouping = plan.grouping();

@@ -162,8 +162,8 @@ final class SelectExecution {
     done = true;
     rows.release();
     int deletedRows = cursor.source.deletedRows();
+    context.receiver().examined(cursor.examinedRows, cursor.filteredRows, deletedRows);
     if (deletedRows > 0) {
-      context.receiver().skipped(deletedRows);
       context.guardrails().reportTombstones(deletedRows, plan.table(), context);
     }
     answer.accept(response);

@@ -1,10 +1,14 @@
 package io.quorate.cql.request;
 
+import io.quorate.cql.parser.Fingerprint;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A statement as logs and traces describe it, without the values that were bound to markers. */
 public interface ExecutedStatement {
+
+  /** The {@link #fingerprintId} of a statement that neither reads nor writes stored rows. */
+  long NOT_COUNTED = 0;
 
   /** The subjects of statements. */
   enum Subject {
@@ -28,6 +32,14 @@ public interface ExecutedStatement {
 
   /** Returns the CQL text without passwords; of a batch, the texts of its first statements. */
   String text();
+
+  /**
+   * Returns the ID of the {@link #fingerprint} without creating its text, or {@link #NOT_COUNTED}.
+   */
+  long fingerprintId();
+
+  /** Returns the statement without any values. */
+  Fingerprint fingerprint();
 
   /** Returns the tables, such as {@code shop.orders}, separated by commas; empty if none. */
   String tables();

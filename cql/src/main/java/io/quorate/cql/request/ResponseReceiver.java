@@ -40,10 +40,13 @@ public interface ResponseReceiver extends Consumer<Response> {
   }
 
   /**
-   * Called when a read has met rows that are deleted or expired. They cost as much as others, and
-   * are not in the response. Called on the shard that reads, before the response is given.
+   * Called when a read has ended, on the shard that reads, before the response is given.
+   *
+   * @param rows the live rows that it has read, including those that a filter has rejected
+   * @param filteredRows the rows that a filter has rejected
+   * @param deletedRows the rows that are deleted or expired. They cost as much as live ones
    */
-  default void skipped(int deletedRows) {}
+  default void examined(long rows, long filteredRows, int deletedRows) {}
 
   /**
    * Called with a warning that the client gets with the response, also with an error. Called on the

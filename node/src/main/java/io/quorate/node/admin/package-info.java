@@ -16,8 +16,8 @@
  *
  * <ul>
  *   <li>{@code StatusApi}: health, metrics, the state of the node and of its cluster.
- *   <li>{@code OverviewApi}: the metrics of all nodes, and the console for browsers ({@code
- *       ConsolePage}).
+ *   <li>{@code OverviewApi}: the metrics and statements of all nodes, and the console for browsers
+ *       ({@code ConsolePage}).
  *   <li>{@code ClientsApi}: the connections of CQL clients, and their port.
  *   <li>{@code ThreadsApi}: shards, background threads and the work that waits for them.
  *   <li>{@code SettingsApi}: the settings that can change at run time.

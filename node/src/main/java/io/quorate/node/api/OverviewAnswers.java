@@ -148,4 +148,39 @@ public interface OverviewAnswers {
    *     knows it
    */
   record VoterLog(PeerId voter, @Nullable Long lastIndex) {}
+
+  /**
+   * {@code /v1/statements}: the requests to all nodes in the last five to ten minutes.
+   *
+   * @param statements those that have taken most time first
+   * @param missingNodes the nodes that have not answered. The sums lack their requests
+   */
+  record StatementList(List<StatementLoad> statements, int nodes, List<Endpoint> missingNodes) {}
+
+  /**
+   * The requests with one fingerprint. Each page of a result is a call.
+   *
+   * @param fingerprint null for the sum of the statements that are not listed
+   * @param keyspace of the names in the text that have none
+   * @param perSecond the calls in the last five to ten seconds
+   * @param rowsRead the live rows that the coordinators have examined
+   */
+  record StatementLoad(
+      @Nullable String fingerprint,
+      String text,
+      @Nullable String keyspace,
+      double perSecond,
+      long calls,
+      long unpreparedCalls,
+      long errors,
+      long totalMicros,
+      long p50Micros,
+      long p99Micros,
+      long rowsReturned,
+      long rowsRead,
+      long tombstones,
+      List<Advice> advice) {}
+
+  /** An avoidable cost of a statement, such as {@code not prepared}, and what to do about it. */
+  record Advice(String name, String next) {}
 }

@@ -80,6 +80,11 @@ public final class Clients {
     cql.describe(answer);
   }
 
+  /** Collects the totals of the statements of each shard. {@code answer} is called on a shard. */
+  public void statements(Consumer<List<StatementTotals>> answer) {
+    cql.statements(answer);
+  }
+
   public int connectionCount() {
     return cql.connectionCount();
   }

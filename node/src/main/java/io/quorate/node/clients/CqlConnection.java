@@ -492,7 +492,7 @@ final class CqlConnection implements Handler {
     if (trace != null && !admission.role().isEmpty()) {
       trace.parameter(TraceRecord.ROLE, admission.role());
     }
-    UnderWay underWay = new UnderWay(envelope, trace);
+    UnderWay underWay = new UnderWay(envelope, isPrepared(request), trace);
     requestBytes += underWay.bytes;
     try {
       admitted.process(request, underWay);
@@ -506,6 +506,13 @@ final class CqlConnection implements Handler {
             throw bug;
           });
     }
+  }
+
+  /** Returns whether a request has no text that must be parsed. */
+  private static boolean isPrepared(Request request) {
+    return request instanceof Request.Batch batch
+        ? batch.statements().stream().allMatch(Request.Batch.Prepared.class::isInstance)
+        : request instanceof Request.Execute;
   }
 
   /** Answers a request that was not started. */
@@ -530,6 +537,7 @@ final class CqlConnection implements Handler {
   private final class UnderWay implements ResponseReceiver {
     private final ProtocolVersion spoken;
     private final int stream;
+    private final boolean isPrepared;
     private final long sinceNanos = receivedNanos;
     private final @Nullable Trace trace;
     private RequestStats kindStats = stats.otherRequests();
@@ -537,13 +545,16 @@ final class CqlConnection implements Handler {
     private @Nullable CausalContext causalContext;
     private List<String> warnings = List.of();
     private long bytes;
+    private long examinedRows;
+    private long filteredRows;
     private int deletedRows;
     private boolean isAnswered;
 
     /** False if the request continues in a later task, for example after it was planned. */
     private boolean isInTurn = true;
 
-    UnderWay(Envelope envelope, @Nullable Trace trace) {
+    UnderWay(Envelope envelope, boolean isPrepared, @Nullable Trace trace) {
+      this.isPrepared = isPrepared;
       this.trace = trace;
       this.spoken = envelope.version();
       this.stream = envelope.stream();
@@ -581,8 +592,10 @@ final class CqlConnection implements Handler {
     }
 
     @Override
-    public void skipped(int rows) {
-      deletedRows += rows;
+    public void examined(long rows, long filtered, int deleted) {
+      examinedRows += rows;
+      filteredRows += filtered;
+      deletedRows += deleted;
     }
 
     @Override
@@ -617,6 +630,15 @@ final class CqlConnection implements Handler {
       answered(this, response);
     }
 
+    private void countStatement(long nowNanos, Response response) {
+      StatementCounts counts =
+          statement == null ? null : stats.statements().countsOf(statement, nowNanos);
+      if (counts != null) {
+        counts.answered(nowNanos - sinceNanos, isPrepared, response);
+        counts.examined(examinedRows, filteredRows, deletedRows);
+      }
+    }
+
     /** Only requests for rows are logged: changes of the schema usually take long. */
     private void logSlow(long nanos, Response response) {
       ExecutedStatement slow = statement;
@@ -643,8 +665,10 @@ final class CqlConnection implements Handler {
       // More requests were started than there is memory for.
       answerBytes = Math.min(2 * answerBytes, limitBytes);
     }
-    long nanos = clock.nanos() - request.sinceNanos;
+    long nowNanos = clock.nanos();
+    long nanos = nowNanos - request.sinceNanos;
     request.kindStats.answered(nanos, response);
+    request.countStatement(nowNanos, response);
     if (slowQueries.isSlow(nanos)) {
       request.logSlow(nanos, response);
     }

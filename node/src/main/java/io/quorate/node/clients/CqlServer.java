@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -241,11 +242,25 @@ public final class CqlServer {
 
   /** Describes all connections. {@code answer} is called on a shard. */
   void describe(Consumer<List<ConnectedClient>> answer) {
-    describe(0, new ArrayList<>(), answer);
+    collect(
+        0,
+        shard -> connectionsByShard.get(shard).stream().map(CqlConnection::describe).toList(),
+        new ArrayList<>(),
+        answer);
   }
 
-  private void describe(
-      int shard, List<ConnectedClient> found, Consumer<List<ConnectedClient>> answer) {
+  /** Collects the totals of the statements of each shard. {@code answer} is called on a shard. */
+  void statements(Consumer<List<StatementTotals>> answer) {
+    collect(
+        0,
+        shard -> stats.get(shard).statements().totals(environment.clock().nanos()),
+        new ArrayList<>(),
+        answer);
+  }
+
+  /** Runs a function on one shard after the other, beginning with {@code shard}. */
+  private <T> void collect(
+      int shard, IntFunction<List<T>> ofShard, List<T> found, Consumer<List<T>> answer) {
     if (shard == connectionsByShard.size()) {
       answer.accept(found);
       return;
@@ -254,8 +269,8 @@ public final class CqlServer {
         .shards()
         .get(shard)
         .execute(() -> {
-          connectionsByShard.get(shard).forEach(each -> found.add(each.describe()));
-          describe(shard + 1, found, answer);
+          found.addAll(ofShard.apply(shard));
+          collect(shard + 1, ofShard, found, answer);
         });
   }
 

@@ -146,8 +146,8 @@ public final class Queries {
       }
 
       @Override
-      public void skipped(int deletedRows) {
-        answer.skipped(deletedRows);
+      public void examined(long rows, long filteredRows, int deletedRows) {
+        answer.examined(rows, filteredRows, deletedRows);
       }
 
       @Override

@@ -49,12 +49,17 @@ public final class RequestStats {
    * @param nanos time since the request was received
    */
   public void answered(long nanos, Response response) {
-    // Minus 1, because in Prometheus a duration that equals a bound belongs to the lower bucket.
-    counts.add(Math.min(Histogram.bucketOf((nanos - 1) / 1_000), LAST_BUCKET), 1);
+    counts.add(bucketOf(nanos), 1);
     counts.add(SUM_NANOS, nanos);
     if (response instanceof Response.Failure failure) {
       counts.add(FIRST_ERROR + ERRORS.indexOf(groupOf(failure.code())), 1);
     }
+  }
+
+  /** Returns the bucket of a duration, in a {@link Histogram} of microseconds. */
+  static int bucketOf(long nanos) {
+    // Minus 1, because in Prometheus a duration that equals a bound belongs to the lower bucket.
+    return Math.min(Histogram.bucketOf((nanos - 1) / 1_000), LAST_BUCKET);
   }
 
   private static String groupOf(ErrorCode code) {

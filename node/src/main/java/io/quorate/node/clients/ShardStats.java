@@ -23,6 +23,7 @@ public final class ShardStats {
       new EnumMap<>(RequestKind.class);
 
   private final RequestStats otherRequests = new RequestStats("");
+  private final StatementStats statements = new StatementStats();
   private final ShardCounters delays = new ShardCounters(2);
 
   public ShardStats() {
@@ -53,6 +54,13 @@ public final class ShardStats {
   /** Returns the answers to requests without a kind. */
   public RequestStats otherRequests() {
     return otherRequests;
+  }
+
+  /**
+   * Returns the answers by statement. Unlike the other statistics, only the shard may read them.
+   */
+  StatementStats statements() {
+    return statements;
   }
 
   /**

@@ -17,6 +17,9 @@
  *   <li>{@link io.quorate.node.clients.ShardStats}: the durations and errors of requests. Each
  *       shard has its own {@link io.quorate.node.clients.RequestStats}, so that counting costs
  *       little.
+ *   <li>{@code StatementStats}: the requests of one shard by fingerprint, each with its {@code
+ *       StatementCounts}. {@link io.quorate.node.clients.StatementTotals} is a copy that can be
+ *       added to those of other shards and nodes.
  * </ul>
  *
  * <p>Threads: a connection belongs to the shard that accepted it.

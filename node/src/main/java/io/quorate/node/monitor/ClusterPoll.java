@@ -8,6 +8,9 @@ import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Timer;
 import io.quorate.metadata.NodeInfo;
+import io.quorate.node.api.Json;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,16 +23,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks all nodes for their metrics, through the connections between nodes. Nothing is sent while
- * nobody looks, and at most one question a second to each node: all requests in this time share the
- * answers.
+ * Asks all nodes for one kind of metrics, through the connections between nodes. Nothing is sent
+ * while nobody looks, and at most one question a second to each node: all requests in this time
+ * share the answers.
  *
  * <p>Each node has one second to answer. A node that did not answer last time is awaited for a
  * fifth of a second only, so that a dead node does not delay each request.
  *
  * <p>{@link #ask} may be called on any shard. Everything else belongs to the first shard.
+ *
+ * @param <T> the record with which a node answers. A message has it as {@link Json}
  */
-public final class ClusterPoll {
+public final class ClusterPoll<T> {
+  private static final int MAX_BYTES = 1 << 20;
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** Enough for an answer from another continent. */
@@ -46,7 +52,9 @@ public final class ClusterPoll {
   private final Environment environment;
   private final Shard shard;
   private final AdministeredNode node;
-  private final OwnMetrics own;
+  private final Verb verb;
+  private final Class<T> type;
+  private final Consumer<Consumer<T>> own;
 
   /** The number of rounds in a row that a node has not answered. */
   private final Map<UUID, Integer> silentRounds = new TreeMap<>();
@@ -60,9 +68,19 @@ public final class ClusterPoll {
    * @param metrics null if it has refused
    * @param refusal the reason; empty if it has not refused
    */
-  public record Heard(@Nullable ReportedMetrics metrics, String refusal) {}
+  public record Heard<T>(@Nullable T metrics, String refusal) {}
 
-  public ClusterPoll(Environment environment, AdministeredNode node, OwnMetrics own) {
+  /**
+   * @param own collects the metrics of this node, and passes them to its argument on any thread
+   */
+  ClusterPoll(
+      Environment environment,
+      AdministeredNode node,
+      Verb verb,
+      Class<T> type,
+      Consumer<Consumer<T>> own) {
+    this.verb = verb;
+    this.type = type;
     this.environment = environment;
     this.shard = environment.shards().get(0);
     this.node = node;
@@ -70,20 +88,41 @@ public final class ClusterPoll {
     this.lastNanos = environment.clock().nanos();
   }
 
+  /** Returns a poll for the metrics of the overview. */
+  public static ClusterPoll<ReportedMetrics> ofMetrics(
+      Environment environment, AdministeredNode node, OwnMetrics own) {
+    return new ClusterPoll<>(environment, node, Verb.METRICS, ReportedMetrics.class, own::ask);
+  }
+
   /** Answers the questions of other nodes. To be called before the messaging starts. */
   public void handleQuestions() {
     node.internode()
         .onRequest(
-            Verb.METRICS,
+            verb,
             payload -> "",
             (from, epoch, deadline, nothing, reply) ->
-                own.ask(metrics -> shard.execute(() -> answer(reply, metrics))));
+                own.accept(metrics -> shard.execute(() -> answer(reply, metrics))));
   }
 
-  private static void answer(Internode.Reply reply, ReportedMetrics metrics) {
+  private void answer(Internode.Reply reply, T metrics) {
     ByteBuf response = reply.begin(Internode.Status.OK, 1 << 10);
-    metrics.write(response);
+    response.writeCharSequence(Json.write(metrics), StandardCharsets.UTF_8);
     reply.send(response);
+  }
+
+  /**
+   * @throws IllegalArgumentException if the bytes are not a valid record of this type
+   */
+  static <T> T read(ByteBuf in, Class<T> type) {
+    if (in.readableBytes() > MAX_BYTES) {
+      throw new IllegalArgumentException(
+          "metrics of " + in.readableBytes() + " bytes are too long");
+    }
+    try {
+      return Json.read(in.readString(in.readableBytes(), StandardCharsets.UTF_8), type);
+    } catch (IOException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
   }
 
   /**
@@ -91,7 +130,7 @@ public final class ClusterPoll {
    *
    * @param done gets a copy of the answers by host ID, on the first shard. Silent nodes are missing
    */
-  public void ask(Consumer<Map<UUID, Heard>> done) {
+  public void ask(Consumer<Map<UUID, Heard<T>>> done) {
     shard.execute(() -> {
       Round current = last;
       if (current == null || current.isOld()) {
@@ -117,9 +156,9 @@ public final class ClusterPoll {
   /** One question to all nodes. */
   private final class Round {
     private final long beganNanos = environment.clock().nanos();
-    private final Map<UUID, Heard> answers = new TreeMap<>();
+    private final Map<UUID, Heard<T>> answers = new TreeMap<>();
     private final Set<UUID> awaited = new TreeSet<>();
-    private final List<Consumer<Map<UUID, Heard>>> waiting = new ArrayList<>();
+    private final List<Consumer<Map<UUID, Heard<T>>>> waiting = new ArrayList<>();
     private @Nullable Timer limit;
     private boolean isOver;
 
@@ -129,7 +168,7 @@ public final class ClusterPoll {
       }
       lastNanos = beganNanos;
       awaited.add(node.hostId());
-      own.ask(metrics -> shard.execute(() -> heard(node.hostId(), new Heard(metrics, ""))));
+      own.accept(metrics -> shard.execute(() -> heard(node.hostId(), new Heard<>(metrics, ""))));
       for (NodeInfo info : node.metadata().members()) {
         UUID hostId = info.hostId();
         if (!hostId.equals(node.hostId())) {
@@ -137,11 +176,11 @@ public final class ClusterPoll {
           node.internode()
               .ask(
                   info.internode(),
-                  Verb.METRICS,
+                  verb,
                   beganNanos + PATIENCE_NANOS,
-                  ReportedMetrics::read,
+                  payload -> read(payload, type),
                   Answer.of(
-                      metrics -> heard(hostId, new Heard(metrics, "")),
+                      metrics -> heard(hostId, new Heard<>(metrics, "")),
                       refusal -> refused(hostId, refusal.why())));
         }
       }
@@ -155,7 +194,7 @@ public final class ClusterPoll {
       return isOver && environment.clock().nanos() - beganNanos >= FRESH_NANOS;
     }
 
-    void join(Consumer<Map<UUID, Heard>> done) {
+    void join(Consumer<Map<UUID, Heard<T>>> done) {
       if (isOver) {
         done.accept(new TreeMap<>(answers));
       } else {
@@ -166,11 +205,11 @@ public final class ClusterPoll {
     private void refused(UUID hostId, String refusal) {
       // A node that is silent expires at the end of the round.
       if (environment.clock().nanos() - beganNanos < PATIENCE_NANOS) {
-        heard(hostId, new Heard(null, refusal));
+        heard(hostId, new Heard<>(null, refusal));
       }
     }
 
-    private void heard(UUID hostId, Heard answer) {
+    private void heard(UUID hostId, Heard<T> answer) {
       silentRounds.remove(hostId);
       answers.put(hostId, answer);
       awaited.remove(hostId);

@@ -39,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  * @param answers of the nodes, by host ID
  * @param silent the nodes that have not answered several times in a row
  */
-public record Overview(AdministeredNode node, Map<UUID, Heard> answers, Set<UUID> silent) {
+public record Overview(
+    AdministeredNode node, Map<UUID, Heard<ReportedMetrics>> answers, Set<UUID> silent) {
   private static final int MAX_TABLES = 50;
 
   public ClusterOverview describe(AvailabilityWatch availability) {
@@ -75,13 +76,13 @@ public record Overview(AdministeredNode node, Map<UUID, Heard> answers, Set<UUID
   }
 
   private @Nullable ReportedMetrics metricsOf(NodeInfo info) {
-    Heard heard = answers.get(info.hostId());
+    Heard<ReportedMetrics> heard = answers.get(info.hostId());
     return heard == null ? null : heard.metrics();
   }
 
   private NodeOverview node(
       ClusterMetadata metadata, NodeInfo info, Map<UUID, Double> owned, long newestIndex) {
-    Heard heard = answers.get(info.hostId());
+    Heard<ReportedMetrics> heard = answers.get(info.hostId());
     ReportedMetrics metrics = metricsOf(info);
     return new NodeOverview(
         info.hostId(),

@@ -1,7 +1,5 @@
 package io.quorate.node.monitor;
 
-import io.netty.buffer.ByteBuf;
-import io.quorate.node.api.Json;
 import io.quorate.node.api.OverviewAnswers.Latency;
 import io.quorate.node.api.OverviewAnswers.NodeLoad;
 import io.quorate.node.api.OverviewAnswers.VoterLog;
@@ -9,14 +7,12 @@ import io.quorate.node.api.OverviewAnswers.WaitingHints;
 import io.quorate.node.api.TaskAnswers.Work;
 import io.quorate.node.state.Problem;
 import io.quorate.raft.PeerId;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The metrics of one node for the overview of the cluster. A message has them as {@link Json}.
+ * The metrics of one node for the overview of the cluster.
  *
  * @param state state of the node, such as {@code JOINING}
  * @param refusesWrites whether its storage takes no writes, for example because the disk is full
@@ -28,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param tableCount number of all tables
  * @param tables the tables with most requests
  */
-record ReportedMetrics(
+public record ReportedMetrics(
     String state,
     boolean refusesWrites,
     NodeLoad load,
@@ -46,7 +42,6 @@ record ReportedMetrics(
   static final int MAX_TASKS = 20;
   static final int MAX_HINT_TARGETS = 50;
   static final int MAX_PROBLEMS = 50;
-  private static final int MAX_BYTES = 1 << 20;
 
   /** The size of a table on the node, and its reads and writes a second. */
   record OfTable(UUID id, long bytes, long memtableBytes, double reads, double writes) {
@@ -65,7 +60,7 @@ record ReportedMetrics(
     }
   }
 
-  ReportedMetrics {
+  public ReportedMetrics {
     requireAmounts(
         term,
         appliedIndex,
@@ -94,26 +89,6 @@ record ReportedMetrics(
       if (!Double.isFinite(amount.doubleValue()) || amount.doubleValue() < 0) {
         throw new IllegalArgumentException("a metric is " + amount);
       }
-    }
-  }
-
-  void write(ByteBuf out) {
-    out.writeCharSequence(Json.write(this), StandardCharsets.UTF_8);
-  }
-
-  /**
-   * @throws IllegalArgumentException if the bytes are not the metrics of a node
-   */
-  static ReportedMetrics read(ByteBuf in) {
-    if (in.readableBytes() > MAX_BYTES) {
-      throw new IllegalArgumentException(
-          "metrics of " + in.readableBytes() + " bytes are too long");
-    }
-    try {
-      return Json.read(
-          in.readString(in.readableBytes(), StandardCharsets.UTF_8), ReportedMetrics.class);
-    } catch (IOException e) {
-      throw new IllegalArgumentException(e.getMessage(), e);
     }
   }
 }

@@ -15,6 +15,8 @@
  *       collects.
  *   <li>{@link io.quorate.node.monitor.AvailabilityWatch}: the requests that work now. {@code
  *       Availability} computes the share of the rows that each consistency level reaches.
+ *   <li>{@link io.quorate.node.monitor.ClusterStatements}: the statements of all nodes, with
+ *       advice.
  *   <li>{@code RepairStatus}: the state of the repair rounds.
  *   <li>{@code KeyText}: shows a partition key.
  * </ul>

@@ -8,7 +8,6 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
-import io.quorate.cql.request.ExecutedStatement;
 import io.quorate.environment.Environment;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.node.LocalCluster;
@@ -16,7 +15,6 @@ import io.quorate.node.Patience;
 import io.quorate.protocol.Response;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -47,33 +45,6 @@ class SlowQueryLogTest {
     return List.copyOf(appender.list).stream().map(ILoggingEvent::getFormattedMessage).toList();
   }
 
-  private record Named(String text) implements ExecutedStatement {
-    @Override
-    public Subject subject() {
-      return Subject.ROWS;
-    }
-
-    @Override
-    public String keyspace() {
-      return "shop";
-    }
-
-    @Override
-    public boolean usesAny(Set<String> keyspaces) {
-      return false;
-    }
-
-    @Override
-    public String tables() {
-      return "shop.orders";
-    }
-
-    @Override
-    public String way() {
-      return "";
-    }
-  }
-
   @Test
   void manySlowRequestsAreAFewLines() {
     SimulatedWorld world = new SimulatedWorld(1);
@@ -86,9 +57,14 @@ class SlowQueryLogTest {
     for (int i = 0; i < 10_000; i++) {
       long nanos = TimeUnit.MILLISECONDS.toNanos(500 + i % 1_000);
       slow.add(
-          new Named("SELECT " + i % 100), "read at ONE", nanos, Response.VoidResult.INSTANCE, 0);
+          new StatementStub(1, "SELECT " + i % 100),
+          "read at ONE",
+          nanos,
+          Response.VoidResult.INSTANCE,
+          0);
     }
-    Named worst = new Named("SELECT *\nFROM orders WHERE customer = ?" + " ".repeat(1_000));
+    StatementStub worst =
+        new StatementStub(1, "SELECT *\nFROM orders WHERE customer = ?" + " ".repeat(1_000));
     for (int i = 1; i <= 3; i++) {
       long nanos = TimeUnit.SECONDS.toNanos(1 + i);
       slow.add(worst, "range at QUORUM", nanos, Response.VoidResult.INSTANCE, 7 * i);

@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.quorate.environment.Endpoint;
+import io.quorate.node.api.Json;
 import io.quorate.node.api.OverviewAnswers.Latency;
 import io.quorate.node.api.OverviewAnswers.NodeLoad;
 import io.quorate.node.api.OverviewAnswers.VoterLog;
@@ -50,15 +51,15 @@ class ReportedMetricsTest {
 
   private static byte[] encoded() {
     ByteBuf out = Unpooled.buffer();
-    METRICS.write(out);
+    out.writeCharSequence(Json.write(METRICS), StandardCharsets.UTF_8);
     return ByteBufUtil.getBytes(out);
   }
 
   @Test
   void metricsArriveUnchangedAlsoWithTheFieldsOfALaterVersion() {
-    assertThat(ReportedMetrics.read(Unpooled.wrappedBuffer(encoded()))).isEqualTo(METRICS);
+    assertThat(read(Unpooled.wrappedBuffer(encoded()))).isEqualTo(METRICS);
     ByteBuf later = changed("\"term\"", "\"later\":[1],\"term\"");
-    assertThat(ReportedMetrics.read(later)).isEqualTo(METRICS);
+    assertThat(read(later)).isEqualTo(METRICS);
   }
 
   @Test
@@ -66,7 +67,7 @@ class ReportedMetricsTest {
     byte[] bytes = encoded();
     for (int length = 0; length < bytes.length; length++) {
       ByteBuf part = Unpooled.wrappedBuffer(bytes, 0, length);
-      assertThatThrownBy(() -> ReportedMetrics.read(part))
+      assertThatThrownBy(() -> read(part))
           .isInstanceOfAny(IndexOutOfBoundsException.class, IllegalArgumentException.class);
     }
     Random random = new Random(7);
@@ -74,7 +75,7 @@ class ReportedMetricsTest {
       byte[] changed = bytes.clone();
       changed[random.nextInt(changed.length)] = (byte) random.nextInt();
       try {
-        assertThat(ReportedMetrics.read(Unpooled.wrappedBuffer(changed)).load().requestsPerSecond())
+        assertThat(read(Unpooled.wrappedBuffer(changed)).load().requestsPerSecond())
             .isNotNegative();
       } catch (IndexOutOfBoundsException | IllegalArgumentException refused) {
         assertThat(refused.getMessage()).isNotBlank().doesNotEndWith("null");
@@ -85,18 +86,21 @@ class ReportedMetricsTest {
   @Test
   void aProblemWithoutTextIsRefused() {
     ByteBuf message = changed("10.0.0.3 is down, or cannot be reached", "");
-    assertThatThrownBy(() -> ReportedMetrics.read(message))
-        .hasMessageEndingWith("a problem has no text");
+    assertThatThrownBy(() -> read(message)).hasMessageEndingWith("a problem has no text");
   }
 
   @Test
   void negativeMetricsAreRefused() {
-    assertThatThrownBy(() -> ReportedMetrics.read(changed("12.5", "-12.5")))
+    assertThatThrownBy(() -> read(changed("12.5", "-12.5")))
         .hasMessageEndingWith("a metric is -12.5");
   }
 
   private static ByteBuf changed(String from, String to) {
     return Unpooled.copiedBuffer(
         new String(encoded(), StandardCharsets.UTF_8).replace(from, to), StandardCharsets.UTF_8);
+  }
+
+  private static ReportedMetrics read(ByteBuf message) {
+    return ClusterPoll.read(message, ReportedMetrics.class);
   }
 }

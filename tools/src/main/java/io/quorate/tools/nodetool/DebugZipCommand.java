@@ -48,7 +48,8 @@ import picocli.CommandLine.ParentCommand;
 final class DebugZipCommand implements Callable<Integer> {
   private static final int ANSWER_MILLIS = 10_000;
 
-  private static final List<String> OF_CLUSTER = List.of("overview", "describecluster", "ring");
+  private static final List<String> OF_CLUSTER =
+      List.of("overview", "describecluster", "ring", "statements");
 
   private static final List<String> OF_EACH_NODE =
       List.of(

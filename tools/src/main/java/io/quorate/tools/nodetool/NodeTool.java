@@ -78,6 +78,7 @@ import picocli.CommandLine.Spec;
       MetadataCommands.class,
       EncryptionCommands.class,
       TopCommand.class,
+      StatementsCommand.class,
       DebugZipCommand.class,
       DumpCommand.class
     })

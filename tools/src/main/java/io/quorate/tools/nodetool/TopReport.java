@@ -61,7 +61,7 @@ final class TopReport {
   }
 
   /** Names and keys come from users. A control character could change the terminal. */
-  private static String printable(String text) {
+  static String printable(String text) {
     return text.replaceAll("[\\p{Cc}&&[^\n]]", "?");
   }
 
@@ -74,7 +74,7 @@ final class TopReport {
         .sum();
   }
 
-  private static String rate(double perSecond) {
+  static String rate(double perSecond) {
     return perSecond > 0 && perSecond < 9.95
         ? String.format(Locale.ROOT, "%.1f", perSecond)
         : Amounts.count(Math.round(perSecond));

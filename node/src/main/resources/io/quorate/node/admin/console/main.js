@@ -19,6 +19,7 @@ import {clientsPage} from './page-clients.js';
 import {nodesPage} from './page-nodes.js';
 import {overviewPage} from './page-overview.js';
 import {repairPage} from './page-repair.js';
+import {statementsPage} from './page-statements.js';
 import {tablesPage} from './page-tables.js';
 import {tasksPage} from './page-tasks.js';
 
@@ -28,6 +29,7 @@ const PAGES = [
   {name: 'overview', title: 'Overview', render: overviewPage},
   {name: 'nodes', title: 'Nodes', render: nodesPage},
   {name: 'tables', title: 'Tables', render: tablesPage},
+  {name: 'statements', title: 'Statements', render: statementsPage},
   {name: 'clients', title: 'Clients', render: clientsPage},
   {name: 'repair', title: 'Repair', render: repairPage},
   {name: 'tasks', title: 'Tasks', render: tasksPage},

@@ -25,7 +25,10 @@ export function facts(entries) {
     entries.filter(Boolean).map(([name, content]) => [h('dt', {}, name), h('dd', {}, content)]));
 }
 
-/** A column of a table. Its function returns the content of the cell for an item. */
+/**
+ * A column of a table. Its function returns the content of the cell for an item. A column by which
+ * the user can sort also has a link as its `heading`, and `isSorted`.
+ */
 export const textColumn = (title, cell) => ({title, cell, style: 'text'});
 export const numberColumn = (title, cell) => ({title, cell, style: 'number'});
 
@@ -36,7 +39,8 @@ export function table(items, columns, whenEmpty) {
   return [
     h('table', {class: 'list', role: 'table'},
       h('thead', {}, h('tr', {}, columns.map(column =>
-        h('th', {scope: 'col', class: column.style}, column.title)))),
+        h('th', {scope: 'col', class: column.style, 'aria-sort': column.isSorted && 'descending'},
+          column.heading ?? column.title)))),
       h('tbody', {}, items.slice(0, MAX_ROWS).map(item => h('tr', {role: 'row'},
         h('th', {scope: 'row', role: 'rowheader'}, first.cell(item)),
         others.map(column => h('td', {role: 'cell', class: column.style, 'data-label': column.title},

@@ -1,0 +1,119 @@
+package io.quorate.tools.nodetool;
+
+import io.quorate.environment.Endpoint;
+import io.quorate.node.api.OverviewAnswers.Advice;
+import io.quorate.node.api.OverviewAnswers.StatementList;
+import io.quorate.node.api.OverviewAnswers.StatementLoad;
+import io.quorate.tools.Amounts;
+import io.quorate.tools.CommandFailed;
+import io.quorate.tools.TextTable;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParentCommand;
+
+/** {@code nodetool statements}: the requests to all nodes, by fingerprint. */
+@Command(
+    name = "statements",
+    description = {
+      "Shows the statements that cost the cluster most, without their values.",
+      "The figures cover all nodes, and the last five to ten minutes."
+    })
+final class StatementsCommand implements Callable<Integer> {
+  private static final int ANSWER_MILLIS = 10_000;
+
+  private enum Order {
+    TIME,
+    RATE,
+    P99,
+    ERRORS,
+    ROWS,
+    TOMBSTONES;
+
+    double of(StatementLoad statement) {
+      return switch (this) {
+        case TIME -> (double) statement.totalMicros();
+        case RATE -> statement.perSecond();
+        case P99 -> (double) statement.p99Micros();
+        case ERRORS -> (double) statement.errors();
+        case ROWS -> (double) statement.rowsRead() / Math.max(1, statement.rowsReturned());
+        case TOMBSTONES -> (double) statement.tombstones() / statement.calls();
+      };
+    }
+  }
+
+  @ParentCommand private @Nullable NodeTool parent;
+
+  @Option(names = "-k", description = "their number (default: ${DEFAULT-VALUE})")
+  private int count = 10;
+
+  @Option(names = "--sort", description = "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE})")
+  private Order order = Order.TIME;
+
+  @Override
+  public Integer call() {
+    if (count < 1) {
+      throw new CommandFailed("-k must be at least 1");
+    }
+    NodeTool nodetool = Objects.requireNonNull(parent);
+    StatementList all = nodetool.node(ANSWER_MILLIS).get("/v1/statements", StatementList.class);
+    List<StatementLoad> shown =
+        all.statements().stream()
+            .sorted(Comparator.comparingDouble(order::of).reversed())
+            .limit(count)
+            .toList();
+    return nodetool.print(
+        new StatementList(shown, all.nodes(), all.missingNodes()), _ -> report(all, shown));
+  }
+
+  private static String report(StatementList all, List<StatementLoad> shown) {
+    StringBuilder out = new StringBuilder();
+    if (!all.missingNodes().isEmpty()) {
+      String hosts =
+          all.missingNodes().stream().map(Endpoint::host).collect(Collectors.joining(", "));
+      out.append(Reports.wrapped(2, "! the figures lack the requests to " + hosts + ": no answer"))
+          .append("\n\n");
+    }
+    if (shown.isEmpty()) {
+      return out + "no statement has read or written rows in the last minutes\n";
+    }
+    out.append(figures(all, shown));
+    for (int i = 0; i < shown.size(); i++) {
+      StatementLoad each = shown.get(i);
+      String keyspace = each.keyspace() == null ? "" : "in " + each.keyspace() + ": ";
+      out.append("\n%-3d %s\n".formatted(i + 1, Reports.wrapped(4, keyspace + each.text())));
+      for (Advice advice : each.advice()) {
+        out.append("    ! ")
+            .append(Reports.wrapped(6, advice.name() + ": " + advice.next()))
+            .append('\n');
+      }
+    }
+    int more = all.statements().size() - shown.size();
+    return TopReport.printable(out + (more > 0 ? "\nand " + more + " more; -k shows them\n" : ""));
+  }
+
+  private static TextTable figures(StatementList all, List<StatementLoad> shown) {
+    double allMicros = Math.max(1, all.statements().stream().mapToDouble(Order.TIME::of).sum());
+    TextTable table =
+        new TextTable(
+            "#", "Time", "Calls/s", "p50", "p99", "Errors", "Read/returned", "Tombstones");
+    for (int i = 0; i < shown.size(); i++) {
+      StatementLoad each = shown.get(i);
+      table.row(
+          i + 1,
+          Amounts.percent(Order.TIME.of(each) / allMicros),
+          TopReport.rate(each.perSecond()),
+          TopReport.rate(each.p50Micros() / 1_000.0) + " ms",
+          TopReport.rate(each.p99Micros() / 1_000.0) + " ms",
+          Amounts.count(each.errors()),
+          each.rowsRead() == 0 ? "" : TopReport.rate(Order.ROWS.of(each)),
+          each.tombstones() == 0 ? "" : TopReport.rate(Order.TOMBSTONES.of(each)));
+    }
+    return table;
+  }
+}
