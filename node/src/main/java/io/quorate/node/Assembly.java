@@ -161,6 +161,9 @@ final class Assembly {
 
     /** This node's member of the metadata ring has stopped until the next start. */
     void ringFailed(Throwable cause);
+
+    /** This node has learned the leader of the metadata ring in a term. */
+    void elected(PeerId leader, long term);
   }
 
   /**
@@ -551,7 +554,7 @@ final class Assembly {
             raftConfig,
             ring,
             this::send,
-            new RingEvents(events::metadataLogRead, events::ringFailed));
+            new RingEvents(events::metadataLogRead, events::ringFailed, events::elected));
     ring.setRaft(raft, membership::isAlive);
     raft.contacts(this::contacts);
     internode.onOneWay(

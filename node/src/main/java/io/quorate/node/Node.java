@@ -12,6 +12,7 @@ import io.quorate.metadata.InternalTable;
 import io.quorate.node.clients.MetadataEvents;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.node.config.StartupException;
+import io.quorate.node.history.History;
 import io.quorate.node.keys.Encryption;
 import io.quorate.node.keys.KeyReloader;
 import io.quorate.node.monitor.StorageReports;
@@ -141,10 +142,11 @@ public final class Node {
               watch,
               tasks,
               lastRound);
+      History history = new History(environment, data, config.internode());
       createInternalTables(
           engine,
           List.of(InternalTable.values()).iterator(),
-          () -> shard.execute(() -> run(opened)));
+          () -> shard.execute(() -> run(opened, history)));
     } catch (IOException e) {
       releaseDirectory();
       life.fail(FileFailure.describe(e));
@@ -193,11 +195,12 @@ public final class Node {
                     "cannot create the internal table " + table + ": " + failure.getMessage())));
   }
 
-  private void run(Assembly.Opened opened) {
+  private void run(Assembly.Opened opened, History history) {
     RunningNode made;
     try {
       made =
-          new RunningNode(environment, new Assembly(environment, config, features, life, opened));
+          new RunningNode(
+              environment, new Assembly(environment, config, features, life, opened), history);
     } catch (RuntimeException e) {
       life.failUnexpectedly(e);
       return;

@@ -13,8 +13,10 @@ import io.quorate.node.admin.AdminPort;
 import io.quorate.node.clients.Queries;
 import io.quorate.node.config.AccessConfig;
 import io.quorate.node.config.NodeConfig;
+import io.quorate.node.history.History;
 import io.quorate.node.metadata.RaftMetadataRing;
 import io.quorate.node.monitor.AdministeredNode;
+import io.quorate.node.monitor.HistoryRecorder;
 import io.quorate.node.monitor.ProblemWatch;
 import io.quorate.node.monitor.Tasks;
 import io.quorate.node.ownership.Joining;
@@ -22,6 +24,7 @@ import io.quorate.node.state.Lifecycle;
 import io.quorate.node.state.NodeService;
 import io.quorate.node.state.NodeState;
 import io.quorate.node.state.Problem;
+import io.quorate.raft.PeerId;
 import io.quorate.raft.RaftNode;
 import io.quorate.raft.RingSuperseded;
 import io.quorate.sstable.StorageEngine;
@@ -62,13 +65,14 @@ public final class RunningNode {
   private final NodeParts parts;
   private final AdministeredNode node;
   private final ProblemWatch problemWatch;
+  private final HistoryRecorder recorder;
   private final AdminPort admin;
   private final Events events = new Events();
 
   /** Host IDs that were removed from gossip. */
   private final Set<UUID> forgotten = new TreeSet<>();
 
-  RunningNode(Environment environment, Assembly assembly) {
+  RunningNode(Environment environment, Assembly assembly, History history) {
     this.environment = environment;
     this.shard = environment.shards().get(0);
     this.parts = assembly.make(events);
@@ -76,8 +80,10 @@ public final class RunningNode {
     this.config = node.config();
     this.life = node.life();
     this.problemWatch = new ProblemWatch(environment, node);
+    this.recorder = new HistoryRecorder(environment, node, problemWatch, history);
     this.admin =
-        new AdminPort(environment, node, problemWatch, done -> shard.execute(() -> drain(done)));
+        new AdminPort(
+            environment, node, problemWatch, history, done -> shard.execute(() -> drain(done)));
   }
 
   // ---------------------------------------------------------------------------------------------
@@ -97,6 +103,7 @@ public final class RunningNode {
       return;
     }
     life.enter(NodeState.JOINING);
+    recorder.start();
     node.membership().start(config.seeds());
     node.hints().targetAlive(node.hostId()); // gossip reports only the other nodes
     node.hints()
@@ -245,7 +252,7 @@ public final class RunningNode {
                   .toList()
                   .reversed()
                   .iterator(),
-              () -> node.engine().close(() -> node.audit().close(done)));
+              () -> node.engine().close(() -> recorder.stop(() -> node.audit().close(done))));
         });
   }
 
@@ -264,6 +271,11 @@ public final class RunningNode {
     @Override
     public void metadataLogRead() {
       join();
+    }
+
+    @Override
+    public void elected(PeerId leader, long term) {
+      recorder.elected(leader, term);
     }
 
     @Override

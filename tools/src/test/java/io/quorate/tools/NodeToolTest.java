@@ -245,9 +245,22 @@ class NodeToolTest {
     assertThat(files.get("schema.cql")).contains("CREATE TABLE shop.orders");
     assertThat(JsonValue.parse(files.get("nodes/" + ADDRESS + "_7000/raft.json")).text("role"))
         .isEqualTo("LEADER");
+    assertThat(files.get("events.json")).contains("table shop.orders is created");
+    assertThat(files.get("nodes/" + ADDRESS + "_7000/history-1d.json")).contains("read_p99_micros");
     Path existing = Files.writeString(directory.resolve("existing.zip"), "mine");
     assertThat(fails(1, "debug-zip " + existing)).contains("exists already");
     assertThat(existing).hasContent("mine");
+  }
+
+  @Test
+  void eventsAreShownAndFiltered() throws IOException {
+    assertThat(tool("events --kind schema shop.orders"))
+        .containsPattern("\\d +schema +table shop.orders is created\\n")
+        .doesNotContain("starts");
+    assertThat(json("events starts").at("result").elements().getFirst().text("kind"))
+        .isEqualTo("node");
+    assertThat(tool("events nothing")).isEqualTo("no events\n");
+    assertThat(fails(1, "events --kind nothing")).contains("'kind' must be node, election");
   }
 
   /** Returns the files that {@code debug-zip} collects, by name. */

@@ -29,7 +29,8 @@ public enum Verb {
   STATEMENTS(28),
   OFFER_FILES(32),
   READ_FILES(33),
-  RELEASE_FILES(34);
+  RELEASE_FILES(34),
+  ADMIN_QUESTION(40);
 
   private static final @Nullable Verb[] BY_CODE = new Verb[64];
 

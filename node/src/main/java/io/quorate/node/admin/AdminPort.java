@@ -4,6 +4,7 @@ import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Network;
 import io.quorate.environment.TlsMode;
+import io.quorate.node.history.History;
 import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.node.monitor.BackupTimes;
 import io.quorate.node.monitor.ProblemWatch;
@@ -27,6 +28,7 @@ public final class AdminPort {
       Environment environment,
       AdministeredNode node,
       ProblemWatch problems,
+      History history,
       Consumer<Runnable> drain) {
     this.environment = environment;
     AdminAccess access = new AdminAccess(node.authenticator(), node.audit());
@@ -37,13 +39,15 @@ public final class AdminPort {
     server.post(
         "/v1/drain", (request, reply) -> drain.accept(() -> reply.accept(AdminServer.Reply.EMPTY)));
     new OverviewApi(environment, node, problems).addTo(server);
-    new ClientsApi(environment, node).addTo(server);
+    ClusterRoutes cluster = new ClusterRoutes(environment, node, problems.thread(), server);
+    new HistoryApi(environment.clock(), node, history, problems.thread()).addTo(cluster);
+    new ClientsApi(environment, node).addTo(server, cluster);
     new ThreadsApi(environment, node).addTo(server);
     new SettingsApi(environment.clock(), node).addTo(server);
     new TablesApi(environment, node).addTo(server);
-    new PartitionsApi(node).addTo(server);
+    new PartitionsApi(node).addTo(cluster);
     new HistogramsApi(node).addTo(server);
-    new MaintenanceApi(environment, node).addTo(server);
+    new MaintenanceApi(environment, node).addTo(server, cluster);
     EncryptionApi.addTo(server, environment, node);
     new OwnershipApi(environment, node).addTo(server);
     new MetadataRingApi(node).addTo(server);

@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -111,6 +112,24 @@ final class AdminServer {
         throw new IllegalArgumentException("parameter '" + name + "' is missing");
       }
       return value;
+    }
+
+    String parameterOr(String name, String otherwise) {
+      return Objects.requireNonNullElse(parameter(name), otherwise);
+    }
+
+    /** Returns a parameter that is a number from 0, or refuses the request. */
+    long number(String name, long otherwise) {
+      String text = parameter(name);
+      if (text != null && !text.matches("[0-9]{1,18}")) {
+        throw new IllegalArgumentException("'" + name + "' must be a number");
+      }
+      return text == null ? otherwise : Long.parseLong(text);
+    }
+
+    /** Returns the parameter {@code count}, which limits the rows of an answer. */
+    int count(int otherwise) {
+      return Math.clamp(number("count", otherwise), 0, Integer.MAX_VALUE);
     }
 
     boolean isTrue(String name) {

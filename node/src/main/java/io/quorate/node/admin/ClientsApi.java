@@ -6,15 +6,19 @@ import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
 import io.quorate.node.api.NodeAnswers.ClientList;
 import io.quorate.node.clients.Clients;
+import io.quorate.node.clients.ConnectedClient;
 import io.quorate.node.monitor.AdministeredNode;
 import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
  * The CQL clients of this node, and the port that they connect to.
  *
  * <pre>
- *   GET  /v1/clients            the open connections, and whether the port is open
+ *   GET  /v1/clients?count=     the busiest open connections, and whether the port is open
+ *   GET  /v1/cluster/clients    the busiest connections of all nodes
  *   POST /v1/clients/refuse     closes the port and all connections, until the node restarts
  *   POST /v1/clients/accept     opens the port again
  * </pre>
@@ -28,8 +32,13 @@ final class ClientsApi {
     this.node = node;
   }
 
-  void addTo(AdminServer server) {
-    server.get("/v1/clients", this::list);
+  void addTo(AdminServer server, ClusterRoutes cluster) {
+    cluster.get(
+        "clients",
+        this::list,
+        ClientList.class,
+        (request, nodes) ->
+            new TopRows<>(request, nodes, ClientList::connections, ConnectedClient::requests));
     // The node starts and drains on the first shard too, so its state cannot change meanwhile.
     server.post("/v1/clients/refuse", (request, reply) -> firstShard.execute(() -> refuse(reply)));
     server.post(
@@ -62,6 +71,17 @@ final class ClientsApi {
 
   private void list(Request request, Consumer<Reply> reply) {
     Clients clients = node.clients();
-    clients.describe(open -> reply.accept(Reply.json(new ClientList(clients.isListening(), open))));
+    int count = request.count(Integer.MAX_VALUE);
+    clients.describe(open ->
+        reply.accept(Reply.json(new ClientList(clients.isListening(), busiest(open, count)))));
+  }
+
+  private static List<ConnectedClient> busiest(List<ConnectedClient> all, int count) {
+    return all.size() <= count
+        ? all
+        : all.stream()
+            .sorted(Comparator.comparingLong(ConnectedClient::requests).reversed())
+            .limit(count)
+            .toList();
   }
 }

@@ -34,6 +34,7 @@ import java.util.function.Supplier;
  *
  * <pre>
  *   GET  /v1/tasks  /v1/tasks/&lt;id&gt;  /v1/compactionstats  /v1/compactionhistory
+ *   GET  /v1/cluster/compactionhistory
  *   POST /v1/tasks/cancel?id=
  *   POST /v1/compact  /v1/cleanup  /v1/scrub  /v1/verify  /v1/upgradesstables
  *        ?keyspace=&amp;table=&amp;wait=   with wait=false answers at once with the IDs of the tasks
@@ -49,12 +50,18 @@ final class MaintenanceApi {
     this.node = node;
   }
 
-  void addTo(AdminServer server) {
+  void addTo(AdminServer server, ClusterRoutes cluster) {
     server.get("/v1/tasks", AdminServer.json(request -> tasks()));
     server.get("/v1/tasks/*", AdminServer.json(request -> describe(task(request))));
     server.post("/v1/tasks/cancel", AdminServer.json(this::cancel));
     server.get("/v1/compactionstats", AdminServer.json(request -> stats()));
-    server.get("/v1/compactionhistory", AdminServer.json(request -> history()));
+    cluster.get(
+        "compactionhistory",
+        AdminServer.json(this::history),
+        EndedCompaction[].class,
+        (request, nodes) ->
+            new TopRows<EndedCompaction[], EndedCompaction>(
+                request, nodes, List::of, EndedCompaction::endedMillis));
 
     server.post(
         "/v1/compact",
@@ -133,8 +140,9 @@ final class MaintenanceApi {
         tasks().stream().filter(task -> !task.isOver()).toList());
   }
 
-  private List<EndedCompaction> history() {
+  private List<EndedCompaction> history(Request request) {
     return maintenance().history().entries().stream()
+        .limit(request.count(Integer.MAX_VALUE))
         .map(entry ->
             new EndedCompaction(
                 node.tableName(entry.tableId()),

@@ -21,7 +21,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The partitions that get most of the requests to this node, and the largest ones.
@@ -30,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  *   GET  /v1/toppartitions?keyspace=&amp;table=&amp;count=
  *   GET  /v1/largest?keyspace=&amp;table=&amp;count=
  * </pre>
+ *
+ * <p>Both routes also exist below {@code /v1/cluster}.
  */
 final class PartitionsApi {
   private static final int USUAL_COUNT = 10;
@@ -43,13 +44,27 @@ final class PartitionsApi {
     this.node = node;
   }
 
-  void addTo(AdminServer server) {
-    server.get("/v1/toppartitions", this::partitions);
-    server.get("/v1/largest", AdminServer.json(this::largest));
+  void addTo(ClusterRoutes cluster) {
+    cluster.get(
+        "toppartitions",
+        this::partitions,
+        TopPartitions.class,
+        (request, nodes) ->
+            new TopRows<>(
+                request,
+                nodes,
+                TopPartitions::partitions,
+                each -> each.shareOfReads() + each.shareOfWrites()));
+    cluster.get(
+        "largest",
+        AdminServer.json(this::largest),
+        Largest[].class,
+        (request, nodes) ->
+            new TopRows<Largest[], Largest>(request, nodes, List::of, Largest::bytes));
   }
 
   private List<Largest> largest(Request request) {
-    int count = count(request.parameter("count"));
+    int count = request.count(USUAL_COUNT);
     List<Largest> answer = new ArrayList<>();
     for (TableMetadata table : TablesApi.wanted(node.metadata(), request)) {
       for (Outlier each : Outlier.top(node.engine().status().outliers(table.id()), count)) {
@@ -74,7 +89,7 @@ final class PartitionsApi {
         TablesApi.wanted(metadata, request).stream()
             .map(TableMetadata::id)
             .collect(Collectors.toSet());
-    int count = count(request.parameter("count"));
+    int count = request.count(USUAL_COUNT);
     node.engine()
         .status()
         .usedPartitions(used -> {
@@ -90,16 +105,6 @@ final class PartitionsApi {
                   .toList();
           reply.accept(Reply.json(new TopPartitions(used.reads(), used.writes(), top)));
         });
-  }
-
-  private static int count(@Nullable String text) {
-    if (text == null) {
-      return USUAL_COUNT;
-    }
-    if (!text.matches("[0-9]{1,6}")) {
-      throw new IllegalArgumentException("'count' must be a number of partitions");
-    }
-    return Integer.parseInt(text);
   }
 
   private static TopPartition describe(

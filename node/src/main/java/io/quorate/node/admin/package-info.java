@@ -10,6 +10,8 @@
  *       requests.
  *   <li>{@code AdminServer}: HTTP, and the table of routes. {@code CrossSiteGuard} refuses requests
  *       of web pages. {@code AdminAccess} checks logins and permissions.
+ *   <li>{@code ClusterRoutes}: sends a request to all nodes, and combines their answers. {@code
+ *       TopRows} does this for lists.
  * </ul>
  *
  * <p>Requests:
@@ -18,6 +20,7 @@
  *   <li>{@code StatusApi}: health, metrics, the state of the node and of its cluster.
  *   <li>{@code OverviewApi}: the metrics and statements of all nodes, and the console for browsers
  *       ({@code ConsolePage}).
+ *   <li>{@code HistoryApi}: the metrics and the events of the past.
  *   <li>{@code ClientsApi}: the connections of CQL clients, and their port.
  *   <li>{@code ThreadsApi}: shards, background threads and the work that waits for them.
  *   <li>{@code SettingsApi}: the settings that can change at run time.

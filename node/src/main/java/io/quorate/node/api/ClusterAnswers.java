@@ -110,4 +110,18 @@ public interface ClusterAnswers {
 
   /** {@code /v1/epoch}. */
   record Epochs(long epoch, long ownershipEpoch, boolean ownershipIsChanging) {}
+
+  /**
+   * The answer of a route below {@code /v1/cluster}.
+   *
+   * @param nodes the number of nodes that the request is for
+   * @param answered the number of nodes whose answers are in the result
+   * @param missing some of the other nodes
+   */
+  record Combined(int nodes, int answered, List<MissingNode> missing, Object result) {}
+
+  record MissingNode(Endpoint node, String why) {}
+
+  /** A row in the answer of a node, such as one of its clients. */
+  record OnNode(Endpoint node, @Json.Inline Record row) {}
 }

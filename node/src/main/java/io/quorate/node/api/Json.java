@@ -155,7 +155,7 @@ public final class Json {
         case Integer _ when raw == int.class || raw == Integer.class -> parsed;
         case Integer _, Long _ when raw == long.class || raw == Long.class ->
             ((Number) parsed).longValue();
-        case Number number when raw == double.class -> number.doubleValue();
+        case Number number when raw == double.class || raw == Double.class -> number.doubleValue();
         case String _ when raw == String.class -> parsed;
         case String text when raw == UUID.class -> UUID.fromString(text);
         case String text when raw == Endpoint.class -> Endpoint.parse(text, 0);

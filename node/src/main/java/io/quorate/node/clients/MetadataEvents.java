@@ -29,10 +29,17 @@ public final class MetadataEvents {
     if (!now.hasSameNodes(old)) {
       nodes(old, now, events);
     }
-    if (!old.schemaVersion().equals(now.schemaVersion())) {
-      schema(old, now, events);
-    }
+    schemaChanges(old, now).forEach(change -> events.add(new Response.SchemaEvent(change)));
     return events;
+  }
+
+  /** Returns the differences between two schemas. */
+  public static List<SchemaChange> schemaChanges(ClusterMetadata old, ClusterMetadata now) {
+    List<SchemaChange> changes = new ArrayList<>();
+    if (!old.schemaVersion().equals(now.schemaVersion())) {
+      schema(old, now, changes);
+    }
+    return changes;
   }
 
   private static void nodes(ClusterMetadata old, ClusterMetadata now, List<Response.Event> events) {
@@ -69,34 +76,32 @@ public final class MetadataEvents {
     return known != null && known.nativeTransport().equals(node.nativeTransport());
   }
 
-  private static void schema(
-      ClusterMetadata old, ClusterMetadata now, List<Response.Event> events) {
+  private static void schema(ClusterMetadata old, ClusterMetadata now, List<SchemaChange> changes) {
     for (KeyspaceMetadata keyspace : now.keyspaces()) {
       KeyspaceMetadata before = old.keyspace(keyspace.name());
       if (before == null) {
-        add(events, new SchemaChange(Change.CREATED, Target.KEYSPACE, keyspace.name(), ""));
+        changes.add(new SchemaChange(Change.CREATED, Target.KEYSPACE, keyspace.name(), ""));
         before = new KeyspaceMetadata(keyspace.name(), keyspace.replication(), true);
       } else if (!before.replication().equals(keyspace.replication())
           || before.durableWrites() != keyspace.durableWrites()
           || before.commitLogSync() != keyspace.commitLogSync()) {
-        add(events, new SchemaChange(Change.UPDATED, Target.KEYSPACE, keyspace.name(), ""));
+        changes.add(new SchemaChange(Change.UPDATED, Target.KEYSPACE, keyspace.name(), ""));
       }
-      contents(before, keyspace, events);
+      contents(before, keyspace, changes);
     }
     for (KeyspaceMetadata keyspace : old.keyspaces()) {
       if (now.keyspace(keyspace.name()) == null) {
-        add(events, new SchemaChange(Change.DROPPED, Target.KEYSPACE, keyspace.name(), ""));
+        changes.add(new SchemaChange(Change.DROPPED, Target.KEYSPACE, keyspace.name(), ""));
       }
     }
   }
 
   private static void contents(
-      KeyspaceMetadata before, KeyspaceMetadata now, List<Response.Event> events) {
+      KeyspaceMetadata before, KeyspaceMetadata now, List<SchemaChange> changes) {
     for (UserType type : now.types().values()) {
       UserType known = before.type(type.name());
       if (!type.equals(known)) {
-        add(
-            events,
+        changes.add(
             new SchemaChange(
                 known == null ? Change.CREATED : Change.UPDATED,
                 Target.TYPE,
@@ -107,8 +112,7 @@ public final class MetadataEvents {
     for (TableMetadata table : now.tables().values()) {
       TableMetadata known = before.table(table.name());
       if (!table.equals(known)) {
-        add(
-            events,
+        changes.add(
             new SchemaChange(
                 known == null ? Change.CREATED : Change.UPDATED,
                 Target.TABLE,
@@ -118,18 +122,14 @@ public final class MetadataEvents {
     }
     for (String name : before.tables().keySet()) {
       if (now.table(name) == null) {
-        add(events, new SchemaChange(Change.DROPPED, Target.TABLE, now.name(), name));
+        changes.add(new SchemaChange(Change.DROPPED, Target.TABLE, now.name(), name));
       }
     }
     for (String name : before.types().keySet()) {
       if (now.type(name) == null) {
-        add(events, new SchemaChange(Change.DROPPED, Target.TYPE, now.name(), name));
+        changes.add(new SchemaChange(Change.DROPPED, Target.TYPE, now.name(), name));
       }
     }
-  }
-
-  private static void add(List<Response.Event> events, SchemaChange change) {
-    events.add(new Response.SchemaEvent(change));
   }
 
   private static void add(List<Response.Event> events, Membership change, NodeInfo node) {

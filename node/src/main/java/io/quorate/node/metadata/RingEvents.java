@@ -3,6 +3,7 @@ package io.quorate.node.metadata;
 import io.quorate.raft.PeerId;
 import io.quorate.raft.RaftListener;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,14 +17,18 @@ public final class RingEvents implements RaftListener {
 
   private final Runnable whenStarted;
   private final Consumer<Throwable> whenFailed;
+  private final ObjLongConsumer<PeerId> whenElected;
 
   /**
    * @param whenStarted called once, when the metadata log has been read
    * @param whenFailed called when the member has stopped until the next start of the node
+   * @param whenElected gets each new leader and its term
    */
-  public RingEvents(Runnable whenStarted, Consumer<Throwable> whenFailed) {
+  public RingEvents(
+      Runnable whenStarted, Consumer<Throwable> whenFailed, ObjLongConsumer<PeerId> whenElected) {
     this.whenStarted = whenStarted;
     this.whenFailed = whenFailed;
+    this.whenElected = whenElected;
   }
 
   @Override
@@ -42,6 +47,7 @@ public final class RingEvents implements RaftListener {
       log.info("the metadata ring has no leader in term {}", term);
     } else {
       log.info("{} leads the metadata ring in term {}", leader, term);
+      whenElected.accept(leader, term);
     }
   }
 

@@ -322,7 +322,7 @@ public final class Metrics {
     return node.engine().maintenance().stats();
   }
 
-  private static long usedHeap() {
+  static long usedHeap() {
     Runtime runtime = Runtime.getRuntime();
     return runtime.totalMemory() - runtime.freeMemory();
   }

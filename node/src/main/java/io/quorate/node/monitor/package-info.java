@@ -17,6 +17,7 @@
  *       Availability} computes the share of the rows that each consistency level reaches.
  *   <li>{@link io.quorate.node.monitor.ClusterStatements}: the statements of all nodes, with
  *       advice.
+ *   <li>{@link io.quorate.node.monitor.HistoryRecorder}: adds samples and events to the history.
  *   <li>{@code RepairStatus}: the state of the repair rounds.
  *   <li>{@code KeyText}: shows a partition key.
  * </ul>

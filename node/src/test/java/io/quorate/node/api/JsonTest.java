@@ -87,6 +87,7 @@ class JsonTest {
             NodeAnswers.class,
             ClusterAnswers.class,
             OverviewAnswers.class,
+            HistoryAnswers.class,
             TableAnswers.class,
             TaskAnswers.class,
             OwnershipAnswers.class,

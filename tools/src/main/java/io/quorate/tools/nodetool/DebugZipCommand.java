@@ -65,6 +65,9 @@ final class DebugZipCommand implements Callable<Integer> {
           "compactionhistory",
           "proxyhistograms");
 
+  private static final List<String> PERIODS = List.of("10m", "1h", "1d");
+  private static final Map<String, String> ALL_EVENTS = Map.of("count", "1000");
+
   /** The texts of problems and the results of tasks. The metrics have the names of the problems. */
   private static final Set<String> FIELDS_WITH_KEYS = Set.of("problems", "outcome", "result");
 
@@ -93,6 +96,7 @@ final class DebugZipCommand implements Callable<Integer> {
       for (String name : OF_CLUSTER) {
         add(zip, name + ".json", () -> withoutKeys(contacted, name));
       }
+      add(zip, "events.json", () -> contacted.get("/v1/cluster/events", ALL_EVENTS));
       for (NodeStatus node : status.nodes()) {
         boolean isContacted = node.hostId().equals(status.hostId());
         AdminClient client =
@@ -130,6 +134,13 @@ final class DebugZipCommand implements Callable<Integer> {
     for (String name : OF_EACH_NODE) {
       add(zip, directory + name + ".json", () -> withoutKeys(client, name));
     }
+    for (String period : PERIODS) {
+      add(
+          zip,
+          directory + "history-" + period + ".json",
+          () -> client.get("/v1/history", Map.of("period", period)));
+    }
+    add(zip, directory + "events.json", () -> client.get("/v1/events", ALL_EVENTS));
     add(zip, directory + "metrics.txt", () -> client.get("/metrics", Map.of()));
     return true;
   }

@@ -79,6 +79,7 @@ import picocli.CommandLine.Spec;
       EncryptionCommands.class,
       TopCommand.class,
       StatementsCommand.class,
+      EventsCommand.class,
       DebugZipCommand.class,
       DumpCommand.class
     })

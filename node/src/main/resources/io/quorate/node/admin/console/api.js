@@ -16,6 +16,11 @@ export async function ask(path, parameters = {}) {
   }
 }
 
+/** Like ask, for a path below /v1/cluster: asks the node with an address, or else all nodes. */
+export function askNodes(path, address, parameters) {
+  return ask('cluster/' + path, {...parameters, ...address && {node: address}});
+}
+
 /**
  * Returns a function like ask, for an answer that is expensive for the node. It asks again only
  * with other parameters or another version, or after a failure.

@@ -42,7 +42,8 @@ export function update(parent, content) {
       if (shown.data !== node.data) shown.data = node.data;
     } else {
       updateAttributes(shown, node);
-      update(shown, [...node.childNodes]);
+      // A custom element creates its children itself.
+      if (!customElements.get(shown.localName)) update(shown, [...node.childNodes]);
     }
   });
   while (parent.childNodes.length > wanted.length) parent.lastChild.remove();

@@ -14,8 +14,8 @@ export function plural(number, one, many = one + 's') {
 }
 
 /** Returns a list such as "a, b and 3 more". */
-export function some(names, limit = 5) {
-  const more = names.length - limit;
+export function some(names, limit = 5, total = names.length) {
+  const more = total - limit;
   return names.slice(0, limit).join(', ') + (more > 0 ? ` and ${more} more` : '');
 }
 

@@ -1,45 +1,45 @@
-// The load of the cluster, with its history since the page was opened.
+// The present load of the cluster, and the load of the last ten minutes.
 
-import {h, svg} from './dom.js';
+import {h} from './dom.js';
 import {latency, rate} from './format.js';
-import {hasMetrics, missingNodesNote, section} from './parts.js';
-
-const KEPT_POINTS = 150;
-
-/** A chart fills its width after this number of points, and then becomes denser. */
-const FIRST_POINTS = 10;
+import {PERIODS, askHistory, historyChart} from './history.js';
+import {hasMetrics, missingNodesNote, note, section} from './parts.js';
 
 const sum = valueOf => nodes => nodes.reduce((total, node) => total + valueOf(node), 0);
 const worst = valueOf => nodes => Math.max(0, ...nodes.map(valueOf));
 
-const CHARTS = [
-  {title: 'Requests/s', format: rate, isSum: true, of: sum(node => node.requests_per_second)},
-  {title: 'Errors/s', format: rate, isSum: true, of: sum(node => node.errors_per_second)},
-  {title: 'Reads p99, worst node', format: latency, of: worst(node => node.reads.p99_micros)},
-  {title: 'Writes p99, worst node', format: latency, of: worst(node => node.writes.p99_micros)},
-].map(chart => ({...chart, points: []}));
+const FIGURES = [
+  {title: 'Requests/s', metric: 'requests_per_second', of: sum(node => node.requests_per_second)},
+  {title: 'Errors/s', metric: 'errors_per_second', of: sum(node => node.errors_per_second)},
+  {title: 'Reads p99, worst node', metric: 'read_p99_micros', of: worst(node => node.reads.p99_micros)},
+  {title: 'Writes p99, worst node', metric: 'write_p99_micros', of: worst(node => node.writes.p99_micros)},
+];
 
-export function recordLoad(nodes) {
-  for (const chart of CHARTS) {
-    chart.points = [...chart.points, chart.of(nodes.filter(hasMetrics))].slice(-KEPT_POINTS);
-  }
+/** The last answer. The first page does not wait for a new one, which a dead node would delay. */
+let history = {};
+let isAsking = false;
+
+async function refreshHistory() {
+  if (isAsking) return;
+  isAsking = true;
+  history = await askHistory(PERIODS[0]);
+  isAsking = false;
 }
 
 export function load(nodes) {
+  refreshHistory();
   const atLeast = nodes.every(hasMetrics) ? '' : '≥ ';
   return section('Load',
-    h('dl', {id: 'load'}, CHARTS.map(chart => h('div', {},
-      h('dt', {}, chart.title),
-      h('dd', {class: 'value'}, chart.isSum && atLeast, chart.format(chart.points.at(-1))),
-      h('dd', {}, sparkline(chart.points))))),
-    missingNodesNote(nodes));
-}
-
-function sparkline(points) {
-  const highest = Math.max(...points, 1e-9);
-  const corners =
-    points.map((point, index) => `${index},${(29 - 27 * point / highest).toFixed(1)}`);
-  const viewBox = `0 0 ${Math.max(FIRST_POINTS, points.length) - 1} 30`;
-  return svg('svg', {class: 'spark', viewBox, preserveAspectRatio: 'none', 'aria-hidden': 'true'},
-    svg('polyline', {points: corners.join(' ')}));
+    h('dl', {id: 'load'}, FIGURES.map(({title, metric, of}) => {
+      const now = of(nodes.filter(hasMetrics));
+      const unit = metric.endsWith('micros') ? 'micros' : 'rate';
+      return h('div', {},
+        h('dt', {}, title),
+        h('dd', {class: 'value'}, unit === 'rate' ? atLeast + rate(now) : latency(now)),
+        h('dd', {class: 'past'}, history.value
+          && historyChart(history.value, {title, unit, lines: {'': metric}, isSmall: true})));
+    })),
+    missingNodesNote(nodes),
+    note(history.failure ? `No charts: ${history.failure}. ` : 'The charts show ten minutes. ',
+      h('a', {href: '#history'}, 'History'), ' has more metrics, for up to a day.'));
 }

@@ -5,6 +5,7 @@
 //   works.js      "What works now"         problems.js   the problems, causes first
 //   ring.js       the data ring            voters.js     the Raft logs of the voters
 //   load.js       requests and latencies   parts.js      sections, tables and other shared parts
+//   history.js    the metrics of the past  chart.js      a chart, drawn by uPlot
 //   dom.js        creates elements, and updates the page in place
 //   api.js        requests to the node     format.js     amounts and names as text
 //
@@ -14,8 +15,9 @@
 import {ask} from './api.js';
 import {h, update} from './dom.js';
 import {host, plural} from './format.js';
-import {recordLoad} from './load.js';
 import {clientsPage} from './page-clients.js';
+import {eventsPage} from './page-events.js';
+import {historyPage} from './page-history.js';
 import {nodesPage} from './page-nodes.js';
 import {overviewPage} from './page-overview.js';
 import {repairPage} from './page-repair.js';
@@ -27,6 +29,8 @@ const PAUSE_MILLIS = 2000;
 
 const PAGES = [
   {name: 'overview', title: 'Overview', render: overviewPage},
+  {name: 'history', title: 'History', render: historyPage},
+  {name: 'events', title: 'Events', render: eventsPage},
   {name: 'nodes', title: 'Nodes', render: nodesPage},
   {name: 'tables', title: 'Tables', render: tablesPage},
   {name: 'statements', title: 'Statements', render: statementsPage},
@@ -90,7 +94,6 @@ async function poll() {
     if (answer.value) {
       overview = answer.value;
       answeredAt = new Date();
-      recordLoad(overview.nodes);
       await show();
     }
   } finally {

@@ -1,18 +1,26 @@
-// The CQL connections to the node that serves the console.
+// The busiest CQL connections of the cluster, or of one node.
 
-import {ask} from './api.js';
-import {h} from './dom.js';
-import {NONE, count, host} from './format.js';
-import {answered, bad, note, numberColumn, section, table, textColumn} from './parts.js';
+import {askNodes} from './api.js';
+import {NONE, count, host, plural} from './format.js';
+import {
+  answered, nodeChoice, nodeColumn, note, numberColumn, pageHead, section, table, textColumn,
+  unansweredNote,
+} from './parts.js';
 
-export async function clientsPage(overview) {
-  const clients = await ask('clients');
+const SHOWN_CLIENTS = 200;
+
+export async function clientsPage(overview, parameters) {
+  const address = parameters.get('node');
+  const clients = await askNodes('clients', address, {count: SHOWN_CLIENTS});
+  const total = overview.nodes.filter(node => !address || node.address === address)
+    .reduce((sum, node) => sum + (node.connections ?? 0), 0);
+  const name = each => each.node + each.address;
   return [
-    h('h1', {}, 'Clients'),
-    section(`Connections to ${host(overview.answered_by)}`, answered(clients, list => [
-      !list.accepts_clients && h('p', {}, bad('The port for clients is closed.')),
-      table([...list.connections].sort((a, b) => a.address.localeCompare(b.address)), [
+    pageHead('Clients', nodeChoice(overview, parameters)),
+    section(`Connections to ${address ? host(address) : 'all nodes'}`, answered(clients, list => [
+      table([...list.result].sort((a, b) => name(a).localeCompare(name(b))), [
         textColumn('Address', each => each.address),
+        nodeColumn,
         textColumn('Role', each => each.role || NONE),
         textColumn('Driver', each => [each.driver_name, each.driver_version].join(' ').trim() || NONE),
         numberColumn('Protocol', each => 'v' + each.protocol_version),
@@ -20,8 +28,10 @@ export async function clientsPage(overview) {
         numberColumn('Requests', each => count(each.requests)),
         numberColumn('Running', each => count(each.running_requests)),
         numberColumn('Waiting', each => count(each.waiting_requests)),
-      ], 'No client is connected.'),
-    ]), note('Each node lists its own connections. ', h('a', {href: '#nodes'}, 'Nodes'),
-      ' has the number for each node.')),
+      ], list.answered > 0 ? 'No client is connected.' : 'Unknown.'),
+      total > SHOWN_CLIENTS
+        && note(`These are the busiest ${list.result.length} of ${plural(total, 'connection')}.`),
+      unansweredNote(list),
+    ])),
   ];
 }

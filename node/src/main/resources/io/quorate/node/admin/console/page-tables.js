@@ -1,24 +1,32 @@
 // The busiest tables, or one table with its schema and its notable partitions.
 
-import {ask, tableParameters} from './api.js';
+import {ask, askNodes, tableParameters} from './api.js';
 import {h} from './dom.js';
-import {bytes, count, host, percent, plural, rate, tableName} from './format.js';
+import {bytes, count, host, percent, plural, rate, some, tableName} from './format.js';
 import {
-  answered, bad, facts, link, note, numberColumn, section, table, textColumn,
+  answered, bad, facts, link, nodeChoice, nodeColumn, note, numberColumn, pageHead, section, table,
+  textColumn, unansweredNote,
 } from './parts.js';
+
+const SHOWN_PARTITIONS = 10;
 
 const tableColumn =
   textColumn('Table', each => link('tables', {table: tableName(each)}, tableName(each)));
 
 export function tablesPage(overview, parameters) {
   const name = parameters.get('table');
-  return name ? oneTable(overview, name) : allTables(overview);
+  return name ? oneTable(overview, parameters, name) : allTables(overview, parameters);
 }
 
-async function allTables(overview) {
-  const hottest = await ask('toppartitions');
+/** Each replica of a hot partition reports it, so more rows are needed than are shown. */
+function askHottest(parameters, ofTable) {
+  return askNodes('toppartitions', parameters.get('node'), {...ofTable, count: 5 * SHOWN_PARTITIONS});
+}
+
+async function allTables(overview, parameters) {
+  const hottest = await askHottest(parameters);
   return [
-    h('h1', {}, 'Tables'),
+    pageHead('Tables', nodeChoice(overview, parameters, 'Partitions of')),
     section('On all nodes', loadTable(byLoad(overview.tables)),
       overview.more_tables > 0 && [
         note(`Not shown: ${plural(overview.more_tables, 'table')} with less load.`),
@@ -26,25 +34,29 @@ async function allTables(overview) {
           h('label', {}, 'Table', h('input', {name: 'table', placeholder: 'keyspace.table'})),
           h('button', {}, 'Show')),
       ]),
-    hottestPartitions(overview, hottest, [tableColumn]),
+    hottestPartitions(hottest, [tableColumn]),
   ];
 }
 
-async function oneTable(overview, name) {
-  const [schema, sizes, hottest, largest] = await Promise.all(
-    ['schema', 'tables', 'toppartitions', 'largest'].map(path => ask(path, tableParameters(name))));
+async function oneTable(overview, parameters, name) {
+  const ofTable = tableParameters(name);
+  const [schema, sizes, hottest, largest] = await Promise.all([
+    ask('schema', ofTable), ask('tables', ofTable), askHottest(parameters, ofTable),
+    askNodes('largest', parameters.get('node'), ofTable),
+  ]);
   const here = host(overview.answered_by);
   const loads = overview.tables.filter(each => tableName(each) === name);
   return [
-    h('h1', {}, h('a', {href: '#tables'}, 'Tables'), ' / ', name),
+    pageHead([h('a', {href: '#tables'}, 'Tables'), ' / ', name],
+      h('input', {type: 'hidden', name: 'table', value: name}),
+      nodeChoice(overview, parameters, 'Partitions of')),
     answered(schema, ({cql}) => [
       h('div', {}, loads.length > 0 && section('On all nodes', loadTable(loads))),
       h('div', {class: 'pair halves'},
         section('Schema', h('pre', {tabindex: 0}, cql)),
-        h('div', {},
-          section(`Storage on ${here}`, answered(sizes, ([size]) => storage(size))),
-          hottestPartitions(overview, hottest, []),
-          section(`Largest data on ${here}`, answered(largest, largestTable)))),
+        section(`Storage on ${here}`, answered(sizes, ([size]) => storage(size)))),
+      hottestPartitions(hottest, []),
+      section('Largest data', answered(largest, largestTable)),
     ]),
   ];
 }
@@ -81,21 +93,34 @@ function storage(size) {
 }
 
 function largestTable(largest) {
-  return table(largest, [
-    textColumn('Key', each => each.key),
-    textColumn('Kind', each => each.column ? `${each.kind} ${each.column}` : each.kind),
-    numberColumn('Size', each => bytes(each.bytes)),
-    numberColumn('Items', each => count(each.items)),
-    numberColumn('Tombstones', each => count(each.tombstones)),
-  ], 'The SSTables have no large partition, row or collection.');
+  return [
+    table(largest.result, [
+      textColumn('Key', each => each.key),
+      textColumn('Kind', each => each.column ? `${each.kind} ${each.column}` : each.kind),
+      nodeColumn,
+      numberColumn('Size', each => bytes(each.bytes)),
+      numberColumn('Items', each => count(each.items)),
+      numberColumn('Tombstones', each => count(each.tombstones)),
+    ], largest.answered > 0 ? 'The SSTables have no large partition, row or collection.' : 'Unknown.'),
+    unansweredNote(largest),
+  ];
 }
 
-function hottestPartitions(overview, answer, firstColumns) {
-  return section(`Hottest partitions on ${host(overview.answered_by)}`, answered(answer, top =>
-    table(top.partitions, [
-      ...firstColumns,
-      textColumn('Key', each => each.key),
-      numberColumn('Share of reads', each => percent(each.share_of_reads)),
-      numberColumn('Share of writes', each => percent(each.share_of_writes)),
-    ], 'No partition has got many requests in the last seconds.')));
+function hottestPartitions(answer, firstColumns) {
+  const highest = share => rows => percent(Math.max(...rows.map(row => row[share])));
+  return section('Hottest partitions', answered(answer, top => {
+    const byPartition = Map.groupBy(top.result, row => `${tableName(row)} ${row.key}`);
+    return [
+      table([...byPartition.values()].slice(0, SHOWN_PARTITIONS), [
+        ...firstColumns.map(column => ({...column, cell: ([row]) => column.cell(row)})),
+        textColumn('Key', ([row]) => row.key),
+        textColumn('Nodes', rows => some(rows.map(row => host(row.node)).sort(), 3)),
+        numberColumn('Share of reads', highest('share_of_reads')),
+        numberColumn('Share of writes', highest('share_of_writes')),
+      ], top.answered > 0 ? 'No partition has got many requests in the last seconds.' : 'Unknown.'),
+      top.result.length > 0 && top.nodes > 1
+        && note('A share is that of the requests to one node, on the node where it is highest.'),
+      unansweredNote(top),
+    ];
+  }));
 }

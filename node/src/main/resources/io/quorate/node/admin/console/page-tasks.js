@@ -1,31 +1,39 @@
-// The long-running tasks of all nodes, and the compactions that have ended on this one.
+// The long-running tasks of all nodes, and the compactions that have ended.
 
-import {ask} from './api.js';
+import {askNodes} from './api.js';
 import {h} from './dom.js';
 import {bytes, count, host, latency, percent, time, words} from './format.js';
-import {answered, hasMetrics, numberColumn, section, table, textColumn} from './parts.js';
+import {
+  answered, hasMetrics, nodeChoice, nodeColumn, numberColumn, pageHead, section, table, textColumn,
+  unansweredNote,
+} from './parts.js';
 
 const SHOWN_COMPACTIONS = 20;
 
-export async function tasksPage(overview) {
-  const history = await ask('compactionhistory');
+export async function tasksPage(overview, parameters) {
+  const address = parameters.get('node');
+  const history = await askNodes('compactionhistory', address, {count: SHOWN_COMPACTIONS});
+  const tasks = overview.tasks.filter(task => !address || task.address === address);
   return [
-    h('h1', {}, 'Tasks'),
-    section('Running and waiting', table(overview.tasks, [
+    pageHead('Tasks', nodeChoice(overview, parameters)),
+    section('Running and waiting', table(tasks, [
       textColumn('Task', task => `${words(task.kind)} of ${task.what}`),
       textColumn('Node', task => host(task.address)),
       numberColumn('Done', progress),
     ], overview.nodes.every(hasMetrics) ? 'No task is running.' : 'The nodes that answer run no task.')),
-    section(`Last compactions on ${host(overview.answered_by)}`, answered(history, ended =>
-      table([...ended].sort((a, b) => b.ended_millis - a.ended_millis).slice(0, SHOWN_COMPACTIONS), [
+    section('Last compactions', answered(history, ended => [
+      table(ended.result, [
         textColumn('Table', each => each.table),
+        nodeColumn,
         textColumn('Kind', each => words(each.kind)),
         textColumn('Ended', each => time(each.ended_millis)),
         numberColumn('Took', each => latency(1000 * each.took_millis)),
         numberColumn('SSTables', each => count(each.input_sstables)),
         numberColumn('Read', each => bytes(each.input_bytes)),
         numberColumn('Written', each => bytes(each.written_bytes)),
-      ], 'None since the start of the node.'))),
+      ], ended.answered > 0 ? 'None since the last start.' : 'Unknown.'),
+      unansweredNote(ended),
+    ])),
   ];
 }
 

@@ -1,7 +1,7 @@
 // The parts that several pages use.
 
 import {h} from './dom.js';
-import {plural, sentence, words} from './format.js';
+import {host, plural, sentence, some, words} from './format.js';
 
 const MAX_ROWS = 1000;
 const addressOrder = new Intl.Collator('en', {numeric: true});
@@ -67,4 +67,31 @@ export function nodeState(node) {
 export function missingNodesNote(nodes) {
   const missing = nodes.filter(node => !hasMetrics(node)).length;
   return missing > 0 && note(`≥ means at least: ${missing} of ${nodes.length} nodes sent no metrics.`);
+}
+
+/** Says which nodes the answer of a path below /v1/cluster lacks. */
+export function unansweredNote({nodes, answered, missing}) {
+  const reasons = missing.map(({node, why}) => `${host(node)} (${why})`);
+  return answered < nodes && h('p', {class: 'note bad'},
+    nodes > 1 ? `${nodes - answered} of ${nodes} nodes sent nothing: ` : 'Nothing from ',
+    some(reasons, 3, nodes - answered), '.');
+}
+
+export const nodeColumn = textColumn('Node', row => host(row.node));
+
+/** Returns the title of a page, and a form with the fields that choose its content. */
+export function pageHead(title, ...fields) {
+  return h('div', {class: 'page-head'}, h('h1', {}, title), h('form', {}, fields));
+}
+
+/** Returns a field that chooses one of some [value, text]. */
+export function choice(label, name, options, chosen) {
+  return h('label', {}, label, h('select', {name}, options.map(([value, text]) =>
+    h('option', {value, selected: value === chosen && ''}, text))));
+}
+
+/** Returns a field that chooses all nodes or one node. */
+export function nodeChoice(overview, parameters, label = 'Node') {
+  const nodes = sortedNodes(overview.nodes).map(node => [node.address, host(node.address)]);
+  return choice(label, 'node', [['', 'All nodes'], ...nodes], parameters.get('node') ?? '');
 }

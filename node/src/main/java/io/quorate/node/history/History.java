@@ -1,0 +1,206 @@
+package io.quorate.node.history;
+
+import io.quorate.environment.CheckedFile;
+import io.quorate.environment.CorruptFileException;
+import io.quorate.environment.Endpoint;
+import io.quorate.environment.Environment;
+import io.quorate.environment.FileFailure;
+import io.quorate.environment.FileSystem;
+import io.quorate.node.api.HistoryAnswers.Event;
+import io.quorate.node.api.HistoryAnswers.MetricSeries;
+import io.quorate.node.api.HistoryAnswers.Span;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The metrics and the events of this node. Each of the two has a {@link CheckedFile} in the
+ * directory {@code history}.
+ *
+ * <p>The node does not depend on these files. It ignores and later replaces one that it cannot
+ * read. While it cannot write them, the history is in memory only.
+ *
+ * <p>Safe for concurrent use.
+ */
+public final class History {
+  private static final Logger log = LoggerFactory.getLogger(History.class);
+
+  private static final CheckedFile METRICS =
+      new CheckedFile("the history of metrics", 0x5148_4953, 1); // "QHIS"
+  private static final CheckedFile EVENTS =
+      new CheckedFile("the history of events", 0x5145_5654, 1); // "QEVT"
+
+  private static final int MAX_FILE_BYTES = 2 << 20;
+
+  /** The last free space of a disk is for rows, and for the next start. */
+  private static final long LEAST_FREE_BYTES = 64L << 20;
+
+  /** A crash loses at most this number of samples. */
+  private static final int SAMPLES_BETWEEN_SAVES = 3;
+
+  /** Nodes notice within this time that another node is down, or that the cluster has a problem. */
+  private static final long NOTICE_MILLIS = 30_000;
+
+  private final FileSystem files;
+  private final Path data;
+  private final Endpoint self;
+  private final Executor disk;
+
+  private MetricLog metrics = new MetricLog();
+  private EventLog events = new EventLog();
+  private int unsavedSamples;
+  private boolean hasUnsavedEvents;
+  private boolean isSaving;
+  private boolean isClosed;
+
+  /** Whether the last save has failed. Owned by the thread for the disk. */
+  private boolean isFailing;
+
+  /**
+   * Reads the history from a data directory. Blocks.
+   *
+   * @param self the address of this node
+   */
+  public History(Environment environment, Path data, Endpoint self) {
+    this.files = environment.files();
+    this.data = data;
+    this.self = self;
+    this.disk = environment.background().serial("history");
+    load(METRICS, "metrics", body -> metrics = MetricLog.decode(body));
+    load(EVENTS, "events", body -> events = EventLog.decode(body));
+  }
+
+  private interface Loader {
+    void load(ByteBuffer body) throws IOException;
+  }
+
+  private void load(CheckedFile format, String name, Loader loader) {
+    Path file = directory().resolve(name);
+    try {
+      if (files.exists(file)) {
+        if (files.size(file) > MAX_FILE_BYTES) {
+          throw new CorruptFileException(file, "it is too long");
+        }
+        loader.load(format.read(files, file));
+      }
+    } catch (IOException e) {
+      log.warn("{} begins again: {}", format.content(), FileFailure.describe(e));
+    }
+  }
+
+  private Path directory() {
+    return data.resolve("history");
+  }
+
+  /** Adds a sample of all metrics. */
+  public synchronized void addSample(long atMillis, ToDoubleFunction<Metric> sample) {
+    metrics.add(atMillis, sample);
+    unsavedSamples++;
+  }
+
+  /** Adds an event that only this node sees, such as its start. */
+  public void addOwnEvent(long atMillis, EventKind kind, String text) {
+    add(noticed(atMillis, kind, text), true);
+  }
+
+  /** Adds an event that all nodes notice at about the same time. */
+  public void addNoticedEvent(long atMillis, EventKind kind, String text) {
+    add(noticed(atMillis, kind, text), false);
+  }
+
+  /**
+   * Adds an event of the metadata ring, unless it is known. A node that was down learns of such an
+   * event late, and so its time does not identify it.
+   *
+   * @param span the term of the event, or the epochs in one of which it has happened
+   */
+  public synchronized void addRingEvent(long atMillis, EventKind kind, String text, Span span) {
+    Event event = new Event(atMillis, kind.text(), text, span, List.of(self));
+    if (kind != EventKind.ELECTION || !events.has(event)) {
+      add(event, false);
+    }
+  }
+
+  private Event noticed(long atMillis, EventKind kind, String text) {
+    Span span = new Span(atMillis, atMillis + NOTICE_MILLIS);
+    return new Event(atMillis, kind.text(), text, span, List.of(self));
+  }
+
+  private synchronized void add(Event event, boolean isOwn) {
+    events.add(event, isOwn);
+    hasUnsavedEvents = true;
+  }
+
+  /** Returns the metrics of the period whose last step has a given time. */
+  public synchronized MetricSeries metrics(Period period, long untilMillis) {
+    return metrics.series(period, untilMillis);
+  }
+
+  /** Returns events, the newest one first. */
+  public synchronized List<Event> events(EventFilter filter) {
+    return events.select(filter);
+  }
+
+  /** Begins to write new events, and new samples if there are several. */
+  public synchronized void save() {
+    if (!isSaving && !isClosed && (hasUnsavedEvents || unsavedSamples >= SAMPLES_BETWEEN_SAVES)) {
+      isSaving = true;
+      disk.execute(this::write);
+    }
+  }
+
+  /** Writes the history for the last time, and then runs a task on any thread. */
+  public synchronized void close(Runnable done) {
+    isClosed = true;
+    disk.execute(() -> {
+      write();
+      done.run();
+    });
+  }
+
+  private void write() {
+    ByteBuffer newMetrics;
+    ByteBuffer newEvents;
+    synchronized (this) {
+      newMetrics = unsavedSamples > 0 || isFailing ? metrics.encode() : null;
+      newEvents = hasUnsavedEvents || isFailing ? events.encode() : null;
+      unsavedSamples = 0;
+      hasUnsavedEvents = false;
+    }
+    String failure = write(newMetrics, newEvents);
+    if (failure != null && !isFailing) {
+      log.warn("the history of metrics and events is kept in memory only: {}", failure);
+    }
+    isFailing = failure != null;
+    synchronized (this) {
+      isSaving = false;
+    }
+  }
+
+  /** Returns the reason of a failure; null after a success. */
+  private @Nullable String write(@Nullable ByteBuffer newMetrics, @Nullable ByteBuffer newEvents) {
+    try {
+      if (files.usableBytes(data) < LEAST_FREE_BYTES) {
+        return "the disk is nearly full";
+      }
+      if (!files.exists(directory())) {
+        files.createDirectories(directory());
+      }
+      if (newMetrics != null) {
+        METRICS.write(files, directory().resolve("metrics"), newMetrics);
+      }
+      if (newEvents != null) {
+        EVENTS.write(files, directory().resolve("events"), newEvents);
+      }
+      return null;
+    } catch (IOException e) {
+      return FileFailure.describe(e);
+    }
+  }
+}

@@ -1,0 +1,54 @@
+package io.quorate.node.history;
+
+import java.util.List;
+import java.util.Locale;
+
+/** A metric that has a history. A change of this list needs a new version of its file. */
+public enum Metric {
+  REQUESTS_PER_SECOND(Kind.RATE),
+  ERRORS_PER_SECOND(Kind.RATE),
+  READ_P50_MICROS(Kind.LEVEL),
+  READ_P99_MICROS(Kind.LEVEL),
+  WRITE_P50_MICROS(Kind.LEVEL),
+  WRITE_P99_MICROS(Kind.LEVEL),
+  CONNECTIONS(Kind.AMOUNT),
+  HINTS(Kind.AMOUNT),
+  PENDING_COMPACTIONS(Kind.AMOUNT),
+  COMPACTED_BYTES_PER_SECOND(Kind.RATE),
+  SSTABLE_BYTES(Kind.AMOUNT),
+  DISK_USED_SHARE(Kind.LEVEL),
+  HEAP_USED_BYTES(Kind.LEVEL),
+  /** The size of the cluster at that time. A sum over fewer nodes is incomplete. */
+  CLUSTER_NODES(Kind.LEVEL);
+
+  static final List<Metric> ALL = List.of(values());
+
+  private enum Kind {
+    /** The mean of the samples in a step, and the sum of the nodes. */
+    RATE,
+    /** The highest sample in a step, and the sum of the nodes. */
+    AMOUNT,
+    /** The highest sample in a step, and the highest node. */
+    LEVEL
+  }
+
+  private final Kind kind;
+
+  Metric(Kind kind) {
+    this.kind = kind;
+  }
+
+  String jsonName() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
+  /** Returns the value of a step that had some samples, and gets a further one. */
+  double withSample(double value, int samples, double sample) {
+    return kind == Kind.RATE ? value + (sample - value) / (samples + 1) : Math.max(value, sample);
+  }
+
+  /** Returns the value of some nodes and a further one. */
+  double withNode(double value, double ofNode) {
+    return kind == Kind.LEVEL ? Math.max(value, ofNode) : value + ofNode;
+  }
+}

@@ -1,0 +1,108 @@
+package io.quorate.node.history;
+
+import io.quorate.node.api.HistoryAnswers.MetricSeries;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.function.ToDoubleFunction;
+
+/**
+ * The metrics of this node. Each sample goes into one step of each period. Not thread-safe.
+ *
+ * <pre>
+ *   Body  := Point*                      in the order in which they were begun
+ *   Point := period u8 | step i64 | samples i32 | value f32 for each metric
+ * </pre>
+ */
+final class MetricLog {
+  private static final List<Period> PERIODS = List.of(Period.values());
+  private static final int POINT_BYTES = 13 + Float.BYTES * Metric.ALL.size();
+
+  /** Points beyond those of a period. A reader's period may end a little before the last sample. */
+  private static final int SPARE_POINTS = 6;
+
+  /** The points of each period by step, in the order in which they were begun. */
+  private final Map<Period, SequencedMap<Long, Point>> points = new EnumMap<>(Period.class);
+
+  private static final class Point {
+    final float[] values = new float[Metric.ALL.size()];
+    int samples;
+  }
+
+  private SequencedMap<Long, Point> of(Period period) {
+    return points.computeIfAbsent(period, _ -> new LinkedHashMap<>());
+  }
+
+  private Point point(Period period, long step) {
+    Point point = of(period).computeIfAbsent(step, _ -> new Point());
+    if (of(period).size() > period.steps + SPARE_POINTS) {
+      of(period).pollFirstEntry();
+    }
+    return point;
+  }
+
+  void add(long atMillis, ToDoubleFunction<Metric> sample) {
+    double[] values = Metric.ALL.stream().mapToDouble(sample).toArray();
+    for (Period period : PERIODS) {
+      Point point = point(period, period.stepAt(atMillis));
+      for (int i = 0; i < values.length; i++) {
+        point.values[i] =
+            (float) Metric.ALL.get(i).withSample(point.values[i], point.samples, values[i]);
+      }
+      point.samples++;
+    }
+  }
+
+  MetricSeries series(Period period, long untilMillis) {
+    long first = period.firstStep(untilMillis);
+    List<Point> steps = new ArrayList<>();
+    for (int i = 0; i < period.steps; i++) {
+      steps.add(Objects.requireNonNullElseGet(of(period).get(first + i), Point::new));
+    }
+    Map<String, List<Double>> metrics = new LinkedHashMap<>();
+    for (int i = 0; i < Metric.ALL.size(); i++) {
+      int index = i;
+      metrics.put(
+          Metric.ALL.get(i).jsonName(),
+          steps.stream().map(point -> rounded(point.values[index])).toList());
+    }
+    List<Integer> nodes = steps.stream().map(point -> Math.min(1, point.samples)).toList();
+    return new MetricSeries(first * period.stepMillis, period.stepMillis, nodes, metrics);
+  }
+
+  /** Further digits would only make the JSON longer. */
+  static double rounded(double value) {
+    return Math.rint(value * 1e4) / 1e4;
+  }
+
+  ByteBuffer encode() {
+    int count = points.values().stream().mapToInt(Map::size).sum();
+    ByteBuffer body = ByteBuffer.allocate(count * POINT_BYTES);
+    points.forEach((period, steps) ->
+        steps.forEach((step, point) -> {
+          body.put((byte) PERIODS.indexOf(period)).putLong(step).putInt(point.samples);
+          for (float value : point.values) {
+            body.putFloat(value);
+          }
+        }));
+    return body.flip();
+  }
+
+  /** Reads a body whose checksum is right. */
+  static MetricLog decode(ByteBuffer body) {
+    MetricLog log = new MetricLog();
+    while (body.hasRemaining()) {
+      Point point = log.point(PERIODS.get(body.get()), body.getLong());
+      point.samples = body.getInt();
+      for (int i = 0; i < point.values.length; i++) {
+        point.values[i] = body.getFloat();
+      }
+    }
+    return log;
+  }
+}

@@ -1,0 +1,263 @@
+package io.quorate.node.monitor;
+
+import io.quorate.environment.Clock;
+import io.quorate.environment.Environment;
+import io.quorate.environment.Shard;
+import io.quorate.gossip.Member;
+import io.quorate.gossip.Membership;
+import io.quorate.hintedhandoff.HintStats;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.node.api.HistoryAnswers.Span;
+import io.quorate.node.clients.MetadataEvents;
+import io.quorate.node.clients.RequestStats;
+import io.quorate.node.config.ReleaseVersion;
+import io.quorate.node.history.EventKind;
+import io.quorate.node.history.History;
+import io.quorate.node.history.Metric;
+import io.quorate.node.history.Period;
+import io.quorate.node.state.Alert;
+import io.quorate.node.state.NodeState;
+import io.quorate.node.state.Problem;
+import io.quorate.protocol.SchemaChange;
+import io.quorate.raft.PeerId;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Fills the {@link History} of this node: takes a sample of the metrics every ten seconds, and
+ * records events.
+ *
+ * <p>Public methods are called on the first shard. The work is done on the thread of {@link
+ * ProblemWatch}.
+ */
+public final class HistoryRecorder {
+  /** The rates of a shorter sample would mean little. */
+  private static final long SHORTEST_SAMPLE_MILLIS = 1_000;
+
+  private final Clock clock;
+  private final Shard shard;
+  private final Executor thread;
+  private final AdministeredNode node;
+  private final ProblemWatch problems;
+  private final History history;
+
+  // Owned by the thread.
+  private LoadTotals lastTotals;
+  private long lastCompactedBytes;
+  private ClusterMetadata lastMetadata = ClusterMetadata.EMPTY;
+  private Set<String> lastProblems = Set.of();
+
+  public HistoryRecorder(
+      Environment environment, AdministeredNode node, ProblemWatch problems, History history) {
+    this.clock = environment.clock();
+    this.shard = environment.shards().get(0);
+    this.thread = problems.thread();
+    this.node = node;
+    this.problems = problems;
+    this.history = history;
+    this.lastTotals = LoadTotals.of(node, clock.nanos());
+  }
+
+  /**
+   * Returns the wall time, corrected by its distance from the clocks of the other nodes. So the
+   * samples of a node with a wrong clock fit those of the others. Safe for any thread.
+   */
+  public static long nowMillis(Clock clock, AdministeredNode node) {
+    return clock.wallMicros() / 1_000 - Math.round(node.clock().offsetSeconds() * 1_000);
+  }
+
+  private long nowMillis() {
+    return nowMillis(clock, node);
+  }
+
+  /** Begins to record. To be called before gossip and the metadata ring start. */
+  public void start() {
+    addOwn(EventKind.NODE, host(node.self()) + " starts, with version " + ReleaseVersion.OWN);
+    history.save();
+    node.membership().addListener(new Peers());
+    node.ring()
+        .onMetadata(metadata -> {
+          // A node that starts applies old changes again.
+          boolean isNew = node.life().isNormal();
+          thread.execute(() -> compareMetadata(metadata, isNew));
+        });
+    scheduleSample();
+  }
+
+  /** Records the stop of this node and writes the history. Then runs a task, on any thread. */
+  public void stop(Runnable done) {
+    addOwn(EventKind.NODE, host(node.self()) + " stops");
+    history.close(done);
+  }
+
+  /** Records that this node has learned the leader of a term. */
+  public void elected(PeerId leader, long term) {
+    // A node that starts learns of an election that may be old.
+    if (node.life().isNormal() || leader.equals(node.raft().status().self())) {
+      String host = leader.toString().replaceAll(":\\d+$", "");
+      String text = host + " leads the metadata ring in term " + term;
+      history.addRingEvent(nowMillis(), EventKind.ELECTION, text, new Span(term, term));
+    }
+  }
+
+  private void addOwn(EventKind kind, String text) {
+    history.addOwnEvent(nowMillis(), kind, text);
+  }
+
+  private static String host(NodeInfo info) {
+    return info.internode().host();
+  }
+
+  /** Samples end at multiples of ten seconds, so that all nodes measure the same time. */
+  private void scheduleSample() {
+    long waitMillis =
+        SHORTEST_SAMPLE_MILLIS
+            + Math.floorMod(-nowMillis() - SHORTEST_SAMPLE_MILLIS, Period.SAMPLE_MILLIS);
+    shard.schedule(
+        TimeUnit.MILLISECONDS.toNanos(waitMillis),
+        () -> {
+          if (node.life().state() != NodeState.STOPPED) {
+            thread.execute(this::sample);
+          }
+        });
+  }
+
+  private void sample() {
+    Load load = new Load(lastTotals, LoadTotals.of(node, clock.nanos()));
+    long compactedBytes = node.engine().maintenance().stats().writtenBytes();
+    long newlyCompacted = compactedBytes - lastCompactedBytes;
+    // The middle of the step that has just ended, even if the timer is a little early or late.
+    long atMillis = nowMillis() - Period.SAMPLE_MILLIS / 2;
+    history.addSample(atMillis, metric -> value(metric, load, newlyCompacted));
+    lastTotals = load.to();
+    lastCompactedBytes = compactedBytes;
+    if (node.life().isNormal()) {
+      compareProblems();
+    }
+    history.save();
+    shard.execute(this::scheduleSample);
+  }
+
+  private double value(Metric metric, Load load, long compactedBytes) {
+    return switch (metric) {
+      case REQUESTS_PER_SECOND -> load.perSecond(load.requests());
+      case ERRORS_PER_SECOND -> load.perSecond(load.errors(RequestStats.OF_CLUSTER));
+      case READ_P50_MICROS -> Math.ceil(load.reads().percentile(0.5));
+      case READ_P99_MICROS -> Math.ceil(load.reads().percentile(0.99));
+      case WRITE_P50_MICROS -> Math.ceil(load.writes().percentile(0.5));
+      case WRITE_P99_MICROS -> Math.ceil(load.writes().percentile(0.99));
+      case CONNECTIONS -> node.clients().connectionCount();
+      case HINTS ->
+          node.hints().stats().targets().stream().mapToDouble(HintStats.Target::hints).sum();
+      case PENDING_COMPACTIONS -> node.engine().maintenance().stats().pending();
+      case COMPACTED_BYTES_PER_SECOND -> load.perSecond(compactedBytes);
+      case SSTABLE_BYTES -> (double) node.watch().metrics().tableBytes();
+      case DISK_USED_SHARE -> {
+        double usable = node.watch().space().usableShare();
+        yield Double.isNaN(usable) ? 0 : 1 - usable;
+      }
+      case HEAP_USED_BYTES -> (double) Metrics.usedHeap();
+      case CLUSTER_NODES -> node.metadata().members().size();
+    };
+  }
+
+  /** Records only the names of problems, because their texts may quote keys. */
+  private void compareProblems() {
+    Set<String> now = new TreeSet<>();
+    problems.all().stream().map(Problem::name).forEach(now::add);
+    now.remove(Alert.NODE_DOWN.alert()); // it has an event that names the node
+    for (String name : now) {
+      if (!lastProblems.contains(name)) {
+        addOwn(EventKind.PROBLEM, name + " begins");
+      }
+    }
+    for (String name : lastProblems) {
+      if (!now.contains(name)) {
+        addOwn(EventKind.PROBLEM, name + " ends");
+      }
+    }
+    lastProblems = now;
+  }
+
+  private void compareMetadata(ClusterMetadata now, boolean isNew) {
+    ClusterMetadata old = lastMetadata;
+    lastMetadata = now;
+    if (!isNew) {
+      return;
+    }
+    Span epochs = new Span(old.epoch() + 1, now.epoch());
+    if (!now.hasSameNodes(old)) {
+      compareNodes(old, now, epochs);
+    }
+    for (SchemaChange change : MetadataEvents.schemaChanges(old, now)) {
+      history.addRingEvent(nowMillis(), EventKind.SCHEMA, text(change), epochs);
+    }
+  }
+
+  private void compareNodes(ClusterMetadata old, ClusterMetadata now, Span epochs) {
+    for (NodeInfo member : now.members()) {
+      UUID hostId = member.hostId();
+      if (old.member(hostId) == null) {
+        addMembership(member, "joins the cluster", epochs);
+      }
+      if (old.node(hostId) == null && now.node(hostId) != null) {
+        addMembership(member, "has joined, and owns ranges", epochs);
+      }
+    }
+    for (NodeInfo member : old.members()) {
+      if (now.member(member.hostId()) == null) {
+        addMembership(member, "has left the cluster", epochs);
+      }
+    }
+  }
+
+  private void addMembership(NodeInfo member, String change, Span epochs) {
+    history.addRingEvent(nowMillis(), EventKind.MEMBERSHIP, host(member) + " " + change, epochs);
+  }
+
+  /** Returns a text such as "table shop.orders is created". */
+  private static String text(SchemaChange change) {
+    return "%s %s is %s"
+        .formatted(
+            change.target().name().toLowerCase(Locale.ROOT),
+            change.name().isEmpty() ? change.keyspace() : change.keyspace() + "." + change.name(),
+            switch (change.change()) {
+              case CREATED -> "created";
+              case UPDATED -> "altered";
+              case DROPPED -> "dropped";
+            });
+  }
+
+  /** Records that other nodes are down, and that they are up again. Owned by the first shard. */
+  private final class Peers implements Membership.Listener {
+    private final Set<UUID> down = new TreeSet<>();
+
+    @Override
+    public void onDown(Member member) {
+      if (node.metadata().member(member.hostId()) != null && down.add(member.hostId())) {
+        add(member, "is down");
+      }
+    }
+
+    @Override
+    public void onAlive(Member member) {
+      if (down.remove(member.hostId())) {
+        add(member, "is up again");
+      }
+    }
+
+    @Override
+    public void onChange(Member member) {
+      // The changes that matter are in the metadata.
+    }
+
+    private void add(Member member, String state) {
+      history.addNoticedEvent(nowMillis(), EventKind.NODE, member.endpoint().host() + " " + state);
+    }
+  }
+}

@@ -1,0 +1,52 @@
+// Asks for the metrics of the past, and turns them into charts.
+
+import {cached} from './api.js';
+import {chart} from './chart.js';
+
+export const MAX_MARKS = 300;
+
+export const PERIODS = [
+  {name: '10m', title: '10 minutes', step: '10 seconds', freshMillis: 5000},
+  {name: '1h', title: '1 hour', step: 'minute', freshMillis: 10_000},
+  {name: '1d', title: '1 day', step: '10 minutes', freshMillis: 30_000},
+];
+
+const askMetrics = cached('cluster/history');
+const askEvents = cached('cluster/events');
+
+/**
+ * Returns the answer with the metrics of one node, or of the cluster if there is no address. Its
+ * value also has the events of the cluster in this period.
+ */
+export async function askHistory(period, address) {
+  const version = Math.floor(Date.now() / period.freshMillis);
+  const [metrics, events] = await Promise.all([
+    askMetrics(version, {period: period.name, ...address && {node: address}}),
+    askEvents(version, {count: MAX_MARKS}),
+  ]);
+  if (metrics.failure) return metrics;
+  const first = metrics.value.result.first_millis;
+  return {value: {
+    ...metrics.value,
+    isOfNode: Boolean(address),
+    events: (events.value?.result ?? []).filter(event => event.at_millis >= first),
+    eventsFailure: events.failure,
+  }};
+}
+
+/** Returns a chart with a line for each entry of lines, which maps labels to names of metrics. */
+export function historyChart(history, {title, unit, lines, isSmall}) {
+  const {first_millis: firstMillis, step_millis: stepMillis, nodes, metrics} = history.result;
+  const endMillis = firstMillis + nodes.length * stepMillis;
+  // A step without requests has no latency.
+  const isGap = (value, step) => nodes[step] === 0 || (unit === 'micros' && value === 0);
+  return chart({
+    title, unit, firstMillis, stepMillis, isSmall,
+    lines: Object.entries(lines).map(([label, metric]) =>
+      ({label, values: metrics[metric].map((value, step) => isGap(value, step) ? null : value)})),
+    lacking: nodes.map((present, step) =>
+      history.isOfNode ? 0 : Math.max(0, metrics.cluster_nodes[step] - present)),
+    events: history.events.filter(event => event.kind !== 'problem' && event.at_millis < endMillis)
+      .map(({at_millis, text}) => ({at_millis, text})),
+  });
+}

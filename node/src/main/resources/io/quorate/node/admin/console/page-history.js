@@ -1,0 +1,73 @@
+// Charts of the last day, for the cluster or for one node.
+
+import {h} from './dom.js';
+import {host} from './format.js';
+import {MAX_MARKS, PERIODS, askHistory, historyChart} from './history.js';
+import {eventTable} from './page-events.js';
+import {answered, choice, nodeChoice, note, pageHead, section, unansweredNote} from './parts.js';
+
+const SHOWN_EVENTS = 10;
+
+/** For the cluster, a chart has the sum of the nodes, or else the node that “of” names. */
+const GROUPS = {
+  'Requests': [
+    {title: 'Requests/s', unit: 'rate', lines: {'': 'requests_per_second'}},
+    {title: 'Errors/s', unit: 'rate', lines: {'': 'errors_per_second'}},
+    {title: 'Read latency', of: 'worst node', unit: 'micros',
+      lines: {p99: 'read_p99_micros', p50: 'read_p50_micros'}},
+    {title: 'Write latency', of: 'worst node', unit: 'micros',
+      lines: {p99: 'write_p99_micros', p50: 'write_p50_micros'}},
+    {title: 'Clients', unit: 'count', lines: {'': 'connections'}},
+    {title: 'Waiting hints', unit: 'count', lines: {'': 'hints'}},
+  ],
+  'Storage and memory': [
+    {title: 'Pending compactions', unit: 'count', lines: {'': 'pending_compactions'}},
+    {title: 'Written by compactions/s', unit: 'bytes', lines: {'': 'compacted_bytes_per_second'}},
+    {title: 'SSTables', unit: 'bytes', lines: {'': 'sstable_bytes'}},
+    {title: 'Disk used', of: 'fullest node', unit: 'share', lines: {'': 'disk_used_share'}},
+    {title: 'Heap used', of: 'fullest node', unit: 'bytes', lines: {'': 'heap_used_bytes'}},
+    {title: 'Nodes in the cluster', unit: 'count', lines: {'': 'cluster_nodes'}},
+  ],
+};
+
+export async function historyPage(overview, parameters) {
+  const period = PERIODS.find(each => each.name === parameters.get('period')) ?? PERIODS[0];
+  const address = parameters.get('node');
+  return [
+    pageHead('History',
+      choice('Period', 'period', PERIODS.map(each => [each.name, each.title]), period.name),
+      nodeChoice(overview, parameters)),
+    answered(await askHistory(period, address), history => [
+      h('div', {}, history.answered > 0 && [key(history, period), unansweredNote(history)]),
+      history.answered > 0 ? charts(history) : silent(history),
+      section('Last events of the cluster in this period', events(history)),
+    ]),
+  ];
+}
+
+function key(history, period) {
+  return h('p', {class: 'note key'},
+    h('span', {}, `One point for each ${period.step}. A gap has no sample.`),
+    h('span', {class: 'mark'}, 'Event'),
+    !history.isOfNode && h('span', {class: 'lacks'}, 'A node is missing, so the value is at least this'));
+}
+
+function charts(history) {
+  return Object.entries(GROUPS).map(([name, group]) => section(name,
+    h('div', {class: 'charts'}, group.map(each => historyChart(history,
+      {...each, title: each.of && !history.isOfNode ? `${each.title}, ${each.of}` : each.title})))));
+}
+
+function silent({missing: [{node, why}]}) {
+  return section(`No history of ${host(node)}`,
+    h('p', {}, `Each node keeps its own history, and this one has not sent it: ${why}.`));
+}
+
+function events(history) {
+  if (history.eventsFailure) return answered({failure: history.eventsFailure});
+  return [
+    eventTable(history.events.slice(0, SHOWN_EVENTS), 'Nothing has happened.'),
+    note(history.events.length === MAX_MARKS && `The charts mark only the last ${MAX_MARKS} events. `,
+      h('a', {href: '#events'}, 'Events'), ' has all of them.'),
+  ];
+}

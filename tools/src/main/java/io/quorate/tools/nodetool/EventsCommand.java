@@ -1,0 +1,81 @@
+package io.quorate.tools.nodetool;
+
+import io.quorate.node.api.ClusterAnswers.MissingNode;
+import io.quorate.node.api.HistoryAnswers.Event;
+import io.quorate.tools.TextTable;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** {@code nodetool events}: the last events of the cluster, the newest one last. */
+@Command(
+    name = "events",
+    description = "Shows the last events of the cluster: restarts, elections, joins and others.")
+final class EventsCommand implements Callable<Integer> {
+  @ParentCommand private @Nullable NodeTool parent;
+
+  @Option(names = "--kind", description = "only node, election, membership, schema or problem")
+  private String kind = "";
+
+  @Option(
+      names = {"-n", "--count"},
+      description = "the number of events, at most 1000 (default: ${DEFAULT-VALUE})")
+  private int count = 50;
+
+  @Parameters(arity = "0..1", paramLabel = "TEXT", description = "only events with this text")
+  private String text = "";
+
+  /** The answer of {@code /v1/cluster/events}. */
+  private record Events(int nodes, int answered, List<MissingNode> missing, List<Event> result) {}
+
+  @Override
+  public Integer call() {
+    return Objects.requireNonNull(parent)
+        .show(
+            "/v1/cluster/events",
+            Map.of("kind", kind, "text", text, "count", Integer.toString(count)),
+            Events.class,
+            EventsCommand::report);
+  }
+
+  private static String report(Events events) {
+    DateTimeFormatter time =
+        DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT)
+            .withZone(ZoneId.systemDefault());
+    TextTable table = new TextTable("Time", "Kind", "Event");
+    for (Event event : events.result().reversed()) {
+      table.row(time.format(Instant.ofEpochMilli(event.atMillis())), event.kind(), text(event));
+    }
+    StringBuilder out =
+        new StringBuilder(events.result().isEmpty() ? "no events\n" : table.toString());
+    if (events.answered() < events.nodes()) {
+      out.append("\nfrom %d of %d nodes\n".formatted(events.answered(), events.nodes()));
+      events
+          .missing()
+          .forEach(each -> out.append("  " + each.node().host() + ": " + each.why() + "\n"));
+    }
+    return out.toString();
+  }
+
+  /** The text of a problem does not name the nodes that have it. */
+  private static String text(Event event) {
+    int more = event.seenBy().size() - 1;
+    if (!event.kind().equals("problem") || more < 0) {
+      return event.text();
+    }
+    return event.text()
+        + " on "
+        + event.seenBy().getFirst().host()
+        + (more > 0 ? " and others" : "");
+  }
+}
