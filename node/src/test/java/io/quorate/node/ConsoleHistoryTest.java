@@ -160,7 +160,8 @@ class ConsoleHistoryTest {
     browser.await(() ->
         assertThat(browser.texts("tbody th"))
             .containsExactly("table shop.orders is created", "keyspace shop is created"));
-    assertThat(rows()).allMatch(row -> row.endsWith("and 1 more"), "seen by three nodes");
+    assertThat(rows())
+        .allMatch(row -> row.endsWith(".1, " + SUBNET + ".2, " + THIRD), "seen by three nodes");
     choose("text", "ORDERS");
     browser.await(() -> assertThat(rows()).hasSize(1));
   }

@@ -11,11 +11,17 @@ public interface HistoryAnswers {
    * {@code /v1/history}. Each list has one element for each step, the oldest one first.
    *
    * @param firstMillis the start of the first step
-   * @param nodes the number of nodes that have a sample. If it is 0, the metrics have no meaning
+   * @param samples the highest number of samples that a node has taken. If it is 0, the metrics
+   *     have no meaning
+   * @param nodes the number of nodes that have taken so many samples
    * @param metrics the values, by the name of the metric
    */
   record MetricSeries(
-      long firstMillis, long stepMillis, List<Integer> nodes, Map<String, List<Double>> metrics) {}
+      long firstMillis,
+      long stepMillis,
+      List<Integer> samples,
+      List<Integer> nodes,
+      Map<String, List<Double>> metrics) {}
 
   /**
    * An element of {@code /v1/events}. It has names of nodes and tables, but no keys or values.

@@ -38,6 +38,10 @@ public enum Metric {
     this.kind = kind;
   }
 
+  boolean isRate() {
+    return kind == Kind.RATE;
+  }
+
   String jsonName() {
     return name().toLowerCase(Locale.ROOT);
   }

@@ -71,8 +71,9 @@ final class MetricLog {
           Metric.ALL.get(i).jsonName(),
           steps.stream().map(point -> rounded(point.values[index])).toList());
     }
-    List<Integer> nodes = steps.stream().map(point -> Math.min(1, point.samples)).toList();
-    return new MetricSeries(first * period.stepMillis, period.stepMillis, nodes, metrics);
+    List<Integer> samples = steps.stream().map(point -> point.samples).toList();
+    List<Integer> nodes = samples.stream().map(Integer::signum).toList();
+    return new MetricSeries(first * period.stepMillis, period.stepMillis, samples, nodes, metrics);
   }
 
   /** Further digits would only make the JSON longer. */

@@ -162,6 +162,17 @@ class HistoryTest {
     assertThat(sum.result().metrics().get("write_p99_micros")).endsWith(3.0);
   }
 
+  @Test
+  void aNodeThatDiesInAStepCountsForItsPartOfTheStep() {
+    MetricSum sum = new MetricSum(Period.HOUR, BEGIN);
+    sample(3, 30);
+    sum.add(series(Period.HOUR));
+    sample(3, 60);
+    sum.add(series(Period.HOUR));
+    assertThat(sum.result().metrics().get("requests_per_second")).endsWith(60.0);
+    assertThat(sum.result().nodes()).as("the step lacks a node").endsWith(1);
+  }
+
   private static Event seen(String node, long atMillis, String text, long first, long last) {
     return new Event(atMillis, "", text, new Span(first, last), List.of(new Endpoint(node, 1)));
   }

@@ -6,6 +6,7 @@ import {h, update} from './dom.js';
 import {NONE, bytes, count, latency, percent, plural, rate} from './format.js';
 
 const SHOWN_EVENTS = 4;
+const TIME_DISTANCES = [1, 2, 5, 10, 15, 30, 60, 120, 240, 360, 720].map(minutes => minutes * 60_000);
 
 const powers = (base, from, to) => Array.from({length: to - from + 1}, (_, i) => base ** (from + i));
 const decimal = from => powers(10, from, 12).flatMap(power => [power, 2 * power, 5 * power]);
@@ -119,7 +120,8 @@ class TimeChart extends HTMLElement {
         y: {range: (plot, least, most) => [0, most > unit.top ? 1.1 * most : unit.top]},
       },
       axes: [
-        {...axis, grid: {show: false}, size: 22, space: 70, values: (plot, ticks) => this.#times(ticks)},
+        {...axis, grid: {show: false}, size: 22, space: 70, incrs: TIME_DISTANCES,
+          values: (plot, ticks) => this.#times(ticks)},
         {...axis, size: 56, space: 26, incrs: unit.distances,
           values: (plot, ticks) => ticks.map(tick => tick ? unit.tick(tick) : '0')},
       ],
@@ -145,7 +147,7 @@ class TimeChart extends HTMLElement {
     const x = millis => Math.round(this.#xOf(millis, true));
     const pixel = devicePixelRatio;
     ctx.save();
-    ctx.fillStyle = this.#colour('partly-back');
+    ctx.fillStyle = this.#colour('lacks');
     this.#content.lacking.forEach((nodes, step) => {
       const left = x(this.#startOf(step));
       if (nodes > 0) ctx.fillRect(left, top, x(this.#startOf(step + 1)) - left, height);

@@ -40,6 +40,7 @@ export function load(nodes) {
           && historyChart(history.value, {title, unit, lines: {'': metric}, isSmall: true})));
     })),
     missingNodesNote(nodes),
-    note(history.failure ? `No charts: ${history.failure}. ` : 'The charts show ten minutes. ',
+    note(history.failure ? `No charts: ${history.failure}. `
+      : 'Ten minutes. Triangles are events, and a shaded part lacks a node. ',
       h('a', {href: '#history'}, 'History'), ' has more metrics, for up to a day.'));
 }

@@ -37,7 +37,7 @@ export function eventTable(events, whenEmpty) {
     textColumn('Event', event => event.text),
     textColumn('Kind', event => h('span', {class: 'state ' + style(event)}, event.kind)),
     textColumn('Time', event => timeFormat.format(event.at_millis)),
-    textColumn('Seen by', event => some(event.seen_by.map(host).sort(), 2)),
+    textColumn('Seen by', event => some(event.seen_by.map(host).sort(), 3)),
   ], whenEmpty));
 }
 

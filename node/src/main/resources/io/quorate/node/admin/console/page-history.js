@@ -26,7 +26,7 @@ const GROUPS = {
     {title: 'SSTables', unit: 'bytes', lines: {'': 'sstable_bytes'}},
     {title: 'Disk used', of: 'fullest node', unit: 'share', lines: {'': 'disk_used_share'}},
     {title: 'Heap used', of: 'fullest node', unit: 'bytes', lines: {'': 'heap_used_bytes'}},
-    {title: 'Nodes in the cluster', unit: 'count', lines: {'': 'cluster_nodes'}},
+    {title: 'Members of the cluster', unit: 'count', lines: {'': 'cluster_nodes'}},
   ],
 };
 
@@ -49,7 +49,7 @@ function key(history, period) {
   return h('p', {class: 'note key'},
     h('span', {}, `One point for each ${period.step}. A gap has no sample.`),
     h('span', {class: 'mark'}, 'Event'),
-    !history.isOfNode && h('span', {class: 'lacks'}, 'A node is missing, so the value is at least this'));
+    !history.isOfNode && h('span', {class: 'lacks'}, 'Lacks a node'));
 }
 
 function charts(history) {
