@@ -135,10 +135,14 @@ public final class Session implements AutoCloseable {
     if (cluster.isClosed()) {
       return CompletableFuture.failedFuture(closedError());
     }
-    long deadlineNanos = System.nanoTime() + timeout(statement).toNanos();
-    return statement.isUnbound()
-        ? bindAndExecute(statement, deadlineNanos)
-        : Execution.start(this, statement, deadlineNanos);
+    try {
+      long deadlineNanos = System.nanoTime() + timeout(statement).toNanos();
+      return statement.isUnbound()
+          ? bindAndExecute(statement, deadlineNanos)
+          : Execution.start(this, statement, deadlineNanos);
+    } catch (RuntimeException e) {
+      return CompletableFuture.failedFuture(e); // observers and subscribers see only the future
+    }
   }
 
   private static ConnectionError closedError() {

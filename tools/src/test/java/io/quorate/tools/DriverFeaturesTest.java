@@ -18,6 +18,7 @@ import io.quorate.client.StatementObserver;
 import io.quorate.protocol.types.CqlDuration;
 import io.quorate.protocol.types.InvalidValueException;
 import java.nio.file.Path;
+import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -294,6 +295,20 @@ class DriverFeaturesTest {
           .isInstanceOf(InvalidValueException.class);
       assertThat(registry.timer("cql", "outcome", "success").count()).isOne();
       assertThat(registry.timer("cql", "outcome", "error").count()).isOne();
+    }
+  }
+
+  /** Otherwise the subscriber would wait for ever, and the span of the observer would stay open. */
+  @Test
+  void aStatementThatCannotEvenStartEndsForTheSubscriberAndTheObserver() {
+    List<Throwable> failures = new CopyOnWriteArrayList<>();
+    Statement endless =
+        Statement.of("SELECT v FROM shop.t").withTimeout(ChronoUnit.FOREVER.getDuration());
+    try (Session own = builder().observer(statement -> failures::add).build()) {
+      Collector collector = new Collector(own.publish(endless));
+      collector.subscription.request(1);
+      assertThat(collector.end).isCompletedExceptionally();
+      assertThat(failures).hasSize(1).doesNotContainNull();
     }
   }
 
