@@ -138,6 +138,14 @@ class EncryptionCommandsTest {
               first.tool(
                   0, "sstabledump", "--key-file", directory.resolve("keys").toString(), file))
           .contains("\"value\": \"" + MARKER);
+      String command = "cat '" + directory.resolve("keys") + "'";
+      assertThat(first.tool(0, "sstabledump", "--key-command", command, file))
+          .contains("\"value\": \"" + MARKER);
+      assertThat(first.tool(1, "sstabledump", "--key-command", "false hunter2", file))
+          .contains("cannot read the encryption keys")
+          .doesNotContain("hunter2");
+      assertThat(first.tool(1, "sstabledump", "--key-command", command, "--key-file", "keys", file))
+          .contains("give either");
     }
   }
 
