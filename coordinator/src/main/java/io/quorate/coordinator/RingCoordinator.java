@@ -393,19 +393,23 @@ public final class RingCoordinator implements Coordinator {
 
   @Override
   public void awaitAdoption(long deadlineNanos, Answer<List<NodeInfo>, RequestFailure> answer) {
+    List<NodeInfo> members = List.copyOf(ring.metadata().members());
     Consumer<Adoption.Missing> ended =
         missing -> {
           if (missing.silent().isEmpty()) {
             answer.succeeded(missing.down());
           } else {
+            int up = members.size() - missing.down().size();
             answer.failed(
-                RequestFailure.metadataUnknown(
+                RequestFailure.metadataTimeout(
                     "The change was made, but these nodes have not confirmed it in time: "
-                        + Adoption.Missing.addresses(missing.silent())));
+                        + Adoption.Missing.addresses(missing.silent()),
+                    ConsistencyLevel.ALL,
+                    up - missing.silent().size(),
+                    up));
           }
         };
-    new Adoption(shards.currentOrFirst(), replicas, ended)
-        .start(List.copyOf(ring.metadata().members()), deadlineNanos);
+    new Adoption(shards.currentOrFirst(), replicas, ended).start(members, deadlineNanos);
   }
 
   @Override

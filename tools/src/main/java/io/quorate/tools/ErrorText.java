@@ -16,6 +16,9 @@ public final class ErrorText {
       Pattern.compile("Operation failed - received \\d+ responses and \\d+ failures");
   private static final String OF_REPLICAS = "Cannot achieve consistency level";
 
+  private static final Pattern OF_METADATA =
+      Pattern.compile("the outcome of the change is unknown|The change was made");
+
   private ErrorText() {}
 
   public static String of(RequestError error) {
@@ -25,6 +28,9 @@ public final class ErrorText {
       case ErrorDetails.Unavailable _
           when !String.valueOf(error.getMessage()).startsWith(OF_REPLICAS) ->
           kind + ": " + error.getMessage();
+      case ErrorDetails.WriteTimeout _
+          when OF_METADATA.matcher(String.valueOf(error.getMessage())).lookingAt() ->
+          "timeout: " + error.getMessage();
       case ErrorDetails.Unavailable d ->
           kind + ": " + needs(d.consistency(), d.required()) + ", " + d.alive() + " alive";
       case ErrorDetails.WriteTimeout d ->

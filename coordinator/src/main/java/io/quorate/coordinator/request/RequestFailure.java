@@ -20,36 +20,30 @@ public record RequestFailure(
 
   /** Too few replicas are alive. Nothing was sent. */
   public static RequestFailure unavailable(ConsistencyLevel level, int required, int alive) {
+    return unavailable(cannotAchieve(level), level, required, alive);
+  }
+
+  private static RequestFailure unavailable(
+      String message, ConsistencyLevel level, int required, int alive) {
     return new RequestFailure(
-        ErrorCode.UNAVAILABLE,
-        "Cannot achieve consistency level " + level,
-        new ErrorDetails.Unavailable(level, required, alive),
-        true);
+        ErrorCode.UNAVAILABLE, message, new ErrorDetails.Unavailable(level, required, alive), true);
   }
 
   /** A request needs all replicas, and a former one has not handed over its rows yet. */
   public static RequestFailure replicaBehind(ConsistencyLevel level, int replicas, String node) {
-    return new RequestFailure(
-        ErrorCode.UNAVAILABLE,
-        "Cannot achieve consistency level "
-            + level
-            + ": "
-            + node
-            + " was down when these rows moved, and has not caught up yet. Start it, or remove it",
-        new ErrorDetails.Unavailable(level, replicas + 1, replicas),
-        true);
+    String why =
+        " was down when these rows moved, and has not caught up yet. Start it, or remove it";
+    return unavailable(cannotAchieve(level) + ": " + node + why, level, replicas + 1, replicas);
   }
 
   /** The lifetime limit of a table could not be raised for a write. Nothing was sent. */
   public static RequestFailure outlivesLimit(ConsistencyLevel level, String table, String why) {
-    return new RequestFailure(
-        ErrorCode.UNAVAILABLE,
+    String message =
         "A value would live longer than all earlier values of "
             + table
             + ". The metadata ring must record this first, and has failed: "
-            + why,
-        new ErrorDetails.Unavailable(level, 1, 0),
-        true);
+            + why;
+    return unavailable(message, level, 1, 0);
   }
 
   /** Too few replicas have answered in time. The write may still take effect. */
@@ -149,28 +143,34 @@ public record RequestFailure(
   }
 
   /**
-   * A metadata change was refused because this node knows no leader of the metadata ring. Nothing
-   * was changed, so drivers may try another node.
+   * The metadata ring has not taken a change, for example because it has no leader. Nothing was
+   * changed, so drivers may try another node.
    *
    * @param majority the number of voters that elect a leader
    * @param alive the number of voters that are up
    */
-  public static RequestFailure noMetadataLeader(String message, int majority, int alive) {
-    return new RequestFailure(
-        ErrorCode.UNAVAILABLE,
-        message,
-        new ErrorDetails.Unavailable(ConsistencyLevel.QUORUM, majority, alive),
-        true);
+  public static RequestFailure metadataUnavailable(String message, int majority, int alive) {
+    return unavailable(message, ConsistencyLevel.QUORUM, majority, alive);
   }
 
-  /** A metadata change was refused for another reason. Nothing was changed. */
-  public static RequestFailure metadataUnavailable(String message) {
+  /** A request was refused because of the state of the metadata. Nothing was changed. */
+  public static RequestFailure metadataRefused(String message) {
     return new RequestFailure(ErrorCode.SERVER_ERROR, message, new ErrorDetails.None(), true);
   }
 
-  /** The outcome of a metadata change is unknown; it may still take effect. */
-  public static RequestFailure metadataUnknown(String message) {
-    return new RequestFailure(ErrorCode.SERVER_ERROR, message, new ErrorDetails.None(), false);
+  /**
+   * Too few nodes have confirmed a metadata change in time. It may have taken effect, or may do so
+   * later. For drivers this is a write that has timed out, and no fault of the node.
+   *
+   * @param level QUORUM if the change waited for the voters, and ALL if it waited for all nodes
+   */
+  public static RequestFailure metadataTimeout(
+      String message, ConsistencyLevel level, int received, int required) {
+    return new RequestFailure(
+        ErrorCode.WRITE_TIMEOUT,
+        message,
+        new ErrorDetails.WriteTimeout(level, received, required, WriteType.SIMPLE),
+        false);
   }
 
   /**
@@ -181,6 +181,10 @@ public record RequestFailure(
     return details instanceof ErrorDetails.Unavailable late
         ? writeTimeout(late.consistency(), 0, late.required(), type)
         : new RequestFailure(code, message, details, false);
+  }
+
+  private static String cannotAchieve(ConsistencyLevel level) {
+    return "Cannot achieve consistency level " + level;
   }
 
   private static String timedOut(int received) {

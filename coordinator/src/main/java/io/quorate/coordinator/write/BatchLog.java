@@ -257,7 +257,7 @@ public final class BatchLog {
     resent.increment();
     if (ring.metadata().epoch() < epoch) {
       // This node has restarted, or keeps the batch for another one. It may not know the table yet.
-      answer.failed(RequestFailure.metadataUnavailable("this node does not know epoch " + epoch));
+      answer.failed(RequestFailure.metadataRefused("this node does not know epoch " + epoch));
       return;
     }
     long deadlineNanos = nowNanos() + timeoutNanos;

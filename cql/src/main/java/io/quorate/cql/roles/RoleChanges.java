@@ -186,7 +186,7 @@ public final class RoleChanges {
         propose();
       } else {
         failed(
-            RequestFailure.metadataUnavailable(
+            RequestFailure.metadataRefused(
                 "The roles were changed by other statements at the same time. Nothing was done;"
                     + " try again"));
       }

@@ -13,6 +13,7 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.MetadataCodec;
 import io.quorate.metadata.NodeInfo;
+import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.raft.PeerId;
 import io.quorate.raft.ProposalOutcome;
 import io.quorate.raft.RaftNode;
@@ -167,29 +168,35 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
       case ProposalOutcome.Rejected rejected -> answer.failed(refusal(rejected.reason()));
       case ProposalOutcome.Unknown unknown ->
           answer.failed(
-              RequestFailure.metadataUnknown(
-                  "the outcome of the change is unknown: " + unknown.reason().explanation()));
+              RequestFailure.metadataTimeout(
+                  "the outcome of the change is unknown: " + unknown.reason().explanation(),
+                  ConsistencyLevel.QUORUM,
+                  0,
+                  majority(raft().status())));
     }
   }
 
   private RequestFailure refusal(Refusal reason) {
     String message = "nothing was changed: " + reason.explanation();
     return switch (reason) {
-      case NO_LEADER -> noLeader(message);
+      case NO_LEADER, TIMED_OUT, NOT_RUNNING -> unavailable(message);
       case OVERLOADED -> RequestFailure.overloaded(message);
-      case TOO_LARGE, TIMED_OUT, NOT_RUNNING, FORGOTTEN ->
-          RequestFailure.metadataUnavailable(message);
+      case TOO_LARGE, FORGOTTEN -> RequestFailure.metadataRefused(message);
     };
   }
 
-  private RequestFailure noLeader(String message) {
+  private static int majority(RaftStatus status) {
+    return status.voters().size() / 2 + 1;
+  }
+
+  private RequestFailure unavailable(String message) {
     RaftStatus status = raft().status();
     long alive =
         metadata.members().stream()
             .filter(node -> status.voters().contains(peer(node)))
             .filter(node -> peer(node).equals(status.self()) || isAlive.test(node.hostId()))
             .count();
-    return RequestFailure.noMetadataLeader(message, status.voters().size() / 2 + 1, (int) alive);
+    return RequestFailure.metadataUnavailable(message, majority(status), (int) alive);
   }
 
   /** Completes once all changes that were committed before this call are published on this node. */
