@@ -429,6 +429,21 @@ public final class ClusterMetadata {
     return Ownership.isSame(others, reading.replicas(keyspace, token)) ? List.of() : others;
   }
 
+  /** Returns whether a change of ownership has begun that some replicas may not know yet. */
+  public boolean isAnnouncing() {
+    return transitions().stream().anyMatch(Transition::isBeingAnnounced);
+  }
+
+  /**
+   * Returns whether all other replicas of a token know that a node is one of them. At the beginning
+   * of a change of ownership, some do not know the new owners yet. Only a known replica takes part
+   * in Paxos.
+   */
+  public boolean isKnownReplica(UUID hostId, String keyspace, long token) {
+    return !isAnnouncing()
+        || replicas(keyspace, token).stream().anyMatch(replica -> replica.hostId().equals(hostId));
+  }
+
   /**
    * Returns the nodes that have rows of a token or are about to get them: its replicas, and while
    * ownership changes, the other set of replicas too. A node that has lost the token while it was

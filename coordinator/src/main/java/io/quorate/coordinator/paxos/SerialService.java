@@ -24,7 +24,6 @@ import io.quorate.environment.Shards;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.InternalTable;
 import io.quorate.metadata.TableMetadata;
-import io.quorate.metadata.Transition;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.Murmur3;
@@ -134,17 +133,10 @@ public final class SerialService {
     }
   }
 
-  /**
-   * Returns whether the other replicas know that a node is a replica of a partition. At the begin
-   * of a change of ownership, some do not know the new owners yet.
-   */
   private static boolean isKnownReplica(
       ClusterMetadata metadata, UUID hostId, Partition partition) {
     TableMetadata table = metadata.table(partition.table());
-    return table == null
-        || metadata.transitions().stream().noneMatch(Transition::isBeingAnnounced)
-        || metadata.replicas(table.keyspace(), partition.token()).stream()
-            .anyMatch(replica -> replica.hostId().equals(hostId));
+    return table == null || metadata.isKnownReplica(hostId, table.keyspace(), partition.token());
   }
 
   Proposer proposer() {

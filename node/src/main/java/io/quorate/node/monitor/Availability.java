@@ -48,6 +48,7 @@ record Availability(
   /** Returns whether an earlier result is still valid. Most epochs change no replica. */
   boolean isSameAs(Availability earlier) {
     return metadata.hasSameNodes(earlier.metadata)
+        && metadata.isAnnouncing() == earlier.metadata.isAnnouncing()
         && metadata.schemaVersion().equals(earlier.metadata.schemaVersion())
         && metadata.missed().equals(earlier.metadata.missed())
         && down.equals(earlier.down)
@@ -109,7 +110,11 @@ record Availability(
 
   private boolean canWrite(String keyspace, long token, ConsistencyLevel level) {
     return RequestQuorum.ofWrite(metadata, keyspace, token, level, datacenter)
-        .unavailable(replica -> isUp(replica) && !refusingWrites.contains(replica.hostId()))
+        .unavailable(replica ->
+            isUp(replica)
+                && !refusingWrites.contains(replica.hostId())
+                && (!level.isSerial()
+                    || metadata.isKnownReplica(replica.hostId(), keyspace, token)))
         .isEmpty();
   }
 

@@ -132,6 +132,23 @@ class AvailabilityTest {
   }
 
   @Test
+  void aNewOwnerTakesPartInPaxosWhenAllReplicasKnowIt() {
+    startFourNodes();
+    create("ks", new Replication.Simple(1));
+    createTable("ks");
+    change(BeginTransition.of(Transition.Kind.LEAVE, quarter(1), false));
+    Availability announced = without();
+    assertThat(levels(announced, "ks")).contains(new LevelShares("SERIAL", 0.75, 0.75));
+    Transition leave = metadata.transitions().getFirst();
+    leave
+        .awaited()
+        .forEach(
+            node -> change(new MetadataChange.AcknowledgeStep(leave.number(), leave.step(), node)));
+    assertThat(without().isSameAs(announced)).isFalse();
+    assertThat(levels(without(), "ks")).contains(new LevelShares("SERIAL", 1, 1));
+  }
+
+  @Test
   void aKeyspaceWhoseReplicationChangesIsComputedAlone() {
     startFourNodes();
     create("altered", new Replication.Simple(1));
