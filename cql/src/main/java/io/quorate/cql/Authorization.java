@@ -43,7 +43,7 @@ final class Authorization {
         TableMetadata table = virtual.select().table();
         // A role that may look at the nodes gets the same facts from nodetool.
         if (table.keyspace().equals(SystemTables.AUTH)
-            || (ActivityTables.has(table) && !access.has(SELECT, Resource.ALL_NODES))) {
+            || (ActivityTables.needsPermission(table) && !access.has(SELECT, Resource.ALL_NODES))) {
           Permissions.require(access, SELECT, table);
         }
       }

@@ -48,7 +48,12 @@ class ActivityTablesTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"system_views.clients", "system_views.disk_usage", "system_views.sstable_tasks"})
+      strings = {
+        "system_views.clients",
+        "system_views.disk_usage",
+        "system_views.settings",
+        "system_views.sstable_tasks"
+      })
   void aRoleNeedsAPermissionOnTheTableOrOnTheNodes(String table) {
     cql.run("CREATE ROLE anna WITH LOGIN = true");
     for (String resource : List.of(table, "ALL NODES")) {

@@ -499,7 +499,7 @@ final class Assembly {
             config.clusterName(),
             engine.status()::estimateSize,
             engine.status()::outliers,
-            settings::all,
+            settings::allKeys,
             activity),
         environment.shards(),
         environment.background().serial("large-requests"),

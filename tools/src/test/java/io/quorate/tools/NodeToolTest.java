@@ -546,10 +546,9 @@ class NodeToolTest {
       String size =
           "SELECT mebibytes FROM system_views.disk_usage WHERE keyspace_name = 'dumps' AND table_name = 'sized'";
       assertThat(session.execute(size).one().getLong(0)).isOne();
-      assertThat(session.execute("SELECT name FROM system_views.settings").all())
-          .isNotEmpty()
-          .noneMatch(row ->
-              row.getString(0).matches(".*(password|secret|token|key|_file|_command|directory).*"));
+      assertThat(session.execute("SELECT name, value FROM system_views.settings").all())
+          .extracting(row -> row.getString(0) + ": " + row.getString(1))
+          .contains("listen_address: " + ADDRESS, "unindexed_scans: allow");
     }
   }
 }

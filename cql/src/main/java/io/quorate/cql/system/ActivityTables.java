@@ -16,7 +16,8 @@ import java.util.UUID;
  */
 public final class ActivityTables {
   private static final String VIEWS = "system_views";
-  private static final Set<String> NAMES = Set.of("clients", "disk_usage", "sstable_tasks");
+  private static final Set<String> NAMES =
+      Set.of("clients", "disk_usage", "settings", "sstable_tasks");
   private static final long MEBIBYTE = 1 << 20;
 
   private final ClusterView cluster;
@@ -27,8 +28,11 @@ public final class ActivityTables {
     this.activity = activity;
   }
 
-  /** Returns whether a table is one of these. They show other roles' work, so they need SELECT. */
-  public static boolean has(TableMetadata table) {
+  /**
+   * Returns whether a table is one of these, which show the work of other roles, or the {@link
+   * SettingsTable}, which shows paths and the roles that are audited.
+   */
+  public static boolean needsPermission(TableMetadata table) {
     return table.keyspace().equals(VIEWS) && NAMES.contains(table.name());
   }
 

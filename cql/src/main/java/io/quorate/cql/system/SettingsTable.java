@@ -5,8 +5,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table system_views.settings: the settings of this node that can change at run time. The other
- * keys of {@code quorate.yaml} are left out, because every client may read the table.
+ * The table system_views.settings: the keys of {@code quorate.yaml}, with the values that this node
+ * uses. Like the {@link ActivityTables}, it needs a permission.
  */
 public final class SettingsTable {
   private SettingsTable() {}

@@ -364,6 +364,7 @@ public final class ConfigFile {
     Set<String> names = new TreeSet<>(List.of("localhost"));
     names.add(listen.toLowerCase(Locale.ROOT));
     names.add(broadcast.toLowerCase(Locale.ROOT));
+    values.noteDefault("admin_host_names", List.of());
     Object value = values.get("admin_host_names");
     List<?> given = value instanceof List<?> list ? list : List.of();
     if (value != null && !(value instanceof List)) {
@@ -458,6 +459,7 @@ public final class ConfigFile {
   }
 
   private List<Endpoint> endpoints(String key, int port, List<Endpoint> otherwise) {
+    values.noteDefault(key, otherwise);
     Object value = values.get(key);
     if (value == null) {
       return otherwise;

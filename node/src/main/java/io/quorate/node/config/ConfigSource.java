@@ -42,9 +42,13 @@ public final class ConfigSource {
     return given.containsKey(key);
   }
 
-  /** Returns the value of a key in the file, or else its default; null if neither is known. */
-  @Nullable String configured(String key) {
-    return isInFile(key) ? String.valueOf(given.get(key)) : defaults.get(key);
+  /**
+   * Returns the value of a key in the file, or else its default; null if neither is known. A
+   * command is hidden, because it may contain a token. All other secrets are in files of their own.
+   */
+  @Nullable String shown(String key) {
+    String value = isInFile(key) ? String.valueOf(given.get(key)) : defaults.get(key);
+    return key.endsWith("_command") && !"none".equals(value) ? "<REDACTED>" : value;
   }
 
   /**

@@ -55,6 +55,11 @@ final class ConfigValues {
     return Collections.unmodifiableMap(defaults);
   }
 
+  /** Records the default of a key whose value is read by {@link #get}, or not read at all. */
+  void noteDefault(String key, Object otherwise) {
+    defaults.put(key, otherwise.toString());
+  }
+
   boolean has(String key) {
     return values.containsKey(key);
   }

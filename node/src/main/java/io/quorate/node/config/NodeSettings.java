@@ -6,6 +6,7 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.ClusterSettings;
 import io.quorate.node.config.ConfigFile.ConfigException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -135,10 +136,19 @@ public final class NodeSettings {
   }
 
   /** Returns all settings that can change. */
-  public synchronized List<Setting> all() {
+  public List<Setting> all() {
+    return describe(CHANGEABLE);
+  }
+
+  /** Returns all keys of {@code quorate.yaml}, including those that need a restart. */
+  public List<Setting> allKeys() {
+    return describe(ConfigFile.KEYS);
+  }
+
+  private synchronized List<Setting> describe(Collection<String> keys) {
     List<Setting> all = new ArrayList<>();
-    for (String key : CHANGEABLE) {
-      String inFile = configured.source().configured(key);
+    for (String key : keys) {
+      String inFile = configured.source().shown(key);
       ClusterSettings.Value shared = cluster.values().get(key);
       if (inFile != null) {
         all.add(

@@ -64,7 +64,9 @@ public record TlsConfig(
   private static TlsMode mode(
       ConfigValues values, String key, boolean hasKeys, TlsMode usual, String keyNames) {
     if (!values.has(key)) {
-      return hasKeys ? usual : TlsMode.OFF;
+      TlsMode otherwise = hasKeys ? usual : TlsMode.OFF;
+      values.noteDefault(key, otherwise.name().toLowerCase(Locale.ROOT));
+      return otherwise;
     }
     String name = values.oneOf(key, "off", "optional", "required");
     TlsMode mode = TlsMode.valueOf(name.toUpperCase(Locale.ROOT));

@@ -112,6 +112,26 @@ class NodeSettingsTest {
   }
 
   @Test
+  void allKeysAreShownWithoutSecrets() {
+    String yaml = "encryption_key_command: vault read -token hunter2\nseeds: [10.0.0.1, 10.0.0.2]";
+    NodeSettings secured =
+        new NodeSettings(
+            clock,
+            ConfigFile.parse("q.yaml", yaml, Path.of("/"), new Machine(1L << 30, 4L << 30, 2)));
+    assertThat(secured.allKeys())
+        .extracting(Setting::name)
+        .containsExactlyElementsOf(ConfigFile.KEYS);
+    assertThat(secured.allKeys().toString()).doesNotContain("hunter2");
+    assertThat(secured.allKeys())
+        .extracting(each -> each.name() + ": " + each.value())
+        .contains(
+            "encryption_key_command: <REDACTED>",
+            "client_tls: off",
+            "shards: 2",
+            "metadata_voters: [10.0.0.1:7000, 10.0.0.2:7000]");
+  }
+
+  @Test
   void aValueCannotBeHugeOrSetAnotherKey() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> settings.checked("stream_throughput", "1\nshards: 1"))
