@@ -10,6 +10,8 @@ x-node: &node
   environment: &environment
     QUORATE_SEEDS: "[172.30.0.11, 172.30.0.12, 172.30.0.13]"
     QUORATE_ALLOW_ANONYMOUS: "true"
+    # The browser is outside of the container. Both ports are published to the same addresses.
+    QUORATE_QUERY_EDITOR: anywhere
     # Names under which other containers, such as Prometheus, may ask the admin port.
     QUORATE_ADMIN_HOST_NAMES: "[node1, node2, node3]"
 

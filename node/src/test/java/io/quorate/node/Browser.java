@@ -36,7 +36,7 @@ public final class Browser implements AutoCloseable {
   private @Nullable WebSocket socket;
 
   /** Starts the browser. Skips the test if Chromium is not installed. */
-  public Browser(Path profile) throws Exception {
+  public Browser(Path profile, String... options) throws Exception {
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -52,6 +52,7 @@ public final class Browser implements AutoCloseable {
                 "--user-data-dir=" + profile,
                 "--remote-debugging-port=0",
                 "about:blank"));
+    command.addAll(1, List.of(options));
     if (System.getProperty("user.name").equals("root")) {
       command.add(1, "--no-sandbox");
     }
@@ -135,6 +136,28 @@ public final class Browser implements AutoCloseable {
     send("Page.navigate", Map.of("url", url));
   }
 
+  /** Types a text into the element that has the focus. */
+  public void type(String text) throws Exception {
+    send("Input.insertText", Map.of("text", text));
+  }
+
+  /** Presses and releases a key, given by its name and its code in {@code KeyboardEvent}. */
+  public void press(String key, int keyCode, boolean withControl) throws Exception {
+    for (String type : List.of("rawKeyDown", "keyUp")) {
+      send(
+          "Input.dispatchKeyEvent",
+          Map.of(
+              "type",
+              type,
+              "key",
+              key,
+              "windowsVirtualKeyCode",
+              keyCode,
+              "modifiers",
+              withControl ? 2 : 0));
+    }
+  }
+
   /** Runs JavaScript in the page, and returns its value; or its exception as text. */
   public @Nullable Object evaluate(String expression) throws Exception {
     Map<?, ?> answer =
@@ -163,6 +186,12 @@ public final class Browser implements AutoCloseable {
   /** Waits until the page shows some texts. */
   public void awaitText(String... parts) {
     await(() -> assertThat(String.join("", texts("body"))).contains(parts));
+  }
+
+  /** Returns the frames of the page, and the files that they have loaded, as text. */
+  public String resources() throws Exception {
+    send("Page.enable", Map.of());
+    return send("Page.getResourceTree", Map.of()).toString();
   }
 
   /** Returns the uncaught exceptions, and the violations of the content security policy. */

@@ -252,6 +252,20 @@ class ConsoleTest {
     });
     assertThat(browser.texts("main").getFirst()).doesNotContain("alert", "≥");
 
+    follow("Query");
+    browser.awaitText("Consistency");
+    browser.evaluate(
+        """
+        document.querySelector('.CodeMirror').CodeMirror.setValue('SELECT v FROM rf3.t WHERE k = 1');
+        document.getElementById('level').value = 'ALL';
+        document.getElementById('trace').click();
+        document.getElementById('run').click();
+        """);
+    browser.awaitText("0 rows · ALL");
+    assertThat(browser.texts("#waterfall tr:has(.replica)"))
+        .as("a bar from the question to the answer of each replica")
+        .hasSize(3);
+
     follow("Clients");
     browser.awaitText("Java Driver");
     follow("Repair");

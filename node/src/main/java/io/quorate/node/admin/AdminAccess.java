@@ -40,6 +40,30 @@ final class AdminAccess {
 
   private final AuditLog audit;
 
+  /** The proof in a header {@code Authorization: Basic …}. */
+  record Password(String role, String password) {
+    /** Returns null if the header has another scheme, or is malformed. */
+    static @Nullable Password in(String authorization) {
+      String[] words = authorization.strip().split(" +", 2);
+      boolean isBasic = words.length == 2 && words[0].equalsIgnoreCase("basic");
+      String[] parts = (isBasic ? decoded(words[1]) : "").split(":", 2);
+      return parts.length == 2 ? new Password(parts[0], parts[1]) : null;
+    }
+
+    private static String decoded(String base64) {
+      try {
+        return new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8);
+      } catch (IllegalArgumentException e) {
+        return ""; // refused like any other malformed header
+      }
+    }
+
+    @Override
+    public String toString() {
+      return "the password of " + role;
+    }
+  }
+
   AdminAccess(@Nullable Authenticator authenticator, AuditLog audit) {
     this.authenticator = authenticator;
     this.audit = audit;
@@ -95,23 +119,15 @@ final class AdminAccess {
     }
     String[] words = authorization.strip().split(" +", 2);
     String scheme = words.length == 2 ? words[0].toLowerCase(Locale.ROOT) : "";
-    String[] basic = scheme.equals("basic") ? decoded(words[1]).split(":", 2) : new String[0];
-    if (basic.length == 2) {
-      authenticator.byPassword(basic[0], basic[1], from, answer);
+    Password proof = Password.in(authorization);
+    if (proof != null) {
+      authenticator.byPassword(proof.role(), proof.password(), from, answer);
     } else if (!scheme.equals("bearer")) {
       answer.accept(new Verdict.Refused("the Authorization header is neither Basic nor Bearer"));
     } else if (connection.tls() == null && !from.getAddress().isLoopbackAddress()) {
       answer.accept(new Verdict.Refused("a token is accepted only over TLS"));
     } else {
       answer.accept(authenticator.byToken(words[1], from));
-    }
-  }
-
-  private static String decoded(String base64) {
-    try {
-      return new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8);
-    } catch (IllegalArgumentException e) {
-      return ""; // refused like any other malformed header
     }
   }
 

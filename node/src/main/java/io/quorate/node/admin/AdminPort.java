@@ -42,6 +42,7 @@ public final class AdminPort {
     ClusterRoutes cluster = new ClusterRoutes(environment, node, problems.thread(), server);
     new HistoryApi(environment.clock(), node, history, problems.thread()).addTo(cluster);
     new ClientsApi(environment, node).addTo(server, cluster);
+    server.postStatement("/v1/query", new QueryApi(environment, node));
     new ThreadsApi(environment, node).addTo(server);
     new SettingsApi(environment.clock(), node).addTo(server);
     new TablesApi(environment, node).addTo(server);

@@ -9,6 +9,7 @@ import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -36,6 +37,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +52,7 @@ import org.slf4j.LoggerFactory;
 final class AdminServer {
   private static final Logger log = LoggerFactory.getLogger(AdminServer.class);
 
-  /** Requests have their parameters in the URL, so bodies are small. */
+  /** Only a statement is sent in the body. Other requests have their parameters in the URL. */
   private static final int MAX_BODY_BYTES = 1 << 16;
 
   /** Limit of connections per shard, from which a new one replaces the oldest idle one. */
@@ -70,6 +72,7 @@ final class AdminServer {
       Reply.error(403, "this node requires TLS: use https, or pass --ssl to nodetool");
 
   private final Map<String, Route> routes = new TreeMap<>();
+  private final Map<String, StatementRoute> statementRoutes = new TreeMap<>();
   private final CrossSiteGuard guard;
   private final AdminAccess access;
   private volatile boolean requiresTls;
@@ -91,6 +94,21 @@ final class AdminServer {
   /** Handles the requests to one path. Called on a shard; replies once, from any thread. */
   interface Route {
     void handle(Request request, Consumer<Reply> reply);
+  }
+
+  /**
+   * Handles a statement, for which it logs in at the CQL server. That server checks the permissions
+   * and writes the audit log. So the admin port demands only the permission to look, and never logs
+   * the body, which may contain a password.
+   */
+  interface StatementRoute {
+    /**
+     * Called on the shard of the connection; replies once.
+     *
+     * @param authorization the header of this name; null if there is none
+     */
+    void handle(
+        Connection connection, @Nullable String authorization, String json, Consumer<Reply> reply);
   }
 
   /**
@@ -187,6 +205,11 @@ final class AdminServer {
     routes.put("POST " + path, route);
   }
 
+  /** Registers the handler of {@code POST path} with a statement in the body. */
+  void postStatement(String path, StatementRoute route) {
+    statementRoutes.put("POST " + path, route);
+  }
+
   Network.Listener listen(Network network, Endpoint endpoint, TlsMode tls) throws IOException {
     requiresTls = tls == TlsMode.REQUIRED;
     return tls == TlsMode.OFF
@@ -220,10 +243,14 @@ final class AdminServer {
   }
 
   /**
-   * @param permitted called before the request is executed
+   * @param begin called before the request is executed. Returns false if the connection has ended
+   *     during the login. Then nothing is executed, because the client may send the request again
    */
   private void handle(
-      FullHttpRequest request, Connection connection, Runnable permitted, Consumer<Reply> reply) {
+      FullHttpRequest request,
+      Connection connection,
+      BooleanSupplier begin,
+      Consumer<Reply> reply) {
     if (!request.decoderResult().isSuccess()) {
       reply.accept(Reply.error(400, "not an HTTP request"));
       return;
@@ -237,24 +264,58 @@ final class AdminServer {
     String uri = request.uri();
     boolean reads = method.equals(HttpMethod.GET);
     if (reads && HEALTH.matcher(uri).matches()) {
-      permitted.run();
-      route(method, uri, "", reply);
+      if (begin.getAsBoolean()) {
+        route(method, uri, "", reply);
+      }
       return;
     }
     InetSocketAddress remote = connection.remote();
     String action = method + " " + uri;
+    StatementRoute statement = statementRoutes.get(action);
+    if (statement != null) {
+      handleStatement(statement, request, connection, begin, reply);
+      return;
+    }
     access.check(
         connection,
         request.headers().get(HttpHeaderNames.AUTHORIZATION),
         reads ? Permission.SELECT : Permission.MODIFY,
         action,
         role -> {
-          permitted.run();
+          if (!begin.getAsBoolean()) {
+            return;
+          }
           if (!reads) {
             log.info("{} asks for {}", remote, action);
             access.recordCommand(role, remote, action);
           }
           route(method, uri, role, reply);
+        },
+        reply);
+  }
+
+  private void handleStatement(
+      StatementRoute route,
+      FullHttpRequest request,
+      Connection connection,
+      BooleanSupplier begin,
+      Consumer<Reply> reply) {
+    // A second guard against other sites: browsers do not let them send this type.
+    if (!HttpHeaderValues.APPLICATION_JSON.contentEqualsIgnoreCase(HttpUtil.getMimeType(request))) {
+      reply.accept(Reply.error(415, "the Content-Type of a statement is application/json"));
+      return;
+    }
+    String authorization = request.headers().get(HttpHeaderNames.AUTHORIZATION);
+    String json = request.content().toString(StandardCharsets.UTF_8);
+    access.check(
+        connection,
+        authorization,
+        Permission.SELECT,
+        "POST " + request.uri(),
+        role -> {
+          if (begin.getAsBoolean()) {
+            route.handle(connection, authorization, json, reply);
+          }
         },
         reply);
   }
@@ -365,15 +426,16 @@ final class AdminServer {
             send(NEEDS_TLS, false);
             return;
           }
-          handle(
-              request,
-              connection,
-              () -> isPermitted = true,
-              reply -> onShard(() -> send(reply, keepAlive)));
+          handle(request, connection, this::begin, reply -> onShard(() -> send(reply, keepAlive)));
         } finally {
           request.release();
         }
       }
+    }
+
+    private boolean begin() {
+      isPermitted = true;
+      return !ended;
     }
 
     private void onShard(Runnable task) {

@@ -39,6 +39,9 @@ final class ConsolePage {
   private static final Map<String, Supplier<String>> DIRECTORIES =
       Map.of(
           "/console/", () -> "/io/quorate/node/admin/console/",
+          "/webjars/codemirror/", () -> webJar("org.webjars.npm", "codemirror") + "lib/",
+          "/webjars/codemirror-hint/",
+              () -> webJar("org.webjars.npm", "codemirror") + "addon/hint/",
           "/webjars/uplot/", () -> webJar("org.webjars.npm", "uplot") + "dist/");
 
   /** The files that were asked for and exist, by path. Many nodes never show the console. */

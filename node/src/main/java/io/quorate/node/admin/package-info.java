@@ -21,6 +21,8 @@
  *   <li>{@code OverviewApi}: the metrics and statements of all nodes, and the console for browsers
  *       ({@code ConsolePage}).
  *   <li>{@code HistoryApi}: the metrics and the events of the past.
+ *   <li>{@code QueryApi}: the statements of the console's query editor. {@code EditorConnection}
+ *       sends one to the CQL server. {@code QueryResult} and {@code Cells} format its response.
  *   <li>{@code ClientsApi}: the connections of CQL clients, and their port.
  *   <li>{@code ThreadsApi}: shards, background threads and the work that waits for them.
  *   <li>{@code SettingsApi}: the settings that can change at run time.

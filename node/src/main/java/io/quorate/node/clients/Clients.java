@@ -6,6 +6,7 @@ import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Histogram;
 import io.quorate.environment.MemoryBudget;
+import io.quorate.environment.Network;
 import io.quorate.gossip.Member;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.node.config.NodeConfig;
@@ -64,6 +65,14 @@ public final class Clients {
     cql.listen(
         new Endpoint(config.listenAddress(), config.nativeTransportPort()),
         config.security().tls().clients());
+  }
+
+  /**
+   * Accepts a client inside this node, under the same rules as a client of the port. Call it on the
+   * shard of the connection, and only while {@link #isListening}.
+   */
+  public Network.Handler accept(Network.Connection connection) {
+    return cql.accept(connection, config.security().tls().clients());
   }
 
   /** Returns the memory budget that all client requests share. */

@@ -136,17 +136,20 @@ public final class CqlServer {
     if (listener == null) {
       Network network = environment.network();
       listener =
-          switch (tls) {
-            case OFF -> network.listen(endpoint, this::accept);
-            case OPTIONAL -> network.listenWithTls(endpoint, this::accept);
-            case REQUIRED ->
-                network.listenWithTls(endpoint, c -> new TlsOnlyConnection(c, accept(c)));
-          };
+          tls == TlsMode.OFF
+              ? network.listen(endpoint, connection -> accept(connection, tls))
+              : network.listenWithTls(endpoint, connection -> accept(connection, tls));
     }
   }
 
   boolean isListening() {
     return listener != null;
+  }
+
+  /** Accepts a connection, on its shard. */
+  Handler accept(Connection connection, TlsMode tls) {
+    Handler client = accept(connection);
+    return tls == TlsMode.REQUIRED ? new TlsOnlyConnection(connection, client) : client;
   }
 
   private Handler accept(Connection connection) {

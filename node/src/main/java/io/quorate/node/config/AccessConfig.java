@@ -6,6 +6,7 @@ import io.quorate.environment.FileSystem;
 import io.quorate.node.access.AuditSettings;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,17 +16,39 @@ import org.jspecify.annotations.Nullable;
  * @param superuserPassword the password of the first superuser; null to generate one
  */
 public record AccessConfig(
-    boolean allowsAnonymous, @Nullable SecretSource superuserPassword, AuditSettings audit) {
+    boolean allowsAnonymous,
+    @Nullable SecretSource superuserPassword,
+    AuditSettings audit,
+    QueryEditor queryEditor) {
   private static final long AUDIT_BYTES = 1 << 30;
 
-  static final AccessConfig OPEN = new AccessConfig(true, null, AuditSettings.OFF);
+  static final AccessConfig OPEN =
+      new AccessConfig(true, null, AuditSettings.OFF, QueryEditor.LOOPBACK);
+
+  /** The addresses from which the query editor of the console accepts statements. */
+  public enum QueryEditor {
+    OFF,
+    LOOPBACK,
+    ANYWHERE
+  }
 
   static AccessConfig read(ConfigValues values, String listenAddress) {
     boolean allowsAnonymous = values.flag("allow_anonymous", isLoopback(listenAddress));
     return new AccessConfig(
         allowsAnonymous,
         values.secret("superuser_password_file", "QUORATE_SUPERUSER_PASSWORD"),
-        audit(values, !allowsAnonymous));
+        audit(values, !allowsAnonymous),
+        queryEditor(values, allowsAnonymous));
+  }
+
+  /**
+   * Without logins, only a firewall protects the rows. It often opens the admin port more widely
+   * than the port for clients, for example to monitoring.
+   */
+  private static QueryEditor queryEditor(ConfigValues values, boolean allowsAnonymous) {
+    String usual = allowsAnonymous ? "loopback" : "anywhere";
+    String name = values.choice("query_editor", usual, "off", "loopback", "anywhere");
+    return QueryEditor.valueOf(name.toUpperCase(Locale.ROOT));
   }
 
   private static AuditSettings audit(ConfigValues values, boolean isOnByDefault) {

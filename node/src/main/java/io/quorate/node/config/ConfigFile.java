@@ -116,6 +116,7 @@ public final class ConfigFile {
                   "encryption_key_command",
                   "allow_anonymous",
                   "superuser_password_file",
+                  "query_editor",
                   "audit_log",
                   "audit_directory",
                   "audit_max_bytes",

@@ -23,7 +23,8 @@ public record SecurityConfig(
 
   /** Returns a copy in which clients must log in. */
   public SecurityConfig withLogins() {
-    AccessConfig closed = new AccessConfig(false, access.superuserPassword(), access.audit());
+    AccessConfig closed =
+        new AccessConfig(false, access.superuserPassword(), access.audit(), access.queryEditor());
     return new SecurityConfig(closed, tls, encryptionKeys);
   }
 

@@ -102,6 +102,7 @@ class ConfigFileTest {
       internode_tls: optional
       cluster_secret_file: /run/secret
       allow_anonymous: true
+      query_editor: off
       superuser_password_file: /run/password
       encryption_key_file: /run/keys
       encryption_key_command: none
@@ -255,7 +256,8 @@ class ConfigFileTest {
                             Path.of("/var/audit"),
                             8 << 20,
                             Set.of("shop", "bank"),
-                            Set.of("*"))),
+                            Set.of("*")),
+                        AccessConfig.QueryEditor.OFF),
                     new TlsConfig(
                         Path.of("/etc/quorate/node.crt"),
                         Path.of("/etc/quorate/node.key"),

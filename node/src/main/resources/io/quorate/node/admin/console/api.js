@@ -1,18 +1,37 @@
 // Requests to the admin port. The records in io.quorate.node.api describe the answers.
 
 const PATIENCE_MILLIS = 5000;
+const STATEMENT_PATIENCE_MILLIS = 90_000;
+const MAX_BODY_BYTES = 1 << 16;
+
+// The address of the page may contain a login, which fetch refuses. The browser remembers it.
+const urlOf = path => new URL('v1/' + path, location.origin + location.pathname);
 
 /** Asks for a path below /v1. Returns {value}, or {failure} with the reason as text. */
-export async function ask(path, parameters = {}) {
-  // The address of the page may contain a login, which fetch refuses. The browser remembers it.
-  const url = new URL('v1/' + path, location.origin + location.pathname);
+export function ask(path, parameters = {}) {
+  const url = urlOf(path);
   url.search = new URLSearchParams(parameters);
+  return send(url, {signal: AbortSignal.timeout(PATIENCE_MILLIS)}, 'the node does not answer');
+}
+
+/** Executes a statement, and returns like ask. QueryApi describes the query and its result. */
+export async function execute(query) {
+  const body = new TextEncoder().encode(JSON.stringify(query));
+  if (body.length > MAX_BODY_BYTES) {
+    return {failure: 'the statement is longer than 64 KiB; use the shell for it'};
+  }
+  const options = {method: 'POST', headers: {'Content-Type': 'application/json'}, body,
+    signal: AbortSignal.timeout(STATEMENT_PATIENCE_MILLIS)};
+  return send(urlOf('query'), options, 'the node does not answer; the statement may have run');
+}
+
+async function send(url, options, silence) {
   try {
-    const response =
-      await fetch(url, {signal: AbortSignal.timeout(PATIENCE_MILLIS), cache: 'no-store'});
-    return response.ok ? {value: await response.json()} : {failure: (await response.text()).trim()};
+    const response = await fetch(url, {...options, cache: 'no-store'});
+    if (response.ok) return {value: await response.json()};
+    return {failure: (await response.text()).trim() || `the answer has the status ${response.status}`};
   } catch {
-    return {failure: 'the node does not answer'};
+    return {failure: silence};
   }
 }
 

@@ -34,6 +34,7 @@ export function update(parent, content) {
   const wanted = nodes(content);
   wanted.forEach((node, index) => {
     const shown = parent.childNodes[index];
+    if (shown === node) return; // the page keeps this element up to date itself
     if (!shown) {
       parent.append(node);
     } else if (shown.nodeName !== node.nodeName) {

@@ -9,6 +9,11 @@
 //   dom.js        creates elements, and updates the page in place
 //   api.js        requests to the node     format.js     amounts and names as text
 //
+// The query editor is page-query.js with query.css, and these:
+//   editor.js     the text field           completion.js the words that fit at the cursor
+//   grid.js       the rows of a result     waterfall.js  the trace
+//   cql.js        tokens and keywords
+//
 // The URL has all that the user has chosen, as in #tables?table=shop.orders. So links, forms and
 // the back button need no code in the pages. To add a page, write its function and list it below.
 
@@ -20,6 +25,7 @@ import {eventsPage} from './page-events.js';
 import {historyPage} from './page-history.js';
 import {nodesPage} from './page-nodes.js';
 import {overviewPage} from './page-overview.js';
+import {queryPage} from './page-query.js';
 import {repairPage} from './page-repair.js';
 import {statementsPage} from './page-statements.js';
 import {tablesPage} from './page-tables.js';
@@ -34,6 +40,7 @@ const PAGES = [
   {name: 'nodes', title: 'Nodes', render: nodesPage},
   {name: 'tables', title: 'Tables', render: tablesPage},
   {name: 'statements', title: 'Statements', render: statementsPage},
+  {name: 'query', title: 'Query', render: queryPage},
   {name: 'clients', title: 'Clients', render: clientsPage},
   {name: 'repair', title: 'Repair', render: repairPage},
   {name: 'tasks', title: 'Tasks', render: tasksPage},
@@ -117,7 +124,7 @@ function submit(event) {
 }
 
 main.addEventListener('submit', submit);
-main.addEventListener('change', ({target}) => target.matches('select') && target.form.requestSubmit());
+main.addEventListener('change', ({target}) => target.matches('select') && target.form?.requestSubmit());
 window.addEventListener('hashchange', show);
 document.addEventListener('visibilitychange', () => document.hidden ? clearTimeout(timer) : poll());
 poll();
