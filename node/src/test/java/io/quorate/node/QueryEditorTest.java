@@ -19,6 +19,7 @@ import io.quorate.protocol.Response;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -269,6 +270,35 @@ class QueryEditorTest {
         .untilAsserted(() ->
             assertThat(ask("admin", "SELECT driver_name FROM system_views.clients").body())
                 .containsOnlyOnce("query editor"));
+  }
+
+  /** A browser sends a request again if its connection ends without an answer. */
+  @Test
+  void aStatementWhoseConnectionIsClosedDuringTheLoginIsNotExecuted() throws IOException {
+    create("patient", "GRANT MODIFY ON shop.orders TO patient");
+    String guess = "Authorization: Basic cGF0aWVudDo=\r\n"; // patient, without a password
+    List<Socket> others = new ArrayList<>();
+    for (int i = 0; i < 4; i++) {
+      others.add(send(PLAIN, HOST, "/v1/query", guess, "")); // each delays the next login
+    }
+    read(others.getFirst());
+    String insert = query("INSERT INTO shop.orders (id) VALUES (2)");
+    boolean isAnswered;
+    try (Socket waiting = send(PLAIN, HOST, "/v1/query", basic("patient"), insert)) {
+      for (int i = 0; i < 200; i++) {
+        others.add(new Socket(HOST, 7080)); // these displace the connections that wait
+      }
+      isAnswered = waiting.getInputStream().read() >= 0;
+    } catch (SocketException reset) {
+      isAnswered = false;
+    } finally {
+      for (Socket other : others) {
+        other.close();
+      }
+    }
+    assertThat(ask("patient", "SELECT id FROM shop.orders WHERE id = 2").rows())
+        .isEqualTo(isAnswered ? "[[2]]" : "[]");
+    administer("DELETE FROM shop.orders WHERE id = 2");
   }
 
   // ---- in a browser
