@@ -441,7 +441,10 @@ class AttackTest {
         assertThat(status(method + path, null)).as(path).isEqualTo(401);
         assertThat(status(method + path, basic("nobody"))).as(path).isEqualTo(403);
       }
-      assertThat(status("POST " + path, basic("viewer"))).as(path).isEqualTo(403);
+      // A viewer may send statements, which have permissions of their own: see QueryEditorTest.
+      assertThat(status("POST " + path, basic("viewer")))
+          .as(path)
+          .isEqualTo(path.equals("/v1/query") ? 415 : 403);
     }
     assertThat(status("GET /metrics", basic("viewer"))).isEqualTo(200);
     assertThat(status("GET /health/ready", null)).isEqualTo(200);

@@ -296,6 +296,7 @@ class QueryEditorTest {
         other.close();
       }
     }
+    ask("patient", CARD); // waits for the earlier logins
     assertThat(ask("patient", "SELECT id FROM shop.orders WHERE id = 2").rows())
         .isEqualTo(isAnswered ? "[[2]]" : "[]");
     administer("DELETE FROM shop.orders WHERE id = 2");

@@ -301,10 +301,8 @@ final class AdminServer {
       BooleanSupplier begin,
       Consumer<Reply> reply) {
     // A second guard against other sites: browsers do not let them send this type.
-    if (!HttpHeaderValues.APPLICATION_JSON.contentEqualsIgnoreCase(HttpUtil.getMimeType(request))) {
-      reply.accept(Reply.error(415, "the Content-Type of a statement is application/json"));
-      return;
-    }
+    boolean isJson =
+        HttpHeaderValues.APPLICATION_JSON.contentEqualsIgnoreCase(HttpUtil.getMimeType(request));
     String authorization = request.headers().get(HttpHeaderNames.AUTHORIZATION);
     String json = request.content().toString(StandardCharsets.UTF_8);
     access.check(
@@ -313,7 +311,9 @@ final class AdminServer {
         Permission.SELECT,
         "POST " + request.uri(),
         role -> {
-          if (begin.getAsBoolean()) {
+          if (!isJson) {
+            reply.accept(Reply.error(415, "the Content-Type of a statement is application/json"));
+          } else if (begin.getAsBoolean()) {
             route.handle(connection, authorization, json, reply);
           }
         },
