@@ -12,7 +12,7 @@ import io.quorate.metadata.InternalTable;
 import io.quorate.node.clients.MetadataEvents;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.node.config.StartupException;
-import io.quorate.node.history.History;
+import io.quorate.node.history.NodeHistory;
 import io.quorate.node.keys.Encryption;
 import io.quorate.node.keys.KeyReloader;
 import io.quorate.node.monitor.StorageReports;
@@ -142,7 +142,7 @@ public final class Node {
               watch,
               tasks,
               lastRound);
-      History history = new History(environment, data, config.internode());
+      NodeHistory history = new NodeHistory(environment, data, config.internode());
       createInternalTables(
           engine,
           List.of(InternalTable.values()).iterator(),
@@ -195,7 +195,7 @@ public final class Node {
                     "cannot create the internal table " + table + ": " + failure.getMessage())));
   }
 
-  private void run(Assembly.Opened opened, History history) {
+  private void run(Assembly.Opened opened, NodeHistory history) {
     RunningNode made;
     try {
       made =

@@ -13,7 +13,7 @@ import io.quorate.node.admin.AdminPort;
 import io.quorate.node.clients.Queries;
 import io.quorate.node.config.AccessConfig;
 import io.quorate.node.config.NodeConfig;
-import io.quorate.node.history.History;
+import io.quorate.node.history.NodeHistory;
 import io.quorate.node.metadata.RaftMetadataRing;
 import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.node.monitor.HistoryRecorder;
@@ -72,7 +72,7 @@ public final class RunningNode {
   /** Host IDs that were removed from gossip. */
   private final Set<UUID> forgotten = new TreeSet<>();
 
-  RunningNode(Environment environment, Assembly assembly, History history) {
+  RunningNode(Environment environment, Assembly assembly, NodeHistory history) {
     this.environment = environment;
     this.shard = environment.shards().get(0);
     this.parts = assembly.make(events);

@@ -4,7 +4,7 @@ import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Network;
 import io.quorate.environment.TlsMode;
-import io.quorate.node.history.History;
+import io.quorate.node.history.NodeHistory;
 import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.node.monitor.BackupTimes;
 import io.quorate.node.monitor.ProblemWatch;
@@ -28,7 +28,7 @@ public final class AdminPort {
       Environment environment,
       AdministeredNode node,
       ProblemWatch problems,
-      History history,
+      NodeHistory history,
       Consumer<Runnable> drain) {
     this.environment = environment;
     AdminAccess access = new AdminAccess(node.authenticator(), node.audit());

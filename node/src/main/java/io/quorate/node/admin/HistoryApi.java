@@ -9,8 +9,8 @@ import io.quorate.node.api.HistoryAnswers.MetricSeries;
 import io.quorate.node.history.EventFilter;
 import io.quorate.node.history.EventKind;
 import io.quorate.node.history.EventUnion;
-import io.quorate.node.history.History;
 import io.quorate.node.history.MetricSum;
+import io.quorate.node.history.NodeHistory;
 import io.quorate.node.history.Period;
 import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.node.monitor.HistoryRecorder;
@@ -41,10 +41,10 @@ final class HistoryApi {
 
   private final Clock clock;
   private final AdministeredNode node;
-  private final History history;
+  private final NodeHistory history;
   private final Executor thread;
 
-  HistoryApi(Clock clock, AdministeredNode node, History history, Executor thread) {
+  HistoryApi(Clock clock, AdministeredNode node, NodeHistory history, Executor thread) {
     this.clock = clock;
     this.node = node;
     this.history = history;

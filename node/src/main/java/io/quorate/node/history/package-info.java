@@ -2,10 +2,10 @@
  * The metrics and the events of the past, which each node keeps for itself.
  *
  * <ul>
- *   <li>{@link io.quorate.node.history.History}: the history of this node, and its files.
+ *   <li>{@link io.quorate.node.history.NodeHistory}: the history of this node, and its files.
  *   <li>{@code MetricLog}: the samples of each {@code Metric}, in the steps of each {@code Period}.
- *   <li>{@code EventLog}: the last events of each {@code EventKind}. An {@code EventFilter} selects
- *       some of them.
+ *   <li>{@code RecentEvents}: the last events of each {@code EventKind}. An {@code EventFilter}
+ *       selects some of them.
  *   <li>{@code MetricSum}, {@code EventUnion}: combine the answers of several nodes.
  * </ul>
  *
@@ -17,7 +17,8 @@
  *   <li>No failure of a file stops the node.
  * </ul>
  *
- * <p>Threads: {@code History} has a lock, and writes its files on a thread of its own without it.
+ * <p>Threads: {@code NodeHistory} has a lock, and writes its files on a thread of its own without
+ * it.
  */
 @NullMarked
 package io.quorate.node.history;

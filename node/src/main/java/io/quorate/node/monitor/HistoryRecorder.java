@@ -13,8 +13,8 @@ import io.quorate.node.clients.MetadataEvents;
 import io.quorate.node.clients.RequestStats;
 import io.quorate.node.config.ReleaseVersion;
 import io.quorate.node.history.EventKind;
-import io.quorate.node.history.History;
 import io.quorate.node.history.Metric;
+import io.quorate.node.history.NodeHistory;
 import io.quorate.node.history.Period;
 import io.quorate.node.state.Alert;
 import io.quorate.node.state.NodeState;
@@ -29,7 +29,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Fills the {@link History} of this node: takes a sample of the metrics every ten seconds, and
+ * Fills the {@link NodeHistory} of this node: takes a sample of the metrics every ten seconds, and
  * records events.
  *
  * <p>Public methods are called on the first shard. The work is done on the thread of {@link
@@ -44,7 +44,7 @@ public final class HistoryRecorder {
   private final Executor thread;
   private final AdministeredNode node;
   private final ProblemWatch problems;
-  private final History history;
+  private final NodeHistory history;
 
   // Owned by the thread.
   private LoadTotals lastTotals;
@@ -53,7 +53,7 @@ public final class HistoryRecorder {
   private Set<String> lastProblems = Set.of();
 
   public HistoryRecorder(
-      Environment environment, AdministeredNode node, ProblemWatch problems, History history) {
+      Environment environment, AdministeredNode node, ProblemWatch problems, NodeHistory history) {
     this.clock = environment.clock();
     this.shard = environment.shards().get(0);
     this.thread = problems.thread();

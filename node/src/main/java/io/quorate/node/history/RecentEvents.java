@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * The last events that this node has seen. Each kind has its own limit, so that a thousand new
  * tables do not displace the last election. The body of its file is JSON. Not thread-safe.
  */
-final class EventLog {
+final class RecentEvents {
   static final int EVENTS_OF_A_KIND = 250;
 
   /** The entries by kind, the newest one first. */
@@ -59,8 +59,8 @@ final class EventLog {
     return StandardCharsets.UTF_8.encode(Json.write(all().toList().reversed()));
   }
 
-  static EventLog decode(ByteBuffer body) throws IOException {
-    EventLog log = new EventLog();
+  static RecentEvents decode(ByteBuffer body) throws IOException {
+    RecentEvents log = new RecentEvents();
     for (Entry entry : Json.read(StandardCharsets.UTF_8.decode(body).toString(), Entry[].class)) {
       log.add(entry.event, entry.isOwn);
     }

@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Safe for concurrent use.
  */
-public final class History {
-  private static final Logger log = LoggerFactory.getLogger(History.class);
+public final class NodeHistory {
+  private static final Logger log = LoggerFactory.getLogger(NodeHistory.class);
 
   private static final CheckedFile METRICS =
       new CheckedFile("the history of metrics", 0x5148_4953, 1); // "QHIS"
@@ -53,7 +53,7 @@ public final class History {
   private final Executor disk;
 
   private MetricLog metrics = new MetricLog();
-  private EventLog events = new EventLog();
+  private RecentEvents events = new RecentEvents();
   private int unsavedSamples;
   private boolean hasUnsavedEvents;
   private boolean isSaving;
@@ -67,13 +67,13 @@ public final class History {
    *
    * @param self the address of this node
    */
-  public History(Environment environment, Path data, Endpoint self) {
+  public NodeHistory(Environment environment, Path data, Endpoint self) {
     this.files = environment.files();
     this.data = data;
     this.self = self;
     this.disk = environment.background().serial("history");
     load(METRICS, "metrics", body -> metrics = MetricLog.decode(body));
-    load(EVENTS, "events", body -> events = EventLog.decode(body));
+    load(EVENTS, "events", body -> events = RecentEvents.decode(body));
   }
 
   private interface Loader {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, charts and events are wrong or lost, or their files stop a node. */
-class HistoryTest {
+class NodeHistoryTest {
   private static final Path DATA = Path.of("/data");
   private static final Path METRICS = DATA.resolve("history/metrics");
   private static final EventFilter ALL = new EventFilter(null, "", 0, false, 10_000);
@@ -27,12 +27,12 @@ class HistoryTest {
 
   private final SimulatedWorld world = new SimulatedWorld(1);
   private final SimulatedHost host = world.addHost("a", 1);
-  private History history;
+  private NodeHistory history;
   private long nowMillis = BEGIN;
 
   @BeforeEach
   void start() throws IOException {
-    history = new History(host.boot(), DATA, new Endpoint("a", 7000));
+    history = new NodeHistory(host.boot(), DATA, new Endpoint("a", 7000));
     host.disk().createDirectories(DATA);
   }
 
@@ -144,7 +144,7 @@ class HistoryTest {
     restartAfterPowerLoss();
     assertThat(history.events(ALL))
         .extracting(Event::text)
-        .hasSize(EventLog.EVENTS_OF_A_KIND + 1)
+        .hasSize(RecentEvents.EVENTS_OF_A_KIND + 1)
         .startsWith("table 1000")
         .endsWith("table 751", "a leads");
   }
