@@ -37,6 +37,7 @@
     <!-- The version in Spring Boot 3.0.0. The driver must work with it. -->
     <older-netty.version>4.1.85.Final</older-netty.version>
     <tcnative.version>2.0.84.Final</tcnative.version>
+    <aws-sdk.version>2.59.7</aws-sdk.version>
     <bouncycastle.version>1.86</bouncycastle.version>
     <caffeine.version>3.3.1</caffeine.version>
     <big-math.version>2.3.2</big-math.version>
@@ -94,6 +95,13 @@
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
         <version>${netty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>bom</artifactId>
+        <version>${aws-sdk.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

@@ -30,6 +30,8 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
+      - run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates
+      - uses: mamba-org/setup-micromamba@v2 # installs SeaweedFS
       - run: .ci/run
       - if: ${{ !cancelled() }}
         uses: actions/upload-artifact@v4

@@ -1,5 +1,6 @@
 package io.quorate.environment;
 
+import io.quorate.environment.objects.ObjectStore;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -80,6 +81,11 @@ public interface FileSystem {
   /** Returns this file system without encryption, for files that people read. */
   default FileSystem unencrypted() {
     return this;
+  }
+
+  /** Returns a store that encrypts its objects if this file system encrypts its files. */
+  default ObjectStore protect(ObjectStore store) {
+    return store;
   }
 
   /** Returns whether a file is unencrypted although this file system encrypts new files. */

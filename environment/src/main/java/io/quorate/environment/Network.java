@@ -1,6 +1,8 @@
 package io.quorate.environment;
 
 import io.netty.buffer.ByteBuf;
+import io.quorate.environment.objects.Bucket;
+import io.quorate.environment.objects.ObjectStore;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -95,4 +97,7 @@ public interface Network {
     /** The connection was closed, by either side. This is the last call, and there is only one. */
     void closed();
   }
+
+  /** Returns a client for a bucket. It connects when it is first used. */
+  ObjectStore bucket(Bucket address);
 }

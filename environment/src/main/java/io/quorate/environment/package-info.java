@@ -15,6 +15,7 @@
  *   <li>{@link io.quorate.environment.Tls}: the keys that encrypt messages and byte streams.
  *   <li>{@link io.quorate.environment.FileSystem}: files, with an explicit sync. {@code
  *       environment.encrypted} encrypts them.
+ *   <li>{@code environment.objects}: object storage, for backups.
  *   <li>{@link io.quorate.environment.Randomness}: random numbers and identifiers. {@link
  *       io.quorate.environment.TimeUuid}: the layout of identifiers with a time.
  * </ul>

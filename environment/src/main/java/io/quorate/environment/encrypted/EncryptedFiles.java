@@ -4,6 +4,7 @@ import io.quorate.environment.FileSystem;
 import io.quorate.environment.MissingKeyException;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.encrypted.FileHeader.Copies;
+import io.quorate.environment.objects.ObjectStore;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -128,7 +129,7 @@ public final class EncryptedFiles implements FileSystem {
   @Override
   public StoredFile open(Path path, Mode mode) throws IOException {
     return switch (mode) {
-      case READ -> openToRead(path);
+      case READ -> decrypting(disk.open(path, Mode.READ), path);
       case CREATE -> {
         FileHeader header = FileHeader.create(random, false, 0);
         yield new PageWriter(create(path, header), header.key());
@@ -138,8 +139,8 @@ public final class EncryptedFiles implements FileSystem {
     };
   }
 
-  private StoredFile openToRead(Path path) throws IOException {
-    StoredFile stored = disk.open(path, Mode.READ);
+  /** Returns the content of a stored file. Closes the stored file after a failure. */
+  StoredFile decrypting(StoredFile stored, Path path) throws IOException {
     try {
       Copies copies = new Copies(stored, ByteBuffer.allocate(FileHeader.BYTES));
       MasterKeys now = keys;
@@ -158,6 +159,27 @@ public final class EncryptedFiles implements FileSystem {
     } catch (IOException e) {
       throw after(e, stored);
     }
+  }
+
+  /** Returns a writer that encrypts into a new upload. Closes the upload after a failure. */
+  StoredFile encrypting(StoredFile upload) throws IOException {
+    FileHeader header = FileHeader.create(random, false, 0);
+    byte[] copy = header.encode(keys, random);
+    try {
+      upload.write(ByteBuffer.allocate(FileHeader.BYTES).put(copy).put(copy).flip(), 0);
+    } catch (IOException e) {
+      throw after(e, upload);
+    }
+    return new PageWriter(upload, header.key());
+  }
+
+  boolean hasCurrentKey(StoredFile stored) throws IOException {
+    return new Copies(stored, ByteBuffer.allocate(FileHeader.BYTES)).areCurrent(keys);
+  }
+
+  @Override
+  public ObjectStore protect(ObjectStore store) {
+    return new EncryptedObjects(this, store);
   }
 
   @Override
@@ -247,7 +269,7 @@ public final class EncryptedFiles implements FileSystem {
 
   @Override
   public long size(Path path) throws IOException {
-    try (StoredFile file = openToRead(path)) {
+    try (StoredFile file = open(path, Mode.READ)) {
       return file.size();
     }
   }

@@ -2,7 +2,8 @@
  * Encryption at rest: a file system that encrypts the files of another one with AES-256-GCM.
  *
  * <ul>
- *   <li>{@link io.quorate.environment.encrypted.EncryptedFiles}: the file system.
+ *   <li>{@link io.quorate.environment.encrypted.EncryptedFiles}: the file system. {@code
+ *       EncryptedObjects} encrypts object storage in the same way.
  *   <li>{@link io.quorate.environment.encrypted.MasterKeys}: the keys of the operator, which come
  *       from a {@link io.quorate.environment.encrypted.KeySource}.
  *   <li>{@code FileHeader}: the beginning of each file. It has the data key of the file, encrypted

@@ -25,10 +25,13 @@ import io.quorate.environment.Network;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Tls;
 import io.quorate.environment.TlsSession;
+import io.quorate.environment.objects.Bucket;
+import io.quorate.environment.objects.ObjectStore;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -298,5 +301,10 @@ final class TcpNetwork implements Network {
         current.eventLoop().schedule(() -> current.close(), CLOSE_SECONDS, TimeUnit.SECONDS);
       }
     }
+  }
+
+  @Override
+  public ObjectStore bucket(Bucket address) {
+    return new S3Store(address, Duration.ofSeconds(30));
   }
 }

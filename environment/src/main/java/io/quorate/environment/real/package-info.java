@@ -13,6 +13,7 @@
  *       io.quorate.environment.real.CertifiedKey}. {@link io.quorate.environment.real.PemFiles}
  *       reads and writes them.
  *   <li>{@code NioFileSystem}: files.
+ *   <li>{@code S3Store}: object storage, with {@code S3Upload} and {@code S3Download}.
  *   <li>{@code ExternalCommand}: commands of the operator.
  * </ul>
  */

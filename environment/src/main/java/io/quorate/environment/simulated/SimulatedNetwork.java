@@ -6,6 +6,8 @@ import io.quorate.environment.Endpoint;
 import io.quorate.environment.Network;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
+import io.quorate.environment.objects.Bucket;
+import io.quorate.environment.objects.ObjectStore;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -201,5 +203,10 @@ public final class SimulatedNetwork implements Network {
       bytes.release();
       return Unpooled.wrappedBuffer(copy);
     }
+  }
+
+  @Override
+  public ObjectStore bucket(Bucket address) {
+    return host.world().bucket(address.name()).open(address);
   }
 }

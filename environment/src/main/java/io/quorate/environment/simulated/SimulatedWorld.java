@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -35,6 +36,7 @@ public final class SimulatedWorld {
   private final Map<String, SimulatedHost> hosts = new LinkedHashMap<>();
   private final Map<Endpoint, SimulatedNetwork.Listening> listening = new LinkedHashMap<>();
   private final List<Throwable> failures = new ArrayList<>();
+  private final Map<String, SimulatedBucket> buckets = new TreeMap<>();
   private final SimulatedLinks links;
 
   private long nowNanos = START_NANOS;
@@ -67,6 +69,11 @@ public final class SimulatedWorld {
 
   public SimulatedLinks links() {
     return links;
+  }
+
+  /** Returns the bucket with a name, which is empty at first. */
+  public SimulatedBucket bucket(String name) {
+    return buckets.computeIfAbsent(name, absent -> new SimulatedBucket(random()));
   }
 
   /** The only source of random numbers in this world. */

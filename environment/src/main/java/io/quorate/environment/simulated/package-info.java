@@ -8,6 +8,7 @@
  *       crashed, paused and slowed down. Its disk survives a crash.
  *   <li>{@link io.quorate.environment.simulated.SimulatedFileSystem}: a disk that loses unsynced
  *       data, tears writes, flips bits and fills up.
+ *   <li>{@link io.quorate.environment.simulated.SimulatedBucket}: object storage with faults.
  *   <li>{@link io.quorate.environment.simulated.SimulatedLinks}: latency, loss and duplication of
  *       messages, and broken links.
  *   <li>{@link io.quorate.environment.simulated.SimulatedMessaging} and {@link
