@@ -10,7 +10,7 @@ address=$(hostname -i | awk '{print $1}')
   echo "data_directory: $data/data"
   # A node without seeds is a cluster of its own. So it need not listen for others before it starts.
   [ -n "${QUORATE_SEEDS+set}" ] || echo "seeds: none"
-  env | sed -n 's/^QUORATE_\([A-Z_]*\)=\(.*\)$/\1 \2/p' | while read -r key value; do
+  env | sed -n 's/^QUORATE_\([A-Z0-9_]*\)=\(.*\)$/\1 \2/p' | while read -r key value; do
     case $key in
       BROADCAST_ADDRESS | HEAP | JAVA_OPTS) ;;
       CLUSTER_SECRET | SUPERUSER_PASSWORD) ;; # the node reads secrets from the variables

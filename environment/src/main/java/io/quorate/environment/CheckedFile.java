@@ -39,7 +39,15 @@ public record CheckedFile(String content, int magic, int version) {
    * @throws OtherVersionException when another version has written it
    */
   public ByteBuffer read(FileSystem files, Path path) throws IOException {
-    byte[] bytes = files.readAll(path);
+    return decode(files.readAll(path), path);
+  }
+
+  /**
+   * Returns the body, as {@link #read} does.
+   *
+   * @param path the origin of the bytes, for error messages
+   */
+  public ByteBuffer decode(byte[] bytes, Path path) throws IOException {
     if (bytes.length < HEADER_BYTES + CHECKSUM_BYTES) {
       throw new CorruptFileException(path, "it has only " + bytes.length + " bytes");
     }

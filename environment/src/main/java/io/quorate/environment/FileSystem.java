@@ -1,6 +1,5 @@
 package io.quorate.environment;
 
-import io.quorate.environment.objects.ObjectStore;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,8 +1,6 @@
 package io.quorate.environment;
 
 import io.netty.buffer.ByteBuf;
-import io.quorate.environment.objects.Bucket;
-import io.quorate.environment.objects.ObjectStore;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

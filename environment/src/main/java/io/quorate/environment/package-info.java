@@ -15,7 +15,8 @@
  *   <li>{@link io.quorate.environment.Tls}: the keys that encrypt messages and byte streams.
  *   <li>{@link io.quorate.environment.FileSystem}: files, with an explicit sync. {@code
  *       environment.encrypted} encrypts them.
- *   <li>{@code environment.objects}: object storage, for backups.
+ *   <li>{@link io.quorate.environment.ObjectStore}: the place of backups. It is a {@link
+ *       io.quorate.environment.Bucket} of S3, or a {@link io.quorate.environment.DirectoryStore}.
  *   <li>{@link io.quorate.environment.Randomness}: random numbers and identifiers. {@link
  *       io.quorate.environment.TimeUuid}: the layout of identifiers with a time.
  * </ul>

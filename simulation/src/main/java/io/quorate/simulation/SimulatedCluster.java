@@ -12,6 +12,7 @@ import io.quorate.hintedhandoff.HintConfig;
 import io.quorate.metadata.Feature;
 import io.quorate.node.Node;
 import io.quorate.node.RunningNode;
+import io.quorate.node.config.BackupConfig;
 import io.quorate.node.config.ConfigSource;
 import io.quorate.node.config.Diagnostics;
 import io.quorate.node.config.NodeConfig;
@@ -380,7 +381,7 @@ public final class SimulatedCluster {
         hintWindowMillis,
         repairIntervalMillis,
         0,
-        Path.of("/backups"),
+        new BackupConfig(Path.of("/backups"), null),
         Set.of(),
         replaced.get(address),
         names.getOrDefault(address, ""),
@@ -453,5 +454,10 @@ public final class SimulatedCluster {
       throw new IllegalStateException(host.name() + " does not serve");
     }
     return node;
+  }
+
+  /** Returns the environment of a host that was started. */
+  Environment environment(SimulatedHost host) {
+    return Objects.requireNonNull(environments.get(host.name()));
   }
 }

@@ -13,6 +13,7 @@ import io.quorate.metadata.TableOptions;
 import io.quorate.node.RunningNode;
 import io.quorate.node.repair.ImportAdmission;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.sstable.maintenance.Exports;
 import io.quorate.sstable.maintenance.SnapshotImport;
 import io.quorate.sstable.maintenance.SnapshotManifest;
 import io.quorate.sstable.maintenance.Snapshots;
@@ -114,7 +115,15 @@ final class SnapshotImports {
                 () -> load(host, name, table.equals(OTHER_TABLE)));
     Snapshots store = node.engine().snapshots();
     store.create(
-        request, then(host, () -> store.export(name, DIRECTORY, null, then(host, exported))));
+        request,
+        then(
+            host,
+            () ->
+                store.export(
+                    name,
+                    Exports.inDirectory(cluster.environment(host), DIRECTORY),
+                    null,
+                    then(host, exported))));
   }
 
   private void load(SimulatedHost host, String name, boolean merges) {
@@ -149,7 +158,11 @@ final class SnapshotImports {
         };
     Snapshots store = node.engine().snapshots();
     SnapshotImport.Request request =
-        new SnapshotImport.Request(DIRECTORY, name, any -> true, (origin, any) -> target);
+        new SnapshotImport.Request(
+            Exports.inDirectory(cluster.environment(host), DIRECTORY),
+            name,
+            any -> true,
+            (origin, any) -> target);
     ImportAdmission.start(
         cluster.clock(host),
         node.parts().ring(),

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.sstable.maintenance.Exports;
 import io.quorate.sstable.maintenance.Maintenance;
 import io.quorate.sstable.maintenance.SnapshotExport;
 import io.quorate.sstable.maintenance.SnapshotImport;
@@ -350,8 +351,12 @@ final class EngineModel {
     String snapshot = "s" + snapshots;
     Path directory = Path.of("/export");
     boolean exported =
-        tested.<SnapshotExport.Exported>succeeds(
-            answer -> tested.engine.snapshots().export(snapshot, directory, null, answer));
+        tested.<SnapshotExport.Exported>succeeds(answer ->
+            tested
+                .engine
+                .snapshots()
+                .export(
+                    snapshot, Exports.inDirectory(tested.environment, directory), null, answer));
     if (!exported) {
       return;
     }
@@ -363,7 +368,11 @@ final class EngineModel {
         new SnapshotImport.Target(
             tableId, List.of(TokenRange.ALL), SnapshotImport.PurgedTombstones.IGNORED);
     SnapshotImport.Request request =
-        new SnapshotImport.Request(directory, snapshot, any -> true, (from, any) -> target);
+        new SnapshotImport.Request(
+            Exports.inDirectory(tested.environment, directory),
+            snapshot,
+            any -> true,
+            (from, any) -> target);
     boolean imported =
         tested.<SnapshotImport.Imported>succeeds(
             answer -> tested.engine.snapshots().importFrom(request, answer));

@@ -6,6 +6,7 @@ import static io.quorate.sstable.EngineFixture.token;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.simulated.RecordedAnswer;
+import io.quorate.sstable.maintenance.Exports;
 import io.quorate.sstable.maintenance.SnapshotExport;
 import io.quorate.sstable.maintenance.SnapshotImport;
 import io.quorate.sstable.row.ApplyOutcome;
@@ -164,8 +165,11 @@ class SplitRowsTest {
     fixture.snapshot("s");
     Path exported = Path.of("/export");
     fixture
-        .<SnapshotExport.Exported>run(
-            answer -> fixture.engine.snapshots().export("s", exported, null, answer))
+        .<SnapshotExport.Exported>run(answer ->
+            fixture
+                .engine
+                .snapshots()
+                .export("s", Exports.inDirectory(fixture.environment, exported), null, answer))
         .value();
     fixture.truncate(TABLE);
     ColumnMapping reversed =
@@ -185,7 +189,11 @@ class SplitRowsTest {
             List.of(TokenRange.ALL),
             SnapshotImport.PurgedTombstones.IGNORED);
     SnapshotImport.Request request =
-        new SnapshotImport.Request(exported, "s", any -> true, (from, any) -> target);
+        new SnapshotImport.Request(
+            Exports.inDirectory(fixture.environment, exported),
+            "s",
+            any -> true,
+            (from, any) -> target);
 
     fixture
         .<SnapshotImport.Imported>run(

@@ -157,6 +157,7 @@ class ArchitectureTest {
           "io.quorate.sstable.maintenance.CompactionHistory",
           "io.quorate.sstable.maintenance.CompactionOptions",
           "io.quorate.sstable.maintenance.CompactionStats",
+          "io.quorate.sstable.maintenance.Exports",
           "io.quorate.sstable.maintenance.Maintenance",
           "io.quorate.sstable.maintenance.SnapshotExport",
           "io.quorate.sstable.maintenance.SnapshotImport",

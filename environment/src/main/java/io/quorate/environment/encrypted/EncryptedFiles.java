@@ -2,9 +2,9 @@ package io.quorate.environment.encrypted;
 
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.MissingKeyException;
+import io.quorate.environment.ObjectStore;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.encrypted.FileHeader.Copies;
-import io.quorate.environment.objects.ObjectStore;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

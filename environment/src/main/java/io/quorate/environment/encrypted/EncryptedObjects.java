@@ -1,7 +1,7 @@
 package io.quorate.environment.encrypted;
 
 import io.quorate.environment.FileSystem.StoredFile;
-import io.quorate.environment.objects.ObjectStore;
+import io.quorate.environment.ObjectStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

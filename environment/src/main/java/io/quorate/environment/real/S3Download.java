@@ -1,6 +1,6 @@
 package io.quorate.environment.real;
 
-import io.quorate.environment.objects.ObjectFile;
+import io.quorate.environment.ObjectFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

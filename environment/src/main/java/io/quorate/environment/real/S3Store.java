@@ -1,9 +1,9 @@
 package io.quorate.environment.real;
 
+import io.quorate.environment.Bucket;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.FileSystem.StoredFile;
-import io.quorate.environment.objects.Bucket;
-import io.quorate.environment.objects.ObjectStore;
+import io.quorate.environment.ObjectStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.quorate.environment.real;
 
 import io.quorate.environment.Invariant;
-import io.quorate.environment.objects.ObjectFile;
+import io.quorate.environment.ObjectFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;

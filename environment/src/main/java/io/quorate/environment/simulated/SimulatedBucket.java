@@ -1,11 +1,11 @@
 package io.quorate.environment.simulated;
 
+import io.quorate.environment.Bucket;
 import io.quorate.environment.FileSystem.StoredFile;
 import io.quorate.environment.Invariant;
+import io.quorate.environment.ObjectFile;
+import io.quorate.environment.ObjectStore;
 import io.quorate.environment.Randomness;
-import io.quorate.environment.objects.Bucket;
-import io.quorate.environment.objects.ObjectFile;
-import io.quorate.environment.objects.ObjectStore;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;

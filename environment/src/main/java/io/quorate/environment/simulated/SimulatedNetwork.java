@@ -2,12 +2,12 @@ package io.quorate.environment.simulated;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.quorate.environment.Bucket;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Network;
+import io.quorate.environment.ObjectStore;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
-import io.quorate.environment.objects.Bucket;
-import io.quorate.environment.objects.ObjectStore;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

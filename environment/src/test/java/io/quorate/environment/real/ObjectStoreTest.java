@@ -3,14 +3,14 @@ package io.quorate.environment.real;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.environment.Bucket;
+import io.quorate.environment.DirectoryStore;
 import io.quorate.environment.FileSystem.StoredFile;
+import io.quorate.environment.ObjectStore;
+import io.quorate.environment.ObjectStore.Entry;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.encrypted.EncryptedFiles;
 import io.quorate.environment.encrypted.MasterKeys;
-import io.quorate.environment.objects.Bucket;
-import io.quorate.environment.objects.DirectoryStore;
-import io.quorate.environment.objects.ObjectStore;
-import io.quorate.environment.objects.ObjectStore.Entry;
 import io.quorate.environment.simulated.SimulatedWorld;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -3,7 +3,7 @@ package io.quorate.environment.real;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.abort;
 
-import io.quorate.environment.objects.Bucket;
+import io.quorate.environment.Bucket;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;

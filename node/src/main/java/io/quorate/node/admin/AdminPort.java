@@ -3,8 +3,10 @@ package io.quorate.node.admin;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Network;
+import io.quorate.environment.ObjectStore;
 import io.quorate.environment.TlsMode;
 import io.quorate.node.history.NodeHistory;
+import io.quorate.node.keys.Encryption;
 import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.node.monitor.BackupTimes;
 import io.quorate.node.monitor.ProblemWatch;
@@ -34,7 +36,7 @@ public final class AdminPort {
     AdminAccess access = new AdminAccess(node.authenticator(), node.audit());
     this.server =
         new AdminServer(environment.shards().count(), node.config().adminHostNames(), access);
-    BackupTimes backupTimes = new BackupTimes(environment, node.config().backupDirectory());
+    BackupTimes backupTimes = new BackupTimes(environment, node.config().backups().directory());
     new StatusApi(environment, node, problems, backupTimes).addTo(server);
     server.post(
         "/v1/drain", (request, reply) -> drain.accept(() -> reply.accept(AdminServer.Reply.EMPTY)));
@@ -52,7 +54,9 @@ public final class AdminPort {
     EncryptionApi.addTo(server, environment, node);
     new OwnershipApi(environment, node).addTo(server);
     new MetadataRingApi(node).addTo(server);
-    SnapshotApi snapshots = new SnapshotApi(environment, node);
+    ObjectStore store =
+        node.config().backups().open(Encryption.forData(environment, node.encryption()));
+    SnapshotApi snapshots = new SnapshotApi(environment, node, store);
     snapshots.addTo(server);
     new BackupApi(environment, node, snapshots, backupTimes).addTo(server);
   }

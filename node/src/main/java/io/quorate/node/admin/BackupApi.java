@@ -1,8 +1,8 @@
 package io.quorate.node.admin;
 
-import io.quorate.environment.Answer;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileFailure;
+import io.quorate.environment.ObjectStore;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.KeyspaceMetadata;
 import io.quorate.metadata.NodeInfo;
@@ -19,11 +19,11 @@ import io.quorate.node.api.SnapshotAnswers.FoundBackup;
 import io.quorate.node.api.SnapshotAnswers.ListedBackup;
 import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.node.monitor.BackupTimes;
+import io.quorate.sstable.maintenance.Exports;
 import io.quorate.sstable.maintenance.SnapshotManifest;
 import io.quorate.sstable.row.TokenRange;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -57,12 +58,16 @@ final class BackupApi {
   private final SnapshotApi snapshots;
   private final BackupTimes times;
 
+  /** Reads manifests. A slow store must not hold up the shared pool. */
+  private final Executor thread;
+
   BackupApi(
       Environment environment, AdministeredNode node, SnapshotApi snapshots, BackupTimes times) {
     this.environment = environment;
     this.node = node;
     this.snapshots = snapshots;
     this.times = times;
+    this.thread = environment.background().serial("backups");
   }
 
   void addTo(AdminServer server) {
@@ -82,26 +87,30 @@ final class BackupApi {
 
   /** Works on the exports of a backup, on a background thread. */
   private interface ExportsWork {
-    void run(Path directory, List<SnapshotManifest> exports) throws IOException;
+    void run(Exports directory, List<SnapshotManifest> exports) throws IOException;
   }
 
   private void withExports(Request request, Consumer<Reply> reply, ExportsWork work) {
     String name = SnapshotApi.name(request);
-    Consumer<IOException> failed = why -> reply.accept(Reply.error(500, FileFailure.describe(why)));
+    inBackground(request, reply, directory -> work.run(directory, directory.named(name)));
+  }
+
+  private interface StoreWork {
+    void run(Exports directory) throws IOException;
+  }
+
+  private void inBackground(Request request, Consumer<Reply> reply, StoreWork work) {
     snapshots.inDirectory(
         request,
         reply,
-        directory -> {
-          Consumer<List<SnapshotManifest>> found =
-              exports -> {
-                try {
-                  work.run(directory, exports);
-                } catch (IOException e) {
-                  failed.accept(e);
-                }
-              };
-          node.engine().snapshots().exported(directory, name, Answer.of(found, failed));
-        });
+        directory ->
+            thread.execute(() -> {
+              try {
+                work.run(directory);
+              } catch (IOException e) {
+                reply.accept(Reply.error(500, FileFailure.describe(e)));
+              }
+            }));
   }
 
   private void restoreSchema(Request request, Consumer<Reply> reply) {
@@ -143,38 +152,33 @@ final class BackupApi {
         });
   }
 
-  private static Path manifest(Path directory, String name) {
-    return directory.resolve(name + ".json");
+  private static String manifestKey(Exports directory, String name) {
+    return directory.key(name + ".json");
   }
 
   /** Lists the backups, also those that were interrupted and have no manifest yet. */
   private void list(Request request, Consumer<Reply> reply) {
-    snapshots.inDirectory(
-        request,
-        reply,
-        directory ->
-            node.engine()
-                .snapshots()
-                .allExported(
-                    directory,
-                    SnapshotApi.answering(reply, exports -> backups(directory, exports))));
+    inBackground(request, reply, directory -> reply.accept(Reply.json(backups(directory))));
   }
 
-  private Backups backups(Path directory, Map<String, List<SnapshotManifest>> exportsByName) {
+  private static Backups backups(Exports directory) throws IOException {
+    List<String> names = directory.store().children(directory.folder());
     List<ListedBackup> backups = new ArrayList<>();
-    exportsByName.forEach((name, exports) -> {
-      SnapshotManifest first = exports.getFirst();
-      backups.add(
-          new ListedBackup(
-              name,
-              environment.files().exists(manifest(directory, name)) ? "COMPLETE" : "INCOMPLETE",
-              first.createdMillis(),
-              exports.size(),
-              first.origin().hosts().size(),
-              first.tables().stream().map(SnapshotManifest.SavedTable::name).toList(),
-              exports.stream().mapToInt(SnapshotManifest::fileCount).sum(),
-              exports.stream().mapToLong(SnapshotManifest::bytes).sum()));
-    });
+    directory
+        .all()
+        .forEach((name, exports) -> {
+          SnapshotManifest first = exports.getFirst();
+          backups.add(
+              new ListedBackup(
+                  name,
+                  names.contains(name + ".json") ? "COMPLETE" : "INCOMPLETE",
+                  first.createdMillis(),
+                  exports.size(),
+                  first.origin().hosts().size(),
+                  first.tables().stream().map(SnapshotManifest.SavedTable::name).toList(),
+                  exports.stream().mapToInt(SnapshotManifest::fileCount).sum(),
+                  exports.stream().mapToLong(SnapshotManifest::bytes).sum()));
+        });
     return new Backups(directory.toString(), backups);
   }
 
@@ -186,7 +190,7 @@ final class BackupApi {
         (directory, exports) -> reply.accept(Reply.json(describe(request, directory, exports))));
   }
 
-  private FoundBackup describe(Request request, Path directory, List<SnapshotManifest> exports)
+  private FoundBackup describe(Request request, Exports directory, List<SnapshotManifest> exports)
       throws IOException {
     Collection<KeyspaceMetadata> keyspaces =
         exports.isEmpty()
@@ -194,22 +198,24 @@ final class BackupApi {
             : SavedSchema.read(exports.getFirst().origin(), request).keyspaces().values();
     return new FoundBackup(
         directory.toString(),
-        readManifest(manifest(directory, SnapshotApi.name(request))),
+        readManifest(directory.store(), manifestKey(directory, SnapshotApi.name(request))),
         exports.stream().map(export -> export.origin().hostId()).toList(),
         keyspaces.stream().map(KeyspaceMetadata::name).toList(),
         keyspaces.stream().mapToInt(keyspace -> keyspace.tables().size()).sum(),
         exports.stream().anyMatch(this::hasOwnedTokens));
   }
 
-  private @Nullable BackupManifest readManifest(Path file) throws IOException {
-    if (!environment.files().exists(file)) {
+  private static @Nullable BackupManifest readManifest(ObjectStore store, String key)
+      throws IOException {
+    if (!store.exists(key)) {
       return null;
     }
-    String text = new String(environment.files().readAll(file), StandardCharsets.UTF_8);
+    String text = new String(store.get(key), StandardCharsets.UTF_8);
     try {
       return Json.read(text, BackupManifest.class);
     } catch (IOException e) {
-      throw new IOException(file + " is not the manifest of a backup: " + e.getMessage(), e);
+      throw new IOException(
+          store.describe(key) + " is not the manifest of a backup: " + e.getMessage(), e);
     }
   }
 
@@ -242,7 +248,7 @@ final class BackupApi {
   }
 
   private BackupManifest complete(
-      Request request, Path directory, List<SnapshotManifest> exports, List<String> absent)
+      Request request, Exports directory, List<SnapshotManifest> exports, List<String> absent)
       throws IOException {
     String name = SnapshotApi.name(request);
     UUID self = node.hostId();
@@ -279,7 +285,7 @@ final class BackupApi {
             own.tables().stream().map(SnapshotManifest.SavedTable::name).toList(),
             nodes);
     byte[] bytes = Json.writeIndented(manifest).getBytes(StandardCharsets.UTF_8);
-    environment.files().replace(manifest(directory, name), bytes);
+    directory.store().unencrypted().put(manifestKey(directory, name), bytes);
     times.record(BackupTimes.Event.BACKUP);
     return manifest;
   }

@@ -85,7 +85,8 @@ final class EncryptionApi {
       Reply answer;
       try {
         answer =
-            Reply.json(describe(encryption.count(node.config().backupDirectory(), node.hostId())));
+            Reply.json(
+                describe(encryption.count(node.config().backups().directory(), node.hostId())));
       } catch (IOException e) {
         answer = Reply.error(500, FileFailure.describe(e));
       } finally {
@@ -132,7 +133,7 @@ final class EncryptionApi {
     StartedTasks begun = new StartedTasks(null, ids(List.of(task)));
     rotations.execute(() -> {
       try {
-        int changed = encryption.rotate(node.config().backupDirectory(), node.hostId(), task);
+        int changed = encryption.rotate(node.config().backups().directory(), node.hostId(), task);
         String current = encryption.keys().currentId();
         task.end(StorageTask.State.DONE, "moved " + changed + " files to key " + current);
       } catch (IOException e) {

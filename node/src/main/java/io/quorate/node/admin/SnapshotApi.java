@@ -3,6 +3,7 @@ package io.quorate.node.admin;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileFailure;
+import io.quorate.environment.ObjectStore;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
@@ -17,10 +18,12 @@ import io.quorate.node.api.SnapshotAnswers.Intact;
 import io.quorate.node.api.SnapshotAnswers.ListedSnapshot;
 import io.quorate.node.api.SnapshotAnswers.Verified;
 import io.quorate.node.api.TaskAnswers.StartedTasks;
+import io.quorate.node.config.BackupConfig;
 import io.quorate.node.metadata.RaftMetadataRing;
 import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.node.monitor.Tasks;
 import io.quorate.node.repair.ImportAdmission;
+import io.quorate.sstable.maintenance.Exports;
 import io.quorate.sstable.maintenance.SnapshotExport;
 import io.quorate.sstable.maintenance.SnapshotImport;
 import io.quorate.sstable.maintenance.SnapshotManifest;
@@ -70,7 +73,10 @@ final class SnapshotApi {
   private final Environment environment;
   private final AdministeredNode node;
 
-  SnapshotApi(Environment environment, AdministeredNode node) {
+  private final ObjectStore store;
+
+  SnapshotApi(Environment environment, AdministeredNode node, ObjectStore store) {
+    this.store = store;
     this.environment = environment;
     this.node = node;
   }
@@ -115,9 +121,15 @@ final class SnapshotApi {
    * of the admin interface must not be able to access other directories, neither by {@code ..} nor
    * by a link. Runs in the background, so that a slow disk does not block the shard.
    */
-  void inDirectory(Request request, Consumer<Reply> reply, Consumer<Path> then) {
-    Path root = node.config().backupDirectory();
+  void inDirectory(Request request, Consumer<Reply> reply, Consumer<Exports> then) {
+    BackupConfig config = node.config().backups();
+    Path root = config.directory();
     String given = Objects.requireNonNullElse(request.parameter("directory"), "");
+    if (config.bucket() != null) {
+      attempt(
+          reply, () -> then.accept(new Exports(store, given.isEmpty() ? "" : checkedName(given))));
+      return;
+    }
     Shard shard = environment.shards().currentOrFirst();
     environment
         .background()
@@ -126,8 +138,10 @@ final class SnapshotApi {
           String refusal;
           try {
             Path directory = environment.files().realPath(root.resolve(given));
-            if (directory.startsWith(environment.files().realPath(root))) {
-              shard.execute(() -> attempt(reply, () -> then.accept(directory)));
+            Path realRoot = environment.files().realPath(root);
+            if (directory.startsWith(realRoot)) {
+              Exports exports = new Exports(store, realRoot.relativize(directory).toString());
+              shard.execute(() -> attempt(reply, () -> then.accept(exports)));
               return;
             }
             refusal =
@@ -311,7 +325,7 @@ final class SnapshotApi {
 
   private void importFrom(Request request, Consumer<Reply> reply) {
     String name = name(request);
-    Consumer<Path> begin =
+    Consumer<Exports> begin =
         directory -> {
           SnapshotImport.Request wanted =
               new SnapshotImport.Request(

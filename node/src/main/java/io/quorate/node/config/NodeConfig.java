@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * @param canaryIntervalMillis pause between two rows that test the cluster; 0 for none
  * @param repairIntervalMillis pause between two repair rounds, which make the replicas equal
  * @param streamBytesPerSecond rate limit of the node for streaming and repair together; 0 for none
- * @param backupDirectory the only directory for exports and imports of snapshots
+ * @param backups the only place for exports and imports of snapshots
  * @param adminHostNames accepted host names of the admin server; addresses are always accepted
  * @param replaceNode host ID or address of a dead node that this node replaces; null for none
  * @param nodeName a name that outlives the disk and the address of this node; empty for none
@@ -85,7 +85,7 @@ public record NodeConfig(
     long hintWindowMillis,
     long repairIntervalMillis,
     long streamBytesPerSecond,
-    Path backupDirectory,
+    BackupConfig backups,
     Set<String> adminHostNames,
     @Nullable String replaceNode,
     String nodeName,

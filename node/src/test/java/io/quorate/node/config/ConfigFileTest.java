@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.cql.request.Guardrails;
 import io.quorate.cql.request.LargeData;
+import io.quorate.environment.Bucket;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.TlsMode;
 import io.quorate.environment.encrypted.KeySource;
@@ -16,6 +17,7 @@ import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.maintenance.CompactionOptions;
 import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.transfer.TransferSizes;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -88,6 +90,10 @@ class ConfigFileTest {
       compaction_max_space_share: 0.25
       stream_throughput: 9
       backup_directory: /backup
+      backup_s3_url: s3://company-backups/quorate/orders/
+      backup_s3_endpoint: https://s3.example.com:8333
+      backup_s3_region: eu-west-1
+      backup_s3_credentials_file: s3-keys
       admin_host_names: [node7, DB.example.org]
       replace_node: 10.0.0.5
       node_name: db-7
@@ -169,7 +175,7 @@ class ConfigFileTest {
             10_800_000,
             3_600_000,
             64L << 20,
-            Path.of("/etc/quorate/backups"),
+            new BackupConfig(Path.of("/etc/quorate/backups"), null),
             Set.of("localhost", "127.0.0.1"),
             null,
             "",
@@ -242,7 +248,14 @@ class ConfigFileTest {
                 0,
                 300_000,
                 9L << 20,
-                Path.of("/backup"),
+                new BackupConfig(
+                    Path.of("/backup"),
+                    new Bucket(
+                        "company-backups",
+                        "quorate/orders",
+                        URI.create("https://s3.example.com:8333"),
+                        "eu-west-1",
+                        Path.of("/etc/quorate/s3-keys"))),
                 Set.of("localhost", "0.0.0.0", "10.0.0.7", "node7", "db.example.org"),
                 "10.0.0.5",
                 "db-7",

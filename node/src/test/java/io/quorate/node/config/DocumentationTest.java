@@ -40,7 +40,7 @@ class DocumentationTest {
 
   private static final Pattern KEY =
       Pattern.compile(
-          "^- \\*\\*`([a-z_]+)`\\*\\* \\(.+, default ([^,]+)\\)\\\\$", Pattern.MULTILINE);
+          "^- \\*\\*`([a-z0-9_]+)`\\*\\* \\(.+, default ([^,]+)\\)\\\\$", Pattern.MULTILINE);
   private static final Pattern CLASS = Pattern.compile("`([A-Z]\\w*[a-z][A-Z]\\w*)[`.#]");
   private static final Pattern MESSAGE = Pattern.compile("^\\| `([^`]+)` \\|", Pattern.MULTILINE);
 

@@ -35,7 +35,9 @@ import org.jspecify.annotations.Nullable;
  * {@link #obsolete}, deleted.
  */
 public final class SSTable {
-  private final FileSystem files;
+  /** Null for an SSTable of {@link #openForeign}. */
+  private final @Nullable FileSystem files;
+
   private final long number;
   private final BlockFile blocks;
   private final long fileBytes;
@@ -57,14 +59,15 @@ public final class SSTable {
   /** See {@code CompactionCandidate}. Changed together with the manifest of the table. */
   private volatile int level;
 
-  private SSTable(FileSystem files, long number, int level, BlockFile blocks) throws IOException {
+  private SSTable(@Nullable FileSystem files, long number, int level, BlockFile blocks)
+      throws IOException {
     Path path = blocks.path();
     this.files = files;
     this.number = number;
     this.level = level;
     this.blocks = blocks;
     this.fileBytes = blocks.file().size();
-    this.lacksEncryption = files.lacksEncryption(path);
+    this.lacksEncryption = files != null && files.lacksEncryption(path);
 
     Sections sections = Sections.read(path, blocks.file());
     this.statistics = SSTableStatistics.read(sections.content(Sections.STATISTICS));
@@ -92,7 +95,30 @@ public final class SSTable {
       BlockCache cache,
       Partitioner partitioner)
       throws IOException {
-    StoredFile file = files.open(path, FileSystem.Mode.READ);
+    return open(
+        files.open(path, FileSystem.Mode.READ), files, path, number, level, cache, partitioner);
+  }
+
+  /**
+   * Opens an SSTable that is not a file of this node, such as one of a backup. It takes over the
+   * file, and must only be scanned.
+   *
+   * @param name for error messages
+   */
+  public static SSTable openForeign(StoredFile file, Path name, Partitioner partitioner)
+      throws IOException {
+    return open(file, null, name, 0, 0, new BlockCache(0), partitioner);
+  }
+
+  private static SSTable open(
+      StoredFile file,
+      @Nullable FileSystem files,
+      Path path,
+      long number,
+      int level,
+      BlockCache cache,
+      Partitioner partitioner)
+      throws IOException {
     BlockCache.OfTable cached = null;
     boolean isOpen = false;
     try {
@@ -115,7 +141,7 @@ public final class SSTable {
 
   /** Reads everything but the data blocks from the file, and verifies it. */
   public void verifySections() throws IOException {
-    try (StoredFile file = files.open(path(), FileSystem.Mode.READ)) {
+    try (StoredFile file = Objects.requireNonNull(files).open(path(), FileSystem.Mode.READ)) {
       Sections sections = Sections.read(path(), file);
       for (String name : sections.names()) {
         sections.content(name); // also the sections that this version does not know
@@ -366,7 +392,7 @@ public final class SSTable {
       blocks.cached().close();
       blocks.file().close();
       if (obsolete) {
-        files.delete(path());
+        Objects.requireNonNull(files).delete(path());
       }
     }
   }

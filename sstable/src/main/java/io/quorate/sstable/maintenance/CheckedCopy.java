@@ -3,9 +3,11 @@ package io.quorate.sstable.maintenance;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.FileSystem.StoredFile;
+import io.quorate.environment.ObjectStore;
 import io.quorate.sstable.table.StorageTask;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.zip.CRC32C;
@@ -38,38 +40,56 @@ final class CheckedCopy {
     }
   }
 
+  /** Opens a file or an object. */
+  interface Source {
+    StoredFile open() throws IOException;
+  }
+
+  Source file(Path path) {
+    return () -> files.open(path, FileSystem.Mode.READ);
+  }
+
   /** The CRC-32C of a whole file. */
   int crc(Path path) throws IOException {
-    return read(path, null);
+    try (StoredFile file = file(path).open()) {
+      return read(file, null);
+    }
   }
 
   /** A description of the damage of a file; null when it is valid. */
-  @Nullable String problem(Path path, SnapshotManifest.DataFile expected) throws IOException {
-    if (!files.exists(path)) {
+  @Nullable String problem(Source source, SnapshotManifest.DataFile expected) throws IOException {
+    try (StoredFile file = source.open()) {
+      if (file.size() != expected.bytes()) {
+        advance(expected.bytes());
+        return "it has " + file.size() + " bytes instead of " + expected.bytes();
+      }
+      return read(file, null) == expected.crc() ? null : "its checksum is wrong";
+    } catch (NoSuchFileException absent) {
       advance(expected.bytes());
       return "it is missing";
     }
-    long size = files.size(path);
-    if (size != expected.bytes()) {
-      advance(expected.bytes());
-      return "it has " + size + " bytes instead of " + expected.bytes();
+  }
+
+  /** Stores a file as an object, which appears only if the bytes have the expected checksum. */
+  void upload(Path from, ObjectStore store, String key, SnapshotManifest.DataFile expected)
+      throws IOException {
+    try (StoredFile out = store.upload(key, expected.bytes())) {
+      transfer(file(from), from, out, expected);
     }
-    return crc(path) == expected.crc() ? null : "its checksum is wrong";
   }
 
   /**
-   * Copies a file durably. It gets its name only when the copied bytes have the expected checksum.
+   * Copies an object to a file, durably. It gets its name only when the copied bytes have the
+   * expected checksum.
    */
-  void copy(Path from, Path to, SnapshotManifest.DataFile expected) throws IOException {
+  void download(ObjectStore store, String key, Path to, SnapshotManifest.DataFile expected)
+      throws IOException {
     Path staged = to.resolveSibling(to.getFileName() + ".tmp");
     if (files.exists(staged)) {
       files.delete(staged);
     }
     try (StoredFile out = files.open(staged, FileSystem.Mode.CREATE)) {
-      if (read(from, out) != expected.crc() || out.size() != expected.bytes()) {
-        throw new CorruptFileException(from, "its checksum is wrong");
-      }
-      out.sync();
+      transfer(() -> store.open(key), Path.of(store.describe(key)), out, expected);
     } catch (IOException e) {
       discard(staged, e);
       throw e;
@@ -86,23 +106,32 @@ final class CheckedCopy {
     }
   }
 
-  private int read(Path path, @Nullable StoredFile copy) throws IOException {
-    CRC32C crc = new CRC32C();
-    try (StoredFile file = files.open(path, FileSystem.Mode.READ)) {
-      long position = 0;
-      while (true) {
-        buffer.clear();
-        int count = file.read(buffer, position);
-        if (count < 0) {
-          return (int) crc.getValue();
-        }
-        crc.update(buffer.flip().duplicate());
-        if (copy != null) {
-          copy.write(buffer, position);
-        }
-        position += count;
-        advance(count);
+  private void transfer(
+      Source source, Path name, StoredFile out, SnapshotManifest.DataFile expected)
+      throws IOException {
+    try (StoredFile in = source.open()) {
+      if (read(in, out) != expected.crc() || out.size() != expected.bytes()) {
+        throw new CorruptFileException(name, "its checksum is wrong");
       }
+    }
+    out.sync();
+  }
+
+  private int read(StoredFile file, @Nullable StoredFile copy) throws IOException {
+    CRC32C crc = new CRC32C();
+    long position = 0;
+    while (true) {
+      buffer.clear();
+      int count = file.read(buffer, position);
+      if (count < 0) {
+        return (int) crc.getValue();
+      }
+      crc.update(buffer.flip().duplicate());
+      if (copy != null) {
+        copy.write(buffer, position);
+      }
+      position += count;
+      advance(count);
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.quorate.sstable.maintenance;
 
 import io.quorate.environment.FileSystem;
+import io.quorate.environment.ObjectStore;
 import io.quorate.sstable.maintenance.SnapshotManifest.DataFile;
 import io.quorate.sstable.maintenance.SnapshotManifest.SavedTable;
 import io.quorate.sstable.table.StorageTask;
@@ -9,17 +10,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Set;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies a snapshot to a directory for the snapshots of many nodes. Each file is stored once:
- *
- * <pre>
- * &lt;host id&gt;/files/&lt;table id&gt;/&lt;n&gt;-&lt;crc&gt;.sst     the files of all its snapshots
- * &lt;host id&gt;/snapshots/&lt;name&gt;/&lt;table id&gt;/MANIFEST
- * &lt;host id&gt;/snapshots/&lt;name&gt;/schema.cql         for people: it is in the manifest too
- * &lt;host id&gt;/snapshots/&lt;name&gt;/MANIFEST           written last
- * </pre>
+ * Copies a snapshot to {@link Exports}.
  *
  * <p>A file that is there with the right checksum is not copied again. So an interrupted export can
  * be continued, and the export of the next snapshot copies only new files.
@@ -28,31 +23,29 @@ public final class SnapshotExport {
   private final FileSystem files;
   private final Path source;
   private final SnapshotManifest manifest;
-  private final Path target;
+  private final Exports target;
+  private final ObjectStore store;
+  private final UUID host;
 
   /** The result of an export. */
   public record Exported(String name, int files, long bytes, int copiedFiles, long copiedBytes) {}
 
-  SnapshotExport(FileSystem files, Path source, SnapshotManifest manifest, Path directory) {
+  SnapshotExport(FileSystem files, Path source, SnapshotManifest manifest, Exports target) {
     this.files = files;
     this.source = source;
     this.manifest = manifest;
-    this.target = directory.resolve(manifest.origin().hostId().toString());
+    this.target = target;
+    this.store = target.store();
+    this.host = manifest.origin().hostId();
   }
 
-  /** The path of a file in the directory of exports. */
-  static Path file(Path host, SavedTable table, DataFile file) {
-    return host.resolve("files").resolve(table.id().toString()).resolve(file.exportedName());
-  }
-
-  static Path snapshot(Path host, String name) {
-    return host.resolve("snapshots").resolve(name);
+  private String key(String name) {
+    return target.snapshotKey(host, manifest.name(), name);
   }
 
   Exported run(@Nullable String since, StorageTask task) throws IOException {
-    Path exported = snapshot(target, manifest.name());
-    if (files.exists(exported.resolve(SnapshotManifest.FILE_NAME))
-        && !SnapshotManifest.load(files, exported).equals(manifest)) {
+    SnapshotManifest exported = target.manifest(host, manifest.name());
+    if (exported != null && !exported.equals(manifest)) {
       throw new IOException(
           "another snapshot " + manifest.name() + " of this node is in " + target + " already");
     }
@@ -62,60 +55,43 @@ public final class SnapshotExport {
     int copiedFiles = 0;
     long copiedBytes = 0;
     for (SavedTable table : manifest.tables()) {
-      files.createDirectories(target.resolve("files").resolve(table.id().toString()));
+      Path from = source.resolve(table.id().toString());
       for (DataFile file : table.files()) {
-        if (!file.missing() && !isThere(table, file, known, copy)) {
-          copy(table, file, copy);
+        String key = target.fileKey(host, table, file);
+        if (!file.missing() && !isThere(key, file, known, copy)) {
+          copy.upload(from.resolve(file.fileName()), store, key, file);
           copiedFiles++;
           copiedBytes += file.bytes();
         }
       }
-      Path own = exported.resolve(table.id().toString());
-      files.createDirectories(own);
-      files.replace(
-          own.resolve(TableManifest.FILE_NAME),
-          files.readAll(source.resolve(table.id().toString()).resolve(TableManifest.FILE_NAME)));
+      store.put(
+          key(table.id() + "/" + TableManifest.FILE_NAME),
+          files.readAll(from.resolve(TableManifest.FILE_NAME)));
     }
-    files.createDirectories(exported);
-    files
-        .unencrypted()
-        .replace(
-            exported.resolve("schema.cql"),
-            manifest.origin().schema().script().getBytes(StandardCharsets.UTF_8));
-    files.replace(exported.resolve(SnapshotManifest.FILE_NAME), manifest.encode());
+    byte[] script = manifest.origin().schema().script().getBytes(StandardCharsets.UTF_8);
+    store.unencrypted().put(key("schema.cql"), script);
+    store.put(key(SnapshotManifest.FILE_NAME), manifest.encode());
     return new Exported(
         manifest.name(), manifest.fileCount(), manifest.bytes(), copiedFiles, copiedBytes);
   }
 
   private SnapshotManifest earlier(String since) throws IOException {
-    Path exported = snapshot(target, since);
-    if (!files.exists(exported.resolve(SnapshotManifest.FILE_NAME))) {
+    SnapshotManifest earlier = target.manifest(host, since);
+    if (earlier == null) {
       throw new IOException("snapshot " + since + " of this node was not exported to " + target);
     }
-    return SnapshotManifest.load(files, exported);
+    return earlier;
   }
 
-  private boolean isThere(SavedTable table, DataFile file, Set<DataFile> known, CheckedCopy copy)
+  private boolean isThere(String key, DataFile file, Set<DataFile> known, CheckedCopy copy)
       throws IOException {
-    Path there = file(target, table, file);
-    if (!files.exists(there) || files.lacksEncryption(there)) {
+    if (!store.exists(key) || store.hasOutdatedEncryption(key)) {
       return false;
     }
     if (known.contains(file)) {
       copy.advance(file.bytes());
       return true;
     }
-    return copy.problem(there, file) == null;
-  }
-
-  private void copy(SavedTable table, DataFile file, CheckedCopy copy) throws IOException {
-    Path from = source.resolve(table.id().toString()).resolve(file.fileName());
-    Path to = file(target, table, file);
-    long free = files.usableBytes(target);
-    if (free < file.bytes()) {
-      throw new IOException(
-          target + ": No space left on device: " + file.bytes() + " bytes, " + free + " free");
-    }
-    copy.copy(from, to, file);
+    return copy.problem(() -> store.open(key), file) == null;
   }
 }

@@ -2,8 +2,7 @@ package io.quorate.sstable.maintenance;
 
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.FileSystem;
-import io.quorate.environment.MissingKeyException;
-import io.quorate.environment.OtherVersionException;
+import io.quorate.environment.ObjectStore;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableStatistics;
 import io.quorate.sstable.maintenance.SnapshotManifest.DataFile;
@@ -15,7 +14,6 @@ import io.quorate.sstable.row.RowMerger;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.table.PartitionCopy;
 import io.quorate.sstable.table.SSTableSeries;
-import io.quorate.sstable.table.StorageEvents;
 import io.quorate.sstable.table.StorageTask;
 import io.quorate.sstable.table.Table;
 import io.quorate.sstable.table.TableFiles;
@@ -24,12 +22,10 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -56,6 +52,7 @@ public final class SnapshotImport {
   private final Compaction compaction;
   private final Map<UUID, Table> tables;
   private final Request request;
+  private final ObjectStore store;
   private final Map<UUID, Staged> staged = new TreeMap<>();
   private final Set<String> omissions = new TreeSet<>();
   private int copiedFiles;
@@ -65,7 +62,6 @@ public final class SnapshotImport {
   /**
    * The parameters of an import.
    *
-   * @param directory directory of exports
    * @param wanted selects tables by their names in the snapshot
    * @param targets gives the tables that receive the rows
    * @param onlyVerify whether to end after the checksums were verified, without importing anything
@@ -73,7 +69,7 @@ public final class SnapshotImport {
    *     have their rows
    */
   public record Request(
-      Path directory,
+      Exports exports,
       String name,
       Predicate<String> wanted,
       Targets targets,
@@ -81,8 +77,8 @@ public final class SnapshotImport {
       boolean skipDamaged) {
 
     /** Imports everything, or nothing when a file is damaged. */
-    public Request(Path directory, String name, Predicate<String> wanted, Targets targets) {
-      this(directory, name, wanted, targets, false, false);
+    public Request(Exports exports, String name, Predicate<String> wanted, Targets targets) {
+      this(exports, name, wanted, targets, false, false);
     }
   }
 
@@ -163,7 +159,7 @@ public final class SnapshotImport {
    * @param purgedMicros gives the result of {@link PurgedTombstones} for the file
    */
   private record Piece(
-      Path path,
+      String key,
       DataFile file,
       Table table,
       @Nullable ColumnMapping columns,
@@ -185,6 +181,7 @@ public final class SnapshotImport {
     this.compaction = compaction;
     this.tables = tables;
     this.request = request;
+    this.store = request.exports().store();
   }
 
   /** Returns the longest {@link Lifetime} of the values that each table would get. */
@@ -201,11 +198,11 @@ public final class SnapshotImport {
     return longest;
   }
 
-  private Map<Path, SnapshotManifest> sources() throws IOException {
-    Map<Path, SnapshotManifest> sources = sources(files, request.directory(), request.name());
+  private List<SnapshotManifest> sources() throws IOException {
+    List<SnapshotManifest> sources = request.exports().named(request.name());
     if (sources.isEmpty()) {
       throw new IOException(
-          "there is no whole export of snapshot " + request.name() + " in " + request.directory());
+          "there is no whole export of snapshot " + request.name() + " in " + request.exports());
     }
     return sources;
   }
@@ -215,17 +212,16 @@ public final class SnapshotImport {
    *
    * @param names receives the names of their tables
    */
-  private List<Piece> pieces(Map<Path, SnapshotManifest> sources, Set<String> names)
-      throws IOException {
+  private List<Piece> pieces(List<SnapshotManifest> sources, Set<String> names) throws IOException {
     List<Piece> pieces = new ArrayList<>();
     Map<UUID, List<TokenRange>> unowned = unownedTokens(sources);
-    for (var source : sources.entrySet()) {
-      for (SavedTable table : source.getValue().tables()) {
+    for (SnapshotManifest source : sources) {
+      for (SavedTable table : source.tables()) {
         if (request.wanted().test(table.name())) {
           names.add(table.name());
           List<TokenRange> current = new ArrayList<>(table.owned());
           current.addAll(unowned.getOrDefault(table.id(), List.of()));
-          addPieces(source.getKey(), source.getValue().origin(), table, current, pieces);
+          addPieces(source.origin(), table, current, pieces);
         }
       }
     }
@@ -236,7 +232,7 @@ public final class SnapshotImport {
   }
 
   Imported run(StorageTask task) throws IOException {
-    Map<Path, SnapshotManifest> sources = sources();
+    List<SnapshotManifest> sources = sources();
     Set<String> names = new TreeSet<>();
     List<Piece> pieces = pieces(sources, names);
     long bytes = pieces.stream().mapToLong(piece -> piece.file().bytes()).sum();
@@ -260,7 +256,7 @@ public final class SnapshotImport {
     }
     publish();
     return new Imported(
-        sources.values().stream().map(manifest -> manifest.origin().hostId()).toList(),
+        sources.stream().map(manifest -> manifest.origin().hostId()).toList(),
         absent(sources),
         List.copyOf(names),
         copiedFiles,
@@ -280,9 +276,9 @@ public final class SnapshotImport {
   private int verify(List<Piece> pieces, CheckedCopy copy) throws IOException {
     List<Piece> damaged = new ArrayList<>();
     for (Piece piece : pieces) {
-      String problem = copy.problem(piece.path(), piece.file());
+      String problem = copy.problem(() -> store.open(piece.key()), piece.file());
       if (problem != null && !request.skipDamaged()) {
-        throw new CorruptFileException(piece.path(), problem);
+        throw new CorruptFileException(Path.of(store.describe(piece.key())), problem);
       }
       if (problem != null) {
         damaged.add(piece);
@@ -310,7 +306,7 @@ public final class SnapshotImport {
   }
 
   private SSTableStatistics statistics(Piece piece) throws IOException {
-    SSTable source = tableFiles.openElsewhere(piece.path(), piece.file().number());
+    SSTable source = tableFiles.openElsewhere(store, piece.key());
     try {
       return source.statistics();
     } finally {
@@ -318,45 +314,10 @@ public final class SnapshotImport {
     }
   }
 
-  /** The snapshots with a name in a directory of exports, by the directories of their nodes. */
-  static Map<Path, SnapshotManifest> sources(FileSystem files, Path exports, String name)
-      throws IOException {
-    Map<Path, SnapshotManifest> sources = new LinkedHashMap<>();
-    for (String host : files.list(exports)) {
-      Path directory = exports.resolve(host);
-      Path snapshot = SnapshotExport.snapshot(directory, name);
-      if (files.exists(snapshot.resolve(SnapshotManifest.FILE_NAME))) {
-        sources.put(directory, SnapshotManifest.load(files, snapshot));
-      }
-    }
-    return sources;
-  }
-
-  /** The readable manifests in a directory of exports, by the name of the snapshot. */
-  static SortedMap<String, List<SnapshotManifest>> allSources(FileSystem files, Path exports)
-      throws IOException {
-    SortedMap<String, List<SnapshotManifest>> sources = new TreeMap<>();
-    for (String host : files.list(exports)) {
-      Path snapshots = exports.resolve(host).resolve("snapshots");
-      for (String name : files.exists(snapshots) ? files.list(snapshots) : List.<String>of()) {
-        Path snapshot = snapshots.resolve(name);
-        if (files.exists(snapshot.resolve(SnapshotManifest.FILE_NAME))) {
-          try {
-            SnapshotManifest manifest = SnapshotManifest.load(files, snapshot);
-            sources.computeIfAbsent(name, n -> new ArrayList<>()).add(manifest);
-          } catch (CorruptFileException | MissingKeyException | OtherVersionException e) {
-            StorageEvents.LOG.warn("an export is left out: {}", e.getMessage());
-          }
-        }
-      }
-    }
-    return sources;
-  }
-
-  private static List<UUID> absent(Map<Path, SnapshotManifest> sources) {
+  private static List<UUID> absent(List<SnapshotManifest> sources) {
     TreeSet<UUID> absent = new TreeSet<>();
-    sources.values().forEach(manifest -> absent.addAll(manifest.origin().hosts()));
-    sources.values().forEach(manifest -> absent.remove(manifest.origin().hostId()));
+    sources.forEach(manifest -> absent.addAll(manifest.origin().hosts()));
+    sources.forEach(manifest -> absent.remove(manifest.origin().hostId()));
     return List.copyOf(absent);
   }
 
@@ -364,10 +325,10 @@ public final class SnapshotImport {
    * Returns the tokens that no node owned, by table. They exist if rows moved between two
    * snapshots, and their rows are taken from all nodes.
    */
-  private static Map<UUID, List<TokenRange>> unownedTokens(Map<Path, SnapshotManifest> sources) {
+  private static Map<UUID, List<TokenRange>> unownedTokens(List<SnapshotManifest> sources) {
     Map<UUID, List<TokenRange>> tokens = new TreeMap<>();
     if (absent(sources).isEmpty()) {
-      for (SnapshotManifest manifest : sources.values()) {
+      for (SnapshotManifest manifest : sources) {
         for (SavedTable table : manifest.tables()) {
           tokens.computeIfAbsent(table.id(), id -> new ArrayList<>()).addAll(table.owned());
         }
@@ -378,7 +339,6 @@ public final class SnapshotImport {
   }
 
   private void addPieces(
-      Path host,
       SnapshotManifest.Origin origin,
       SavedTable table,
       List<TokenRange> current,
@@ -402,10 +362,10 @@ public final class SnapshotImport {
       if (file.missing()) {
         missingFiles++;
       } else {
-        Path path = SnapshotExport.file(host, table, file);
+
         pieces.add(
             new Piece(
-                path,
+                request.exports().fileKey(origin.hostId(), table, file),
                 file,
                 own,
                 target.columns(),
@@ -429,7 +389,8 @@ public final class SnapshotImport {
     }
     List<SSTable> made = Objects.requireNonNull(staged.get(table.id())).sstables();
     if (piece.isWhole()) {
-      made.add(tableFiles.adopt(table, path -> copy.copy(piece.path(), path, piece.file())));
+      made.add(
+          tableFiles.adopt(table, path -> copy.download(store, piece.key(), path, piece.file())));
       copiedFiles++;
       return;
     }
@@ -440,7 +401,7 @@ public final class SnapshotImport {
   }
 
   private List<SSTable> rewrite(Piece piece, StorageTask task) throws IOException {
-    SSTable source = tableFiles.openElsewhere(piece.path(), piece.file().number());
+    SSTable source = tableFiles.openElsewhere(store, piece.key());
     SSTableSeries out = tableFiles.newTables(piece.table());
 
     try {

@@ -199,6 +199,10 @@ public record SnapshotManifest(
     return decode(ByteReader.of(FORMAT.read(files, directory.resolve(FILE_NAME))));
   }
 
+  static SnapshotManifest decode(byte[] bytes, Path origin) throws IOException {
+    return decode(ByteReader.of(FORMAT.decode(bytes, origin)));
+  }
+
   private static SnapshotManifest decode(ByteReader in) {
     String name = readText(in);
     String series = readText(in);

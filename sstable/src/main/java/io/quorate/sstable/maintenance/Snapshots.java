@@ -28,7 +28,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -468,7 +467,7 @@ public final class Snapshots {
         String problem =
             file.missing()
                 ? "it was damaged already when the snapshot was made"
-                : reader.problem(path.resolve(file.fileName()), file);
+                : reader.problem(reader.file(path.resolve(file.fileName())), file);
         if (problem != null) {
           problems.add(table.name() + " " + file.fileName() + ": " + problem);
         }
@@ -574,14 +573,14 @@ public final class Snapshots {
   // ---- export and import ----
 
   /**
-   * Exports a snapshot to another directory, which may have the snapshots of many nodes; see {@link
+   * Exports a snapshot to a place that may have the snapshots of many nodes; see {@link
    * SnapshotExport}.
    *
    * @param since an earlier exported snapshot, whose files are not verified again; null for none
    */
   public StorageTask export(
       String name,
-      Path target,
+      Exports target,
       @Nullable String since,
       Answer<SnapshotExport.Exported, IOException> answer) {
     StorageTask task = began(StorageTask.Kind.EXPORT, name);
@@ -592,24 +591,6 @@ public final class Snapshots {
             new SnapshotExport(files, directory.resolve(name), manifest(name), target)
                 .run(since, task));
     return task;
-  }
-
-  /**
-   * Reads the manifests of all nodes that have exported a snapshot with this name to a directory.
-   * Fails when one is damaged.
-   */
-  public void exported(
-      Path directory, String name, Answer<List<SnapshotManifest>, IOException> answer) {
-    answer(answer, () -> List.copyOf(SnapshotImport.sources(files, directory, name).values()));
-  }
-
-  /**
-   * Reads the manifests of all exports in a directory, by the name of the snapshot. Leaves out
-   * damaged ones.
-   */
-  public void allExported(
-      Path directory, Answer<SortedMap<String, List<SnapshotManifest>>, IOException> answer) {
-    answer(answer, () -> SnapshotImport.allSources(files, directory));
   }
 
   /**

@@ -14,7 +14,8 @@
  *       brings back writes that a flush has set aside.
  *   <li>{@link io.quorate.sstable.maintenance.Snapshots}: keeps links to the SSTables of tables,
  *       which a {@link io.quorate.sstable.maintenance.SnapshotManifest} lists. {@code
- *       SnapshotExport} and {@code SnapshotImport} copy them out and in, with {@code CheckedCopy}.
+ *       SnapshotExport} and {@code SnapshotImport} copy them to and from {@code Exports}, with
+ *       {@code CheckedCopy}.
  * </ul>
  *
  * <p>Invariants:

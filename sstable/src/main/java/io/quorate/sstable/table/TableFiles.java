@@ -5,6 +5,7 @@ import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileSystem;
+import io.quorate.environment.ObjectStore;
 import io.quorate.sstable.file.BlockCache;
 import io.quorate.sstable.file.NewFile;
 import io.quorate.sstable.file.SSTable;
@@ -250,9 +251,8 @@ public final class TableFiles {
   }
 
   /** Opens an SSTable of another directory, for a scan. */
-  public SSTable openElsewhere(Path path, long number) throws IOException {
-    // A cache of its own: an SSTable of this engine may have the same number.
-    return SSTable.open(files, path, number, 0, new BlockCache(0), partitioner);
+  public SSTable openElsewhere(ObjectStore store, String key) throws IOException {
+    return SSTable.openForeign(store.open(key), Path.of(store.describe(key)), partitioner);
   }
 
   /** Bytes that can be written next to a path before writes are refused. */

@@ -126,7 +126,10 @@ class SnapshotTasksTest {
   }
 
   private StorageTask export(Answer<Exported, IOException> answer) {
-    return fixture.engine.snapshots().export("s", EXPORTS, null, answer);
+    return fixture
+        .engine
+        .snapshots()
+        .export("s", Exports.inDirectory(fixture.environment, EXPORTS), null, answer);
   }
 
   private StorageTask bringIn(List<TokenRange> owned, Answer<Imported, IOException> answer) {
@@ -135,7 +138,7 @@ class SnapshotTasksTest {
         .snapshots()
         .importFrom(
             new SnapshotImport.Request(
-                EXPORTS,
+                Exports.inDirectory(fixture.environment, EXPORTS),
                 "s",
                 table -> true,
                 (origin, table) ->

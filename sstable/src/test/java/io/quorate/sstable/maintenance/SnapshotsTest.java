@@ -107,7 +107,8 @@ class SnapshotsTest {
   }
 
   private RecordedAnswer<Exported, IOException> export(String name, @Nullable String since) {
-    return ask(to -> snapshots().export(name, EXPORTS, since, to));
+    return ask(to ->
+        snapshots().export(name, Exports.inDirectory(fixture.environment, EXPORTS), since, to));
   }
 
   private RecordedAnswer<Imported, IOException> bringIn(
@@ -117,7 +118,11 @@ class SnapshotsTest {
 
   private RecordedAnswer<Imported, IOException> bringIn(String name, Target target) {
     SnapshotImport.Request request =
-        new SnapshotImport.Request(EXPORTS, name, NAME::equals, (origin, table) -> target);
+        new SnapshotImport.Request(
+            Exports.inDirectory(fixture.environment, EXPORTS),
+            name,
+            NAME::equals,
+            (origin, table) -> target);
     return ask(to -> snapshots().importFrom(request, to));
   }
 
@@ -520,7 +525,9 @@ class SnapshotsTest {
     for (int operations = 2; operations < 40; operations++) {
       if (!interrupted(
           operations,
-          (Answer<Exported, IOException> to) -> snapshots().export("s", EXPORTS, null, to))) {
+          (Answer<Exported, IOException> to) ->
+              snapshots()
+                  .export("s", Exports.inDirectory(fixture.environment, EXPORTS), null, to))) {
         break;
       }
       crashes++;
@@ -550,7 +557,7 @@ class SnapshotsTest {
     for (int operations = 1; more; operations++) {
       SnapshotImport.Request request =
           new SnapshotImport.Request(
-              EXPORTS,
+              Exports.inDirectory(fixture.environment, EXPORTS),
               "s",
               NAME::equals,
               (origin, table) ->

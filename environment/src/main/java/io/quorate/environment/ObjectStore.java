@@ -1,4 +1,4 @@
-package io.quorate.environment.objects;
+package io.quorate.environment;
 
 import io.quorate.environment.FileSystem.StoredFile;
 import java.io.Closeable;

@@ -1,9 +1,6 @@
-package io.quorate.environment.objects;
+package io.quorate.environment;
 
-import io.quorate.environment.DiskFullException;
-import io.quorate.environment.FileSystem;
 import io.quorate.environment.FileSystem.StoredFile;
-import io.quorate.environment.Randomness;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileAlreadyExistsException;

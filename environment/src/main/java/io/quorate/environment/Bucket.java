@@ -1,4 +1,4 @@
-package io.quorate.environment.objects;
+package io.quorate.environment;
 
 import java.net.URI;
 import java.nio.file.Path;
@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param prefix the folder, without slashes at its ends; empty for the whole bucket
  * @param endpoint the server, if it is not that of AWS
- * @param credentialsFile a file in the format of {@code ~/.aws/credentials}. It is read again when
- *     it changes
+ * @param credentialsFile a file in the format of {@code ~/.aws/credentials}. It is read for each
+ *     request
  */
 public record Bucket(
     String name,
