@@ -31,6 +31,7 @@ import io.quorate.cql.system.SystemTables;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.MemoryBudget;
+import io.quorate.environment.ObjectStore;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Throttle;
 import io.quorate.gossip.GossipConfig;
@@ -287,6 +288,8 @@ final class Assembly {
     membership.addListener(new PeerEvents(ring, membership, hints, clock, clients));
 
     // Background services
+    ObjectStore backupStore =
+        config.backups().open(Encryption.forData(environment, opened.encryption()));
     Throttle throttle = new Throttle(environment.clock(), config.streamBytesPerSecond());
     RangeFetch.Services fetches =
         new RangeFetch.Services(
@@ -380,6 +383,7 @@ final class Assembly {
             new Rebuild(self.hostId(), ring, streamings, membership::isAlive),
             repairs,
             rounds,
+            backupStore,
             canaries.report(),
             largeData,
             clients,

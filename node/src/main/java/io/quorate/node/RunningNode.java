@@ -252,8 +252,19 @@ public final class RunningNode {
                   .toList()
                   .reversed()
                   .iterator(),
-              () -> node.engine().close(() -> recorder.stop(() -> node.audit().close(done))));
+              () -> {
+                closeBackupStore();
+                node.engine().close(() -> recorder.stop(() -> node.audit().close(done)));
+              });
         });
+  }
+
+  private void closeBackupStore() {
+    try {
+      node.backupStore().close();
+    } catch (IOException e) {
+      log.warn("cannot close the store of backups: {}", FileFailure.describe(e));
+    }
   }
 
   /** Stops services one after the other. */

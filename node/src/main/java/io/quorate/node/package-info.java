@@ -8,6 +8,7 @@
  * node.admin       the admin port: HTTP, and the commands of administrators
  * node.monitor     metrics, problems, long-running tasks, the state of the disk
  * node.history     the metrics and the events of the past
+ * node.backup      backups of the whole cluster
  * node.api         the JSON of the admin port, as records
  * node.clients     the server for CQL clients
  * node.keys        certificates for TLS, and keys for encryption at rest

@@ -133,6 +133,7 @@ class ArchitectureTest {
           "io.quorate.node.keys",
           "io.quorate.node.clients",
           "io.quorate.node.api",
+          "io.quorate.node.backup",
           "io.quorate.node.history",
           "io.quorate.node.monitor",
           "io.quorate.node.admin",

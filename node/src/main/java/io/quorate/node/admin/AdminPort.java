@@ -3,10 +3,8 @@ package io.quorate.node.admin;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Network;
-import io.quorate.environment.ObjectStore;
 import io.quorate.environment.TlsMode;
 import io.quorate.node.history.NodeHistory;
-import io.quorate.node.keys.Encryption;
 import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.node.monitor.BackupTimes;
 import io.quorate.node.monitor.ProblemWatch;
@@ -54,9 +52,7 @@ public final class AdminPort {
     EncryptionApi.addTo(server, environment, node);
     new OwnershipApi(environment, node).addTo(server);
     new MetadataRingApi(node).addTo(server);
-    ObjectStore store =
-        node.config().backups().open(Encryption.forData(environment, node.encryption()));
-    SnapshotApi snapshots = new SnapshotApi(environment, node, store);
+    SnapshotApi snapshots = new SnapshotApi(environment, node);
     snapshots.addTo(server);
     new BackupApi(environment, node, snapshots, backupTimes).addTo(server);
   }

@@ -17,6 +17,7 @@ import io.quorate.node.api.SnapshotAnswers.BackupNode;
 import io.quorate.node.api.SnapshotAnswers.Backups;
 import io.quorate.node.api.SnapshotAnswers.FoundBackup;
 import io.quorate.node.api.SnapshotAnswers.ListedBackup;
+import io.quorate.node.backup.SavedSchema;
 import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.node.monitor.BackupTimes;
 import io.quorate.sstable.maintenance.Exports;
@@ -128,7 +129,12 @@ final class BackupApi {
     }
     SchemaRestore plan =
         new SchemaRestore(
-            SavedSchema.read(exports.getFirst().origin(), request).keyspaces().values(),
+            SavedSchema.read(
+                    exports.getFirst().origin(),
+                    request.parameter("keyspace"),
+                    request.parameter("table"))
+                .keyspaces()
+                .values(),
             node.metadata(),
             environment.random()::nextUuid);
     boolean alters = request.isTrue("alter");
@@ -195,7 +201,12 @@ final class BackupApi {
     Collection<KeyspaceMetadata> keyspaces =
         exports.isEmpty()
             ? List.of()
-            : SavedSchema.read(exports.getFirst().origin(), request).keyspaces().values();
+            : SavedSchema.read(
+                    exports.getFirst().origin(),
+                    request.parameter("keyspace"),
+                    request.parameter("table"))
+                .keyspaces()
+                .values();
     return new FoundBackup(
         directory.toString(),
         readManifest(directory.store(), manifestKey(directory, SnapshotApi.name(request))),
@@ -269,7 +280,9 @@ final class BackupApi {
                 + other.origin().epoch());
       }
     }
-    checkRestorable(own, SavedSchema.read(own.origin(), request));
+    checkRestorable(
+        own,
+        SavedSchema.read(own.origin(), request.parameter("keyspace"), request.parameter("table")));
     List<BackupNode> nodes = new ArrayList<>();
     for (UUID host : own.origin().hosts()) {
       NodeInfo info = node.metadata().member(host);

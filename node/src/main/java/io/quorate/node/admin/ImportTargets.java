@@ -6,6 +6,7 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.RestoredTable;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.node.admin.AdminServer.Request;
+import io.quorate.node.backup.SavedSchema;
 import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.sstable.maintenance.SnapshotImport;
 import io.quorate.sstable.maintenance.SnapshotImport.PurgedTombstones;
@@ -67,7 +68,7 @@ final class ImportTargets implements SnapshotImport.Targets {
   private SavedSchema schema(Origin origin) throws IOException {
     SavedSchema schema = schemasByHost.get(origin.hostId());
     if (schema == null) {
-      schema = SavedSchema.read(origin, request);
+      schema = SavedSchema.read(origin, request.parameter("keyspace"), request.parameter("table"));
       schemasByHost.put(origin.hostId(), schema);
     }
     return schema;

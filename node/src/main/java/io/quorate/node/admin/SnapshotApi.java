@@ -18,6 +18,7 @@ import io.quorate.node.api.SnapshotAnswers.Intact;
 import io.quorate.node.api.SnapshotAnswers.ListedSnapshot;
 import io.quorate.node.api.SnapshotAnswers.Verified;
 import io.quorate.node.api.TaskAnswers.StartedTasks;
+import io.quorate.node.backup.SavedSchema;
 import io.quorate.node.config.BackupConfig;
 import io.quorate.node.metadata.RaftMetadataRing;
 import io.quorate.node.monitor.AdministeredNode;
@@ -75,8 +76,8 @@ final class SnapshotApi {
 
   private final ObjectStore store;
 
-  SnapshotApi(Environment environment, AdministeredNode node, ObjectStore store) {
-    this.store = store;
+  SnapshotApi(Environment environment, AdministeredNode node) {
+    this.store = node.backupStore();
     this.environment = environment;
     this.node = node;
   }
@@ -246,7 +247,8 @@ final class SnapshotApi {
         metadata.epoch(),
         own == null ? List.of() : own.tokens(),
         metadata.nodes().stream().map(NodeInfo::hostId).toList(),
-        SavedSchema.of(metadata.keyspaces(), request).encode());
+        SavedSchema.of(metadata, request.parameter("keyspace"), request.parameter("table"))
+            .encode());
   }
 
   private static Contents contents(SnapshotManifest manifest) {

@@ -34,8 +34,8 @@
  *   <li>{@code OwnershipApi}: nodes that join, leave or move.
  *   <li>{@code MetadataRingApi}: the metadata ring and its recovery.
  *   <li>{@code SnapshotApi}, {@code BackupApi}: snapshots of this node, and its part in backups of
- *       the cluster. {@code SavedSchema} is the schema in a snapshot, {@code SchemaRestoration}
- *       brings it back, and {@code ImportTargets} finds the tables for its rows.
+ *       the cluster. {@code SchemaRestoration} brings it back, and {@code ImportTargets} finds the
+ *       tables for its rows.
  * </ul>
  *
  * <p>Invariants:

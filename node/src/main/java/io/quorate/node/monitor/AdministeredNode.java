@@ -5,6 +5,7 @@ import io.quorate.coordinator.internode.ClusterClock;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.tracing.Tracing;
 import io.quorate.cql.request.LargeData;
+import io.quorate.environment.ObjectStore;
 import io.quorate.gossip.Membership;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
@@ -41,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param self this node as configured, without tokens
  * @param generation grows with each start of the node
+ * @param backupStore encrypts its objects if the node encrypts its files
  * @param encryption null if it is off
  * @param authenticator null if the node needs no login
  */
@@ -67,6 +69,7 @@ public record AdministeredNode(
     Rebuild rebuild,
     TableRepairs repairs,
     RoundMember rounds,
+    ObjectStore backupStore,
     CanaryReport canaries,
     LargeData largeData,
     Clients clients,

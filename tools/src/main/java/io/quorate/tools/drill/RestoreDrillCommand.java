@@ -22,6 +22,7 @@ import io.quorate.tools.cluster.Contact;
 import io.quorate.tools.cluster.LocalCluster;
 import io.quorate.tools.cluster.NodeDirectory;
 import io.quorate.tools.nodetool.ClusterBackup;
+import io.quorate.tools.nodetool.ClusterRestore;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -146,7 +147,7 @@ final class RestoreDrillCommand implements Callable<Integer> {
       cluster.startNew(1, address, settings(backup), START_LIMIT);
       NodeDirectory node = cluster.nodes().getFirst();
       createKeyspaces(live, backup, node.config());
-      new ClusterBackup(node.admin(Duration.ofMillis(ANSWER_MILLIS)), false, false, progress)
+      new ClusterRestore(node.admin(Duration.ofMillis(ANSWER_MILLIS)), false, false, progress)
           .restore(backup.name(), Map.of(), "", false);
       double seconds = (System.nanoTime() - begun) / 1e9;
       int code = report(backup, seconds, compare(live, node.config(), backup, progress));

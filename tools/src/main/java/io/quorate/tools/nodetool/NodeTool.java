@@ -669,6 +669,10 @@ public final class NodeTool implements Callable<Integer> {
   }
 
   /** Returns the backup client for all nodes of the cluster, or for the contacted node only. */
+  ClusterRestore restores(boolean onlyThisNode, boolean partial) {
+    return new ClusterRestore(node(), onlyThisNode, partial, spec.commandLine().getErr());
+  }
+
   ClusterBackup backups(boolean onlyThisNode, boolean partial) {
     return new ClusterBackup(node(), onlyThisNode, partial, spec.commandLine().getErr());
   }

@@ -52,9 +52,9 @@ final class RestoreCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     NodeTool nodetool = Objects.requireNonNull(parent);
-    ClusterBackup.Restored done =
+    ClusterRestore.Restored done =
         nodetool
-            .backups(onlyThisNode, partial)
+            .restores(onlyThisNode, partial)
             .restore(name, NodeTool.tables(keyspace, table), directory, merges);
     return nodetool.print(done, SnapshotReports::restored);
   }

@@ -154,7 +154,7 @@ final class SnapshotReports {
     return table + String.join("", incomplete);
   }
 
-  static String restored(ClusterBackup.Restored restore) {
+  static String restored(ClusterRestore.Restored restore) {
     StringBuilder out = new StringBuilder("restored ");
     out.append(restore.backup())
         .append(" at ")

@@ -1,10 +1,10 @@
-package io.quorate.node.admin;
+package io.quorate.node.backup;
 
 import io.quorate.cql.schema.Descriptions;
+import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.KeyspaceMetadata;
 import io.quorate.metadata.MetadataCodec;
 import io.quorate.metadata.TableMetadata;
-import io.quorate.node.admin.AdminServer.Request;
 import io.quorate.sstable.maintenance.SnapshotManifest;
 import java.io.IOException;
 import java.util.Collection;
@@ -14,12 +14,17 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The keyspaces of a snapshot by name, with their types and the tables that it has. Immutable. */
-record SavedSchema(SortedMap<String, KeyspaceMetadata> keyspaces) {
+public record SavedSchema(SortedMap<String, KeyspaceMetadata> keyspaces) {
 
-  /** Selects the keyspace and the table that a request names; by default all. */
-  static SavedSchema of(Collection<KeyspaceMetadata> all, Request request) {
-    String onlyKeyspace = request.parameter("keyspace");
-    String onlyTable = onlyKeyspace == null ? null : request.parameter("table");
+  /** Selects a keyspace, and perhaps one of its tables; null stands for all. */
+  public static SavedSchema of(
+      ClusterMetadata metadata, @Nullable String keyspace, @Nullable String table) {
+    return select(metadata.keyspaces(), keyspace, table);
+  }
+
+  private static SavedSchema select(
+      Collection<KeyspaceMetadata> all, @Nullable String onlyKeyspace, @Nullable String table) {
+    String onlyTable = onlyKeyspace == null ? null : table;
     SortedMap<String, KeyspaceMetadata> selected = new TreeMap<>();
     for (KeyspaceMetadata keyspace : all) {
       SortedMap<String, TableMetadata> tables = new TreeMap<>(keyspace.tables());
@@ -33,13 +38,15 @@ record SavedSchema(SortedMap<String, KeyspaceMetadata> keyspaces) {
   }
 
   /**
-   * Reads the part of a snapshot's schema that a request names.
+   * Reads a keyspace or table of a snapshot's schema; null stands for all.
    *
    * @throws IOException when this release cannot read it
    */
-  static SavedSchema read(SnapshotManifest.Origin origin, Request request) throws IOException {
+  public static SavedSchema read(
+      SnapshotManifest.Origin origin, @Nullable String keyspace, @Nullable String table)
+      throws IOException {
     try {
-      return of(MetadataCodec.decodeSchema(origin.schema().data()), request);
+      return select(MetadataCodec.decodeSchema(origin.schema().data()), keyspace, table);
     } catch (IllegalArgumentException e) {
       throw new IOException(
           "the schema in the export of node "
@@ -50,13 +57,13 @@ record SavedSchema(SortedMap<String, KeyspaceMetadata> keyspaces) {
     }
   }
 
-  SnapshotManifest.Schema encode() {
+  public SnapshotManifest.Schema encode() {
     return new SnapshotManifest.Schema(
         MetadataCodec.encodeSchema(keyspaces.values()), Descriptions.script(keyspaces.values()));
   }
 
   /** Returns a table by its name in a snapshot, {@code keyspace.table}; null if there is none. */
-  @Nullable TableMetadata table(String name) {
+  public @Nullable TableMetadata table(String name) {
     int dot = name.indexOf('.');
     KeyspaceMetadata keyspace = dot < 0 ? null : keyspaces.get(name.substring(0, dot));
     return keyspace == null ? null : keyspace.table(name.substring(dot + 1));
