@@ -52,11 +52,11 @@ async function oneTable(overview, parameters, name) {
       nodeChoice(overview, parameters, 'Partitions of')),
     answered(schema, ({cql}) => [
       h('div', {}, loads.length > 0 && section('On all nodes', loadTable(loads))),
-      h('div', {class: 'pair halves'},
-        section('Schema', h('pre', {tabindex: 0}, cql)),
-        section(`Storage on ${here}`, answered(sizes, ([size]) => storage(size)))),
       hottestPartitions(hottest, []),
       section('Largest data', answered(largest, largestTable)),
+      h('div', {class: 'pair'},
+        section('Schema', h('pre', {tabindex: 0}, cql)),
+        h('div', {}, section(`Storage on ${here}`, answered(sizes, ([size]) => storage(size))))),
     ]),
   ];
 }
