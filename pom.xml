@@ -112,18 +112,18 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
-      <dependency><groupId>io.quorate</groupId><artifactId>environment</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.quorate</groupId><artifactId>protocol</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.quorate</groupId><artifactId>sstable</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.quorate</groupId><artifactId>gossip</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.quorate</groupId><artifactId>raft</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.quorate</groupId><artifactId>hinted-handoff</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.quorate</groupId><artifactId>metadata</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.quorate</groupId><artifactId>coordinator</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.quorate</groupId><artifactId>cql</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.quorate</groupId><artifactId>client</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.quorate</groupId><artifactId>node</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.quorate</groupId><artifactId>simulation</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-environment</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-protocol</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-sstable</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-gossip</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-raft</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-hinted-handoff</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-metadata</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-coordinator</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-cql</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-driver</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-node</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-simulation</artifactId><version>${project.version}</version></dependency>
 
       <dependency><groupId>ch.obermuhlner</groupId><artifactId>big-math</artifactId><version>${big-math.version}</version></dependency>
       <dependency><groupId>at.favre.lib</groupId><artifactId>bcrypt</artifactId><version>${bcrypt.version}</version></dependency>

@@ -8,14 +8,14 @@
     <artifactId>quorate</artifactId>
     <version>0.1.0-SNAPSHOT</version>
   </parent>
-  <artifactId>client</artifactId>
-  <name>Quorate :: client</name>
+  <artifactId>quorate-driver</artifactId>
+  <name>Quorate :: driver</name>
   <description>The Java driver</description>
   <properties><maven.compiler.release>17</maven.compiler.release></properties>
   <!-- An application gets all of these, so there are few: the network, TLS, and epoll, which takes
        less processor time than Java's own selector. -->
   <dependencies>
-    <dependency><groupId>io.quorate</groupId><artifactId>protocol</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-protocol</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId></dependency>

@@ -8,15 +8,15 @@
     <artifactId>quorate</artifactId>
     <version>0.1.0-SNAPSHOT</version>
   </parent>
-  <artifactId>coordinator</artifactId>
+  <artifactId>quorate-coordinator</artifactId>
   <name>Quorate :: coordinator</name>
   <description>Replication, consistency levels, reads, writes and repair</description>
 
   <dependencies>
-    <dependency><groupId>io.quorate</groupId><artifactId>environment</artifactId></dependency>
-    <dependency><groupId>io.quorate</groupId><artifactId>protocol</artifactId></dependency>
-    <dependency><groupId>io.quorate</groupId><artifactId>sstable</artifactId></dependency>
-    <dependency><groupId>io.quorate</groupId><artifactId>metadata</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-environment</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-protocol</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-sstable</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-metadata</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>

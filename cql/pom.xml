@@ -8,14 +8,14 @@
     <artifactId>quorate</artifactId>
     <version>0.1.0-SNAPSHOT</version>
   </parent>
-  <artifactId>cql</artifactId>
+  <artifactId>quorate-cql</artifactId>
   <name>Quorate :: cql</name>
   <description>The language: grammar, statements, planning, functions, system tables</description>
 
   <dependencies>
-    <dependency><groupId>io.quorate</groupId><artifactId>metadata</artifactId></dependency>
-    <dependency><groupId>io.quorate</groupId><artifactId>coordinator</artifactId></dependency>
-    <dependency><groupId>io.quorate</groupId><artifactId>protocol</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-metadata</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-coordinator</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-protocol</artifactId></dependency>
     <dependency><groupId>org.antlr</groupId><artifactId>antlr4-runtime</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
     <dependency><groupId>ch.obermuhlner</groupId><artifactId>big-math</artifactId></dependency>

@@ -8,7 +8,7 @@
     <artifactId>quorate</artifactId>
     <version>0.1.0-SNAPSHOT</version>
   </parent>
-  <artifactId>environment</artifactId>
+  <artifactId>quorate-environment</artifactId>
   <name>Quorate :: environment</name>
   <description>The seams to the world, the real ones and the simulated ones</description>
 

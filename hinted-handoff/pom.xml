@@ -8,12 +8,12 @@
     <artifactId>quorate</artifactId>
     <version>0.1.0-SNAPSHOT</version>
   </parent>
-  <artifactId>hinted-handoff</artifactId>
+  <artifactId>quorate-hinted-handoff</artifactId>
   <name>Quorate :: hinted-handoff</name>
   <description>Durable hints</description>
 
   <dependencies>
-    <dependency><groupId>io.quorate</groupId><artifactId>environment</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-environment</artifactId></dependency>
     <dependency><groupId>org.jctools</groupId><artifactId>jctools-core</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>

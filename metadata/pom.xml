@@ -8,14 +8,14 @@
     <artifactId>quorate</artifactId>
     <version>0.1.0-SNAPSHOT</version>
   </parent>
-  <artifactId>metadata</artifactId>
+  <artifactId>quorate-metadata</artifactId>
   <name>Quorate :: metadata</name>
   <description>The state that the metadata ring replicates: schema, nodes, token ownership, roles</description>
 
   <dependencies>
-    <dependency><groupId>io.quorate</groupId><artifactId>environment</artifactId></dependency>
-    <dependency><groupId>io.quorate</groupId><artifactId>protocol</artifactId></dependency>
-    <dependency><groupId>io.quorate</groupId><artifactId>sstable</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-environment</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-protocol</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-sstable</artifactId></dependency>
   </dependencies>
 
 </project>

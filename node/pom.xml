@@ -8,7 +8,7 @@
     <artifactId>quorate</artifactId>
     <version>0.1.0-SNAPSHOT</version>
   </parent>
-  <artifactId>node</artifactId>
+  <artifactId>quorate-node</artifactId>
   <name>Quorate :: node</name>
   <description>The server</description>
 
@@ -16,15 +16,15 @@
   <properties><test.jvms>4</test.jvms></properties>
 
   <dependencies>
-    <dependency><groupId>io.quorate</groupId><artifactId>environment</artifactId></dependency>
-    <dependency><groupId>io.quorate</groupId><artifactId>protocol</artifactId></dependency>
-    <dependency><groupId>io.quorate</groupId><artifactId>sstable</artifactId></dependency>
-    <dependency><groupId>io.quorate</groupId><artifactId>gossip</artifactId></dependency>
-    <dependency><groupId>io.quorate</groupId><artifactId>raft</artifactId></dependency>
-    <dependency><groupId>io.quorate</groupId><artifactId>hinted-handoff</artifactId></dependency>
-    <dependency><groupId>io.quorate</groupId><artifactId>metadata</artifactId></dependency>
-    <dependency><groupId>io.quorate</groupId><artifactId>coordinator</artifactId></dependency>
-    <dependency><groupId>io.quorate</groupId><artifactId>cql</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-environment</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-protocol</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-sstable</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-gossip</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-raft</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-hinted-handoff</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-metadata</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-coordinator</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-cql</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId></dependency>
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId></dependency>
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId></dependency>

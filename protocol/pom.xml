@@ -8,7 +8,7 @@
     <artifactId>quorate</artifactId>
     <version>0.1.0-SNAPSHOT</version>
   </parent>
-  <artifactId>protocol</artifactId>
+  <artifactId>quorate-protocol</artifactId>
   <name>Quorate :: protocol</name>
   <description>The CQL native protocol: messages, codecs, types and their byte-comparable form</description>
   <properties><maven.compiler.release>17</maven.compiler.release></properties>

@@ -8,7 +8,7 @@
     <artifactId>quorate</artifactId>
     <version>0.1.0-SNAPSHOT</version>
   </parent>
-  <artifactId>report</artifactId>
+  <artifactId>quorate-report</artifactId>
   <packaging>pom</packaging>
   <name>Quorate :: report</name>
   <description>The last step of the build: the skipped tests, and the coverage of all modules</description>
@@ -21,20 +21,20 @@
 
   <!-- All modules, so that this one is built last and the coverage report includes each. -->
   <dependencies>
-    <dependency><groupId>io.quorate</groupId><artifactId>environment</artifactId><version>${project.version}</version></dependency>
-    <dependency><groupId>io.quorate</groupId><artifactId>protocol</artifactId><version>${project.version}</version></dependency>
-    <dependency><groupId>io.quorate</groupId><artifactId>sstable</artifactId><version>${project.version}</version></dependency>
-    <dependency><groupId>io.quorate</groupId><artifactId>gossip</artifactId><version>${project.version}</version></dependency>
-    <dependency><groupId>io.quorate</groupId><artifactId>raft</artifactId><version>${project.version}</version></dependency>
-    <dependency><groupId>io.quorate</groupId><artifactId>hinted-handoff</artifactId><version>${project.version}</version></dependency>
-    <dependency><groupId>io.quorate</groupId><artifactId>metadata</artifactId><version>${project.version}</version></dependency>
-    <dependency><groupId>io.quorate</groupId><artifactId>coordinator</artifactId><version>${project.version}</version></dependency>
-    <dependency><groupId>io.quorate</groupId><artifactId>cql</artifactId><version>${project.version}</version></dependency>
-    <dependency><groupId>io.quorate</groupId><artifactId>client</artifactId><version>${project.version}</version></dependency>
-    <dependency><groupId>io.quorate</groupId><artifactId>node</artifactId><version>${project.version}</version></dependency>
-    <dependency><groupId>io.quorate</groupId><artifactId>simulation</artifactId><version>${project.version}</version></dependency>
-    <dependency><groupId>io.quorate</groupId><artifactId>testing</artifactId><version>${project.version}</version></dependency>
-    <dependency><groupId>io.quorate</groupId><artifactId>tools</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-environment</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-protocol</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-sstable</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-gossip</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-raft</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-hinted-handoff</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-metadata</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-coordinator</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-cql</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-driver</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-node</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-simulation</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-testing</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-tools</artifactId><version>${project.version}</version></dependency>
   </dependencies>
 
   <build>

@@ -8,7 +8,7 @@
     <artifactId>quorate</artifactId>
     <version>0.1.0-SNAPSHOT</version>
   </parent>
-  <artifactId>simulation</artifactId>
+  <artifactId>quorate-simulation</artifactId>
   <name>Quorate :: simulation</name>
   <description>Whole clusters in one thread: faults, workloads, histories, checkers</description>
 
@@ -22,7 +22,7 @@
   </properties>
 
   <dependencies>
-    <dependency><groupId>io.quorate</groupId><artifactId>node</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-node</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>

@@ -8,14 +8,14 @@
     <artifactId>quorate</artifactId>
     <version>0.1.0-SNAPSHOT</version>
   </parent>
-  <artifactId>testing</artifactId>
+  <artifactId>quorate-testing</artifactId>
   <name>Quorate :: testing</name>
   <description>A node for the tests of applications: in their process, or in a container</description>
 
   <!-- An application brings the test library that it uses. -->
   <dependencies>
-    <dependency><groupId>io.quorate</groupId><artifactId>node</artifactId></dependency>
-    <dependency><groupId>io.quorate</groupId><artifactId>client</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-node</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-driver</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><scope>compile</scope><optional>true</optional></dependency>
     <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers</artifactId><optional>true</optional></dependency>

@@ -8,7 +8,7 @@
     <artifactId>quorate</artifactId>
     <version>0.1.0-SNAPSHOT</version>
   </parent>
-  <artifactId>tools</artifactId>
+  <artifactId>quorate-tools</artifactId>
   <name>Quorate :: tools</name>
   <description>One command line: shell, nodetool, bench, lab, up</description>
 
@@ -16,8 +16,8 @@
   <properties><test.jvms>4</test.jvms><test.order>alphabetical</test.order></properties>
 
   <dependencies>
-    <dependency><groupId>io.quorate</groupId><artifactId>client</artifactId></dependency>
-    <dependency><groupId>io.quorate</groupId><artifactId>simulation</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-driver</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-simulation</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.jline</groupId><artifactId>jline</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
