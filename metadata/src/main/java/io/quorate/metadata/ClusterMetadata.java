@@ -583,7 +583,7 @@ public final class ClusterMetadata {
       case MetadataChange.AlterType alter -> schema.alterType(alter);
       case MetadataChange.DropType drop -> schema.dropType(drop);
       case MetadataChange.OwnershipChange ofOwners -> change(ofOwners);
-      case MetadataChange.EnableFeature enable -> enable(enable.name());
+      case MetadataChange.EnableFeatures enable -> enable(enable.names());
       case MetadataChange.RoundChange round -> change(round);
       case MetadataChange.ChangeSetting setting -> changeSetting(setting);
       case MetadataChange.CreateAs create -> createAs(create);
@@ -682,7 +682,15 @@ public final class ClusterMetadata {
         return new ChangeOutcome.Invalid(lacking(node.internode().toString(), missing));
       }
     }
-    return topology(outcome);
+    ChangeOutcome changed = topology(outcome);
+    // A new cluster has no old version to go back to. It begins with the features of its first
+    // node.
+    return members().isEmpty()
+            && !nodes.isEmpty()
+            && changed instanceof ChangeOutcome.Applied applied
+        ? new ChangeOutcome.Applied(
+            applied.metadata().withFeatures(nodes.getFirst().features(), epoch + 1))
+        : changed;
   }
 
   /** Returns the error message for a node that lacks enabled features. */
@@ -693,28 +701,24 @@ public final class ClusterMetadata {
         + String.join(", ", missing);
   }
 
-  private ChangeOutcome enable(String feature) {
-    if (features.contains(feature)) {
+  private ChangeOutcome enable(SortedSet<String> names) {
+    if (features.containsAll(names)) {
       return new ChangeOutcome.Unchanged();
     }
     for (NodeInfo node : members()) {
-      if (!node.features().contains(feature)) {
-        return new ChangeOutcome.Invalid(node.internode() + " does not support " + feature);
+      if (!node.features().containsAll(names)) {
+        return new ChangeOutcome.Invalid(
+            node.internode() + " runs version " + node.releaseVersion() + ": upgrade it first");
       }
     }
+    return new ChangeOutcome.Applied(withFeatures(names, epoch + 1));
+  }
+
+  private ClusterMetadata withFeatures(SortedSet<String> names, long newEpoch) {
     SortedSet<String> more = new TreeSet<>(features);
-    more.add(feature);
-    return new ChangeOutcome.Applied(
-        new ClusterMetadata(
-            this,
-            epoch + 1,
-            schemaEpoch,
-            keyspaces,
-            topology,
-            more,
-            repairRounds,
-            roles,
-            settings));
+    more.addAll(names);
+    return new ClusterMetadata(
+        this, newEpoch, schemaEpoch, keyspaces, topology, more, repairRounds, roles, settings);
   }
 
   private ChangeOutcome change(MetadataChange.RoundChange change) {

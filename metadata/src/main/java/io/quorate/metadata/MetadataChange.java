@@ -214,10 +214,10 @@ public sealed interface MetadataChange {
   record CancelTransition(long transition, boolean keepsNewcomers) implements OwnershipChange {}
 
   /**
-   * Enables a feature that all nodes support, for good. Nodes that do not support it can no longer
-   * join.
+   * Finalizes an upgrade: enables features that all nodes support, for good. Nodes that do not
+   * support them can no longer start or join.
    */
-  record EnableFeature(String name) implements MetadataChange {}
+  record EnableFeatures(SortedSet<String> names) implements MetadataChange {}
 
   /**
    * Creates a keyspace or a table, and gives a role all permissions on it.

@@ -87,7 +87,7 @@ public final class MetadataCodec {
       case MetadataChange.AcknowledgeStep c -> 12;
       case MetadataChange.FinishStreaming c -> 13;
       case MetadataChange.CancelTransition c -> 14;
-      case MetadataChange.EnableFeature c -> 15;
+      case MetadataChange.EnableFeatures c -> 15;
       case MetadataChange.TruncateTable c -> 16;
       case MetadataChange.BeginRound c -> 17;
       case MetadataChange.CloseRound c -> 18;
@@ -182,7 +182,7 @@ public final class MetadataCodec {
         out.writeInt(c.knownMembers());
       }
       case MetadataChange.DropNewcomer c -> out.writeUuid(c.hostId());
-      case MetadataChange.EnableFeature c -> out.writeUTF(c.name());
+      case MetadataChange.EnableFeatures c -> out.writeTexts(c.names());
       case MetadataChange.TruncateTable c -> out.writeUuid(c.table());
       case MetadataChange.RaiseLifetimeLimit c -> {
         out.writeUuid(c.table());
@@ -262,7 +262,7 @@ public final class MetadataCodec {
               in.readLong(), in.readEnum(Transition.Step.values()), in.readUuid());
       case 13 -> new MetadataChange.FinishStreaming(in.readLong(), in.readUuid(), in.readInt());
       case 14 -> new MetadataChange.CancelTransition(in.readLong(), in.readBoolean());
-      case 15 -> new MetadataChange.EnableFeature(in.readText());
+      case 15 -> new MetadataChange.EnableFeatures(in.readTexts());
       case 16 -> new MetadataChange.TruncateTable(in.readUuid());
       case 17 ->
           new MetadataChange.BeginRound(

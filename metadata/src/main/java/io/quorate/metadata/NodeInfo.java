@@ -13,6 +13,7 @@ import java.util.UUID;
  * @param hostId identity of the node; its addresses may change
  * @param internode address for other nodes
  * @param nativeTransport address for CQL clients
+ * @param releaseVersion the version of Quorate with which it has last started
  * @param tokens ends of the token ranges that the node owns as primary, sorted; empty for a witness
  * @param features names of the features that its build supports ({@link ClusterMetadata#features})
  * @param name a name that outlives the disk and the address of the node; empty if it has none
@@ -27,6 +28,9 @@ public record NodeInfo(
     List<Long> tokens,
     SortedSet<String> features,
     String name) {
+
+  /** The release of Cassandra that nodes report. Drivers and tools enable features by it. */
+  public static final String CASSANDRA_VERSION = "5.0.0";
 
   public NodeInfo {
     tokens = tokens.stream().sorted().toList();

@@ -82,7 +82,7 @@ class ClusterMetadataTest {
             new MetadataChange.AcknowledgeStep(7, Transition.Step.READ_NEW, new UUID(3, 4)),
             new MetadataChange.FinishStreaming(7, new UUID(3, 4), 0),
             new MetadataChange.CancelTransition(7, false),
-            new MetadataChange.EnableFeature("f"));
+            new MetadataChange.EnableFeatures(new TreeSet<>(List.of("f"))));
     for (MetadataChange change : changes) {
       byte[] bytes = MetadataCodec.encode(change);
       assertThat(MetadataCodec.decodeChange(bytes)).isEqualTo(change);
@@ -329,14 +329,16 @@ class ClusterMetadataTest {
   void anEnabledFeatureIsRequiredOfNewNodes() {
     NodeInfo young = feature(node(1, "dc", "r", 1), "f", "g");
     NodeInfo old = feature(node(2, "dc", "r", 2), "f");
-    ClusterMetadata metadata =
-        applied(ClusterMetadata.EMPTY, new MetadataChange.RegisterNode(young));
-    metadata = applied(metadata, new MetadataChange.RegisterNode(old));
-    assertThat(metadata.apply(new MetadataChange.EnableFeature("g")))
-        .isEqualTo(new ChangeOutcome.Invalid("n2:1 does not support g"));
-    metadata = applied(metadata, new MetadataChange.EnableFeature("f"));
+    ClusterMetadata metadata = applied(ClusterMetadata.EMPTY, new MetadataChange.RegisterNode(old));
+    assertThat(metadata.features()).as("those of the first node").containsExactly("f");
+    metadata = applied(metadata, new MetadataChange.RegisterNode(young));
+    assertThat(metadata.apply(new MetadataChange.EnableFeatures(new TreeSet<>(List.of("g")))))
+        .isEqualTo(
+            new ChangeOutcome.Invalid(
+                "n2:1 runs version " + old.releaseVersion() + ": upgrade it first"));
+
     assertThat(metadata.features()).containsExactly("f");
-    assertThat(metadata.apply(new MetadataChange.EnableFeature("f")))
+    assertThat(metadata.apply(new MetadataChange.EnableFeatures(new TreeSet<>(List.of("f")))))
         .isInstanceOf(ChangeOutcome.Unchanged.class);
     assertThat(metadata.apply(new MetadataChange.RegisterNode(node(3, "dc", "r", 3))))
         .isEqualTo(
@@ -349,7 +351,7 @@ class ClusterMetadataTest {
         .isInstanceOf(ChangeOutcome.Invalid.class);
     NodeInfo upgraded = feature(node(2, "dc", "r", 2), "f", "g");
     metadata = applied(metadata, new MetadataChange.RegisterNode(upgraded));
-    metadata = applied(metadata, new MetadataChange.EnableFeature("g"));
+    metadata = applied(metadata, new MetadataChange.EnableFeatures(new TreeSet<>(List.of("g"))));
     ClusterMetadata back = MetadataCodec.decode(MetadataCodec.encode(metadata));
     assertThat(back.features()).containsExactly("f", "g");
     assertThat(back.node(upgraded.hostId())).isEqualTo(upgraded);

@@ -55,7 +55,6 @@ import io.quorate.node.config.NodeSettings;
 import io.quorate.node.config.ReleaseVersion;
 import io.quorate.node.keys.Encryption;
 import io.quorate.node.keys.KeyReloader;
-import io.quorate.node.metadata.FeatureSwitch;
 import io.quorate.node.metadata.MetadataRecovery;
 import io.quorate.node.metadata.MetadataVoters;
 import io.quorate.node.metadata.RaftMetadataRing;
@@ -191,7 +190,7 @@ final class Assembly {
             opened.clientAddress(),
             config.datacenter(),
             config.rack(),
-            ReleaseVersion.COMPATIBLE,
+            ReleaseVersion.OWN,
             List.of(),
             features,
             config.nodeName());
@@ -334,8 +333,7 @@ final class Assembly {
                     raft,
                     membership,
                     () -> settings.current().ownershipPolicy()),
-                new MetadataVoters(environment, shard, ring, raft, config.voterPolicy()),
-                new FeatureSwitch(environment, shard, ring, raft, self.features()))
+                new MetadataVoters(environment, shard, ring, raft, config.voterPolicy()))
             .filter(Objects::nonNull)
             .toList();
     List<NodeService> dataServices =

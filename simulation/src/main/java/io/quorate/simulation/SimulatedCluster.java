@@ -349,6 +349,7 @@ public final class SimulatedCluster {
         address,
         address,
         address,
+        9042,
         7000,
         9042,
         7080,

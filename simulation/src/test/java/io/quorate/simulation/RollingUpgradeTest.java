@@ -2,9 +2,12 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.environment.Answer;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.MetadataChange;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.simulation.History.Outcome;
 import java.util.ArrayList;
@@ -44,24 +47,50 @@ class RollingUpgradeTest {
   }
 
   @Test
-  void aFeatureIsEnabledWhenTheLastNodeIsUpgraded() {
+  void aFeatureStaysOffAndNodesCanGoBackUntilTheUpgradeIsFinalized() {
     cluster.hosts().forEach(host -> cluster.setKnownFeatures(host, OLD));
     cluster.startAll();
     registers.create(3);
-    int register = 0;
-    for (SimulatedHost host : cluster.hosts()) {
-      world.runFor(TimeUnit.SECONDS.toNanos(10));
-      assertThat(metadata(cluster.hosts().getFirst()).features())
-          .as("as long as one is old")
-          .isEqualTo(OLD);
-      host.crash();
-      cluster.setKnownFeatures(host, NEW);
-      cluster.start(host);
-      await("it is back", () -> cluster.serves(host));
-      world.runFor(TimeUnit.SECONDS.toNanos(5));
-      assertThat(write(host, register++)).isEqualTo(Outcome.OK);
+    for (SortedSet<String> build : List.of(NEW, OLD, NEW)) {
+      for (SimulatedHost host : cluster.hosts()) {
+        if (build.equals(NEW)) {
+          assertThat(finalizeUpgrade())
+              .as("while one is old")
+              .isInstanceOf(ChangeOutcome.Invalid.class);
+        }
+        host.crash();
+        cluster.setKnownFeatures(host, build);
+        cluster.start(host);
+        await("it is back", () -> cluster.serves(host));
+        world.runFor(TimeUnit.SECONDS.toNanos(10));
+        assertThat(write(host, 1)).isEqualTo(Outcome.OK);
+        assertThat(metadata(host).features()).isEqualTo(OLD);
+      }
     }
-    await("all know it", () -> metadata(cluster.hosts().getFirst()).features().equals(NEW));
+
+    assertThat(finalizeUpgrade()).isInstanceOf(ChangeOutcome.Applied.class);
+    await(
+        "all know it",
+        () -> cluster.hosts().stream().allMatch(host -> metadata(host).features().equals(NEW)));
+  }
+
+  private ChangeOutcome finalizeUpgrade() {
+    SimulatedHost host = cluster.hosts().getFirst();
+    List<ChangeOutcome> heard = new ArrayList<>();
+    long deadline = cluster.clock(host).nanos() + TimeUnit.SECONDS.toNanos(10);
+    cluster
+        .shard(host, 0)
+        .execute(() ->
+            cluster
+                .node(host)
+                .parts()
+                .ring()
+                .change(
+                    new MetadataChange.EnableFeatures(NEW),
+                    deadline,
+                    Answer.of(heard::add, failure -> {})));
+    await("an answer", () -> !heard.isEmpty());
+    return heard.getFirst();
   }
 
   @Test

@@ -76,6 +76,8 @@ class NodeToolTest {
   void theVersionIsShownAsCassandraDoes() throws IOException {
     assertThat(tool("version")).startsWith("ReleaseVersion: 5.0").contains("\nQuorate: 0.");
     assertThat(json("version").text("release_version")).startsWith("5.0");
+    assertThat(json("upgrade").text("state")).isEqualTo("FINAL");
+    assertThat(tool("upgrade finalize")).contains("Version ", "nothing to do");
   }
 
   @Test

@@ -109,7 +109,7 @@ final class NodeTables {
           .set("rpc_port", node.nativeTransport().port())
           .set("data_center", node.datacenter())
           .set("rack", node.rack())
-          .set("release_version", node.releaseVersion())
+          .set("release_version", NodeInfo.CASSANDRA_VERSION)
           .set("tokens", tokens(node));
     }
   }
@@ -142,7 +142,7 @@ final class NodeTables {
             .set("data_center", node.datacenter())
             .set("host_id", node.hostId())
             .set("rack", node.rack())
-            .set("release_version", node.releaseVersion())
+            .set("release_version", NodeInfo.CASSANDRA_VERSION)
             .set("rpc_address", address(node.nativeTransport()))
             .set("schema_version", cluster.metadata().schemaVersion())
             .set("tokens", tokens(node));
@@ -162,7 +162,7 @@ final class NodeTables {
             .set("native_address", address(node.nativeTransport()))
             .set("native_port", node.nativeTransport().port())
             .set("rack", node.rack())
-            .set("release_version", node.releaseVersion())
+            .set("release_version", NodeInfo.CASSANDRA_VERSION)
             .set("schema_version", cluster.metadata().schemaVersion())
             .set("tokens", tokens(node));
       }

@@ -45,6 +45,7 @@ public final class AdminPort {
     server.postStatement("/v1/query", new QueryApi(environment, node));
     new ThreadsApi(environment, node).addTo(server);
     new SettingsApi(environment.clock(), node).addTo(server);
+    new UpgradeApi(environment.clock(), node).addTo(server);
     new TablesApi(environment, node).addTo(server);
     new PartitionsApi(node).addTo(cluster);
     new HistogramsApi(node).addTo(server);

@@ -95,8 +95,7 @@ final class StatusApi {
                 .report(reports -> reply.accept(AdminServer.Reply.json(gossip(reports)))));
     server.get(
         "/v1/version",
-        AdminServer.json(
-            request -> new Versions(node.self().releaseVersion(), ReleaseVersion.OWN)));
+        AdminServer.json(request -> new Versions(NodeInfo.CASSANDRA_VERSION, ReleaseVersion.OWN)));
     server.post("/v1/hints/truncate", this::truncateHints);
   }
 
@@ -231,7 +230,7 @@ final class StatusApi {
         node.hostId(),
         node.life().state().name(),
         ReleaseVersion.OWN,
-        node.self().releaseVersion(),
+        NodeInfo.CASSANDRA_VERSION,
         node.self().datacenter(),
         node.self().rack(),
         node.config().dataDirectory().toAbsolutePath().toString(),
@@ -307,7 +306,6 @@ final class StatusApi {
         metadata.schemaVersion(),
         schemaVersions(metadata),
         List.copyOf(metadata.features()),
-        featuresToCome(metadata),
         keyspaces);
   }
 
@@ -330,26 +328,6 @@ final class StatusApi {
       versions.computeIfAbsent(version, v -> new ArrayList<>()).add(info.internode());
     }
     return versions;
-  }
-
-  /** Returns the features that only some nodes support, with the nodes that do not. */
-  private static Map<String, List<Endpoint>> featuresToCome(ClusterMetadata metadata) {
-    Map<String, List<Endpoint>> lacking = new TreeMap<>();
-    for (NodeInfo knowing : metadata.members()) {
-      for (String feature : knowing.features()) {
-        if (!metadata.features().contains(feature)) {
-          lacking.computeIfAbsent(
-              feature,
-              name ->
-                  metadata.members().stream()
-                      .filter(node -> !node.features().contains(feature))
-                      .map(NodeInfo::internode)
-                      .sorted()
-                      .toList());
-        }
-      }
-    }
-    return lacking;
   }
 
   private static List<GossipState> gossip(List<Membership.Report> reports) {

@@ -26,6 +26,7 @@
  *   <li>{@code ClientsApi}: the connections of CQL clients, and their port.
  *   <li>{@code ThreadsApi}: shards, background threads and the work that waits for them.
  *   <li>{@code SettingsApi}: the settings that can change at run time.
+ *   <li>{@code UpgradeApi}: the versions of the nodes, and the end of an upgrade.
  *   <li>{@code TablesApi}: the tables on this node.
  *   <li>{@code PartitionsApi}: the most used partitions.
  *   <li>{@code HistogramsApi}: the distribution of latencies, and of the sizes of partitions.

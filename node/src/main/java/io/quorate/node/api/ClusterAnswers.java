@@ -85,7 +85,7 @@ public interface ClusterAnswers {
       String state,
       @Nullable List<Endpoint> replicas) {}
 
-  /** {@code /v1/describecluster}. Each feature to come has the nodes that lack it. */
+  /** {@code /v1/describecluster}. */
   record Description(
       String name,
       String partitioner,
@@ -94,8 +94,22 @@ public interface ClusterAnswers {
       UUID schemaVersion,
       Map<String, List<Endpoint>> schemaVersions,
       List<String> features,
-      Map<String, List<Endpoint>> featuresToCome,
       Map<String, Map<String, String>> keyspaces) {}
+
+  /**
+   * {@code /v1/upgrade}.
+   *
+   * @param state {@code MIXED} while the nodes run different versions, {@code UPGRADED} when the
+   *     upgrade can be finalized, and otherwise {@code FINAL}
+   * @param versions the nodes by the version with which they have last started
+   * @param features the features that are on
+   * @param pendingFeatures the features that some nodes support, and that are still off
+   */
+  record Upgrade(
+      String state,
+      Map<String, List<Endpoint>> versions,
+      List<String> features,
+      List<String> pendingFeatures) {}
 
   /** An element of {@code /v1/gossip}. The address is empty while it is unknown. */
   record GossipState(

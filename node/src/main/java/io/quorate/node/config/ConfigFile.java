@@ -42,6 +42,7 @@ public final class ConfigFile {
                   "listen_address",
                   "broadcast_address",
                   "broadcast_rpc_address",
+                  "broadcast_rpc_port",
                   "internode_port",
                   "native_transport_port",
                   "admin_port",
@@ -239,6 +240,7 @@ public final class ConfigFile {
               + broadcastRpc
               + ", to which no client can connect; set it to the address of this node");
     }
+    int clientPort = (int) values.number("native_transport_port", 9042, 1, 65_535);
     int internodePort = (int) values.number("internode_port", 7000, 1, 65_535);
     List<Endpoint> self = List.of(new Endpoint(broadcast, internodePort));
     boolean isAlone = "none".equals(values.get("seeds"));
@@ -260,8 +262,9 @@ public final class ConfigFile {
         listen,
         broadcast,
         broadcastRpc,
+        (int) values.number("broadcast_rpc_port", clientPort, 1, 65_535),
         internodePort,
-        (int) values.number("native_transport_port", 9042, 1, 65_535),
+        clientPort,
         (int) values.number("admin_port", 7080, 1, 65_535),
         values.name("datacenter", "datacenter1"),
         values.name("rack", "rack1"),

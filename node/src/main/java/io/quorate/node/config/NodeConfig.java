@@ -53,6 +53,7 @@ public record NodeConfig(
     String listenAddress,
     String broadcastAddress,
     String broadcastRpcAddress,
+    int broadcastRpcPort,
     int internodePort,
     int nativeTransportPort,
     int adminPort,
@@ -105,6 +106,6 @@ public record NodeConfig(
   }
 
   public Endpoint nativeTransport() {
-    return new Endpoint(broadcastRpcAddress, nativeTransportPort);
+    return new Endpoint(broadcastRpcAddress, broadcastRpcPort);
   }
 }

@@ -1,10 +1,7 @@
 package io.quorate.node.config;
 
-/** The versions that this node reports. */
+/** The version of this build. */
 public final class ReleaseVersion {
-  /** The compatible Cassandra release. Drivers and tools enable features by this version. */
-  public static final String COMPATIBLE = "5.0.0";
-
   /** Quorate's own version. */
   public static final String OWN = "0.1.0";
 

@@ -21,8 +21,6 @@
  *   <li>{@link io.quorate.node.metadata.MetadataVoters}: changes the voters, at the leader. {@code
  *       VoterChoice} chooses them, with the number from {@link
  *       io.quorate.node.metadata.VoterPolicy}.
- *   <li>{@link io.quorate.node.metadata.FeatureSwitch}: enables a feature when all nodes support
- *       it, at the leader.
  *   <li>{@link io.quorate.node.metadata.MetadataRecovery}: starts a new ring when the majority of
  *       the voters is lost. {@code RecoveryMessage} has the messages for this.
  * </ul>

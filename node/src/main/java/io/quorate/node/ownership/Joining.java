@@ -10,12 +10,12 @@ import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.Newcomer;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.TokenAllocation;
-import io.quorate.node.metadata.FeatureSwitch;
 import io.quorate.node.metadata.NodeLookup;
 import io.quorate.node.metadata.RaftMetadataRing;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -167,13 +167,7 @@ public final class Joining {
       return;
     }
 
-    // 5. A new cluster enables its features. Until then it would refuse to use them.
-    if (!isJoined && FeatureSwitch.firstDue(metadata, self.features()).isPresent()) {
-      shard.schedule(HEAR_PAUSE_NANOS, this::join);
-      return;
-    }
-
-    // 6. The node serves clients, as soon as it knows which of the other nodes are alive.
+    // 5. The node serves clients, as soon as it knows which of the other nodes are alive.
     watchAddress();
     serve();
   }
@@ -205,7 +199,8 @@ public final class Joining {
       }
       return false;
     }
-    SortedSet<String> missing = FeatureSwitch.missing(metadata, self.features());
+    SortedSet<String> missing = new TreeSet<>(metadata.features());
+    missing.removeAll(self.features());
     if (!missing.isEmpty()) {
       // Also stops a node that is serving: it could not decode the messages of others.
       listener.refused(ClusterMetadata.lacking("this node", missing));

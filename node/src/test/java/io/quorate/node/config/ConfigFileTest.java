@@ -39,6 +39,7 @@ class ConfigFileTest {
       broadcast_rpc_address: node7.example.org
       internode_port: 7001
       native_transport_port: 9043
+      broadcast_rpc_port: 19043
       admin_port: 7081
       datacenter: vienna
       rack: r2
@@ -142,6 +143,7 @@ class ConfigFileTest {
             "127.0.0.1",
             "127.0.0.1",
             "127.0.0.1",
+            9042,
             7000,
             9042,
             7080,
@@ -202,6 +204,7 @@ class ConfigFileTest {
                 "0.0.0.0",
                 "10.0.0.7",
                 "node7.example.org",
+                19043,
                 7001,
                 9043,
                 7081,

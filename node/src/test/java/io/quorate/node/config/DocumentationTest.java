@@ -31,6 +31,7 @@ class DocumentationTest {
           "this node", "127.0.0.1",
           "as `listen_address`", "127.0.0.1",
           "as `broadcast_address`", "127.0.0.1",
+          "as `native_transport_port`", "9042",
           "as `seeds`", "127.0.0.1",
           "the number of cores", "4",
           "half of the cores but at least 2", "2",

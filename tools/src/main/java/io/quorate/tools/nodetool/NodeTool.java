@@ -72,6 +72,7 @@ import picocli.CommandLine.Spec;
       BackupCommand.class,
       RestoreCommand.class,
       RepairCommand.class,
+      UpgradeCommands.class,
       TaskCommands.class,
       SettingsCommands.class,
       ClusterCommands.class,

@@ -169,10 +169,6 @@ final class Reports {
     cluster.transitions().forEach(each -> lines.add("Ownership", each));
     List<String> features = cluster.features();
     lines.add("Features", features.isEmpty() ? "none" : String.join(", ", features));
-    cluster
-        .featuresToCome()
-        .forEach((feature, lacking) ->
-            lines.add("Not yet", feature + ": unknown to " + String.join(", ", hosts(lacking))));
     StringBuilder out = new StringBuilder(lines.toString());
     out.append("Schema versions\n");
     cluster
