@@ -170,6 +170,9 @@ final class QuorumExperiment {
     if (request.lookingAt()) {
       return new Step(micros, text, coordinator, Integer.valueOf(request.group(1)));
     }
+    if (text.startsWith("this node")) {
+      return new Step(micros, text, coordinator, coordinator);
+    }
     Matcher answer = ANSWER.matcher(text);
     return answer.lookingAt()
         ? new Step(micros, text, Integer.valueOf(answer.group(1)), coordinator)

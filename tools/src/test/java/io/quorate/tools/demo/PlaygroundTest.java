@@ -68,7 +68,7 @@ class PlaygroundTest {
       shows("#node" + node + " h3", ".*running");
     }
     for (String client : List.of("ONE", "QUORUM", "ALL", "LOCAL_QUORUM", "SERIAL", "schema")) {
-      says(client, "works");
+      says(client, "works( with stale reads)?");
     }
   }
 
@@ -126,7 +126,7 @@ class PlaygroundTest {
     shows(".traces", ".*asking node 3 to store.*");
     browser.press("Try with quorums");
     shows(".explanation", "The read failed.*");
-    browser.press("Read at node 2");
+    browser.press("Write again, read at node 2");
     shows(".explanation", "The read was fresh.* by nodes 1 and 2\\. .* by nodes 1 and 2 .*");
   }
 
@@ -178,7 +178,7 @@ class PlaygroundTest {
     browser.press("A data centre is cut off");
     browser.press("Cut off west");
     says("QUORUM", "works only at nodes 1 and 2");
-    says("LOCAL_QUORUM", "works");
+    says("LOCAL_QUORUM", "works with stale reads");
     shows("#client-LOCAL_QUORUM:has(rect.stale) strong", "LOCAL_QUORUM");
     shows("#client-QUORUM:not(:has(rect.stale)) strong", "QUORUM");
   }

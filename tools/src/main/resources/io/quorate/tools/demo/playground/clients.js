@@ -3,6 +3,7 @@
 import {byId, html, nodeNames, svg} from './page.js';
 
 const SECONDS = 60;
+const RECENT_SECONDS = 5;
 const OUTCOMES = ['REFUSED', 'UNKNOWN', 'STALE', 'FRESH'];
 const PIXELS_PER_LETTER = 8;
 const NEEDS = {
@@ -18,11 +19,12 @@ const NEEDS = {
 export const workingNodes = (client) =>
   client.turns.filter((turn) => !turn.error).map((turn) => turn.node);
 
-function verdict(client) {
+function verdict(client, now) {
   const working = workingNodes(client);
   const error = client.turns.find((turn) => turn.error)?.error;
   if (!client.turns.length) return html('span', {class: 'verdict'}, 'no answer yet');
-  if (!error) return html('span', {class: 'verdict'}, 'works');
+  const isStale = client.samples.some(({second, outcome}) => outcome === 'STALE' && now - second < RECENT_SECONDS);
+  if (!error) return html('span', {class: 'verdict'}, 'works', isStale ? html('small', {}, ' with stale reads') : []);
   return working.length
     ? html('span', {class: 'verdict alarm', title: error}, 'works only', html('small', {}, ` at ${nodeNames(working)}`))
     : html('span', {class: 'verdict alarm', title: error}, 'does not work');
@@ -84,5 +86,5 @@ export function showClients({clients, marks: actions, second: now}) {
         html('strong', {}, client.name === 'schema' ? 'Schema changes' : client.name),
         html('small', {}, NEEDS[client.name])),
       strip(client, now),
-      verdict(client))));
+      verdict(client, now))));
 }

@@ -53,7 +53,7 @@ function report({phase, report}, newestIndex) {
       fact('nodes seen up', report.nodes_seen_up)),
     html('div', {class: 'facts'},
       fact('read repairs', report.read_repairs, 'Reads that found a stale replica and updated it.'),
-      fact('anti-entropy lag', `${report.repair_lag_seconds} s`, 'The replicas compare their rows in rounds. Newer writes have not been compared yet.'),
+      fact('last anti-entropy', `${report.repair_lag_seconds} s ago`, 'The replicas compare their rows in rounds. Newer writes have not been compared yet.'),
       fact('differences found', report.repair_differences),
       hintFact),
   ];

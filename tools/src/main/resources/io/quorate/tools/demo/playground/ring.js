@@ -60,7 +60,7 @@ function key(turn, replicas, centre) {
   const inside = point(turn, RADII.west - 9);
   const outside = point(turn, RADII.east + 22);
   return [
-    ...replicas.map((node) => line(inside, centre(node), {class: nodeClass(node)})),
+    ...replicas.map((node) => line(inside, centre(node), {class: `${nodeClass(node)} ${node.link.toLowerCase()}`})),
     svg('g', {class: 'key'}, line(inside, outside), disc(outside, 15, 'key', {})),
   ];
 }

@@ -85,8 +85,8 @@ const SCENES = {
     {
       button: 'Cut off node 3, write and read', look: 'experiment',
       run: () => act(3, 'CUT').then(() => expect(writeAndRead({n: 3, w: 1, r: 1, writer: 1, reader: 3}), 'STALE')),
-      text: 'The new number did not reach node 3. With R = 1, node 3 asked only itself and returned the old ' +
-        'number. That is a stale read.',
+      text: 'The new number did not reach node 3. The read was content with one replica (R = 1), so node 3 ' +
+        'asked only itself and returned the old number. That is a stale read.',
     },
     {
       button: 'Try with quorums', look: 'experiment',
@@ -94,7 +94,7 @@ const SCENES = {
       text: 'With R = 2, node 3 needs a second replica and reaches none. It fails rather than return an old number.',
     },
     {
-      button: 'Read at node 2', look: 'experiment',
+      button: 'Write again, read at node 2', look: 'experiment',
       run: () => expect(writeAndRead({n: 3, w: 2, r: 2, writer: 1, reader: 2}), 'FRESH'),
       text: 'Two replicas have the write, and the read asks two. Among three replicas, these pairs must share one.',
     },
