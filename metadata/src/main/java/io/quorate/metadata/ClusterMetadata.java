@@ -39,7 +39,8 @@ public final class ClusterMetadata {
           Collections.emptySortedSet(),
           RepairRounds.NONE,
           Roles.NONE,
-          ClusterSettings.NONE);
+          ClusterSettings.NONE,
+          BackupState.NONE);
 
   private final long epoch;
   private final long schemaEpoch;
@@ -49,6 +50,7 @@ public final class ClusterMetadata {
   private final RepairRounds repairRounds;
   private final Roles roles;
   private final ClusterSettings settings;
+  private final BackupState backups;
   private final UUID schemaVersion;
 
   /** Computed at the first use, so that a replay of many changes does not compute it for each. */
@@ -78,8 +80,19 @@ public final class ClusterMetadata {
       SortedSet<String> features,
       RepairRounds repairRounds,
       Roles roles,
-      ClusterSettings settings) {
-    this(null, epoch, schemaEpoch, keyspaces, topology, features, repairRounds, roles, settings);
+      ClusterSettings settings,
+      BackupState backups) {
+    this(
+        null,
+        epoch,
+        schemaEpoch,
+        keyspaces,
+        topology,
+        features,
+        repairRounds,
+        roles,
+        settings,
+        backups);
   }
 
   /**
@@ -95,10 +108,12 @@ public final class ClusterMetadata {
       SortedSet<String> features,
       RepairRounds repairRounds,
       Roles roles,
-      ClusterSettings settings) {
+      ClusterSettings settings,
+      BackupState backups) {
     this.repairRounds = repairRounds;
     this.roles = roles;
     this.settings = settings;
+    this.backups = backups;
     this.features = Collections.unmodifiableSortedSet(features);
     this.epoch = epoch;
     this.schemaEpoch = schemaEpoch;
@@ -310,7 +325,15 @@ public final class ClusterMetadata {
    */
   public ClusterMetadata settled() {
     return new ClusterMetadata(
-        epoch, schemaEpoch, keyspaces, topology.settled(), features, repairRounds, roles, settings);
+        epoch,
+        schemaEpoch,
+        keyspaces,
+        topology.settled(),
+        features,
+        repairRounds,
+        roles,
+        settings,
+        backups);
   }
 
   /**
@@ -329,6 +352,64 @@ public final class ClusterMetadata {
   /** Returns the settings of the cluster. The object stays the same until they change. */
   public ClusterSettings settings() {
     return settings;
+  }
+
+  /** Returns the backups. The object stays the same until they change. */
+  public BackupState backups() {
+    return backups;
+  }
+
+  /**
+   * Returns the epoch of the last change of the <em>layout</em>: the schema, the truncations and
+   * the replicas. The snapshots of a backup all have the same layout.
+   */
+  public long layoutEpoch() {
+    long latest = Math.max(schemaEpoch, topology.ownershipEpoch());
+    for (KeyspaceMetadata keyspace : keyspaces.values()) {
+      for (long truncation : keyspace.truncations().values()) {
+        latest = Math.max(latest, truncation);
+      }
+    }
+    return latest;
+  }
+
+  /**
+   * Returns a new set with the nodes that answer reads. A joining node does so before it has
+   * joined.
+   */
+  public SortedSet<UUID> readingNodes() {
+    SortedSet<UUID> hosts = new TreeSet<>();
+    for (NodeInfo node : topology.nodesAfter(Transition.Step.READ_NEW).values()) {
+      if (!node.isWitness()) {
+        hosts.add(node.hostId());
+      }
+    }
+    return hosts;
+  }
+
+  /**
+   * Describes the ranges in which a backup without some nodes may lack writes that were
+   * acknowledged at QUORUM or LOCAL_QUORUM; empty if there are none, or if the order accepts them.
+   */
+  public String backupGaps(BackupOrder order, Set<UUID> absent) {
+    return absent.isEmpty() || order.acceptsGaps()
+        ? ""
+        : DataLossCheck.ranges(
+            reading, keyspaces.values().stream().filter(order::covers).toList(), missed(), absent);
+  }
+
+  ClusterMetadata with(BackupState changed) {
+    return new ClusterMetadata(
+        this,
+        epoch + 1,
+        schemaEpoch,
+        keyspaces,
+        topology,
+        features,
+        repairRounds,
+        roles,
+        settings,
+        changed);
   }
 
   /** Returns the repair rounds, which decide when tombstones are purged. */
@@ -586,6 +667,7 @@ public final class ClusterMetadata {
       case MetadataChange.EnableFeatures enable -> enable(enable.names());
       case MetadataChange.RoundChange round -> change(round);
       case MetadataChange.ChangeSetting setting -> changeSetting(setting);
+      case MetadataChange.BackupChange ofBackups -> BackupRules.apply(this, ofBackups);
       case MetadataChange.CreateAs create -> createAs(create);
       case MetadataChange.ChangeRoles ofRoles -> changeRoles(ofRoles);
     };
@@ -639,7 +721,8 @@ public final class ClusterMetadata {
                 features,
                 repairRounds,
                 roles,
-                changed));
+                changed,
+                backups));
   }
 
   private ChangeOutcome changeRoles(MetadataChange.ChangeRoles change) {
@@ -670,7 +753,8 @@ public final class ClusterMetadata {
             features,
             repairRounds,
             changed,
-            settings));
+            settings,
+            backups));
   }
 
   /** Applies a change that adds or updates nodes, unless one of them lacks an enabled feature. */
@@ -718,7 +802,16 @@ public final class ClusterMetadata {
     SortedSet<String> more = new TreeSet<>(features);
     more.addAll(names);
     return new ClusterMetadata(
-        this, newEpoch, schemaEpoch, keyspaces, topology, more, repairRounds, roles, settings);
+        this,
+        newEpoch,
+        schemaEpoch,
+        keyspaces,
+        topology,
+        more,
+        repairRounds,
+        roles,
+        settings,
+        backups);
   }
 
   private ChangeOutcome change(MetadataChange.RoundChange change) {
@@ -730,7 +823,16 @@ public final class ClusterMetadata {
 
   private ClusterMetadata with(RepairRounds rounds, long newEpoch) {
     return new ClusterMetadata(
-        this, newEpoch, schemaEpoch, keyspaces, topology, features, rounds, roles, settings);
+        this,
+        newEpoch,
+        schemaEpoch,
+        keyspaces,
+        topology,
+        features,
+        rounds,
+        roles,
+        settings,
+        backups);
   }
 
   /** Lets the repair rounds follow a change of the topology or of the keyspaces. */
@@ -775,7 +877,8 @@ public final class ClusterMetadata {
                   features,
                   repairRounds,
                   roles,
-                  settings));
+                  settings,
+                  backups));
       case Topology.Outcome.Unchanged unchanged -> new ChangeOutcome.Unchanged();
       case Topology.Outcome.Conflict conflict -> new ChangeOutcome.Conflict();
       case Topology.Outcome.Refused refused -> new ChangeOutcome.Invalid(refused.why());
@@ -823,7 +926,8 @@ public final class ClusterMetadata {
             features,
             repairRounds,
             roles,
-            settings));
+            settings,
+            backups));
   }
 
   private static boolean contains(Map<String, KeyspaceMetadata> schema, Resource resource) {
@@ -842,7 +946,16 @@ public final class ClusterMetadata {
             : roles;
     return followedByRounds(
         new ClusterMetadata(
-            this, epoch + 1, epoch + 1, changed, owned, features, repairRounds, kept, settings));
+            this,
+            epoch + 1,
+            epoch + 1,
+            changed,
+            owned,
+            features,
+            repairRounds,
+            kept,
+            settings,
+            backups));
   }
 
   /** Returns whether a change drops a keyspace or a table. No change also creates one. */

@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the rows that may be lost with dead nodes. A write that was acknowledged at QUORUM is on a
@@ -29,6 +30,38 @@ final class DataLossCheck {
    * @param fewestReplicas ranges with fewer replicas than this are not checked
    */
   static String of(
+      Ownership owners,
+      Collection<KeyspaceMetadata> keyspaces,
+      MissedRanges missed,
+      Set<UUID> dead,
+      int fewestReplicas) {
+    Losses losses = find(owners, keyspaces, missed, dead, fewestReplicas);
+    return losses.ranges().isEmpty()
+        ? ""
+        : "rows that were acknowledged at QUORUM may be lost, because too many of their replicas"
+            + " are dead ("
+            + losses.ranges()
+            + "); "
+            + (losses.behind() == null ? "" : MissedRanges.catchUpFirst(losses.behind()) + "; or ")
+            + "wait for one of them to come back, or accept the loss (nodetool removenode"
+            + " --accept-data-loss)";
+  }
+
+  /** Describes only the affected ranges, without a remedy; empty if there are none. */
+  static String ranges(
+      Ownership owners,
+      Collection<KeyspaceMetadata> keyspaces,
+      MissedRanges missed,
+      Set<UUID> dead) {
+    return find(owners, keyspaces, missed, dead, 1).ranges();
+  }
+
+  /**
+   * @param behind a live replica that lacks one of the ranges
+   */
+  private record Losses(String ranges, @Nullable NodeInfo behind) {}
+
+  private static Losses find(
       Ownership owners,
       Collection<KeyspaceMetadata> keyspaces,
       MissedRanges missed,
@@ -76,15 +109,7 @@ final class DataLossCheck {
       losses.subList(NAMED_KEYSPACES, losses.size()).clear();
       losses.add("and " + more + " more keyspaces");
     }
-    return losses.isEmpty()
-        ? ""
-        : "rows that were acknowledged at QUORUM may be lost, because too many of their replicas"
-            + " are dead ("
-            + String.join("; ", losses)
-            + "); "
-            + (behind == null ? "" : MissedRanges.catchUpFirst(behind) + "; or ")
-            + "wait for one of them to come back, or accept the loss (nodetool removenode"
-            + " --accept-data-loss)";
+    return new Losses(String.join("; ", losses), behind);
   }
 
   private static boolean isLost(

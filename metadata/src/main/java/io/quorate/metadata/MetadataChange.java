@@ -324,4 +324,74 @@ public sealed interface MetadataChange {
 
   /** Purges no tombstone until all rows have been compared: the nodes have older data now. */
   record ResetRounds() implements RoundChange {}
+
+  /** A change of the {@link BackupState}. One that comes twice or late has no effect. */
+  sealed interface BackupChange extends MetadataChange {
+
+    /**
+     * Begins a backup.
+     *
+     * @param lastNumber of the state for which this was proposed
+     * @param folderId a random ID, which counts only for the first backup
+     * @param down the nodes that do not take part
+     */
+    record Begin(
+        long lastNumber, BackupOrder order, long wallMillis, UUID folderId, SortedSet<UUID> down)
+        implements BackupChange {}
+
+    /** A change of the running backup. */
+    sealed interface OfRunning extends BackupChange {
+      long number();
+    }
+
+    /** The folder belongs to this cluster. */
+    record Claimed(long number) implements OfRunning {}
+
+    /**
+     * A node has uploaded its snapshot.
+     *
+     * @param keyIds the master keys of its objects
+     */
+    record Uploaded(long number, UUID hostId, SortedSet<String> keyIds) implements OfRunning {}
+
+    /** A node cannot take its snapshot, because the layout has changed. */
+    record Restart(long number) implements OfRunning {}
+
+    /** A node is down, or cannot do its step. The backup fails if it needs the node. */
+    record LeaveOut(long number, UUID hostId, String why) implements OfRunning {}
+
+    /** The manifest of the backup is in the store. */
+    record Sealed(long number, long files, long bytes) implements OfRunning {}
+
+    /** The operator gives the backup up, with its uploads. */
+    record Cancel(long number) implements OfRunning {}
+
+    /**
+     * Deletes a kept backup.
+     *
+     * @param isForced true to delete even the last complete backup
+     */
+    record Delete(long number, boolean isForced) implements BackupChange {}
+
+    /** Kept backups have a damaged or missing object. */
+    record MarkDamaged(List<Long> numbers) implements BackupChange {}
+
+    /** Sets the schedule. If there was none, the first backup begins at once. */
+    record Schedule(BackupSchedule schedule, long wallSeconds) implements BackupChange {}
+
+    /**
+     * The cluster now uses a folder that it has not filled itself.
+     *
+     * @param lastNumber of the state for which this was proposed
+     * @param found the complete backups in the folder, oldest first
+     */
+    record TakeOver(long lastNumber, UUID folderId, long wallSeconds, List<KeptBackup> found)
+        implements BackupChange {}
+
+    /** A sweep has deleted all garbage up to {@link BackupState#sweepEpoch}. */
+    record Swept(long sweepEpoch) implements BackupChange {}
+
+    /** A drill has restored a backup. */
+    record Drilled(long wallMillis) implements BackupChange {}
+  }
 }

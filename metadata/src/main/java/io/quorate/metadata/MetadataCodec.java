@@ -31,7 +31,8 @@ import java.util.function.Function;
  *               | [4] list of transition | [5] list of features | [6] map of table id to the epoch
  *                 of its truncation | [7] {@link RoundsCodec repair rounds} | [8] {@link RolesCodec roles}
  *               | [9] map of table id to its lifetime limit | [10] list of newcomer
- *               | [11] list of missed | [12] map of key to (text | epoch i64) of a setting | 0 u8
+ *               | [11] list of missed | [12] map of key to (text | epoch i64) of a setting
+ *               | [13] {@link BackupCodec backups} | 0 u8
  *   node       := components of {@link NodeInfo} in their order, without the name | [1] name | 0 u8
  *   transition := number i64 | kind | step | awaited | receivers | absent | dead | list of node
  *               | [1] keyspace | its previous replication | 0 u8
@@ -62,6 +63,7 @@ public final class MetadataCodec {
   private static final int NEWCOMERS = 10;
   private static final int MISSED = 11;
   private static final int SETTINGS = 12;
+  private static final int BACKUPS = 13;
 
   private static final int NAME = 1;
   private static final int REPLACED = 1;
@@ -101,6 +103,7 @@ public final class MetadataCodec {
       case MetadataChange.AddNewcomer c -> 27;
       case MetadataChange.DropNewcomer c -> 28;
       case MetadataChange.LeaveOutOfTransition c -> 29;
+      case MetadataChange.BackupChange c -> 31;
     };
   }
 
@@ -211,6 +214,7 @@ public final class MetadataCodec {
         out.writeUuid(c.hostId());
       }
       case MetadataChange.ResetRounds c -> {}
+      case MetadataChange.BackupChange c -> BackupCodec.writeChange(out, c);
       case MetadataChange.ChangeSetting c -> {
         out.writeUTF(c.key());
         out.writeBoolean(c.text() != null);
@@ -288,6 +292,7 @@ public final class MetadataCodec {
       case 27 -> new MetadataChange.AddNewcomer(readNewcomer(in), in.readInt());
       case 28 -> new MetadataChange.DropNewcomer(in.readUuid());
       case 29 -> new MetadataChange.LeaveOutOfTransition(in.readLong(), in.readUuid());
+      case 31 -> BackupCodec.readChange(in);
       default -> throw MetadataInput.unknown("kind " + code + " of change");
     };
   }
@@ -341,6 +346,10 @@ public final class MetadataCodec {
       out.beginSection(SETTINGS);
       out.writeMap(
           metadata.settings().values(), MetadataOutput::writeUTF, MetadataCodec::writeSetting);
+    }
+    if (!metadata.backups().equals(BackupState.NONE)) {
+      out.beginSection(BACKUPS);
+      BackupCodec.write(out, metadata.backups());
     }
     out.endRecord();
   }
@@ -409,6 +418,7 @@ public final class MetadataCodec {
         in.beginSection(SETTINGS)
             ? new ClusterSettings(in.readMap(MetadataInput::readText, MetadataCodec::readSetting))
             : ClusterSettings.NONE;
+    BackupState backups = in.beginSection(BACKUPS) ? BackupCodec.read(in) : BackupState.NONE;
     return in.endRecord(
         new ClusterMetadata(
             epoch,
@@ -418,7 +428,8 @@ public final class MetadataCodec {
             features,
             rounds,
             roles,
-            settings));
+            settings,
+            backups));
   }
 
   private static SortedMap<UUID, Long> ofTables(KeyspaceMetadata keyspace, Map<UUID, Long> all) {

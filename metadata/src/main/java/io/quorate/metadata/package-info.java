@@ -50,6 +50,11 @@
  * {@code RoundRules} applies the changes of the rounds. {@code LifetimeLimits} lets expired values
  * go while a replica is absent.
  *
+ * <p>Backups: {@link io.quorate.metadata.BackupState} has the {@link
+ * io.quorate.metadata.BackupSchedule}, the {@link io.quorate.metadata.RunningBackup} and each
+ * {@link io.quorate.metadata.KeptBackup}. A {@link io.quorate.metadata.BackupOrder} asks for one.
+ * {@code BackupRules} applies the changes, and {@code BackupCodec} encodes them.
+ *
  * <p>Invariants:
  *
  * <ul>

@@ -395,7 +395,8 @@ class OverlapsTest {
           now.features(),
           now.repairRounds(),
           now.roles(),
-          ClusterSettings.NONE);
+          ClusterSettings.NONE,
+          BackupState.NONE);
     }
 
     /**

@@ -1,0 +1,18 @@
+package io.quorate.metadata;
+
+/**
+ * The request for a backup.
+ *
+ * @param keyspace empty for all keyspaces
+ * @param table empty for all tables of the keyspace
+ * @param isScheduled true if the schedule has asked for it. Retention deletes only such backups
+ * @param acceptsGaps true to go on although writes that a quorum has acknowledged may be missing
+ */
+public record BackupOrder(
+    String name, String keyspace, String table, boolean isScheduled, boolean acceptsGaps) {
+
+  /** Returns whether the backup has a keyspace, or one of its tables. */
+  boolean covers(KeyspaceMetadata candidate) {
+    return keyspace.isEmpty() || keyspace.equals(candidate.name());
+  }
+}
