@@ -1,19 +1,25 @@
 package io.quorate.node;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.Invariant;
 import io.quorate.environment.real.RealEnvironment;
 import io.quorate.node.config.ConfigFile;
 import io.quorate.node.config.ConfigFile.ConfigException;
 import io.quorate.node.config.Machine;
+import io.quorate.node.config.MachineCheck;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.node.state.Lifecycle;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.Security;
+import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -43,6 +49,10 @@ public final class NodeProcess {
       System.exit(1);
       return;
     }
+    if (Boolean.getBoolean("quorate.ends.with.parent")) {
+      endWithParent();
+    }
+    checkMachine(config);
     run(config);
   }
 
@@ -58,6 +68,42 @@ public final class NodeProcess {
     Path directory = file.toAbsolutePath().getParent();
     return ConfigFile.parse(
         file.toString(), yaml, directory == null ? Path.of(".") : directory, Machine.current());
+  }
+
+  /** For the node of a test, which must not outlive tests that were killed. */
+  private static void endWithParent() {
+    Thread.ofPlatform()
+        .name("parent")
+        .daemon()
+        .start(() -> {
+          try {
+            // The pipe from the parent closes when the parent ends.
+            System.in.transferTo(OutputStream.nullOutputStream());
+          } catch (IOException e) {
+            log.warn("cannot read from the parent process: {}", e.getMessage());
+          }
+          System.exit(0);
+        });
+  }
+
+  private static void checkMachine(NodeConfig config) {
+    MachineCheck check = new MachineCheck(config, Machine.current());
+    check.memory().ifPresent(log::warn);
+    if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix) {
+      check.openFiles(unix.getMaxFileDescriptorCount()).ifPresent(log::warn);
+    }
+    // Before the first start, only a directory above the data directory exists.
+    Path existing = config.dataDirectory().toAbsolutePath();
+    while (!Files.exists(existing)) {
+      existing = Objects.requireNonNull(existing.getParent());
+    }
+    try {
+      FileStore disk = Files.getFileStore(existing);
+      check.fileSystem(disk.type()).ifPresent(log::warn);
+      check.freeSpace(disk.getUsableSpace()).ifPresent(log::warn);
+    } catch (IOException e) {
+      log.warn("cannot check the disk of {}: {}", existing, FileFailure.describe(e));
+    }
   }
 
   private static void run(NodeConfig config) {
