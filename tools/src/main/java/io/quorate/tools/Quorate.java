@@ -190,14 +190,14 @@ public final class Quorate implements Callable<Integer> {
       mixinStandardHelpOptions = true,
       description = {
         "Makes the AOT cache beside the jars, which halves the start time of servers.",
-        "The build does this, too. It takes 15 seconds and runs three nodes on free ports of the"
+        "A build and the Debian package do this, too. It takes 15 seconds and runs three nodes on free ports of the"
             + " loopback address. The JVM ignores the cache when the jars or the JDK have changed."
       })
   static final class StartupCacheUsage implements Callable<Integer> {
     @Override
     public Integer call() {
       throw new CommandFailed(
-          "run this with the launcher and without arguments: ./quorate startup-cache");
+          "run this with the launcher and without arguments: quorate startup-cache");
     }
   }
 }

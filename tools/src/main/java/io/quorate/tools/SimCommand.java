@@ -286,7 +286,7 @@ public final class SimCommand implements Callable<Integer> {
             text.append(", ").append(name.replace('_', ' ')).append(' ').append(value));
     run.violations().forEach(violation -> text.append("\n  ").append(violation));
     if (!holds) {
-      text.append("\n  replay: ./quorate sim --seed ").append(run.seed());
+      text.append("\n  replay: " + Launcher.command() + " sim --seed ").append(run.seed());
       text.append(scenario == Scenario.CHANGING ? "" : " --scenario " + scenario);
       text.append(nodes == null ? "" : " --nodes " + nodes);
     }

@@ -12,6 +12,7 @@
  *   <li>{@code SimCommand}, {@code LabCommand}: runs of the simulator. {@code LabPage} draws a run
  *       of the lab.
  *   <li>{@link io.quorate.tools.TrainingRun}: makes the startup cache.
+ *   <li>{@link io.quorate.tools.Launcher}: the script that starts commands and servers.
  *   <li>Packages: {@code cluster} ({@code up} and {@code down}), {@code nodetool}, {@code shell},
  *       {@code bench}, {@code demo}, {@code drill} (faults in real processes).
  * </ul>

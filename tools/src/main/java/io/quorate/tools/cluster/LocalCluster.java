@@ -9,10 +9,12 @@ import io.quorate.node.config.NodeConfig;
 import io.quorate.node.ownership.Streaming.Progress;
 import io.quorate.tools.AdminClient;
 import io.quorate.tools.CommandFailed;
+import io.quorate.tools.Launcher;
 import io.quorate.tools.nodetool.OwnershipReports;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -73,11 +75,7 @@ public final class LocalCluster {
     this.directory = directory.toAbsolutePath().normalize();
     this.heap = heap;
     this.out = out;
-    String home = System.getProperty("quorate.home");
-    if (home == null) {
-      throw new CommandFailed("run this with the launcher, ./quorate: it also starts the nodes");
-    }
-    this.launcher = Path.of(home, "quorate");
+    this.launcher = Launcher.file();
   }
 
   public Path directory() {
@@ -114,6 +112,9 @@ public final class LocalCluster {
         channel.lock();
       }
       return channel;
+    } catch (AccessDeniedException e) {
+      throw new CommandFailed(
+          "no permission to write " + directory + "; name another directory with --dir", e);
     } catch (IOException e) {
       throw new CommandFailed("cannot lock " + file + ": " + e, e);
     }
@@ -402,17 +403,23 @@ public final class LocalCluster {
       if (answer.contains("DRAINED")) {
         throw new CommandFailed(
             node.name()
-                + " was drained and serves no requests; restart it: ./quorate down"
+                + " was drained and serves no requests; restart it: "
+                + Launcher.command()
+                + " down"
                 + dir
                 + " --node "
                 + node.number()
-                + " && ./quorate up"
+                + " && "
+                + Launcher.command()
+                + " up"
                 + dir);
       }
       if (answer.contains("the port for clients is closed")) {
         throw new CommandFailed(
             node.name()
-                + " serves no clients; open its port: ./quorate nodetool -h "
+                + " serves no clients; open its port: "
+                + Launcher.command()
+                + " nodetool -h "
                 + node.config().listenAddress()
                 + " -p "
                 + node.config().adminPort()

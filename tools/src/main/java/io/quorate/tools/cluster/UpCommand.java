@@ -5,6 +5,7 @@ import io.quorate.node.config.AccessConfig;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.node.config.SecretSource;
 import io.quorate.tools.CommandFailed;
+import io.quorate.tools.Launcher;
 import io.quorate.tools.LocalLogin;
 import io.quorate.tools.TextTable;
 import java.io.IOException;
@@ -153,7 +154,9 @@ public final class UpCommand implements Callable<Integer> {
   private void secureExisting(List<NodeDirectory> nodes) {
     if (nodes.stream().anyMatch(one -> one.process().isPresent())) {
       throw new CommandFailed(
-          "--secure changes all nodes at once: ./quorate down"
+          "--secure changes all nodes at once: "
+              + Launcher.command()
+              + " down"
               + dirOption(dir)
               + ", then repeat this command");
     }
@@ -173,10 +176,11 @@ public final class UpCommand implements Callable<Integer> {
       return "";
     }
     return String.format(
-        "not applied to running nodes: %s (%s)%nto apply: ./quorate down%s%s, then repeat this"
+        "not applied to running nodes: %s (%s)%nto apply: %s down%s%s, then repeat this"
             + " command%n",
         String.join(", ", options),
         names(running),
+        Launcher.command(),
         dirOption(dir),
         node == null ? "" : " --node " + node);
   }
@@ -274,8 +278,8 @@ public final class UpCommand implements Callable<Integer> {
     String dir = dirOption(directory);
     String next =
         String.format(
-            "next: ./quorate shell%s · ./quorate nodetool%s status · ./quorate down%s",
-            dir, dir, dir);
+            "next: %1$s shell%2$s · %1$s nodetool%2$s status · %1$s down%2$s",
+            Launcher.command(), dir);
     return (next.length() <= 80 ? next : next.replace(" · ", "\n      ")) + "\n";
   }
 

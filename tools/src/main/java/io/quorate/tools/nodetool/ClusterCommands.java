@@ -1,6 +1,7 @@
 package io.quorate.tools.nodetool;
 
 import io.quorate.node.api.OwnershipAnswers.Plan;
+import io.quorate.tools.Launcher;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -110,7 +111,9 @@ final class ClusterCommands extends CommandGroup {
         throw new CommandLine.ParameterException(
             commandLine(),
             "a node joins when it is started, with a node of this cluster among its 'seeds'"
-                + " (here: './quorate up --nodes N'); 'cluster status' shows the progress");
+                + " (here: '"
+                + Launcher.command()
+                + " up --nodes N'); 'cluster status' shows the progress");
       case "replace":
         throw new CommandLine.ParameterException(
             commandLine(),

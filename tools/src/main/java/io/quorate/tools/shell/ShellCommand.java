@@ -299,13 +299,18 @@ public final class ShellCommand implements Callable<Integer> {
 
   private static LineReader statementReader(
       Terminal terminal, Interpreter interpreter, Screen screen) {
-    return plainReader(terminal)
+    LineReaderBuilder builder = plainReader(terminal);
+    // The user of a service may have no home. The history then lasts as long as the shell.
+    Path history = inHome(".quorate_history");
+    if (Files.isWritable(Files.exists(history) ? history : inHome(""))) {
+      builder.variable(LineReader.HISTORY_FILE, history);
+    }
+    return builder
         .history(new DiscreetHistory())
         .parser(new StatementParser())
         .completer(new Completions(interpreter))
         .highlighter(screen.hasColours() ? new InputColours() : new DefaultHighlighter())
         .variable(LineReader.SECONDARY_PROMPT_PATTERN, "%P ...> ")
-        .variable(LineReader.HISTORY_FILE, inHome(".quorate_history"))
         .option(LineReader.Option.CASE_INSENSITIVE, true)
         .build();
   }
