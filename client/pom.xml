@@ -11,7 +11,10 @@
   <artifactId>quorate-driver</artifactId>
   <name>Quorate :: driver</name>
   <description>The Java driver</description>
-  <properties><maven.compiler.release>17</maven.compiler.release></properties>
+  <properties>
+    <maven.compiler.release>17</maven.compiler.release>
+    <module.internal>false</module.internal>
+  </properties>
   <!-- An application gets all of these, so there are few: the network, TLS, and epoll, which takes
        less processor time than Java's own selector. -->
   <dependencies>

@@ -41,4 +41,59 @@
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
   </dependencies>
 
+  <build>
+    <plugins>
+      <!-- The helpers that the tests of other modules use. The early phase is for "mvn test". -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>test-helpers</id>
+            <phase>process-test-classes</phase>
+            <goals><goal>test-jar</goal></goals>
+            <configuration>
+              <includes><include>**/Browser.class</include><include>**/Browser$*</include><include>**/Patience.class</include></includes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- The server with its libraries in one file, which quorate-testing contains. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-assembly-plugin</artifactId>
+        <executions>
+          <execution>
+            <phase>package</phase>
+            <goals><goal>single</goal></goals>
+            <configuration>
+              <recompressZippedFiles>false</recompressZippedFiles>
+              <inlineDescriptors>
+                <assembly>
+                  <id>server</id>
+                  <formats><format>zip</format></formats>
+                  <includeBaseDirectory>false</includeBaseDirectory>
+                  <dependencySets>
+                    <dependencySet><scope>runtime</scope><fileMode>0644</fileMode></dependencySet>
+                  </dependencySets>
+                </assembly>
+              </inlineDescriptors>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+
+  <profiles>
+    <profile>
+      <!-- A quick build compiles no tests, so it has no jars of test helpers. -->
+      <id>test-helpers</id>
+      <activation><property><name>!quick</name></property></activation>
+      <dependencies>
+        <dependency><groupId>io.quorate</groupId><artifactId>quorate-environment</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      </dependencies>
+    </profile>
+  </profiles>
+
 </project>

@@ -11,7 +11,10 @@
   <artifactId>quorate-protocol</artifactId>
   <name>Quorate :: protocol</name>
   <description>The CQL native protocol: messages, codecs, types and their byte-comparable form</description>
-  <properties><maven.compiler.release>17</maven.compiler.release></properties>
+  <properties>
+    <maven.compiler.release>17</maven.compiler.release>
+    <module.internal>false</module.internal>
+  </properties>
   <dependencies>
     <dependency><groupId>io.netty</groupId><artifactId>netty-buffer</artifactId></dependency>
     <dependency><groupId>com.datastax.oss</groupId><artifactId>native-protocol</artifactId><scope>test</scope></dependency>

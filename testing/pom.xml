@@ -10,27 +10,63 @@
   </parent>
   <artifactId>quorate-testing</artifactId>
   <name>Quorate :: testing</name>
-  <description>A node for the tests of applications: in their process, or in a container</description>
+  <description>A node for the tests of applications: in a process of its own, or in a container</description>
+
+  <properties>
+    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
+    <module.internal>false</module.internal>
+  </properties>
 
   <!-- An application brings the test library that it uses. -->
   <dependencies>
-    <dependency><groupId>io.quorate</groupId><artifactId>quorate-node</artifactId></dependency>
+    <!-- Only orders the build: the jar contains the server as a resource. -->
+    <dependency>
+      <groupId>io.quorate</groupId><artifactId>quorate-node</artifactId><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-driver</artifactId></dependency>
-    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><scope>compile</scope><optional>true</optional></dependency>
     <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers</artifactId><optional>true</optional></dependency>
     <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers-cassandra</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.cassandra</groupId><artifactId>java-driver-core</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>
     <plugins>
-      <!-- OtherNettyTest runs the driver with these jars. -->
+      <!-- The tests that start a node need the packaged jar. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals><goal>integration-test</goal><goal>verify</goal></goals>
+          </execution>
+        </executions>
+        <configuration><argLine>${test.jvm.arguments} ${test.jit}</argLine></configuration>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
+          <execution>
+            <id>server</id>
+            <phase>prepare-package</phase>
+            <goals><goal>copy</goal></goals>
+            <configuration>
+              <outputDirectory>${project.build.outputDirectory}/io/quorate/testing</outputDirectory>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>io.quorate</groupId><artifactId>quorate-node</artifactId><version>${project.version}</version>
+                  <type>zip</type><classifier>server</classifier>
+                  <destFileName>server.zip</destFileName><overWrite>true</overWrite>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+          <!-- OtherNettyIT runs the driver with these jars. -->
           <execution>
             <id>older-netty</id>
             <phase>generate-test-resources</phase>

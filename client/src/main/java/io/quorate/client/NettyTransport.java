@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The event loops and sockets of the driver: epoll where it is available, otherwise NIO. The
  * application decides on the version of Netty, so the driver uses only classes that 4.1 and 4.2
- * both have. {@code OtherNettyTest} checks this.
+ * both have. {@code OtherNettyIT} checks this.
  */
 @SuppressWarnings("deprecation") // Netty 4.1 lacks the successors of these event loop groups
 final class NettyTransport {

@@ -174,6 +174,24 @@ public final class Browser implements AutoCloseable {
         .stream().map(text -> String.valueOf(text).strip().replaceAll("\\s+", " ")).toList();
   }
 
+  /** Waits for an enabled button with this label, and clicks it. */
+  public void click(String label) {
+    String click =
+        """
+        [...document.querySelectorAll('button:not([aria-disabled=true], [hidden])')]
+          .filter(button => (button.ariaLabel ?? button.textContent) === '%s')
+          .slice(0, 1).map(button => button.click()).length
+        """
+            .formatted(label);
+    await(() -> assertThat(evaluate(click)).as(label).isEqualTo(1));
+  }
+
+  /** Returns the text of the first element that matches, even if hidden; empty if none matches. */
+  public String text(String selector) throws Exception {
+    return String.valueOf(
+        evaluate("document.querySelector(`" + selector + "`)?.textContent ?? ''"));
+  }
+
   /** Waits until an assertion about the page holds. Fails at once if a script has failed. */
   public void await(ThrowingRunnable assertion) {
     Awaitility.await()

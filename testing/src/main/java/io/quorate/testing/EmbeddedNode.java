@@ -1,57 +1,77 @@
 package io.quorate.testing;
 
-import io.quorate.environment.Invariant;
-import io.quorate.environment.real.RealEnvironment;
-import io.quorate.node.Node;
-import io.quorate.node.config.ConfigFile;
-import io.quorate.node.config.Machine;
-import io.quorate.node.config.NodeConfig;
-import io.quorate.node.state.Lifecycle;
+import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
 
 /**
- * A cluster of one node in this process. It listens on free ports of the loopback address, and
- * keeps its data in a temporary directory until it is closed. Any driver can use it. Safe for
- * concurrent use.
+ * A cluster of one node for tests. It listens on free ports of the loopback address, and keeps its
+ * data in a temporary directory until it is closed. Any driver can use it. Safe for concurrent use.
+ *
+ * <p>The server is a resource of this library, and runs in a child process. So its libraries and
+ * log settings do not meet those of the application. That process needs Java 25, which is looked
+ * for in the usual directories; the variable {@code QUORATE_JAVA_HOME} names another one.
  */
 public final class EmbeddedNode implements AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(EmbeddedNode.class);
-  private static final int START_SECONDS = 60;
-  private static final int STOP_SECONDS = 30;
+  private static final int START_SECONDS = 120;
+  private static final int POLL_MILLIS = 20;
 
   /** Another process can take a port between the choice and the start. */
   private static final int ATTEMPTS = 3;
 
-  /** Small, so that the tests of the application keep their memory. */
-  private static final Machine MACHINE = new Machine(256L << 20, 512L << 20, 1);
-
   private final Path directory;
-  private final NodeConfig config;
-  private final RealEnvironment environment;
-  private final Node node;
-  private final CompletableFuture<Void> started = new CompletableFuture<>();
+  private final InetSocketAddress contactPoint;
+  private final Process process;
 
-  private EmbeddedNode(Path directory) throws IOException {
+  private EmbeddedNode(Path java, Path directory) throws IOException {
     this.directory = directory;
-    this.config = ConfigFile.parse("embedded node", yaml(), directory, MACHINE);
-    this.environment = new RealEnvironment(config.shards(), this::taskFailed);
-    this.node = new Node(environment.environment(), config, new Start());
+    Path config = directory.resolve("quorate.yaml");
+    InetAddress host = InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
+    // Both are open at once, so they are different.
+    try (ServerSocket cql = new ServerSocket(0, 1, host);
+        ServerSocket admin = new ServerSocket(0, 1, host)) {
+      contactPoint = new InetSocketAddress(host, cql.getLocalPort());
+      Files.writeString(
+          config,
+          String.join(
+              "\n",
+              "cluster_name: embedded",
+              "listen_address: " + host.getHostAddress(),
+              "seeds: none",
+              "native_transport_port: " + cql.getLocalPort(),
+              "admin_port: " + admin.getLocalPort(),
+              "commitlog_sync: periodic",
+              "shards: 1"));
+    }
+    process =
+        new ProcessBuilder(
+                java.toString(),
+                "-Xmx256m",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+ExitOnOutOfMemoryError",
+                "--enable-native-access=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow",
+                "-Dquorate.ends.with.parent=true",
+                "-cp",
+                unpackServer(directory.resolve("lib")) + File.separator + "*",
+                "io.quorate.node.NodeProcess",
+                config.toString())
+            .redirectErrorStream(true)
+            .redirectOutput(logFile().toFile())
+            .start();
   }
 
   /**
@@ -60,115 +80,89 @@ public final class EmbeddedNode implements AutoCloseable {
    * @throws IllegalStateException with the reason if it does not start
    */
   public static EmbeddedNode start() {
-    for (int attempt = 1; ; attempt++) {
-      EmbeddedNode embedded = create();
-      embedded.node.start();
-      try {
-        embedded.started.get(START_SECONDS, TimeUnit.SECONDS);
-        return embedded;
-      } catch (ExecutionException e) {
-        embedded.close();
-        if (attempt == ATTEMPTS) {
-          throw notStarted(String.valueOf(e.getCause() == null ? e : e.getCause().getMessage()));
+    Path java = ServerJava.find(System.getenv());
+    try {
+      for (int attempt = 1; ; attempt++) {
+        EmbeddedNode node = new EmbeddedNode(java, Files.createTempDirectory("quorate-"));
+        if (node.awaitReady()) {
+          return node;
         }
-      } catch (TimeoutException e) {
-        embedded.close();
-        throw notStarted("it was not ready after " + START_SECONDS + " s");
-      } catch (InterruptedException e) {
-        embedded.close();
-        Thread.currentThread().interrupt();
-        throw notStarted("the thread was interrupted");
+        boolean isFinal = node.process.isAlive() || attempt == ATTEMPTS;
+        String output = node.output();
+        node.close();
+        if (isFinal) {
+          throw new IllegalStateException("the embedded node did not start; its log:\n" + output);
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot start an embedded node: " + e, e);
+    }
+  }
+
+  private static Path unpackServer(Path lib) throws IOException {
+    InputStream server = EmbeddedNode.class.getResourceAsStream("server.zip");
+    if (server == null) {
+      throw new IOException("quorate-testing lacks its server; build it with 'mvn package'");
+    }
+    try (ZipInputStream jars = new ZipInputStream(server)) {
+      Files.createDirectory(lib);
+      for (ZipEntry jar = jars.getNextEntry(); jar != null; jar = jars.getNextEntry()) {
+        Files.copy(jars, lib.resolve(jar.getName()));
       }
     }
+    return lib;
   }
 
-  private static IllegalStateException notStarted(String reason) {
-    return new IllegalStateException("the embedded node did not start: " + reason);
-  }
-
-  private static EmbeddedNode create() {
+  /** Returns false if the process has ended, the time is over, or this thread is interrupted. */
+  private boolean awaitReady() throws IOException {
+    long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_SECONDS);
     try {
-      return new EmbeddedNode(Files.createTempDirectory("quorate-"));
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot create an embedded node: " + e.getMessage(), e);
+      while (!output().contains("ready: CQL at ")) {
+        if (process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)
+            || System.nanoTime() - deadlineNanos > 0) {
+          return false;
+        }
+      }
+      return true;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
     }
   }
 
-  private static String yaml() throws IOException {
-    List<Integer> ports = freePorts();
-    return """
-    cluster_name: embedded
-    listen_address: 127.0.0.1
-    seeds: none
-    native_transport_port: %d
-    admin_port: %d
-    commitlog_sync: periodic
-    """
-        .formatted(ports.get(0), ports.get(1));
-  }
-
-  private static List<Integer> freePorts() throws IOException {
-    InetAddress host = InetAddress.getLoopbackAddress();
-    // Both are open at once, so they are different.
-    try (ServerSocket first = new ServerSocket(0, 1, host);
-        ServerSocket second = new ServerSocket(0, 1, host)) {
-      return List.of(first.getLocalPort(), second.getLocalPort());
-    }
-  }
-
-  private void taskFailed(Throwable failure) {
-    log.error("a task of the embedded node failed", failure);
-    if (failure instanceof Invariant.Broken || failure instanceof Error) {
-      started.completeExceptionally(failure);
-    }
-  }
-
-  private final class Start implements Lifecycle.Listener {
-    @Override
-    public void ready() {
-      started.complete(null);
-    }
-
-    @Override
-    public void failed(String why) {
-      log.error("the embedded node ended: {}", why);
-      started.completeExceptionally(new IllegalStateException(why));
-    }
+  /** The last character may be incomplete, which {@code Files.readString} would refuse. */
+  private String output() throws IOException {
+    return new String(Files.readAllBytes(logFile()), StandardCharsets.UTF_8);
   }
 
   /** The address for drivers. */
   public InetSocketAddress contactPoint() {
-    return new InetSocketAddress(InetAddress.getLoopbackAddress(), config.nativeTransport().port());
+    return contactPoint;
   }
 
   /** The name that drivers ask for as their local data centre. */
   public String datacenter() {
-    return config.datacenter();
+    return "datacenter1";
   }
 
-  Path directory() {
-    return directory;
+  /** The log of the server. It exists until the node is closed. */
+  public Path logFile() {
+    return directory.resolve("server.log");
   }
 
-  /** Stops the node and deletes its data. */
+  /** Stops the node and deletes its data. Does nothing if the node is closed already. */
   @Override
-  public void close() {
-    CountDownLatch stopped = new CountDownLatch(1);
-    node.stop(stopped::countDown);
-    try {
-      if (!stopped.await(STOP_SECONDS, TimeUnit.SECONDS)) {
-        log.warn("the embedded node did not stop within {} s", STOP_SECONDS);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+  public synchronized void close() {
+    process.destroyForcibly().onExit().join();
+    if (!Files.exists(directory)) {
+      return;
     }
-    environment.close();
     try (Stream<Path> files = Files.walk(directory)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
         Files.delete(file);
       }
     } catch (IOException e) {
-      log.warn("cannot delete {}: {}", directory, e.getMessage());
+      throw new UncheckedIOException("cannot delete " + directory, e);
     }
   }
 }

@@ -4,13 +4,14 @@ import java.lang.reflect.Method;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
  * Gives tests a {@link TestKeyspace} as a parameter. All tests of a process share one node, which
- * starts with the first of them. Needs JUnit 5.13 or later.
+ * starts with the first of them. Works with JUnit 5 and 6.
  *
  * <pre>
  * &#064;ExtendWith(QuorateExtension.class)
@@ -35,23 +36,30 @@ public final class QuorateExtension implements ParameterResolver {
   }
 
   @Override
-  @SuppressWarnings("deprecation") // JUnit 5 has no other method for this
   public TestKeyspace resolveParameter(ParameterContext parameter, ExtensionContext context) {
-    // JUnit closes what a store has when the context ends: the test, or the whole run.
-    EmbeddedNode node =
-        Objects.requireNonNull(
-            context
-                .getRoot()
-                .getStore(NAMESPACE)
-                .getOrComputeIfAbsent(
-                    EmbeddedNode.class, key -> EmbeddedNode.start(), EmbeddedNode.class));
-    return Objects.requireNonNull(
+    EmbeddedNode node = stored(context.getRoot(), EmbeddedNode.class, EmbeddedNode::start);
+    return stored(context, TestKeyspace.class, () -> new TestKeyspace(node, keyspaceName(context)));
+  }
+
+  /** Returns the resource of a context. JUnit closes it at the end of the test, or of the run. */
+  @SuppressWarnings("deprecation") // JUnit 5 has no other method for this
+  private static <T extends AutoCloseable> T stored(
+      ExtensionContext context, Class<T> type, Supplier<T> create) {
+    Stored stored =
         context
             .getStore(NAMESPACE)
-            .getOrComputeIfAbsent(
-                TestKeyspace.class,
-                key -> new TestKeyspace(node, keyspaceName(context)),
-                TestKeyspace.class));
+            .getOrComputeIfAbsent(type, key -> new Stored(create.get()), Stored.class);
+    return type.cast(Objects.requireNonNull(stored).resource());
+  }
+
+  /** JUnit before 5.13, as in Spring Boot 3, closes only a {@code CloseableResource}. */
+  @SuppressWarnings({"deprecation", "try"})
+  private record Stored(AutoCloseable resource)
+      implements ExtensionContext.Store.CloseableResource, AutoCloseable {
+    @Override
+    public void close() throws Exception {
+      resource.close();
+    }
   }
 
   /** Returns a name that is unique in this process, and that tells the test. */

@@ -3,8 +3,9 @@
  *
  * <ul>
  *   <li>{@link io.quorate.testing.QuorateExtension}: gives each JUnit test a keyspace of its own
- *       ({@link io.quorate.testing.TestKeyspace}), on a node in the same process.
- *   <li>{@link io.quorate.testing.EmbeddedNode}: that node, for other test frameworks.
+ *       ({@link io.quorate.testing.TestKeyspace}), on a node in a child process.
+ *   <li>{@link io.quorate.testing.EmbeddedNode}: that node, for other test frameworks. {@code
+ *       ServerJava} finds the Java for it.
  *   <li>{@link io.quorate.testing.QuorateContainer}: a node in a container, for Testcontainers.
  * </ul>
  */

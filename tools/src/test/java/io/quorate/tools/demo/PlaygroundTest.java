@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.client.RequestError;
 import io.quorate.client.Statement;
+import io.quorate.node.Browser;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.tools.cluster.LocalCluster;
 import io.quorate.tools.demo.PlaygroundNode.Action;
@@ -37,18 +38,18 @@ class PlaygroundTest {
   @TempDir private static Path directory;
   private static Playground playground;
   private static PlaygroundServer server;
-  private static HeadlessBrowser browser;
+  private static Browser browser;
 
   @BeforeAll
   static void start() throws Exception {
-    Path chromium = HeadlessBrowser.program();
+    browser = new Browser(directory.resolve("profile"));
     TestLauncher.install(directory);
     LocalCluster cluster =
         new LocalCluster(directory.resolve("cluster"), "256m", new PrintWriter(new StringWriter()));
     playground = new Playground(cluster, "127.0.193.1");
     playground.start();
     server = new PlaygroundServer(playground, 0);
-    browser = new HeadlessBrowser(chromium, directory.resolve("profile"), server.url());
+    browser.open(server.url());
   }
 
   @AfterAll
@@ -82,11 +83,11 @@ class PlaygroundTest {
 
   @Test
   void withTwoOfThreeNodesKilledOnlyOneWorks() {
-    browser.press("A lost majority");
+    browser.click("A lost majority");
     shows("#scene-text", "All three nodes are up.*");
-    browser.press("Kill node 3");
+    browser.click("Kill node 3");
     shows("#scene-text", "ALL has stopped.*");
-    browser.press("Kill node 2");
+    browser.click("Kill node 2");
     shows("#scene-text", "One node is not a majority.*");
     says("QUORUM", "does not work");
     says("SERIAL", "does not work");
@@ -102,51 +103,51 @@ class PlaygroundTest {
     assertThatThrownBy(() -> survivor.execute(Statement.of("DROP TABLE traffic.changing")))
         .isInstanceOf(RequestError.class);
 
-    browser.press("Restart node 2");
-    browser.press("Restart node 3");
+    browser.click("Restart node 2");
+    browser.click("Restart node 3");
     says("ALL", "works");
     shows("#node1", "(?s).*nodes seen up 3.*hints for others 0.*");
   }
 
   @Test
   void aPausedNodeStopsAllUntilItResumes() {
-    browser.press("Pause node 2");
+    browser.click("Pause node 2");
     says("ALL", "does not work");
     says("QUORUM", "works");
-    browser.press("Resume node 2");
+    browser.click("Resume node 2");
     shows("#node2 h3", ".*running");
     says("ALL", "works");
   }
 
   @Test
   void theSceneExplainsAStaleReadFromItsTraces() {
-    browser.press("A stale read");
-    browser.press("Cut off node 3, write and read");
+    browser.click("A stale read");
+    browser.click("Cut off node 3, write and read");
     shows(".explanation", "The read was stale.* by node [12]\\. .* by node 3 .* not greater .*");
     shows(".traces", ".*asking node 3 to store.*");
-    browser.press("Try with quorums");
+    browser.click("Try with quorums");
     shows(".explanation", "The read failed.*");
-    browser.press("Write again, read at node 2");
+    browser.click("Write again, read at node 2");
     shows(".explanation", "The read was fresh.* by nodes 1 and 2\\. .* by nodes 1 and 2 .*");
   }
 
   @Test
   void theSceneShowsReadRepairAndAntiEntropy() {
-    browser.press("A replica catches up");
-    browser.press("Let node 3 miss a write");
+    browser.click("A replica catches up");
+    browser.click("Let node 3 miss a write");
     shows("#scene-text", "We killed node 3.*");
-    browser.press("Read from all three");
+    browser.click("Read from all three");
     shows("#scene-text", ".*That is read repair.*");
     shows("#copy3", "Node 3 \\d+ newest");
-    browser.press("Miss another write");
-    browser.press("Wait (about a minute)");
+    browser.click("Miss another write");
+    browser.click("Wait (about a minute)");
     shows("#scene-text", ".*That is anti-entropy.*");
     shows("#copy3", "Node 3 \\d+ newest");
   }
 
   @Test
   void aSlowNodeGivesStaleReadsAtOneAndFreshReadsAtQuorum() throws Exception {
-    browser.press("Slow node 3");
+    browser.click("Slow node 3");
     shows("#node3 h3", ".*slow");
     browser.evaluate("with (document.forms.request) { n.value = 3; w.value = r.value = 1 }");
     browser.evaluate("with (document.forms.request) { writer.value = 1; reader.value = 3 }");
@@ -154,29 +155,29 @@ class PlaygroundTest {
     await()
         .atMost(LIMIT)
         .until(() -> {
-          browser.press("Write, then read");
+          browser.click("Write, then read");
           shows(".explanation", "The read was .*");
           return browser.text(".explanation").startsWith("The read was stale");
         });
     browser.evaluate("with (document.forms.request) { w.value = r.value = 2 }");
-    browser.press("Write, then read");
+    browser.click("Write, then read");
     shows(".explanation", "The read was fresh.* is greater than N.*");
     says("ALL", "works");
   }
 
   @Test
   void theSceneLosesAnUpdateUnlessItUsesIf() {
-    browser.press("A lost update");
-    browser.press("Let both deposit");
+    browser.click("A lost update");
+    browser.click("Let both deposit");
     shows(".explanation", "The balance is 110.*");
-    browser.press("Try with IF");
+    browser.click("Try with IF");
     shows(".explanation", "The balance is 120.*");
   }
 
   @Test
   void aDataCentreThatIsCutOffKeepsItsLocalQuorum() {
-    browser.press("A data centre is cut off");
-    browser.press("Cut off west");
+    browser.click("A data centre is cut off");
+    browser.click("Cut off west");
     says("QUORUM", "works only at nodes 1 and 2");
     says("LOCAL_QUORUM", "works with stale reads");
     shows("#client-LOCAL_QUORUM:has(rect.stale) strong", "LOCAL_QUORUM");

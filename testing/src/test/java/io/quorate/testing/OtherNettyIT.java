@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * driver. Maven copies the jars of that version before the test.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class OtherNettyTest {
+class OtherNettyIT {
   private static final Path OLDER_NETTY = Path.of("target/older-netty");
 
   private final EmbeddedNode node = EmbeddedNode.start();

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * see each other's tables.
  */
 @ExtendWith(QuorateExtension.class)
-class OrdersTest {
+class OrdersIT {
   @Test
   void anOrderIsStored(TestKeyspace keyspace) {
     keyspace.execute("CREATE TABLE orders (id int PRIMARY KEY, item text)");
