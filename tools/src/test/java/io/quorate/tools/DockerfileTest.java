@@ -2,14 +2,20 @@ package io.quorate.tools;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.environment.Environment;
 import io.quorate.node.NodeProcess;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,7 +25,7 @@ class DockerfileTest {
       Pattern.compile(
           "^RUN ((?:.*\\\\\\n)*.*quorate startup-cache(?:.*\\\\\\n)*.*)$", Pattern.MULTILINE);
 
-  private static final Pattern MODULES = Pattern.compile("--add-modules (\\S+)");
+  private static final Pattern MODULES = Pattern.compile("(?m)^modules=(\\S+)");
 
   @TempDir private Path directory;
 
@@ -52,10 +58,28 @@ class DockerfileTest {
     assertThat(output(made)).isEmpty();
   }
 
+  /** A missing module would fail only when a command uses it. */
+  @Test
+  void theRuntimeHasEachModuleThatTheCodeUses() throws Exception {
+    Matcher modules = MODULES.matcher(Files.readString(Path.of("../release/runtime")));
+    assertThat(modules.find()).isTrue();
+    List<String> arguments = new ArrayList<>(List.of("--list-deps", "--ignore-missing-deps"));
+    for (Class<?> type : List.of(Quorate.class, NodeProcess.class, Environment.class)) {
+      arguments.add(
+          Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI()).toString());
+    }
+    StringWriter used = new StringWriter();
+    PrintWriter out = new PrintWriter(used);
+    ToolProvider.findFirst("jdeps").orElseThrow().run(out, out, arguments.toArray(String[]::new));
+    assertThat(used.toString().lines().map(String::strip))
+        .contains("java.base")
+        .isSubsetOf(modules.group(1).split(","));
+  }
+
   /** The image has only some modules of the JDK. */
   @Test
   void aServerFindsItsClassesInTheModulesOfTheImage() throws Exception {
-    Matcher modules = MODULES.matcher(Files.readString(Path.of("../docker/build.sh")));
+    Matcher modules = MODULES.matcher(Files.readString(Path.of("../release/runtime")));
     assertThat(modules.find()).isTrue();
     Path config = directory.resolve("quorate.yaml");
     Files.writeString(config, "listen_adress: 10.1.2.3\n");

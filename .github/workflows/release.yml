@@ -1,0 +1,80 @@
+name: Release
+
+# A run that is started by hand builds and tests, and publishes nothing.
+on:
+  push:
+    tags: ["v*"]
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  ci:
+    uses: ./.github/workflows/ci.yml
+
+  build:
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - name: The tag is the version
+        if: github.event_name == 'push'
+        run: test "$GITHUB_REF_NAME" = "v$(release/version)"
+      # The last version becomes JAVA_HOME.
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: |
+            17
+            25
+      - run: |
+          sudo apt-get update
+          sudo apt-get install -y asciidoctor debootstrap debian-archive-keyring systemd-container
+      - run: release/build
+      - name: A second build gives the same files
+        run: |
+          release/build target/again
+          diff target/release/SHA256SUMS target/again/SHA256SUMS
+      - run: sudo release/test
+      - run: |
+          export QUORATE_JAVA_HOME=$JAVA_HOME
+          JAVA_HOME=$JAVA_HOME_17_X64 release/test-application
+      - run: docker save -o target/image.tar "quorate:$(release/version)"
+      - uses: actions/upload-artifact@v4
+        with:
+          name: release
+          path: |
+            target/release
+            target/image.tar
+
+  # Only this job may write, and it runs no code of the build.
+  publish:
+    if: github.event_name == 'push'
+    needs: [ci, build]
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    permissions:
+      contents: write
+      packages: write
+    env:
+      GH_TOKEN: ${{ github.token }}
+      GH_REPO: ${{ github.repository }}
+    steps:
+      - uses: actions/download-artifact@v4
+        with:
+          name: release
+      - name: Push the image
+        run: |
+          version=${GITHUB_REF_NAME#v}
+          image=ghcr.io/${GITHUB_REPOSITORY,,}:$version
+          docker load -i image.tar
+          docker tag "quorate:$version" "$image"
+          echo "$GH_TOKEN" | docker login ghcr.io -u "$GITHUB_ACTOR" --password-stdin
+          docker push "$image"
+      - name: Create the release
+        run: >
+          gh release create "$GITHUB_REF_NAME" release/* --verify-tag
+          --title "Quorate ${GITHUB_REF_NAME#v}" --notes "CHANGELOG.md lists the changes."

@@ -1,0 +1,184 @@
+import com.fasterxml.jackson.jr.ob.JSON;
+import io.quorate.tools.Quorate;
+import picocli.AutoComplete;
+import picocli.CommandLine;
+import picocli.codegen.docgen.manpage.ManPageGenerator;
+
+/**
+ * Writes the files of a release that are derived from others, so that they cannot differ from them.
+ * release/assemble runs it in the root of the source tree.
+ *
+ * @param arguments the unpacked archive, a directory for the sources of the manual, the SBOM
+ */
+void main(String[] arguments) throws IOException {
+  Path home = Path.of(arguments[0]);
+  write(home.resolve("quorate.yaml"), configuration(Path.of("docs/guide/configure.md")));
+  completion(home.resolve("share"));
+  manual(Path.of(arguments[1]));
+  Map<String, Object> sbom = JSON.std.mapFrom(new File("tools/target/bom.json"));
+  licences(objects(sbom.get("components")), home);
+  addRuntime(sbom);
+  write(Path.of(arguments[2]), JSON.std.with(JSON.Feature.PRETTY_PRINT_OUTPUT).asString(sbom));
+}
+
+void write(Path file, String text) throws IOException {
+  Files.createDirectories(file.getParent());
+  Files.writeString(file, text);
+}
+
+// --- quorate.yaml -----------------------------------------------------------------------------
+
+final Pattern key =
+    Pattern.compile("- \\*\\*`(\\w+)`\\*\\* \\((.+), default ([^,]+)\\)\\\\\n((?s:.*))");
+
+/** Turns the list of keys in the guide into comments. DocumentationTest keeps that list true. */
+String configuration(Path guide) throws IOException {
+  String page = Files.readString(guide);
+  StringBuilder yaml =
+      new StringBuilder(
+          comment(
+              "The configuration of a Quorate node. Each key is shown with its default. To change"
+                  + " one, remove the '#' before it and restart the node."));
+  String keys = page.substring(page.indexOf("\n## All keys\n")).strip();
+  for (String block : keys.split("\n\n|\n(?=- )")) {
+    Matcher entry = key.matcher(block);
+    if (entry.matches()) {
+      boolean isLiteral = entry.group(3).matches("`[^`]+`");
+      String inWords = isLiteral ? "" : "; default: " + entry.group(3);
+      yaml.append('\n').append(comment(entry.group(4) + " (" + entry.group(2) + inWords + ")"));
+      yaml.append("# ").append(entry.group(1)).append(':');
+      yaml.append(isLiteral ? " " + entry.group(3).replace("`", "") : "").append('\n');
+    } else if (block.startsWith("- **`")) {
+      throw new IllegalStateException(guide + " has a key in an unknown form: " + block);
+    } else if (block.startsWith("### ")) {
+      yaml.append("\n\n## ").append(block.substring(4).toUpperCase(Locale.ROOT)).append('\n');
+    } else if (!block.startsWith("## ")) {
+      yaml.append('\n').append(comment(block));
+    }
+  }
+  return yaml.toString();
+}
+
+/** Returns Markdown as lines of plain text. They begin with "##", and keys begin with "#". */
+String comment(String markdown) {
+  String text =
+      markdown
+          .replaceAll("\\[([^]]+)]\\(([^)#]*\\.md)[^)]*\\)", "$1 ($2)")
+          .replaceAll("\\[([^]]+)]\\(#[^)]*\\)", "$1")
+          .replaceAll("\\*([\\w\\s]+)\\*", "$1")
+          .replace("`", "")
+          .replaceAll("\\s+", " ")
+          .strip();
+  return text.replaceAll("(.{1,96})(?: |$)", "## $1\n");
+}
+
+// --- Completion and manual --------------------------------------------------------------------
+
+void completion(Path share) throws IOException {
+  String script = AutoComplete.bash("quorate", Quorate.commandLine());
+  write(share.resolve("bash-completion/completions/quorate"), script);
+  // zsh runs this file at the first Tab. The script registers itself for all later ones. It
+  // calls compopt, which only bash has.
+  write(
+      share.resolve("zsh/site-functions/_quorate"),
+      "#compdef quorate\ncompopt() { :; }\n"
+          + script.replace("alias compopt=complete", "")
+          + "_bash_complete -o default -F _complete_quorate\n");
+}
+
+void manual(Path directory) throws IOException {
+  CommandLine.Model.CommandSpec root = Quorate.commandLine().getCommandSpec();
+  if (ManPageGenerator.generateManPage(directory.toFile(), null, new boolean[0], true, root) != 0) {
+    throw new IllegalStateException("the manual was not generated");
+  }
+}
+
+// --- Licences and SBOM ------------------------------------------------------------------------
+
+@SuppressWarnings("unchecked")
+List<Map<String, Object>> objects(Object array) {
+  return array == null ? List.of() : (List<Map<String, Object>>) array;
+}
+
+/**
+ * Lists each bundled library with its licences. Moves the texts of the licences from the SBOM into
+ * files, and adds the notices that the jars contain.
+ */
+void licences(List<Map<String, Object>> components, Path home) throws IOException {
+  Path directory = home.resolve("share/doc/quorate/licenses");
+  Map<String, String> entries = new TreeMap<>();
+  for (Map<String, Object> component : components) {
+    Matcher classifier = Pattern.compile("classifier=([^&]+)").matcher("" + component.get("purl"));
+    String jar = component.get("name") + "-" + component.get("version");
+    jar += classifier.find() ? "-" + classifier.group(1) : "";
+    if (component.get("group").equals("org.jline")) {
+      // Its pom says "The BSD License" and links to three clauses. The plugin takes that for four.
+      component.put("licenses", List.of(Map.of("expression", "BSD-3-Clause")));
+    }
+    List<String> names = new ArrayList<>();
+    for (Map<String, Object> choice : objects(component.get("licenses"))) {
+      names.add(licence(choice, directory));
+    }
+    if (names.isEmpty()) {
+      throw new IllegalStateException(jar + " declares no licence");
+    }
+    StringBuilder entry = new StringBuilder(jar + ".jar\n  " + String.join(", ", names) + "\n");
+    objects(component.get("externalReferences")).stream()
+        .filter(reference -> reference.get("type").equals("website"))
+        .forEach(reference -> entry.append("  ").append(reference.get("url")).append('\n'));
+    entries.put(jar + ".jar", entry.toString());
+    copyNotices(home.resolve("lib/" + jar + ".jar"), directory.resolve(jar));
+  }
+  try (Stream<Path> jars = Files.list(home.resolve("lib"))) {
+    List<Path> unlisted = jars.filter(jar -> !entries.containsKey("" + jar.getFileName())).toList();
+    if (!unlisted.isEmpty()) {
+      throw new IllegalStateException("the SBOM lacks " + unlisted);
+    }
+  }
+  write(
+      directory.resolve("README"),
+      """
+      Quorate contains the libraries below, unchanged. This directory has the texts of their
+      licences, and the notices from their jars. The Java runtime is OpenJDK (GPL 2.0 with the
+      Classpath Exception); its licences are in runtime/legal.
+
+      """
+          + String.join("\n", entries.values()));
+}
+
+/** Returns the name of a licence, and writes its text if the SBOM has it. */
+String licence(Map<String, Object> choice, Path directory) throws IOException {
+  if (!(choice.get("license") instanceof Map<?, ?> licence)) {
+    return (String) choice.get("expression");
+  }
+  if (licence.remove("text") instanceof Map<?, ?> text) {
+    byte[] content = Base64.getDecoder().decode((String) text.get("content"));
+    write(directory.resolve(licence.get("id") + ".txt"), new String(content, StandardCharsets.UTF_8));
+  }
+  return licence.containsKey("id")
+      ? (String) licence.get("id")
+      : licence.get("name") + (licence.containsKey("url") ? " <" + licence.get("url") + ">" : "");
+}
+
+void copyNotices(Path jar, Path directory) throws IOException {
+  try (ZipFile zip = new ZipFile(jar.toFile())) {
+    for (ZipEntry entry : zip.stream().toList()) {
+      if (entry.getName().matches("(?i)(.*/)?[^/]*(licen[cs]e|notice)[^/]*(?<!\\.class)")) {
+        Files.createDirectories(directory);
+        Files.copy(zip.getInputStream(entry), directory.resolve(entry.getName().replace('/', '_')));
+      }
+    }
+  }
+}
+
+/** Maven does not know the Java runtime. It is made from the JDK that runs this program. */
+void addRuntime(Map<String, Object> sbom) {
+  Map<String, Object> runtime = new LinkedHashMap<>();
+  runtime.put("type", "platform");
+  runtime.put("publisher", System.getProperty("java.vendor"));
+  runtime.put("name", "openjdk");
+  runtime.put("version", Runtime.version().toString());
+  runtime.put(
+      "licenses", List.of(Map.of("expression", "GPL-2.0-only WITH Classpath-exception-2.0")));
+  objects(sbom.get("components")).add(runtime);
+}
