@@ -287,11 +287,38 @@ groups:
           description: Find out why the job that takes snapshots has not run, and start it.
       - alert: QuorateBackupOld
         expr: >-
-          time() - max by (job) (quorate_backup_timestamp_seconds > 0) > 2 * 86400
+          (time() - max by (job) (quorate_backup_timestamp_seconds > 0) > 2 * 86400
+            unless max by (job) (quorate_backup_interval_seconds) > 0)
+          or max by (job) (quorate_problems{problem="QuorateBackupOld"}) > 0
         labels: {severity: warning}
         annotations:
-          summary: "The last backup of the cluster was made {{ $value | humanizeDuration }} ago"
-          description: Find out why the job that runs 'nodetool backup' has failed, and start it.
+          summary: The last complete backup of the cluster is too old
+          description: >-
+            Run 'nodetool backup status' to see why the backups fail, or which node they wait for.
+      - alert: QuorateBackupFailed
+        expr: max by (job) (quorate_problems{problem="QuorateBackupFailed"}) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: The last backup of the cluster has failed
+          description: >-
+            Remove the cause that 'nodetool backup status' shows. The next complete backup ends this
+            alert.
+      - alert: QuorateBackupDamaged
+        expr: max by (job) (quorate_problems{problem="QuorateBackupDamaged"}) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: A backup has a damaged or missing object
+          description: >-
+            Make a new backup, which uploads the files again. Then remove the damaged ones with
+            'nodetool backup delete'.
+      - alert: QuorateBackupStoreFails
+        expr: quorate_problems{problem="QuorateBackupStoreFails"} > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot use the store of backups"
+          description: >-
+            Check the credentials of this node, its connection to the store, and the free space
+            there; 'nodetool info' has the error.
       - alert: QuorateRestoreDrillOld
         expr: >-
           time() - max by (job) (quorate_restore_drill_timestamp_seconds) > 30 * 86400

@@ -27,3 +27,21 @@ tests:
           - {labels: '{alertname="QuorateBackupOld", job="old"}', value: 1}
           - {labels: '{alertname="QuorateRestoreDrillOld", job="old"}', value: 1}
           - {labels: '{alertname="QuorateRestoreDrillOld", job="untried"}', value: 1}
+  # With a schedule, the nodes decide which age is too old.
+  - interval: 1h
+    input_series:
+      - {series: 'quorate_backup_timestamp_seconds{job="weekly", instance="a"}', values: '1x120'}
+      - {series: 'quorate_backup_interval_seconds{job="weekly", instance="a"}', values: '604800x120'}
+      - {series: 'quorate_problems{job="weekly", instance="a", problem="QuorateBackupOld"}', values: '0x120'}
+      - {series: 'quorate_problems{job="bad", instance="a", problem="QuorateBackupOld"}', values: '1x120'}
+      - {series: 'quorate_problems{job="bad", instance="a", problem="QuorateBackupFailed"}', values: '1x120'}
+      - {series: 'quorate_problems{job="bad", instance="a", problem="QuorateBackupDamaged"}', values: '1x120'}
+      - {series: 'quorate_problems{job="bad", instance="a", problem="QuorateBackupStoreFails"}', values: '1x120'}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 4d
+        exp_samples:
+          - {labels: '{alertname="QuorateBackupOld", job="bad"}', value: 1}
+          - {labels: '{alertname="QuorateBackupFailed", job="bad"}', value: 1}
+          - {labels: '{alertname="QuorateBackupDamaged", job="bad"}', value: 1}
+          - {labels: '{alertname="QuorateBackupStoreFails", job="bad"}', value: 1}

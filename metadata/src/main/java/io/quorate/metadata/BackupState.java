@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param folderId the folder in the store belongs to this cluster if it has this ID; null before
  *     the first backup
  * @param dueSeconds wall time of the next scheduled backup
- * @param scheduledSeconds wall time at which the schedule was switched on
+ * @param scheduledSeconds wall time at which the schedule was set
  * @param lastNumber the greatest number that a backup has had
  * @param settledNumber files up to this number are garbage unless a {@linkplain #needed needed}
  *     backup has them. Does not change while a backup runs

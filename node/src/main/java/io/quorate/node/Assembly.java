@@ -45,6 +45,11 @@ import io.quorate.metadata.TableMetadata;
 import io.quorate.node.access.AuditLog;
 import io.quorate.node.access.Authenticator;
 import io.quorate.node.access.LoginStart;
+import io.quorate.node.backup.BackupControl;
+import io.quorate.node.backup.BackupLeader;
+import io.quorate.node.backup.BackupMember;
+import io.quorate.node.backup.BackupServices;
+import io.quorate.node.backup.BackupSweeper;
 import io.quorate.node.canary.Canaries;
 import io.quorate.node.clients.Clients;
 import io.quorate.node.clients.Queries;
@@ -84,6 +89,7 @@ import io.quorate.node.state.NodeService;
 import io.quorate.raft.PeerId;
 import io.quorate.raft.RaftConfig;
 import io.quorate.raft.RaftNode;
+import io.quorate.raft.RaftRole;
 import io.quorate.sstable.EngineOptions;
 import io.quorate.sstable.ReadEffort;
 import io.quorate.sstable.StorageEngine;
@@ -322,6 +328,10 @@ final class Assembly {
             events::refused);
     long canaryNanos = TimeUnit.MILLISECONDS.toNanos(config.canaryIntervalMillis());
     Canaries canaries = new Canaries(environment, shard, coordinator, internode, life, canaryNanos);
+    BackupServices backupServices = backupServices(backupStore);
+    Throttle backupThrottle = new Throttle(environment.clock(), config.backups().bytesPerSecond());
+    BackupMember backupMember = new BackupMember(backupServices, backupThrottle);
+    BackupSweeper backupSweeper = new BackupSweeper(backupServices);
     List<NodeService> metadataServices =
         Stream.of(
                 logins,
@@ -333,6 +343,12 @@ final class Assembly {
                     raft,
                     membership,
                     () -> settings.current().ownershipPolicy()),
+                backupMember,
+                backupSweeper,
+                new BackupLeader(
+                    backupServices,
+                    () -> raft.status().role() == RaftRole.LEADER,
+                    () -> settings.current().ownershipPolicy().leaveOutMillis()),
                 new MetadataVoters(environment, shard, ring, raft, config.voterPolicy()))
             .filter(Objects::nonNull)
             .toList();
@@ -352,6 +368,7 @@ final class Assembly {
 
     settings.follow(NodeConfig::compaction, engine.maintenance()::configure);
     settings.follow(NodeConfig::streamBytesPerSecond, throttle::limitTo);
+    settings.follow(now -> now.backups().bytesPerSecond(), backupThrottle::limitTo);
     settings.follow(
         now -> now, now -> hints.configure(now.hintWindowMillis(), now.hintBytesPerSecond()));
     settings.follow(now -> now.diagnostics().traceProbability(), tracing::setProbability);
@@ -382,6 +399,7 @@ final class Assembly {
             repairs,
             rounds,
             backupStore,
+            new BackupControl(backupServices, backupMember, backupSweeper),
             canaries.report(),
             largeData,
             clients,
@@ -391,6 +409,22 @@ final class Assembly {
             audit);
     return new NodeParts(
         node, identityFile, queries, batchLog, logins, metadataServices, dataServices);
+  }
+
+  private BackupServices backupServices(ObjectStore store) {
+    Encryption encryption = opened.encryption();
+    return new BackupServices(
+        environment,
+        shard,
+        self.hostId(),
+        config.clusterName(),
+        life,
+        ring,
+        engine.snapshots(),
+        store,
+        encryption == null ? null : encryption::keys,
+        host -> host.equals(self.hostId()) || membership.isAlive(host),
+        opened.tasks()::add);
   }
 
   private MetadataRecovery recovery(RaftNode raft) {

@@ -80,6 +80,7 @@ public final class SimulatedCluster {
   private int generatedPasswords;
   private long canaryIntervalMillis;
   private @Nullable KeySource encryptionKeys;
+  private BackupConfig backups = new BackupConfig(Path.of("/backups"), null, 0);
   private long hintWindowMillis = TimeUnit.HOURS.toMillis(3);
   private long repairIntervalMillis = TimeUnit.HOURS.toMillis(1);
   private final TreeMap<String, String> failures = new TreeMap<>();
@@ -253,6 +254,11 @@ public final class SimulatedCluster {
     encryptionKeys = keys;
   }
 
+  /** Sets the place of backups for nodes that are started from now on. */
+  void setBackups(BackupConfig config) {
+    backups = config;
+  }
+
   /** Makes the nodes demand a login. Call this before a node starts. */
   void requireLogins() {
     security = security.withLogins();
@@ -382,7 +388,7 @@ public final class SimulatedCluster {
         hintWindowMillis,
         repairIntervalMillis,
         0,
-        new BackupConfig(Path.of("/backups"), null),
+        backups,
         Set.of(),
         replaced.get(address),
         names.getOrDefault(address, ""),

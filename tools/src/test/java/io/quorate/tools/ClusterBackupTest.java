@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -59,6 +58,7 @@ class ClusterBackupTest {
   void createRows() throws IOException {
     if (Files.exists(directory.resolve("backups"))) {
       delete(directory.resolve("backups"));
+      node(1).tool(0, "backup", "take-over");
     }
     session.execute("DROP KEYSPACE IF EXISTS app");
     session.execute("DROP KEYSPACE IF EXISTS safe");
@@ -125,8 +125,8 @@ class ClusterBackupTest {
     assertThat(node(1).tool(0, "backup", "monday", "app"))
         .contains("backup monday is complete: 3 nodes");
     assertThat(node(2).tool(1, "backup", "monday")).contains("backup monday already exists");
-    assertThat(node(2).tool(0, "listsnapshots")).isEqualTo("no snapshots\n");
-    String manifest = Files.readString(directory.resolve("backups/monday.json"));
+    Awaitility.await().until(() -> node(2).tool(0, "listsnapshots").equals("no snapshots\n"));
+    String manifest = node(1).tool(0, "-o", "json", "backup", "tuesday", "app");
     assertThat(manifest).contains(SUBNET + 1, SUBNET + 2, SUBNET + 3, "\"app.t\"");
     try (Stream<Path> files = Files.walk(directory.resolve("backups"))) {
       for (Path schema : files.filter(path -> path.endsWith("schema.cql")).toList()) {
@@ -146,7 +146,7 @@ class ClusterBackupTest {
     session.execute("DROP TABLE app.t");
     assertThat(node(3).tool(0, "restore", "monday")).contains("restored monday");
     assertThat(rows("app.t")).isEqualTo(ROWS);
-    assertThat(node(1).tool(1, "restore", "tuesday")).contains("there is no backup tuesday");
+    assertThat(node(1).tool(1, "restore", "friday")).contains("there is no backup friday");
 
     session.execute("DROP TABLE app.t");
     session.execute("CREATE TABLE app.t (k int, c int, v text, PRIMARY KEY (k, c))");
@@ -188,12 +188,17 @@ class ClusterBackupTest {
   }
 
   @Test
-  void aBackupWithoutADownNodeNeedsPartial() throws Exception {
+  void aBackupIsMadeWithoutANodeThatNoQuorumNeeds() throws Exception {
     node(3).close();
     nodes.remove(3);
-    assertThat(node(1).tool(1, "backup", "one", "safe")).contains("nothing was done", SUBNET + 3);
-    assertThat(node(1).tool(0, "backup", "one", "safe", "--partial"))
-        .contains("complete: 2 nodes", SUBNET + 3);
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(60))
+        .until(() -> node(1).tool(0, "status").contains("2 of 3 nodes up"));
+    assertThat(node(1).tool(1, "backup", "one"))
+        .contains("would lack writes", "keyspace app", SUBNET + "3:7000: it is down");
+    assertThat(node(1).tool(0, "backup", "gaps", "--partial")).contains("is made: 2 nodes");
+    assertThat(node(2).tool(0, "backup", "list")).containsPattern("gaps .* 2 of 3 .* partial");
+    assertThat(node(1).tool(0, "backup", "one", "safe")).contains("complete: 2 nodes", SUBNET + 3);
     start(3);
     node(3).awaitReady();
     awaitUp(3);
@@ -212,7 +217,11 @@ class ClusterBackupTest {
     }
     byte[] bytes = Files.readAllBytes(file);
     bytes[bytes.length / 2] ^= 1;
+    assertThat(node(2).tool(0, "backup", "verify", "one")).endsWith("backup one is intact\n");
     Files.write(file, bytes);
+    assertThat(node(2).tool(1, "backup", "verify", "one"))
+        .contains(file.getFileName() + " of safe.t: its checksum is wrong");
+    assertThat(node(2).tool(0, "backup", "list")).endsWith("damaged\n");
     assertThat(node(1).tool(1, "restore", "one"))
         .contains("no rows were restored", String.valueOf(file.getFileName()), "checksum");
     assertThat(rows("safe.t")).isZero();
@@ -252,51 +261,18 @@ class ClusterBackupTest {
   }
 
   @Test
-  void anInterruptedBackupIsResumed() throws Exception {
-    // One node has taken its snapshot, as if the command was killed during its first step.
-    AdminClient first = new AdminClient(SUBNET + 1, 7080, 60_000);
-    Map<String, String> snapshot = new TreeMap<>(Map.of("name", "one", "series", "backup"));
-    first.post("/v1/snapshot", snapshot);
-    assertThat(node(1).tool(0, "backup", "one")).doesNotContain("resuming").contains("3 nodes");
-
-    // All nodes have taken the snapshot, and one has exported it.
-    snapshot.put("name", "two");
-    Awaitility.await()
-        .atMost(Duration.ofSeconds(60))
-        .until(() -> {
-          snapshot.put("epoch", Long.toString(first.get("/v1/epoch", Epochs.class).epoch()));
-          return IntStream.rangeClosed(1, 3).allMatch(number -> isTaken(number, snapshot));
-        });
-    first.post("/v1/snapshots/export", Map.of("name", "two"));
-    assertThat(node(1).tool(1, "restore", "two")).contains("was not completed");
-    assertThat(node(1).tool(0, "backup", "--list"))
-        .contains(" 1 of 3 ", "to complete two: nodetool backup two");
-    session.execute("TRUNCATE app.t"); // after the time of the backup
-    assertThat(node(1).tool(0, "backup", "two"))
-        .contains("resuming the interrupted backup two", "3 nodes");
-    assertThat(node(1).tool(0, "restore", "two")).contains("restored two");
-    assertThat(rows("app.t")).isEqualTo(ROWS);
-
-    snapshot.put("name", "mine");
-    snapshot.put("series", "");
-    snapshot.remove("epoch");
-    first.post("/v1/snapshot", snapshot);
-    assertThat(node(1).tool(1, "backup", "mine")).contains("choose another name");
-  }
-
-  @Test
   void aKeyspaceWithoutTablesIsRestored() {
-    assertThat(node(1).tool(0, "backup", "--list")).startsWith("no backups in ");
+    assertThat(node(1).tool(0, "backup", "list")).startsWith("no backups in ");
     session.execute(
         "CREATE KEYSPACE bare WITH replication = {'class': 'SimpleStrategy',"
             + " 'replication_factor': 2}");
     node(1).tool(0, "backup", "all");
     node(1).tool(0, "backup", "bare", "bare");
-    assertThat(node(2).tool(0, "backup", "--list").lines())
+    assertThat(node(2).tool(0, "backup", "list").lines())
         .hasSize(3)
-        .anyMatch(line -> line.matches("all +20.* 3 of 3 +2 .* complete"))
-        .anyMatch(line -> line.matches("bare +20.* 3 of 3 +0 +0 B +complete"));
-    assertThat(node(2).tool(0, "-o", "json", "backup", "--list")).contains("\"backup\":\"all\"");
+        .anyMatch(line -> line.matches("all +20.* all +3 of 3 .* complete"))
+        .anyMatch(line -> line.matches("bare +20.* bare +3 of 3 +0 B +complete"));
+    assertThat(node(2).tool(0, "-o", "json", "backup", "list")).contains("\"backup\":\"all\"");
     for (String[] restore :
         List.of(new String[] {"restore", "bare"}, new String[] {"restore", "all", "bare"})) {
       session.execute("DROP KEYSPACE bare");
@@ -307,19 +283,8 @@ class ClusterBackupTest {
         .contains("backup all does not contain nowhere");
   }
 
-  /**
-   * The metadata of a new cluster may still change. Then the snapshot is refused and must be
-   * repeated.
-   */
-  private static boolean isTaken(int number, Map<String, String> snapshot) {
-    AdminClient node = new AdminClient(SUBNET + number, 7080, 60_000);
-    node.ask("POST", "/v1/snapshots/clear", Map.of("name", "two"));
-    return node.ask("POST", "/v1/snapshot", snapshot).isOk();
-  }
-
-  /** All nodes back up the schema of the same epoch, or the backup fails. */
   @Test
-  void aBackupDuringSchemaChangesHasOneEpoch() throws Exception {
+  void aBackupIsMadeDuringSchemaChanges() throws Exception {
     AtomicBoolean ended = new AtomicBoolean();
     List<Throwable> failures = new ArrayList<>();
     Thread changes =
@@ -337,15 +302,6 @@ class ClusterBackupTest {
             });
     try {
       assertThat(node(2).tool(0, "backup", "busy")).contains("backup busy is complete: 3 nodes");
-      AdminClient first = new AdminClient(SUBNET + 1, 7080, 60_000);
-      long epoch = first.get("/v1/epoch", Epochs.class).epoch();
-      session.execute("TRUNCATE app.t");
-      assertThat(
-              first
-                  .ask(
-                      "POST", "/v1/snapshot", Map.of("name", "late", "epoch", Long.toString(epoch)))
-                  .status())
-          .isEqualTo(409);
     } finally {
       ended.set(true);
       changes.join();

@@ -39,7 +39,7 @@ class GuideCommandsTest {
           "raft status",
           "metadata status",
           "listsnapshots",
-          "backup --list",
+          "backup list",
           "repair",
           "scrub",
           "verify",

@@ -6,7 +6,6 @@ import io.quorate.environment.Network;
 import io.quorate.environment.TlsMode;
 import io.quorate.node.history.NodeHistory;
 import io.quorate.node.monitor.AdministeredNode;
-import io.quorate.node.monitor.BackupTimes;
 import io.quorate.node.monitor.ProblemWatch;
 import java.io.IOException;
 import java.util.function.Consumer;
@@ -34,8 +33,7 @@ public final class AdminPort {
     AdminAccess access = new AdminAccess(node.authenticator(), node.audit());
     this.server =
         new AdminServer(environment.shards().count(), node.config().adminHostNames(), access);
-    BackupTimes backupTimes = new BackupTimes(environment, node.config().backups().directory());
-    new StatusApi(environment, node, problems, backupTimes).addTo(server);
+    new StatusApi(environment, node, problems).addTo(server);
     server.post(
         "/v1/drain", (request, reply) -> drain.accept(() -> reply.accept(AdminServer.Reply.EMPTY)));
     new OverviewApi(environment, node, problems).addTo(server);
@@ -55,7 +53,8 @@ public final class AdminPort {
     new MetadataRingApi(node).addTo(server);
     SnapshotApi snapshots = new SnapshotApi(environment, node);
     snapshots.addTo(server);
-    new BackupApi(environment, node, snapshots, backupTimes).addTo(server);
+    new BackupControlApi(node, snapshots).addTo(server);
+    new BackupApi(environment, node, snapshots).addTo(server);
   }
 
   public void listen(Endpoint endpoint, TlsMode tls) throws IOException {

@@ -4,11 +4,14 @@ import io.quorate.environment.Answer;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.encrypted.MasterKeys;
+import io.quorate.metadata.BackupState;
+import io.quorate.metadata.KeptBackup;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.api.NodeAnswers.EncryptionStatus;
 import io.quorate.node.api.NodeAnswers.KeyState;
 import io.quorate.node.api.NodeAnswers.KeyUse;
 import io.quorate.node.api.TaskAnswers.StartedTasks;
+import io.quorate.node.config.BackupConfig;
 import io.quorate.node.keys.DataFiles.Area;
 import io.quorate.node.keys.Encryption;
 import io.quorate.node.keys.Encryption.Amount;
@@ -18,6 +21,7 @@ import io.quorate.node.monitor.Tasks;
 import io.quorate.sstable.table.StorageTask;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -84,9 +88,7 @@ final class EncryptionApi {
     counts.execute(() -> {
       Reply answer;
       try {
-        answer =
-            Reply.json(
-                describe(encryption.count(node.config().backups().directory(), node.hostId())));
+        answer = Reply.json(describe(count()));
       } catch (IOException e) {
         answer = Reply.error(500, FileFailure.describe(e));
       } finally {
@@ -94,6 +96,32 @@ final class EncryptionApi {
       }
       reply.accept(answer);
     });
+  }
+
+  /** A backup in S3 counts with all its files for each key that it needs. */
+  private Map<Group, Amount> count() throws IOException {
+    BackupConfig config = node.config().backups();
+    Map<Group, Amount> counted = new HashMap<>(encryption.count(config.directory(), node.hostId()));
+    if (config.bucket() != null) {
+      BackupState state = node.metadata().backups();
+      for (KeptBackup backup : state.kept()) {
+        Amount amount = new Amount(backup.files(), backup.bytes());
+        if (backup.keyIds().isEmpty()) {
+          counted.merge(new Group(null, Area.BACKUPS), amount, Amount::plus);
+        }
+        backup
+            .keyIds()
+            .forEach(id -> counted.merge(new Group(id, Area.BACKUPS), amount, Amount::plus));
+      }
+      // The nodes that have not reported yet may have uploaded files under any of their keys.
+      if (state.running() != null) {
+        encryption
+            .keys()
+            .ids()
+            .forEach(id -> counted.putIfAbsent(new Group(id, Area.BACKUPS), new Amount(0, 0)));
+      }
+    }
+    return counted;
   }
 
   private EncryptionStatus describe(Map<Group, Amount> counted) {

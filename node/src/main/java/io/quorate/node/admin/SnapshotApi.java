@@ -5,9 +5,6 @@ import io.quorate.environment.Environment;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.ObjectStore;
 import io.quorate.environment.Shard;
-import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.NodeInfo;
-import io.quorate.metadata.TableMetadata;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
 import io.quorate.node.api.SnapshotAnswers.Cleared;
@@ -18,9 +15,9 @@ import io.quorate.node.api.SnapshotAnswers.Intact;
 import io.quorate.node.api.SnapshotAnswers.ListedSnapshot;
 import io.quorate.node.api.SnapshotAnswers.Verified;
 import io.quorate.node.api.TaskAnswers.StartedTasks;
-import io.quorate.node.backup.SavedSchema;
+import io.quorate.node.backup.BackupFolder;
+import io.quorate.node.backup.SnapshotContents;
 import io.quorate.node.config.BackupConfig;
-import io.quorate.node.metadata.RaftMetadataRing;
 import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.node.monitor.Tasks;
 import io.quorate.node.repair.ImportAdmission;
@@ -28,23 +25,15 @@ import io.quorate.sstable.maintenance.Exports;
 import io.quorate.sstable.maintenance.SnapshotExport;
 import io.quorate.sstable.maintenance.SnapshotImport;
 import io.quorate.sstable.maintenance.SnapshotManifest;
-import io.quorate.sstable.maintenance.SnapshotManifest.Origin;
 import io.quorate.sstable.maintenance.SnapshotManifest.SavedTable;
 import io.quorate.sstable.maintenance.Snapshots;
-import io.quorate.sstable.maintenance.Snapshots.Named;
-import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.table.StorageTask;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -54,7 +43,7 @@ import java.util.function.Predicate;
  * long-running ones are answered at once with the ID of their task.
  *
  * <pre>
- *   POST /v1/snapshot?name=&amp;keyspace=&amp;table=&amp;series=&amp;keep=&amp;ttl_seconds=&amp;epoch=
+ *   POST /v1/snapshot?name=&amp;keyspace=&amp;table=&amp;series=&amp;keep=&amp;ttl_seconds=
  *   GET  /v1/snapshots
  *   POST /v1/snapshots/clear?name=  /v1/snapshots/verify?name=
  *   POST /v1/snapshots/export?name=&amp;directory=&amp;since=
@@ -62,9 +51,7 @@ import java.util.function.Predicate;
  *        &amp;only_verify=&amp;skip_damaged=&amp;merge=
  * </pre>
  *
- * <p>With {@code epoch}, this node first catches up with the metadata ring. The snapshot is then
- * created exactly at that epoch, or refused, so that the snapshots of all nodes of a cluster have
- * the same schema and ownership.
+ * <p>With {@code epoch}, this node first catches up with the metadata ring.
  *
  * <p>Directories are relative to the node's {@code backup_directory}, and must be inside it.
  */
@@ -128,7 +115,10 @@ final class SnapshotApi {
     String given = Objects.requireNonNullElse(request.parameter("directory"), "");
     if (config.bucket() != null) {
       attempt(
-          reply, () -> then.accept(new Exports(store, given.isEmpty() ? "" : checkedName(given))));
+          reply,
+          () ->
+              then.accept(
+                  new BackupFolder(store, given.isEmpty() ? "" : checkedName(given)).exports()));
       return;
     }
     Shard shard = environment.shards().currentOrFirst();
@@ -141,7 +131,8 @@ final class SnapshotApi {
             Path directory = environment.files().realPath(root.resolve(given));
             Path realRoot = environment.files().realPath(root);
             if (directory.startsWith(realRoot)) {
-              Exports exports = new Exports(store, realRoot.relativize(directory).toString());
+              Exports exports =
+                  new BackupFolder(store, realRoot.relativize(directory).toString()).exports();
               shard.execute(() -> attempt(reply, () -> then.accept(exports)));
               return;
             }
@@ -157,7 +148,7 @@ final class SnapshotApi {
         });
   }
 
-  private static long number(Request request, String parameter) {
+  static long number(Request request, String parameter) {
     String value = request.parameter(parameter);
     try {
       long number = value == null ? 0 : Long.parseLong(value);
@@ -171,33 +162,13 @@ final class SnapshotApi {
   }
 
   private void create(Request request, Consumer<Reply> reply) {
-    if (request.parameter("epoch") == null) {
-      create(request, node.metadata(), () -> true, reply);
-      return;
-    }
-    long epoch = number(request, "epoch");
-    RaftMetadataRing ring = node.ring();
-    caughtUp(
-        reply,
-        () -> {
-          ClusterMetadata metadata = ring.metadata();
-          if (metadata.epoch() == epoch) {
-            create(request, metadata, () -> ring.orderedEpoch() == epoch, reply);
-          } else {
-            reply.accept(Reply.error(409, "the metadata have changed since epoch " + epoch));
-          }
-        });
-  }
-
-  private void create(
-      Request request, ClusterMetadata metadata, BooleanSupplier isCurrent, Consumer<Reply> reply) {
-    Map<UUID, Named> tables = new LinkedHashMap<>();
-    Map<String, List<TokenRange>> owned = new HashMap<>();
-    for (TableMetadata table : TablesApi.wanted(metadata, request)) {
-      List<TokenRange> tokens =
-          owned.computeIfAbsent(table.keyspace(), name -> metadata.readTokens(node.hostId(), name));
-      tables.put(table.id(), new Named(table.toString(), tokens));
-    }
+    SnapshotContents contents =
+        SnapshotContents.of(
+            node.metadata(),
+            node.hostId(),
+            node.config().clusterName(),
+            request.parameter("keyspace"),
+            request.parameter("table"));
     String series = Objects.requireNonNullElse(request.parameter("series"), "");
     long keep = number(request, "keep");
     if (keep > 0 && series.isEmpty()) {
@@ -209,9 +180,8 @@ final class SnapshotApi {
             series,
             (int) Math.min(keep, Integer.MAX_VALUE),
             TimeUnit.SECONDS.toMillis(number(request, "ttl_seconds")),
-            origin(metadata, request),
-            tables,
-            isCurrent);
+            contents.origin(),
+            contents.tables());
     this.<SnapshotManifest>begin(request, reply, answer -> snapshots().create(wanted, answer));
   }
 
@@ -236,19 +206,6 @@ final class SnapshotApi {
     } catch (IllegalArgumentException e) {
       reply.accept(Reply.error(400, String.valueOf(e.getMessage())));
     }
-  }
-
-  private Origin origin(ClusterMetadata metadata, Request request) {
-    UUID hostId = node.hostId();
-    NodeInfo own = metadata.node(hostId);
-    return new Origin(
-        hostId,
-        node.config().clusterName(),
-        metadata.epoch(),
-        own == null ? List.of() : own.tokens(),
-        metadata.nodes().stream().map(NodeInfo::hostId).toList(),
-        SavedSchema.of(metadata, request.parameter("keyspace"), request.parameter("table"))
-            .encode());
   }
 
   private static Contents contents(SnapshotManifest manifest) {

@@ -23,7 +23,6 @@ import io.quorate.node.api.NodeAnswers.Versions;
 import io.quorate.node.config.ReleaseVersion;
 import io.quorate.node.metadata.NodeLookup;
 import io.quorate.node.monitor.AdministeredNode;
-import io.quorate.node.monitor.BackupTimes;
 import io.quorate.node.monitor.Metrics;
 import io.quorate.node.monitor.ProblemWatch;
 import io.quorate.node.monitor.RepairStatus;
@@ -59,19 +58,15 @@ final class StatusApi {
   private final Environment environment;
   private final AdministeredNode node;
   private final ProblemWatch problems;
-  private final BackupTimes backupTimes;
+
   private final long startedNanos;
   private volatile @Nullable Metrics metrics;
 
-  StatusApi(
-      Environment environment,
-      AdministeredNode node,
-      ProblemWatch problems,
-      BackupTimes backupTimes) {
+  StatusApi(Environment environment, AdministeredNode node, ProblemWatch problems) {
     this.environment = environment;
     this.node = node;
     this.problems = problems;
-    this.backupTimes = backupTimes;
+
     this.startedNanos = environment.clock().nanos();
   }
 
@@ -124,7 +119,7 @@ final class StatusApi {
     Metrics known = metrics;
     if (known == null) {
       // Created on the first request: many nodes are never scraped, and this keeps the start fast.
-      known = new Metrics(node, problems, backupTimes, environment);
+      known = new Metrics(node, problems, environment);
       metrics = known;
     }
     return new Reply(200, "text/plain; version=0.0.4; charset=utf-8", known.scrape());

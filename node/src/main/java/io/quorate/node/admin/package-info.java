@@ -34,9 +34,10 @@
  *   <li>{@code EncryptionApi}: encryption at rest.
  *   <li>{@code OwnershipApi}: nodes that join, leave or move.
  *   <li>{@code MetadataRingApi}: the metadata ring and its recovery.
- *   <li>{@code SnapshotApi}, {@code BackupApi}: snapshots of this node, and its part in backups of
- *       the cluster. {@code SchemaRestoration} brings it back, and {@code ImportTargets} finds the
- *       tables for its rows.
+ *   <li>{@code BackupControlApi}: backups of the cluster.
+ *   <li>{@code SnapshotApi}, {@code BackupApi}: snapshots of this node, and its part in a restore
+ *       of the cluster. {@code SchemaRestoration} brings it back, and {@code ImportTargets} finds
+ *       the tables for its rows.
  * </ul>
  *
  * <p>Invariants:

@@ -35,18 +35,69 @@ public interface SnapshotAnswers {
   /** {@code /v1/snapshots/export}. */
   record Exported(String snapshot, int files, long bytes, int copiedFiles, long copiedBytes) {}
 
-  /** {@code /v1/backups}. */
-  record Backups(String directory, List<ListedBackup> backups) {}
+  /**
+   * {@code /v1/backups}.
+   *
+   * @param directory a directory, or {@code s3://bucket/folder}
+   */
+  record Backups(
+      String directory,
+      @Nullable String s3Endpoint,
+      @Nullable String s3Region,
+      List<ListedBackup> backups) {}
 
+  /**
+   * @param state {@code COMPLETE}, {@code PARTIAL}, {@code DAMAGED}, or {@code UNREADABLE} with
+   *     only a name
+   * @param keyspace empty for all keyspaces
+   * @param table empty for all tables
+   */
   record ListedBackup(
       String backup,
       String state,
       long createdMillis,
+      boolean scheduled,
+      String keyspace,
+      String table,
       int nodes,
       int clusterNodes,
-      List<String> tables,
-      int files,
+      long files,
       long bytes) {}
+
+  /**
+   * {@code /v1/backup/status}, and the answer to the commands for backups.
+   *
+   * @param newest the newest backup of the whole cluster that is complete
+   * @param failure null if the last backup has not failed
+   * @param sweeping whether the objects of old backups are still to be deleted
+   * @param drilledMillis 0 if no drill has restored a backup
+   */
+  record BackupStatus(
+      String directory,
+      @Nullable ScheduleStatus schedule,
+      @Nullable BackupProgress running,
+      @Nullable ListedBackup newest,
+      @Nullable FailedBackup failure,
+      int kept,
+      boolean sweeping,
+      long drilledMillis) {}
+
+  record ScheduleStatus(
+      long everySeconds, long offsetSeconds, int keep, int keepDays, long nextMillis) {}
+
+  /**
+   * @param waitsFor the addresses of at most five nodes
+   */
+  record BackupProgress(
+      String backup,
+      long createdMillis,
+      String step,
+      int uploadedNodes,
+      int nodes,
+      int leftOutNodes,
+      List<String> waitsFor) {}
+
+  record FailedBackup(String backup, long createdMillis, String reason, int failures) {}
 
   /** {@code GET /v1/backup}. The exports are the host IDs of those that the node finds. */
   record FoundBackup(
@@ -57,16 +108,33 @@ public interface SnapshotAnswers {
       int tables,
       boolean ownExportSuffices) {}
 
-  /** {@code POST /v1/backup}, and the file that marks a backup as complete. */
+  /**
+   * {@code /v1/backup/manifest}, and the object that marks a backup as complete. See
+   * docs/snapshot-format.md.
+   */
   record BackupManifest(
+      int version,
       String backup,
+      long number,
       String cluster,
       String created,
+      long createdMillis,
       long epoch,
+      String keyspace,
+      String table,
+      boolean scheduled,
+      boolean partial,
       List<String> tables,
-      List<BackupNode> nodes) {}
+      long files,
+      long bytes,
+      List<String> keyIds,
+      List<BackupNode> nodes,
+      String checksum) {}
 
-  record BackupNode(UUID hostId, String address, boolean backedUp) {}
+  /**
+   * @param reason why the node was left out
+   */
+  record BackupNode(UUID hostId, String address, boolean backedUp, @Nullable String reason) {}
 
   /** {@code /v1/backup/schema}: the number of changes that are left for the next request. */
   record SchemaProgress(int left, List<String> notes, List<String> differences) {}

@@ -1,9 +1,36 @@
 /**
- * Backups of the whole cluster.
+ * Backups of the whole cluster. The metadata say what is to be done ({@link
+ * io.quorate.metadata.BackupState}), and the classes here do it.
  *
  * <ul>
+ *   <li>{@link io.quorate.node.backup.BackupLeader}: begins scheduled backups, and leaves out nodes
+ *       that are down.
+ *   <li>{@link io.quorate.node.backup.BackupMember}: this node's part in the running backup. {@code
+ *       BackupUpload} uploads its snapshot, and {@code BackupSeal} completes the backup.
+ *   <li>{@link io.quorate.node.backup.BackupSweeper}: starts a {@code BackupSweep}, which deletes
+ *       the objects that no backup needs.
+ *   <li>{@link io.quorate.node.backup.BackupControl}: the commands of an operator. {@code
+ *       BackupCheck} verifies a backup.
+ *   <li>{@link io.quorate.node.backup.BackupFolder}: the objects in the store, and their owner.
+ *       {@code BackupId} names a backup there.
+ *   <li>{@link io.quorate.node.backup.BackupServices}: the parts of the node that these classes
+ *       use.
+ *   <li>{@link io.quorate.node.backup.SnapshotContents}: the tables of a snapshot.
  *   <li>{@link io.quorate.node.backup.SavedSchema}: the part of the metadata that a snapshot saves.
  * </ul>
+ *
+ * <p>Invariants:
+ *
+ * <ul>
+ *   <li>A backup is kept only after all its objects are in the store. It has each write that was
+ *       acknowledged at QUORUM or LOCAL_QUORUM before it began, unless the operator has accepted
+ *       gaps.
+ *   <li>No object of a kept or running backup is deleted or changed.
+ *   <li>Only the cluster that owns a folder writes or deletes backups there.
+ * </ul>
+ *
+ * <p>Threads: decisions are made on the first shard. Uploads, sweeps, checks and other requests to
+ * the store each have a thread of their own.
  */
 @NullMarked
 package io.quorate.node.backup;

@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
  * The place of backups.
  *
  * @param directory has the backups if there is no bucket
+ * @param bytesPerSecond rate limit of the node for the uploads of backups; 0 for none
  */
-public record BackupConfig(Path directory, @Nullable Bucket bucket) {
+public record BackupConfig(Path directory, @Nullable Bucket bucket, long bytesPerSecond) {
   private static final String NONE = "none";
   private static final Pattern URL =
       Pattern.compile("s3://([a-z0-9][a-z0-9.-]{1,61}[a-z0-9])((?:/[\\w=-][\\w.=-]*){0,20})/?");
@@ -24,6 +25,7 @@ public record BackupConfig(Path directory, @Nullable Bucket bucket) {
 
   static BackupConfig read(ConfigValues values) {
     Path directory = values.path("backup_directory", "backups");
+    long bytesPerSecond = values.number("backup_throughput", 64, 0, 1 << 30) << 20;
     String address = values.text("backup_s3_url", NONE);
     URI endpoint = endpoint(values);
     String region = values.name("backup_s3_region", NONE);
@@ -32,7 +34,7 @@ public record BackupConfig(Path directory, @Nullable Bucket bucket) {
       if (endpoint != null || !region.equals(NONE) || credentials != null) {
         throw values.error("the other backup_s3 keys have no effect without backup_s3_url");
       }
-      return new BackupConfig(directory, null);
+      return new BackupConfig(directory, null, bytesPerSecond);
     }
     Matcher url = URL.matcher(address);
     if (!url.matches()) {
@@ -45,7 +47,8 @@ public record BackupConfig(Path directory, @Nullable Bucket bucket) {
             url.group(2).replaceFirst("^/", ""),
             endpoint,
             region.equals(NONE) ? null : region,
-            credentials));
+            credentials),
+        bytesPerSecond);
   }
 
   private static @Nullable URI endpoint(ConfigValues values) {

@@ -104,6 +104,7 @@ public final class ConfigFile {
                   "backup_s3_endpoint",
                   "backup_s3_region",
                   "backup_s3_credentials_file",
+                  "backup_throughput",
                   "admin_host_names",
                   "replace_node",
                   "node_name",

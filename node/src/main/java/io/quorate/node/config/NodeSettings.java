@@ -51,6 +51,7 @@ public final class NodeSettings {
           "compaction_max_space_share",
           "stream_throughput",
           "hint_throughput",
+          "backup_throughput",
           "max_hint_window_ms",
           "repair_interval",
           "leave_out_nodes_after",

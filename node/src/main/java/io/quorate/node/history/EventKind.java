@@ -11,6 +11,8 @@ public enum EventKind {
   /** A node joins or leaves the cluster. */
   MEMBERSHIP,
   SCHEMA,
+  /** A backup is complete, or fails. */
+  BACKUP,
   /** A problem begins or ends. */
   PROBLEM;
 
@@ -25,6 +27,6 @@ public enum EventKind {
       }
     }
     throw new IllegalArgumentException(
-        "'kind' must be node, election, membership, schema or problem");
+        "'kind' must be node, election, membership, schema, backup or problem");
   }
 }

@@ -39,7 +39,9 @@ public record DataFiles(FileSystem disk, Path data, @Nullable Path archive) {
     ARCHIVE,
     EXPORTS,
     /** Exports in a backup directory that nodes share. This node never changes them. */
-    EXPORTS_OF_OTHER_NODES
+    EXPORTS_OF_OTHER_NODES,
+    /** The kept backups of the cluster in S3. A rotation does not reach them. */
+    BACKUPS
   }
 
   /** A file or a directory. */
@@ -94,7 +96,7 @@ public record DataFiles(FileSystem disk, Path data, @Nullable Path archive) {
         }
       } else if (name.equals(self.toString())) {
         add(path, Area.EXPORTS, 0, found);
-      } else if (disk.exists(path.resolve("files"))) {
+      } else if (disk.exists(path.resolve("files")) || disk.exists(path.resolve("backups"))) {
         add(path, Area.EXPORTS_OF_OTHER_NODES, 0, found);
       }
     }

@@ -54,7 +54,7 @@ public final class Encryption {
 
   /** The number of files and their size on the disk. Each hard link counts as a file. */
   public record Amount(long files, long bytes) {
-    Amount plus(Amount other) {
+    public Amount plus(Amount other) {
       return new Amount(files + other.files, bytes + other.bytes);
     }
   }

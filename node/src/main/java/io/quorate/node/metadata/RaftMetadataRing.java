@@ -69,10 +69,7 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
    * The metadata after all applied log entries. Ahead of the published ones while this node
    * prepares.
    */
-  private ClusterMetadata ordered = ClusterMetadata.EMPTY;
-
-  /** The epoch of {@code ordered}, for other threads. */
-  private volatile long orderedEpoch;
+  private volatile ClusterMetadata ordered = ClusterMetadata.EMPTY;
 
   /** The hash of {@code ordered}; computed on demand. */
   private @Nullable StateHash orderedHash;
@@ -323,7 +320,7 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
     Invariant.check(
         newer.epoch() >= ordered.epoch(), "the epoch goes back", ordered.epoch(), newer.epoch());
     ordered = newer;
-    orderedEpoch = newer.epoch();
+
     orderedHash = null;
     if (!preparing) {
       prepare();
@@ -360,12 +357,11 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
   }
 
   /**
-   * Returns the epoch of {@link #ordered}. While this is an epoch that is published, this node has
-   * not started to prepare for a later one, so no table has been truncated or dropped since. Safe
-   * for any thread.
+   * Returns the {@link ClusterMetadata#layoutEpoch} of {@link #ordered}. This node has not begun to
+   * truncate or drop a table for a later change. Safe for any thread.
    */
-  public long orderedEpoch() {
-    return orderedEpoch;
+  public long orderedLayoutEpoch() {
+    return ordered.layoutEpoch();
   }
 
   @Override

@@ -14,6 +14,7 @@ import io.quorate.metadata.Transition;
 import io.quorate.node.access.AuditLog;
 import io.quorate.node.access.Authenticator;
 import io.quorate.node.api.TaskAnswers.Work;
+import io.quorate.node.backup.BackupControl;
 import io.quorate.node.canary.CanaryReport;
 import io.quorate.node.clients.Clients;
 import io.quorate.node.config.NodeConfig;
@@ -70,6 +71,7 @@ public record AdministeredNode(
     TableRepairs repairs,
     RoundMember rounds,
     ObjectStore backupStore,
+    BackupControl backups,
     CanaryReport canaries,
     LargeData largeData,
     Clients clients,

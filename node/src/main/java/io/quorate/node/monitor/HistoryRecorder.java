@@ -6,8 +6,11 @@ import io.quorate.environment.Shard;
 import io.quorate.gossip.Member;
 import io.quorate.gossip.Membership;
 import io.quorate.hintedhandoff.HintStats;
+import io.quorate.metadata.BackupSchedule;
+import io.quorate.metadata.BackupState;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.RunningBackup;
 import io.quorate.node.api.HistoryAnswers.Span;
 import io.quorate.node.clients.MetadataEvents;
 import io.quorate.node.clients.RequestStats;
@@ -21,6 +24,8 @@ import io.quorate.node.state.NodeState;
 import io.quorate.node.state.Problem;
 import io.quorate.protocol.SchemaChange;
 import io.quorate.raft.PeerId;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
@@ -197,6 +202,30 @@ public final class HistoryRecorder {
     for (SchemaChange change : MetadataEvents.schemaChanges(old, now)) {
       history.addRingEvent(nowMillis(), EventKind.SCHEMA, text(change), epochs);
     }
+    for (String text : backupEvents(old.backups(), now.backups())) {
+      history.addRingEvent(nowMillis(), EventKind.BACKUP, text, epochs);
+    }
+  }
+
+  /**
+   * Frequent scheduled backups would push all other events out, so their successes are left out.
+   */
+  private static List<String> backupEvents(BackupState old, BackupState now) {
+    List<String> events = new ArrayList<>();
+    BackupState.Failure failure = now.failure();
+    if (failure != null && !failure.equals(old.failure())) {
+      events.add("backup " + failure.name() + " has failed");
+    }
+    RunningBackup ended = old.running();
+    if (ended != null && now.named(ended.order().name()) != null) {
+      BackupSchedule schedule = now.schedule();
+      if (!ended.order().isScheduled()
+          || old.failure() != null
+          || schedule.everySeconds() >= 3_600) {
+        events.add("backup " + ended.order().name() + " is complete");
+      }
+    }
+    return events;
   }
 
   private void compareNodes(ClusterMetadata old, ClusterMetadata now, Span epochs) {

@@ -10,6 +10,7 @@ import io.quorate.environment.FileSystem.Operation;
 import io.quorate.gossip.Membership;
 import io.quorate.hintedhandoff.HintStats;
 import io.quorate.hintedhandoff.HintStats.Target;
+import io.quorate.metadata.KeptBackup;
 import io.quorate.node.canary.CanaryReport;
 import io.quorate.raft.RaftStatus;
 import io.quorate.sstable.EngineStatus;
@@ -18,6 +19,7 @@ import io.quorate.sstable.maintenance.CompactionStats;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
+import java.util.function.ToLongFunction;
 
 /** The metrics of this node for Prometheus. Values are computed when they are scraped. */
 public final class Metrics {
@@ -26,11 +28,8 @@ public final class Metrics {
   private final AdministeredNode node;
   private final Environment environment;
 
-  public Metrics(
-      AdministeredNode node,
-      ProblemWatch problems,
-      BackupTimes backupTimes,
-      Environment environment) {
+  public Metrics(AdministeredNode node, ProblemWatch problems, Environment environment) {
+
     this.node = node;
     this.environment = environment;
     gauge("quorate.ready", "1 if the node serves clients, otherwise 0", n -> n.isServing() ? 1 : 0);
@@ -154,11 +153,27 @@ public final class Metrics {
     gauge(
         "quorate.backup.timestamp.seconds",
         "Time of the last complete backup since the Unix epoch; 0 if there was none",
-        n -> backupTimes.seconds().backup());
+        n -> newestBackup(n, KeptBackup::createdMillis) / 1_000);
+    gauge(
+        "quorate.backup.size.bytes",
+        "Size of the last complete backup, with all replicas",
+        n -> newestBackup(n, KeptBackup::bytes));
+    gauge(
+        "quorate.backups.kept",
+        "Backups that the cluster keeps",
+        n -> n.metadata().backups().kept().size());
+    gauge(
+        "quorate.backup.running",
+        "1 if a backup is running, otherwise 0",
+        n -> n.metadata().backups().running() == null ? 0 : 1);
+    gauge(
+        "quorate.backup.interval.seconds",
+        "Time between two scheduled backups; 0 if there is no schedule",
+        n -> n.metadata().backups().schedule().everySeconds());
     gauge(
         "quorate.restore.drill.timestamp.seconds",
         "Time of the last successful 'drill restore' since the Unix epoch; 0 if there was none",
-        n -> backupTimes.seconds().restoreDrill());
+        n -> n.metadata().backups().drilledMillis() / 1_000.0);
     diskMetrics();
     gauge(
         "quorate.tasks.running",
@@ -325,5 +340,10 @@ public final class Metrics {
   static long usedHeap() {
     Runtime runtime = Runtime.getRuntime();
     return runtime.totalMemory() - runtime.freeMemory();
+  }
+
+  private static double newestBackup(AdministeredNode node, ToLongFunction<KeptBackup> amount) {
+    KeptBackup newest = node.metadata().backups().newestWhole();
+    return newest == null ? 0 : (double) amount.applyAsLong(newest);
   }
 }

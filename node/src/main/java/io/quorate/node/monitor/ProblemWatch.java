@@ -215,6 +215,7 @@ public final class ProblemWatch {
       problems.add(Alert.CLOCK_WRONG.because(wrongClock));
     }
     problems.addAll(node.tlsKeys().problems());
+    problems.addAll(node.backups().ownProblems());
     addSetAsideWork(problems);
     return problems;
   }
@@ -245,6 +246,7 @@ public final class ProblemWatch {
       addMissedWrites(problems);
       addLateRepair(problems);
       addCanaries(problems);
+      problems.addAll(node.backups().clusterProblems());
       if (wasLeaderless && isLeaderless()) {
         problems.add(
             Alert.NO_METADATA_LEADER.because(

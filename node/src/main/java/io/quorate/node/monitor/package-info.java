@@ -5,8 +5,7 @@
  *   <li>{@link io.quorate.node.monitor.AdministeredNode}: the parts of the node that are observed.
  *   <li>{@link io.quorate.node.monitor.Metrics}: the metrics for Prometheus. {@code
  *       RequestMetrics}, {@code TableMetrics}, {@code ProblemMetrics} and {@code ProcessMetrics}
- *       (with {@code ResidentMemory}) are its parts. {@code BackupTimes} remembers the last backup
- *       and the last restore drill.
+ *       (with {@code ResidentMemory}) are its parts.
  *   <li>{@link io.quorate.node.monitor.ProblemWatch}: finds the problems. {@code LoadProblems}
  *       finds some of them in the {@code Load} between two {@code LoadTotals}. {@code RecentLoad}
  *       is the load of the last seconds.

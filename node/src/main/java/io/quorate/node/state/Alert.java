@@ -125,6 +125,22 @@ public enum Alert {
       false,
       "Raise its limit with 'nodetool settings set compaction_throughput' if the disk has time left; otherwise"
           + " add nodes."),
+  BACKUP_FAILED(
+      "QuorateBackupFailed",
+      false,
+      "Remove the cause that 'nodetool backup status' shows. The next complete backup ends this alert."),
+  BACKUP_OLD(
+      "QuorateBackupOld",
+      false,
+      "Run 'nodetool backup status' to see why the backups fail, or which node they wait for."),
+  BACKUP_DAMAGED(
+      "QuorateBackupDamaged",
+      false,
+      "Make a new backup, which uploads the files again. Then remove the damaged ones with 'nodetool backup delete'."),
+  BACKUP_STORE_FAILS(
+      "QuorateBackupStoreFails",
+      false,
+      "Check the credentials of this node, its connection to the store, and the free space there; 'nodetool info' has the error."),
   ARCHIVE_WAITING(
       "QuorateArchiveWaiting",
       false,

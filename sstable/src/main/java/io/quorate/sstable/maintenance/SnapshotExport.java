@@ -1,6 +1,7 @@
 package io.quorate.sstable.maintenance;
 
 import io.quorate.environment.FileSystem;
+import io.quorate.environment.FileSystem.StoredFile;
 import io.quorate.environment.ObjectStore;
 import io.quorate.sstable.maintenance.SnapshotManifest.DataFile;
 import io.quorate.sstable.maintenance.SnapshotManifest.SavedTable;
@@ -17,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * Copies a snapshot to {@link Exports}.
  *
  * <p>A file that is there with the right checksum is not copied again. So an interrupted export can
- * be continued, and the export of the next snapshot copies only new files.
+ * be continued, and the export of the next snapshot copies only new files. A backup of the cluster
+ * copies the files by itself, with {@link #open}, and then calls {@link #complete}.
  */
 public final class SnapshotExport {
   private final FileSystem files;
@@ -55,24 +57,46 @@ public final class SnapshotExport {
     int copiedFiles = 0;
     long copiedBytes = 0;
     for (SavedTable table : manifest.tables()) {
-      Path from = source.resolve(table.id().toString());
       for (DataFile file : table.files()) {
         String key = target.fileKey(host, table, file);
         if (!file.missing() && !isThere(key, file, known, copy)) {
-          copy.upload(from.resolve(file.fileName()), store, key, file);
+          copy.upload(path(table, file.fileName()), store, key, file);
           copiedFiles++;
           copiedBytes += file.bytes();
         }
       }
       store.put(
           key(table.id() + "/" + TableManifest.FILE_NAME),
-          files.readAll(from.resolve(TableManifest.FILE_NAME)));
+          files.readAll(path(table, TableManifest.FILE_NAME)));
     }
-    byte[] script = manifest.origin().schema().script().getBytes(StandardCharsets.UTF_8);
-    store.unencrypted().put(key("schema.cql"), script);
-    store.put(key(SnapshotManifest.FILE_NAME), manifest.encode());
+    complete(manifest);
     return new Exported(
         manifest.name(), manifest.fileCount(), manifest.bytes(), copiedFiles, copiedBytes);
+  }
+
+  private Path path(SavedTable table, String name) {
+    return source.resolve(table.id().toString()).resolve(name);
+  }
+
+  /** Returns the manifest of the snapshot on this node. */
+  public SnapshotManifest manifest() {
+    return manifest;
+  }
+
+  /** Opens a file of the snapshot on this node. */
+  public StoredFile open(SavedTable table, DataFile file) throws IOException {
+    return files.open(path(table, file.fileName()), FileSystem.Mode.READ);
+  }
+
+  /**
+   * Writes the manifest, when all files are in the store. Blocks.
+   *
+   * @param exported the manifest of the snapshot, with the keys that its files have there
+   */
+  public void complete(SnapshotManifest exported) throws IOException {
+    byte[] script = exported.origin().schema().script().getBytes(StandardCharsets.UTF_8);
+    store.unencrypted().put(key("schema.cql"), script);
+    store.put(key(SnapshotManifest.FILE_NAME), exported.encode());
   }
 
   private SnapshotManifest earlier(String since) throws IOException {

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * table    := id 16 bytes | name text | fileCount u32 | file *
  *           | rangeCount u32 | (firstToken i64 | lastToken i64) *
  * file     := number i64 | bytes i64 | crc32c u32 over the whole file
- *           | minToken i64 | maxToken i64 | missing u8
+ *           | minToken i64 | maxToken i64 | missing u8 | uploadedBy i64
  * bytes    := length uvarint | the bytes
  * text     := length uvarint | UTF-8
  * </pre>
@@ -48,7 +48,7 @@ public record SnapshotManifest(
     List<SavedTable> tables) {
   static final String FILE_NAME = "MANIFEST";
   private static final CheckedFile FORMAT =
-      new CheckedFile("the manifest of a snapshot", 0x5153_4E50, 4);
+      new CheckedFile("the manifest of a snapshot", 0x5153_4E50, 5);
 
   public SnapshotManifest {
     tables = List.copyOf(tables);
@@ -111,16 +111,30 @@ public record SnapshotManifest(
    *
    * @param crc CRC-32C of the whole file
    * @param missing whether it was damaged when the snapshot was made, and is not part of it
+   * @param uploadedBy in the export of a backup, the number of the backup that has uploaded the
+   *     file; otherwise 0
    */
   public record DataFile(
-      long number, long bytes, int crc, long minToken, long maxToken, boolean missing) {
+      long number,
+      long bytes,
+      int crc,
+      long minToken,
+      long maxToken,
+      boolean missing,
+      long uploadedBy) {
+
+    /** Returns this file as the backup with a number has uploaded it. */
+    public DataFile inBackup(long backup) {
+      return new DataFile(number, bytes, crc, minToken, maxToken, missing, backup);
+    }
+
     String fileName() {
       return number + ".sst";
     }
 
     /** A name that is unique for the content, unlike the number. */
     String exportedName() {
-      return String.format("%d-%08x.sst", number, crc);
+      return String.format("%d-%08x%s.sst", number, crc, uploadedBy == 0 ? "" : "@" + uploadedBy);
     }
   }
 
@@ -180,6 +194,7 @@ public record SnapshotManifest(
         out.putLong(file.minToken());
         out.putLong(file.maxToken());
         out.putByte(file.missing() ? 1 : 0);
+        out.putLong(file.uploadedBy());
       }
       out.putInt(table.owned().size());
       for (TokenRange range : table.owned()) {
@@ -238,7 +253,8 @@ public record SnapshotManifest(
               in.readInt(),
               in.readLong(),
               in.readLong(),
-              in.readByte() == 1));
+              in.readByte() == 1,
+              in.readLong()));
     }
     return files;
   }

@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -52,7 +53,8 @@ import org.jspecify.annotations.Nullable;
  * its blocks are verified, so that no snapshot has damaged data, and the checksum of the file is
  * stored.
  *
- * <p>Safe for concurrent use. One thread does all work in order and calls back.
+ * <p>Safe for concurrent use. One thread does the work in order and calls back. Exports and imports
+ * have another one, so that a slow object store does not hold up snapshots.
  */
 public final class Snapshots {
   private static final String UNFINISHED = "UNFINISHED";
@@ -67,10 +69,16 @@ public final class Snapshots {
   private final StorageEvents events;
   private final Path directory;
   private final Executor thread;
+  private final Executor transfers;
 
   // Used by the snapshots thread only.
   private @Nullable Timer expiry;
   private boolean closed;
+
+  /**
+   * The files of the last snapshot for a backup, by number. The next one does not read them again.
+   */
+  private Map<Long, DataFile> backedUp = Map.of();
 
   /**
    * The result of verifying a snapshot.
@@ -148,6 +156,7 @@ public final class Snapshots {
     this.events = events;
     this.directory = directory;
     this.thread = environment.background().serial("snapshots");
+    this.transfers = environment.background().serial("exports");
   }
 
   /** Removes incomplete snapshots. Called at start; blocks. */
@@ -181,7 +190,11 @@ public final class Snapshots {
   }
 
   private <T> void answer(Answer<T, IOException> answer, Work<T> work) {
-    thread.execute(() -> {
+    answer(thread, answer, work);
+  }
+
+  private static <T> void answer(Executor executor, Answer<T, IOException> answer, Work<T> work) {
+    executor.execute(() -> {
       T value;
       try {
         value = work.run();
@@ -211,7 +224,10 @@ public final class Snapshots {
   }
 
   private <T> void run(StorageTask task, Answer<T, IOException> answer, Work<T> work) {
-    thread.execute(() -> {
+    boolean isTransfer =
+        task.kind() == StorageTask.Kind.EXPORT || task.kind() == StorageTask.Kind.IMPORT;
+    Executor executor = isTransfer ? transfers : thread;
+    executor.execute(() -> {
       T value;
       try {
         value = work.run();
@@ -300,9 +316,14 @@ public final class Snapshots {
               .flatMap(one -> one.sstables().stream())
               .mapToLong(SSTable::fileBytes)
               .sum());
+      boolean isOfBackup = Exports.isOfBackup(request.name());
       List<SavedTable> tables = new ArrayList<>();
       for (Kept one : kept) {
-        tables.add(describe(one, task));
+        tables.add(describe(one, isOfBackup ? backedUp : Map.of(), task));
+      }
+      if (isOfBackup) {
+        backedUp = new HashMap<>();
+        tables.forEach(table -> table.files().forEach(file -> backedUp.put(file.number(), file)));
       }
       long now = nowMillis();
       long expires = request.lifetimeMillis() == 0 ? 0 : now + request.lifetimeMillis();
@@ -342,10 +363,17 @@ public final class Snapshots {
         .toList();
   }
 
-  private SavedTable describe(Kept kept, StorageTask task) throws IOException {
+  private SavedTable describe(Kept kept, Map<Long, DataFile> known, StorageTask task)
+      throws IOException {
     List<DataFile> described = new ArrayList<>();
     CheckedCopy reader = new CheckedCopy(files, task);
     for (SSTable sstable : kept.sstables()) {
+      DataFile file = known.get(sstable.number());
+      if (file != null && !file.missing() && file.bytes() == sstable.fileBytes()) {
+        reader.advance(file.bytes());
+        described.add(file);
+        continue;
+      }
       verify(kept.table(), sstable);
       SSTableStatistics statistics = sstable.statistics();
       described.add(
@@ -355,10 +383,12 @@ public final class Snapshots {
               reader.crc(sstable.path()),
               statistics.minToken(),
               statistics.maxToken(),
-              false));
+              false,
+              0));
     }
     for (TableManifest.Listed aside : missing(kept)) {
-      described.add(new DataFile(aside.number(), 0, 0, aside.minToken(), aside.maxToken(), true));
+      described.add(
+          new DataFile(aside.number(), 0, 0, aside.minToken(), aside.maxToken(), true, 0));
     }
     Named named = kept.named();
     return new SavedTable(kept.table().id(), named.name(), described, named.owned());
@@ -384,6 +414,11 @@ public final class Snapshots {
   }
 
   // ---- listing and verification ----
+
+  /** Tells whether there is a complete snapshot with a name. */
+  public void exists(String name, Answer<Boolean, IOException> answer) {
+    answer(answer, () -> files.exists(directory.resolve(name).resolve(SnapshotManifest.FILE_NAME)));
+  }
 
   /** Lists all snapshots, oldest first and damaged ones last. */
   public void list(Answer<List<Listed>, IOException> answer) {
@@ -492,6 +527,24 @@ public final class Snapshots {
   }
 
   /**
+   * Deletes the snapshots with some names.
+   *
+   * @param chosen called on another thread
+   */
+  public void clearAll(Predicate<String> chosen, Answer<Done, IOException> answer) {
+    answer(
+        answer,
+        () -> {
+          for (String name : files.list(directory)) {
+            if (chosen.test(name)) {
+              remove(name);
+            }
+          }
+          return Done.DONE;
+        });
+  }
+
+  /**
    * Deletes a snapshot, or the rest of one. The manifest goes first, so that a partly deleted
    * snapshot is not taken for a complete one.
    */
@@ -584,13 +637,18 @@ public final class Snapshots {
       @Nullable String since,
       Answer<SnapshotExport.Exported, IOException> answer) {
     StorageTask task = began(StorageTask.Kind.EXPORT, name);
-    answer(
-        task,
-        answer,
-        () ->
-            new SnapshotExport(files, directory.resolve(name), manifest(name), target)
-                .run(since, task));
+    answer(task, answer, () -> exportOf(name, target).run(since, task));
     return task;
+  }
+
+  /** Prepares an export that the caller carries out. Blocks. */
+  public SnapshotExport exportOf(String name, Exports target) throws IOException {
+    return new SnapshotExport(files, directory.resolve(name), manifest(name), target);
+  }
+
+  /** Lets the next snapshot for a backup verify all files, because one has turned out damaged. */
+  public void distrustFiles() {
+    thread.execute(() -> backedUp = Map.of());
   }
 
   /**
@@ -601,6 +659,7 @@ public final class Snapshots {
     tableFiles.execute(() -> {
       Map<UUID, Table> known = new TreeMap<>(tableFiles.tables());
       answer(
+          transfers,
           answer,
           new SnapshotImport(files, tableFiles, compaction, known, request)::longestLifetimes);
     });

@@ -1,11 +1,14 @@
 package io.quorate.tools.drill;
 
+import io.quorate.client.ConnectionError;
+import io.quorate.client.RequestError;
 import io.quorate.client.Session;
 import io.quorate.node.api.ClusterAnswers.NodeStatus;
 import io.quorate.node.api.ClusterAnswers.Status;
 import io.quorate.node.api.Json;
 import io.quorate.node.api.Json.Inline;
 import io.quorate.node.api.NodeAnswers.EncryptionStatus;
+import io.quorate.node.api.SnapshotAnswers.BackupManifest;
 import io.quorate.node.api.SnapshotAnswers.Backups;
 import io.quorate.node.api.SnapshotAnswers.FoundBackup;
 import io.quorate.node.api.SnapshotAnswers.ListedBackup;
@@ -17,11 +20,11 @@ import io.quorate.tools.ClientCredentials;
 import io.quorate.tools.CommandFailed;
 import io.quorate.tools.CredentialOptions;
 import io.quorate.tools.HostPort;
+import io.quorate.tools.Interval;
 import io.quorate.tools.TextTable;
 import io.quorate.tools.cluster.Contact;
 import io.quorate.tools.cluster.LocalCluster;
 import io.quorate.tools.cluster.NodeDirectory;
-import io.quorate.tools.nodetool.ClusterBackup;
 import io.quorate.tools.nodetool.ClusterRestore;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -30,12 +33,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +65,7 @@ import picocli.CommandLine.Spec;
     })
 final class RestoreDrillCommand implements Callable<Integer> {
   private static final Duration START_LIMIT = Duration.ofSeconds(60);
+  private static final Duration RETRY = Duration.ofHours(1);
   private static final int ANSWER_MILLIS = 600_000;
 
   /** Clocks of nodes and clients may differ by so much. */
@@ -86,9 +92,21 @@ final class RestoreDrillCommand implements Callable<Integer> {
       names = "--from",
       paramLabel = "DIR",
       description =
-          "where this machine finds the backups of all nodes (default: the backup_directory of the"
-              + " node)")
+          "where this machine finds the backups (default: the backup_directory or the bucket of the node)")
   private @Nullable Path from;
+
+  @Option(
+      names = "--s3-credentials-file",
+      paramLabel = "FILE",
+      description = "credentials for the bucket (default: those of the environment or the machine)")
+  private @Nullable Path credentialsFile;
+
+  @Option(
+      names = "--every",
+      paramLabel = "TIME",
+      converter = Interval.class,
+      description = "keep running, and repeat the drill after this time, such as 7d")
+  private @Nullable Long everySeconds;
 
   @Option(
       names = "--heap",
@@ -116,12 +134,35 @@ final class RestoreDrillCommand implements Callable<Integer> {
   /**
    * A backup of the running cluster.
    *
+   * @param place the settings with which a node finds it
    * @param tables their names with the keyspace
    */
-  private record Backup(String name, Path directory, long createdMillis, List<String> tables) {}
+  private record Backup(
+      String name, Map<String, String> place, long createdMillis, List<String> tables) {}
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() throws IOException, InterruptedException {
+    if (everySeconds == null) {
+      return drill();
+    }
+    // A drill that fails does not end the series. It is not recorded, so an alert follows.
+    PrintWriter progress = spec.commandLine().getErr();
+    while (true) {
+      Duration pause = Duration.ofSeconds(everySeconds);
+      try {
+        drill();
+      } catch (CommandFailed | IOException | ConnectionError | RequestError failure) {
+        progress.println("the drill has failed: " + failure.getMessage());
+        pause = pause.compareTo(RETRY) < 0 ? pause : RETRY;
+      }
+      progress.println(
+          "next drill at " + Instant.now().plus(pause).truncatedTo(ChronoUnit.SECONDS));
+      progress.flush();
+      Thread.sleep(pause);
+    }
+  }
+
+  private int drill() throws IOException {
     Contact contact = host == null ? Contact.of(null) : new Contact(host, CQL_PORT, ADMIN_PORT);
     ClientCredentials credentials =
         login.resolve(Contact.loginAt(null, contact.host(), contact.adminPort()));
@@ -151,12 +192,10 @@ final class RestoreDrillCommand implements Callable<Integer> {
           .restore(backup.name(), Map.of(), "", false);
       double seconds = (System.nanoTime() - begun) / 1e9;
       int code = report(backup, seconds, compare(live, node.config(), backup, progress));
-      List<String> failures =
-          new ClusterBackup(live, false, true, progress).recordDrill(backup.name());
-      if (!failures.isEmpty()) {
-        progress.println(
-            "the time of this drill is not in the metrics of all nodes: "
-                + String.join("; ", failures));
+      try {
+        live.post("/v1/backup/drilled", Map.of());
+      } catch (CommandFailed refused) {
+        progress.println("the time of this drill is not in the metrics: " + refused.getMessage());
         progress.flush();
       }
       return code;
@@ -168,8 +207,7 @@ final class RestoreDrillCommand implements Callable<Integer> {
   }
 
   private Map<String, String> settings(Backup backup) {
-    Map<String, String> settings = new LinkedHashMap<>();
-    settings.put("backup_directory", yaml(backup.directory().toString()));
+    Map<String, String> settings = new LinkedHashMap<>(backup.place());
     if (keyFile != null) {
       settings.put("encryption_key_file", yaml(keyFile.toAbsolutePath().toString()));
     }
@@ -206,11 +244,10 @@ final class RestoreDrillCommand implements Callable<Integer> {
 
   private Backup choose(AdminClient live) {
     Backups found = live.get("/v1/backups", Backups.class);
-    Path directory = from == null ? Path.of(found.directory()) : from.toAbsolutePath().normalize();
     ListedBackup chosen =
         found.backups().stream()
             .filter(one -> one.state().equals("COMPLETE"))
-            .filter(one -> wanted == null || one.backup().equals(wanted))
+            .filter(one -> wanted == null ? one.keyspace().isEmpty() : one.backup().equals(wanted))
             .max(Comparator.comparingLong(ListedBackup::createdMillis))
             .orElseThrow(() ->
                 new CommandFailed(
@@ -220,14 +257,33 @@ final class RestoreDrillCommand implements Callable<Integer> {
                             + ": make one with 'nodetool backup'"
                         : "there is no complete backup "
                             + wanted
-                            + ": see 'nodetool backup --list'"));
+                            + ": see 'nodetool backup list'"));
+    BackupManifest manifest =
+        live.get("/v1/backup/manifest", Map.of("name", chosen.backup()), BackupManifest.class);
+    return new Backup(chosen.backup(), place(found), chosen.createdMillis(), manifest.tables());
+  }
+
+  private Map<String, String> place(Backups found) {
+    if (from == null && found.directory().startsWith("s3://")) {
+      Map<String, String> settings = new LinkedHashMap<>();
+      settings.put("backup_s3_url", yaml(found.directory()));
+      settings.put(
+          "backup_s3_endpoint", yaml(Objects.requireNonNullElse(found.s3Endpoint(), "none")));
+      settings.put("backup_s3_region", yaml(Objects.requireNonNullElse(found.s3Region(), "none")));
+      if (credentialsFile != null) {
+        settings.put(
+            "backup_s3_credentials_file", yaml(credentialsFile.toAbsolutePath().toString()));
+      }
+      return settings;
+    }
+    Path directory = from == null ? Path.of(found.directory()) : from.toAbsolutePath().normalize();
     if (!Files.isDirectory(directory)) {
       throw new CommandFailed(
           "this machine has no directory "
               + directory
               + ": name the place of the backups with --from");
     }
-    return new Backup(chosen.backup(), directory, chosen.createdMillis(), chosen.tables());
+    return Map.of("backup_directory", yaml(directory.toString()));
   }
 
   private Map<String, RowComparison.Counts> compare(

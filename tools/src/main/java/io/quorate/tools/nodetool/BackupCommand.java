@@ -1,31 +1,43 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.node.api.SnapshotAnswers.BackupManifest;
+import io.quorate.node.api.SnapshotAnswers.BackupStatus;
 import io.quorate.node.api.SnapshotAnswers.Backups;
+import io.quorate.node.api.SnapshotAnswers.FailedBackup;
+import io.quorate.node.api.SnapshotAnswers.Verified;
+import io.quorate.node.api.TaskAnswers.Task;
+import io.quorate.tools.AdminClient;
+import io.quorate.tools.CommandFailed;
+import io.quorate.tools.Interval;
+import java.io.PrintWriter;
 import java.time.LocalDateTime;
+import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
 
 /** {@code nodetool backup}. */
 @Command(
     name = "backup",
     sortOptions = false,
     description = {
-      "Backs up the whole cluster: all nodes export a snapshot of their tables at the same version"
-          + " of the schema.",
-      "The files are in the backup_directory of each node. Run it again with the same name to"
-          + " resume after an interruption."
+      "Backs up the whole cluster, and shows the progress. The backup goes on if this command is interrupted.",
+      "The subcommands schedule, list, verify and delete backups."
     })
-final class BackupCommand implements Callable<Integer> {
-  @ParentCommand private @Nullable NodeTool parent;
+final class BackupCommand extends CommandGroup {
+  private static final long PAUSE_MILLIS = 200;
+
+  /** Progress is shown at most this often. */
+  private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   @Parameters(
       index = "0",
@@ -44,34 +56,173 @@ final class BackupCommand implements Callable<Integer> {
   @Parameters(index = "2", arity = "0..1", paramLabel = "TABLE")
   private @Nullable String table;
 
-  @Option(names = "--to", paramLabel = "DIR", description = NodeTool.EXPORT_DIRECTORY)
-  private String directory = "";
-
-  @Option(names = "--list", description = "show the backups that exist, and make none")
-  private boolean onlyList;
-
-  @Option(names = "--this-node", description = "back up only the contacted node")
-  private boolean onlyThisNode;
-
-  @Option(names = "--partial", description = "go on when nodes are down, without their data")
+  @Option(
+      names = "--partial",
+      description = "go on although so many nodes are down that writes may be missing")
   private boolean partial;
 
   @Override
   public Integer call() {
-    NodeTool nodetool = Objects.requireNonNull(parent);
-    if (onlyList) {
-      return nodetool.show(
-          "/v1/backups", Map.of("directory", directory), Backups.class, SnapshotReports::backups);
-    }
     String wanted =
         name != null
             ? name
             : DateTimeFormatter.ofPattern("uuuuMMdd-HHmmss", Locale.ROOT)
                 .format(LocalDateTime.now(ZoneId.systemDefault()));
-    ClusterBackup.BackedUp done =
-        nodetool
-            .backups(onlyThisNode, partial)
-            .backUp(wanted, NodeTool.tables(keyspace, table), directory);
-    return nodetool.print(done, SnapshotReports::backedUp);
+    Map<String, String> parameters = new HashMap<>(NodeTool.tables(keyspace, table));
+    parameters.put("name", wanted);
+    parameters.put("partial", Boolean.toString(partial));
+    AdminClient node = nodetool().node();
+    BackupStatus begun = node.post("/v1/backup", parameters, BackupStatus.class);
+    BackupStatus status = awaitEnd(wanted, begun);
+    FailedBackup failure = status.failure();
+    boolean isNew = begun.running() == null || !Objects.equals(failure, begun.failure());
+    if (failure != null && failure.backup().equals(wanted) && isNew) {
+      throw new CommandFailed("backup " + wanted + " has failed: " + failure.reason());
+    }
+    BackupManifest made =
+        node.get("/v1/backup/manifest", Map.of("name", wanted), BackupManifest.class);
+    return nodetool().print(made, manifest -> BackupReports.made(manifest, status.directory()));
+  }
+
+  private BackupStatus awaitEnd(String backup, BackupStatus first) {
+    PrintWriter progress = commandLine().getErr();
+    String shown = "";
+    long shownNanos = System.nanoTime();
+    BackupStatus status = first;
+    while (status.running() != null && status.running().backup().equals(backup)) {
+      String line = BackupReports.progress(status.running());
+      if (!line.equals(shown) && System.nanoTime() - shownNanos >= REPORT_NANOS) {
+        progress.println(line);
+        progress.flush();
+        shown = line;
+        shownNanos = System.nanoTime();
+      }
+      try {
+        Thread.sleep(PAUSE_MILLIS);
+        status = nodetool().node().get("/v1/backup/status", BackupStatus.class);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new CommandFailed("interrupted; the backup goes on, see 'nodetool backup status'");
+      } catch (CommandFailed e) {
+        throw new CommandFailed(
+            e.getMessage() + "; the backup goes on, see 'nodetool backup status' at another node",
+            e);
+      }
+    }
+    return status;
+  }
+
+  private BackupStatus command(String action, Map<String, String> parameters) {
+    return nodetool().node().post("/v1/backup/" + action, parameters, BackupStatus.class);
+  }
+
+  @Command(description = "Shows the schedule, the running backup, and the last failure.")
+  int status() {
+    return nodetool().show("/v1/backup/status", BackupStatus.class, BackupReports::status);
+  }
+
+  @Command(description = "Lists the backups. A new cluster lists those that it finds in the store.")
+  int list(
+      @Option(
+              names = "--from",
+              paramLabel = "DIR",
+              defaultValue = "",
+              description = NodeTool.EXPORT_DIRECTORY)
+          String directory) {
+    return nodetool()
+        .show("/v1/backups", Map.of("directory", directory), Backups.class, BackupReports::list);
+  }
+
+  @Command(
+      sortOptions = false,
+      description = {
+        "Lets the cluster make backups by itself, and delete the old ones.",
+        "Backups that you have made by name stay until you delete them."
+      })
+  int schedule(
+      @Option(
+              names = "--every",
+              paramLabel = "TIME",
+              converter = Interval.class,
+              description = "time between two backups, such as 15m, 6h or 1d")
+          @Nullable Long everySeconds,
+      @Option(
+              names = "--at",
+              paramLabel = "HH:MM",
+              defaultValue = "00:00",
+              description = "time of one of the backups, in UTC (default: ${DEFAULT-VALUE})")
+          LocalTime at,
+      @Option(
+              names = "--keep",
+              paramLabel = "COUNT",
+              description = "number of newest backups to keep")
+          @Nullable Integer keep,
+      @Option(
+              names = "--keep-days",
+              paramLabel = "DAYS",
+              defaultValue = "0",
+              description = "also keep the first backup of each of so many days")
+          int keepDays,
+      @Option(names = "--off", description = "make and delete no more backups") boolean off) {
+    if (off ? everySeconds != null || keep != null : everySeconds == null || keep == null) {
+      throw new CommandLine.ParameterException(
+          commandLine(), "give --every and --keep, or only --off");
+    }
+    Map<String, String> parameters =
+        off
+            ? Map.of("every_seconds", "0")
+            : Map.of(
+                "every_seconds",
+                String.valueOf(everySeconds),
+                "offset_seconds",
+                Integer.toString(at.toSecondOfDay()),
+                "keep",
+                String.valueOf(keep),
+                "keep_days",
+                Integer.toString(keepDays));
+    return nodetool().print(command("schedule", parameters), BackupReports::status);
+  }
+
+  @Command(
+      description = "Reads all files of a backup from the store, and compares their checksums.")
+  int verify(
+      @Parameters(paramLabel = "NAME") String backup,
+      @Option(
+              names = "--from",
+              paramLabel = "DIR",
+              defaultValue = "",
+              description = NodeTool.EXPORT_DIRECTORY)
+          String directory) {
+    Task task =
+        nodetool()
+            .awaitSuccess("/v1/backup/verify", Map.of("name", backup, "directory", directory));
+    Verified result = TaskWatch.result(task, Verified.class);
+    nodetool().print(result, BackupReports::verified);
+    return result.problems().isEmpty() ? 0 : 1;
+  }
+
+  @Command(description = "Deletes a backup. Files that other backups need stay in the store.")
+  int delete(
+      @Parameters(paramLabel = "NAME") String backup,
+      @Option(names = "--force", description = "delete even the last complete backup")
+          boolean force) {
+    BackupStatus status =
+        command("delete", Map.of("name", backup, "force", Boolean.toString(force)));
+    return nodetool().print(status, any -> "backup " + backup + " is deleted\n");
+  }
+
+  @Command(description = "Gives up the running backup, and deletes its uploads.")
+  int cancel() {
+    return nodetool().print(command("cancel", Map.of()), any -> "the backup is cancelled\n");
+  }
+
+  @Command(
+      name = "take-over",
+      description = {
+        "Lets this cluster use the configured place of backups, with the backups in it.",
+        "The cluster that has used it can no longer write there. The schedule of this cluster deletes the old scheduled backups."
+      })
+  int takeOver() {
+    return nodetool().print(command("take-over", Map.of()), BackupReports::status);
   }
 }

@@ -44,7 +44,7 @@ final class EncryptionCommands extends CommandGroup {
       addRows(table, key.id(), key.state(), key.areas());
       if (key.state().equals("unused")) {
         table.row(key.id(), "unused", "-", 0, Amounts.bytes(0));
-        advice.append("This node and its backup directory do not need key ");
+        advice.append("This node and the kept backups do not need key ");
         advice.append(key.id()).append(".\n");
       }
     }

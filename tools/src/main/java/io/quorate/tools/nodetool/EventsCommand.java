@@ -24,7 +24,9 @@ import picocli.CommandLine.ParentCommand;
 final class EventsCommand implements Callable<Integer> {
   @ParentCommand private @Nullable NodeTool parent;
 
-  @Option(names = "--kind", description = "only node, election, membership, schema or problem")
+  @Option(
+      names = "--kind",
+      description = "only node, election, membership, schema, backup or problem")
   private String kind = "";
 
   @Option(

@@ -669,13 +669,9 @@ public final class NodeTool implements Callable<Integer> {
         : print(watch().awaitEnd(begun), _ -> done + "\n");
   }
 
-  /** Returns the backup client for all nodes of the cluster, or for the contacted node only. */
+  /** Returns the restore client for all nodes of the cluster, or for the contacted node only. */
   ClusterRestore restores(boolean onlyThisNode, boolean partial) {
     return new ClusterRestore(node(), onlyThisNode, partial, spec.commandLine().getErr());
-  }
-
-  ClusterBackup backups(boolean onlyThisNode, boolean partial) {
-    return new ClusterBackup(node(), onlyThisNode, partial, spec.commandLine().getErr());
   }
 
   TransitionWatch watch() {

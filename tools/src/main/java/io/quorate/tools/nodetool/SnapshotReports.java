@@ -1,11 +1,9 @@
 package io.quorate.tools.nodetool;
 
-import io.quorate.node.api.SnapshotAnswers.Backups;
 import io.quorate.node.api.SnapshotAnswers.Contents;
 import io.quorate.node.api.SnapshotAnswers.Created;
 import io.quorate.node.api.SnapshotAnswers.Exported;
 import io.quorate.node.api.SnapshotAnswers.Intact;
-import io.quorate.node.api.SnapshotAnswers.ListedBackup;
 import io.quorate.node.api.SnapshotAnswers.ListedSnapshot;
 import io.quorate.node.api.SnapshotAnswers.Verified;
 import io.quorate.sstable.maintenance.SnapshotImport.Imported;
@@ -14,7 +12,6 @@ import io.quorate.tools.TextTable;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
@@ -114,44 +111,6 @@ final class SnapshotReports {
       out.append(count(missing, "file")).append(" had been damaged before the snapshot\n");
     }
     return out + Reports.lines("", answer.omissions());
-  }
-
-  static String backedUp(ClusterBackup.BackedUp backup) {
-    return "backup "
-        + backup.backup()
-        + " is complete: "
-        + count(backup.nodes(), "node")
-        + ", "
-        + count(backup.files(), "file")
-        + ", "
-        + Amounts.bytes(backup.bytes())
-        + ", in "
-        + backup.directory()
-        + "\n"
-        + Reports.lines("not in the backup: ", backup.down());
-  }
-
-  static String backups(Backups answer) {
-    List<ListedBackup> backups = answer.backups();
-    if (backups.isEmpty()) {
-      return "no backups in " + answer.directory() + "\n";
-    }
-    TextTable table = new TextTable("Name", "Created", "Nodes", "Tables", "Size", "State");
-    List<String> incomplete = new ArrayList<>();
-    for (ListedBackup one : backups) {
-      String name = one.backup();
-      table.row(
-          name,
-          time(one.createdMillis()),
-          one.nodes() + " of " + one.clusterNodes(),
-          one.tables().size(),
-          Amounts.bytes(one.bytes()),
-          one.state().toLowerCase(Locale.ROOT));
-      if (one.state().equals("INCOMPLETE")) {
-        incomplete.add("to complete " + name + ": nodetool backup " + name + "\n");
-      }
-    }
-    return table + String.join("", incomplete);
   }
 
   static String restored(ClusterRestore.Restored restore) {

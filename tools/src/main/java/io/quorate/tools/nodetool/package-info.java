@@ -13,8 +13,8 @@
  *   <li>{@code DumpCommand}: reads an SSTable. {@code SSTableJson} prints its entries.
  *   <li>{@code DebugZipCommand}: the state of all nodes in one file, for a bug report.
  *   <li>{@code CassandraCommands}: answers to commands of Cassandra that Quorate does not have.
- *   <li>{@code BackupCommand}, {@code RestoreCommand}, {@code ClusterBackup}: backup and restore of
- *       the whole cluster.
+ *   <li>{@code BackupCommand}, {@code RestoreCommand}, {@code ClusterRestore}: backup and restore
+ *       of the whole cluster.
  *   <li>{@code TaskWatch}, {@code TransitionWatch}: wait for tasks and for changes of ownership.
  *   <li>{@code Reports}, {@code MetadataReports}, {@code OwnershipReports}, {@code ServiceReports},
  *       {@code SnapshotReports}: format answers as text of at most 80 columns; pure. {@code

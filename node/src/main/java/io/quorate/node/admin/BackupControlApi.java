@@ -1,0 +1,141 @@
+package io.quorate.node.admin;
+
+import io.quorate.environment.Answer;
+import io.quorate.environment.Bucket;
+import io.quorate.environment.Done;
+import io.quorate.metadata.BackupOrder;
+import io.quorate.metadata.BackupSchedule;
+import io.quorate.node.admin.AdminServer.Reply;
+import io.quorate.node.admin.AdminServer.Request;
+import io.quorate.node.api.SnapshotAnswers.Backups;
+import io.quorate.node.api.TaskAnswers.StartedTasks;
+import io.quorate.node.backup.BackupControl;
+import io.quorate.node.backup.BackupLeader;
+import io.quorate.node.backup.SnapshotContents;
+import io.quorate.node.monitor.AdministeredNode;
+import io.quorate.node.monitor.Tasks;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * The backups of the cluster. Any node takes these requests. The commands answer with the status.
+ *
+ * <pre>
+ *   GET  /v1/backup/status
+ *   GET  /v1/backups?directory=
+ *   GET  /v1/backup/manifest?name=&amp;directory=
+ *   POST /v1/backup?name=&amp;keyspace=&amp;table=&amp;partial=    begins a backup
+ *   POST /v1/backup/cancel
+ *   POST /v1/backup/schedule?every_seconds=&amp;offset_seconds=&amp;keep=&amp;keep_days=    all 0 for none
+ *   POST /v1/backup/verify?name=&amp;directory=            answers with the ID of a task
+ *   POST /v1/backup/delete?name=&amp;force=
+ *   POST /v1/backup/take-over
+ *   POST /v1/backup/drilled                            records that a backup could be restored
+ * </pre>
+ */
+final class BackupControlApi {
+  private final AdministeredNode node;
+  private final BackupControl backups;
+  private final SnapshotApi snapshots;
+
+  BackupControlApi(AdministeredNode node, SnapshotApi snapshots) {
+    this.node = node;
+    this.backups = node.backups();
+    this.snapshots = snapshots;
+  }
+
+  void addTo(AdminServer server) {
+    server.get("/v1/backup/status", AdminServer.json(request -> backups.status()));
+    server.get("/v1/backups", this::list);
+    server.get("/v1/backup/manifest", this::manifest);
+    server.post("/v1/backup", this::begin);
+    server.post("/v1/backup/cancel", (request, reply) -> backups.cancel(withStatus(reply)));
+    server.post("/v1/backup/schedule", this::schedule);
+    server.post("/v1/backup/verify", this::verify);
+    server.post(
+        "/v1/backup/delete",
+        (request, reply) ->
+            backups.delete(SnapshotApi.name(request), request.isTrue("force"), withStatus(reply)));
+    server.post("/v1/backup/take-over", (request, reply) -> backups.takeOver(withStatus(reply)));
+    server.post("/v1/backup/drilled", (request, reply) -> backups.drilled(withStatus(reply)));
+  }
+
+  private static <T> Answer<T, String> answering(Consumer<Reply> reply, Function<T, Object> body) {
+    return Answer.of(
+        value -> reply.accept(Reply.json(body.apply(value))),
+        why -> reply.accept(Reply.error(409, why)));
+  }
+
+  private Answer<Done, String> withStatus(Consumer<Reply> reply) {
+    return answering(reply, done -> backups.status());
+  }
+
+  private void begin(Request request, Consumer<Reply> reply) {
+    String name = SnapshotApi.name(request);
+    String keyspace = request.parameter("keyspace");
+    String table = request.parameter("table");
+    if (name.startsWith(BackupLeader.SCHEDULED)) {
+      throw new IllegalArgumentException(
+          "only the names of scheduled backups begin with " + BackupLeader.SCHEDULED);
+    }
+    BackupOrder order =
+        new BackupOrder(
+            name,
+            Objects.requireNonNullElse(keyspace, ""),
+            Objects.requireNonNullElse(table, ""),
+            false,
+            request.isTrue("partial"));
+    snapshots.caughtUp(
+        reply,
+        () -> {
+          SnapshotContents.checkExists(node.metadata(), keyspace, table);
+          backups.begin(order, withStatus(reply));
+        });
+  }
+
+  private void schedule(Request request, Consumer<Reply> reply) {
+    request.required("every_seconds");
+    backups.schedule(
+        new BackupSchedule(
+            SnapshotApi.number(request, "every_seconds"),
+            SnapshotApi.number(request, "offset_seconds"),
+            (int) Math.min(SnapshotApi.number(request, "keep"), Integer.MAX_VALUE),
+            (int) Math.min(SnapshotApi.number(request, "keep_days"), Integer.MAX_VALUE)),
+        withStatus(reply));
+  }
+
+  private void list(Request request, Consumer<Reply> reply) {
+    Bucket bucket = node.config().backups().bucket();
+    String endpoint = bucket == null ? null : Objects.toString(bucket.endpoint(), null);
+    String region = bucket == null ? null : bucket.region();
+    snapshots.inDirectory(
+        request,
+        reply,
+        place ->
+            backups.list(
+                place,
+                answering(reply, all -> new Backups(place.toString(), endpoint, region, all))));
+  }
+
+  private void manifest(Request request, Consumer<Reply> reply) {
+    String name = SnapshotApi.name(request);
+    snapshots.inDirectory(
+        request,
+        reply,
+        place -> backups.manifest(place, name, answering(reply, manifest -> manifest)));
+  }
+
+  private void verify(Request request, Consumer<Reply> reply) {
+    String name = SnapshotApi.name(request);
+    snapshots.inDirectory(
+        request,
+        reply,
+        place -> {
+          Tasks.Task task = node.tasks().of(backups.verify(place, name));
+          reply.accept(
+              Reply.json(new StartedTasks(null, task == null ? List.of() : List.of(task.id()))));
+        });
+  }
+}

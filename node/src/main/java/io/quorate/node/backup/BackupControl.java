@@ -1,0 +1,433 @@
+package io.quorate.node.backup;
+
+import io.quorate.environment.Answer;
+import io.quorate.environment.CorruptFileException;
+import io.quorate.environment.Done;
+import io.quorate.environment.FileFailure;
+import io.quorate.metadata.BackupOrder;
+import io.quorate.metadata.BackupSchedule;
+import io.quorate.metadata.BackupState;
+import io.quorate.metadata.ChangeOutcome;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.KeptBackup;
+import io.quorate.metadata.MetadataChange.BackupChange;
+import io.quorate.metadata.RunningBackup;
+import io.quorate.node.api.SnapshotAnswers.BackupManifest;
+import io.quorate.node.api.SnapshotAnswers.BackupProgress;
+import io.quorate.node.api.SnapshotAnswers.BackupStatus;
+import io.quorate.node.api.SnapshotAnswers.FailedBackup;
+import io.quorate.node.api.SnapshotAnswers.ListedBackup;
+import io.quorate.node.api.SnapshotAnswers.ScheduleStatus;
+import io.quorate.node.state.Alert;
+import io.quorate.node.state.Problem;
+import io.quorate.sstable.maintenance.Exports;
+import io.quorate.sstable.maintenance.Snapshots;
+import io.quorate.sstable.table.StorageTask;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
+/**
+ * The commands of an operator for backups, and the problems of backups. A command answers with a
+ * result, or with a line that says why it has failed.
+ *
+ * <p>Safe for concurrent use. Answers may come on any thread.
+ */
+public final class BackupControl {
+  /** A slow store must not let requests pile up. */
+  private static final int MAX_WAITING = 16;
+
+  /** A backup may be late by an interval of its schedule, and by this time. */
+  private static final long GRACE_SECONDS = 600;
+
+  private final BackupServices node;
+  private final BackupMember member;
+  private final BackupSweeper sweeper;
+  private final Executor requests;
+  private final Executor checks;
+  private final AtomicInteger waiting = new AtomicInteger();
+
+  public BackupControl(BackupServices node, BackupMember member, BackupSweeper sweeper) {
+    this.node = node;
+    this.member = member;
+    this.sweeper = sweeper;
+    this.requests = node.environment().background().serial("backup-requests");
+    this.checks = node.environment().background().serial("backup-checks");
+  }
+
+  private interface StoreWork {
+    void run() throws IOException;
+  }
+
+  private void inBackground(Executor thread, Consumer<String> failed, StoreWork work) {
+    if (waiting.incrementAndGet() > MAX_WAITING) {
+      waiting.decrementAndGet();
+      failed.accept("too many requests wait for the store of backups; try again later");
+      return;
+    }
+    thread.execute(() -> {
+      try {
+        work.run();
+      } catch (IOException e) {
+        failed.accept(FileFailure.describe(e));
+      } finally {
+        waiting.decrementAndGet();
+      }
+    });
+  }
+
+  /** Runs a command with the latest state. */
+  private void withState(Answer<?, String> answer, Consumer<BackupState> command) {
+    node.catchUp(
+        () -> command.accept(node.state()),
+        why -> answer.failed("the metadata ring does not answer: " + why));
+  }
+
+  private void propose(BackupChange change, Answer<Done, String> answer) {
+    node.shard()
+        .execute(() ->
+            node.ring()
+                .change(
+                    change,
+                    node.deadlineNanos(),
+                    Answer.of(
+                        outcome -> {
+                          if (outcome instanceof ChangeOutcome.Invalid invalid) {
+                            answer.failed(invalid.message());
+                          } else if (outcome instanceof ChangeOutcome.Conflict) {
+                            answer.failed("a backup has begun or ended meanwhile; try again");
+                          } else {
+                            answer.succeeded(Done.DONE);
+                          }
+                        },
+                        failure -> answer.failed(failure.message()))));
+  }
+
+  // ---- changes of the metadata ----
+
+  /** Begins a backup, unless it is running already. */
+  public void begin(BackupOrder order, Answer<Done, String> answer) {
+    withState(
+        answer,
+        state -> {
+          if (state.running() != null && state.running().order().equals(order)) {
+            answer.succeeded(Done.DONE);
+          } else {
+            propose(BackupLeader.begin(node, order), answer);
+          }
+        });
+  }
+
+  public void cancel(Answer<Done, String> answer) {
+    withState(
+        answer,
+        state -> {
+          if (state.running() == null) {
+            answer.failed("no backup is running");
+          } else {
+            propose(new BackupChange.Cancel(state.running().number()), answer);
+          }
+        });
+  }
+
+  /**
+   * @param isForced true to delete even the last complete backup
+   */
+  public void delete(String name, boolean isForced, Answer<Done, String> answer) {
+    withState(
+        answer,
+        state -> {
+          KeptBackup backup = state.named(name);
+          if (backup == null) {
+            answer.failed("this cluster has no backup " + name + "; see 'nodetool backup list'");
+          } else {
+            propose(new BackupChange.Delete(backup.number(), isForced), answer);
+          }
+        });
+  }
+
+  public void schedule(BackupSchedule schedule, Answer<Done, String> answer) {
+    propose(new BackupChange.Schedule(schedule, node.wallMillis() / 1_000), answer);
+  }
+
+  /** Records that a drill has restored a backup. */
+  public void drilled(Answer<Done, String> answer) {
+    propose(new BackupChange.Drilled(node.wallMillis()), answer);
+  }
+
+  /** Makes this cluster the owner of its folder, and of the backups in it. */
+  public void takeOver(Answer<Done, String> answer) {
+    withState(
+        answer,
+        state -> {
+          if (state.running() != null) {
+            answer.failed("a backup is running: wait for it, or run 'nodetool backup cancel'");
+          } else {
+            inBackground(requests, answer::failed, () -> propose(takeOver(state), answer));
+          }
+        });
+  }
+
+  private BackupChange takeOver(BackupState state) throws IOException {
+    BackupFolder folder = node.folder();
+    boolean isOwn = isOwnAndReadable(folder, state);
+    UUID folderId =
+        isOwn ? Objects.requireNonNull(state.folderId()) : node.environment().random().nextUuid();
+    if (!isOwn) {
+      folder.seize(folderId, node.cluster());
+    }
+    Map<String, KeptBackup> found = new HashMap<>();
+    for (BackupId id : folder.backups()) {
+      KeptBackup known = state.named(id.name());
+      if (known != null && known.number() == id.number()) {
+        found.put(id.name(), known);
+      } else if (!isOwn || id.number() > state.settledNumber()) { // else a sweep may be deleting it
+        // A manifest that cannot be read fails the command: a sweep would delete its backup.
+        BackupManifest manifest = folder.manifest(id);
+        if (folder.hasExports(manifest)) {
+          found.put(id.name(), kept(manifest));
+        }
+      }
+    }
+    return new BackupChange.TakeOver(
+        state.lastNumber(),
+        folderId,
+        node.wallMillis() / 1_000,
+        found.values().stream().sorted(Comparator.comparingLong(KeptBackup::number)).toList());
+  }
+
+  private static boolean isOwnAndReadable(BackupFolder folder, BackupState state)
+      throws IOException {
+    try {
+      return folder.isOwnedBy(state);
+    } catch (CorruptFileException damaged) {
+      return false;
+    }
+  }
+
+  private static KeptBackup kept(BackupManifest manifest) {
+    int nodes = BackupFolder.hosts(manifest).size();
+    return new KeptBackup(
+        manifest.number(),
+        new BackupOrder(
+            manifest.backup(),
+            manifest.keyspace(),
+            manifest.table(),
+            manifest.scheduled(),
+            manifest.partial()),
+        manifest.createdMillis(),
+        nodes,
+        manifest.nodes().size() - nodes,
+        manifest.files(),
+        manifest.bytes(),
+        new TreeSet<>(manifest.keyIds()),
+        false);
+  }
+
+  // ---- reading the store ----
+
+  /** Lists the backups in a folder, oldest first. That of another cluster needs no metadata. */
+  public void list(Exports place, Answer<List<ListedBackup>, String> answer) {
+    inBackground(
+        requests,
+        answer::failed,
+        () -> answer.succeeded(list(new BackupFolder(place.store(), place.folder()))));
+  }
+
+  private List<ListedBackup> list(BackupFolder folder) throws IOException {
+    BackupState state = node.state();
+    boolean isOwn = isOwnAndReadable(folder, state);
+    Set<BackupId> sealed = new LinkedHashSet<>(folder.backups());
+    List<ListedBackup> listed = new ArrayList<>();
+    if (isOwn) {
+      state.kept().forEach(each -> listed.add(listed(each, sealed.contains(BackupId.of(each)))));
+      return listed;
+    }
+    for (BackupId id : sealed) {
+      try {
+        BackupManifest manifest = folder.manifest(id);
+        listed.add(listed(kept(manifest), folder.hasExports(manifest)));
+      } catch (CorruptFileException | BackupFolder.Refusal unreadable) {
+        BackupMember.LOG.warn("cannot list backup {}: {}", id.name(), unreadable.getMessage());
+        listed.add(new ListedBackup(id.name(), "UNREADABLE", 0, false, "", "", 0, 0, 0, 0));
+      }
+    }
+    return listed;
+  }
+
+  private static ListedBackup listed(KeptBackup backup, boolean isThere) {
+    BackupOrder order = backup.order();
+    String intact = order.acceptsGaps() ? "PARTIAL" : "COMPLETE";
+    return new ListedBackup(
+        backup.name(),
+        backup.isDamaged() || !isThere ? "DAMAGED" : intact,
+        backup.createdMillis(),
+        order.isScheduled(),
+        order.keyspace(),
+        order.table(),
+        backup.nodes(),
+        backup.nodes() + backup.leftOut(),
+        backup.files(),
+        backup.bytes());
+  }
+
+  public void manifest(Exports place, String name, Answer<BackupManifest, String> answer) {
+    BackupFolder folder = new BackupFolder(place.store(), place.folder());
+    inBackground(
+        requests, answer::failed, () -> answer.succeeded(folder.manifest(find(folder, name))));
+  }
+
+  private BackupId find(BackupFolder folder, String name) throws IOException {
+    KeptBackup kept = node.state().named(name);
+    BackupId id =
+        kept != null && isOwnAndReadable(folder, node.state())
+            ? BackupId.of(kept)
+            : folder.find(name);
+    if (id == null) {
+      throw new IOException("there is no backup " + name + " in " + folder);
+    }
+    return id;
+  }
+
+  /**
+   * Begins to read all objects of a backup. The result of the task is a {@link Snapshots.Verified}.
+   * Damage of this cluster's backups is recorded in the metadata.
+   */
+  public StorageTask verify(Exports place, String name) {
+    BackupFolder folder = new BackupFolder(place.store(), place.folder());
+    StorageTask task = new StorageTask(StorageTask.Kind.VERIFY_SNAPSHOT, name);
+    node.tasks().accept(task);
+    Consumer<String> failed = why -> task.fail(new IOException(why));
+    inBackground(
+        checks,
+        failed,
+        () -> {
+          BackupCheck check = new BackupCheck(folder, find(folder, name), task);
+          Snapshots.Verified result = new Snapshots.Verified(name, check.run());
+          if (result.problems().isEmpty() || !isOwnAndReadable(folder, node.state())) {
+            task.succeed(result);
+            return;
+          }
+          BackupMember.LOG.error("backup {} is damaged: {}", name, result.problems().getFirst());
+          propose(
+              new BackupChange.MarkDamaged(check.affected(node.state().kept())),
+              Answer.of(
+                  done -> task.succeed(result),
+                  why ->
+                      failed.accept(
+                          result.problems().getFirst() + "; this cannot be recorded: " + why)));
+        });
+    return task;
+  }
+
+  // ---- monitoring ----
+
+  /** Describes the state by this node's metadata, without a request to the store. */
+  public BackupStatus status() {
+    ClusterMetadata metadata = node.ring().metadata();
+    BackupState state = metadata.backups();
+    BackupSchedule schedule = state.schedule();
+    BackupState.Failure failure = state.failure();
+    KeptBackup newest = state.newestWhole();
+    return new BackupStatus(
+        node.folder().toString(),
+        schedule.isOn()
+            ? new ScheduleStatus(
+                schedule.everySeconds(),
+                schedule.offsetSeconds(),
+                schedule.keep(),
+                schedule.keepDays(),
+                TimeUnit.SECONDS.toMillis(state.dueSeconds()))
+            : null,
+        state.running() == null ? null : progress(metadata, state.running()),
+        newest == null ? null : listed(newest, true),
+        failure == null
+            ? null
+            : new FailedBackup(
+                failure.name(), failure.createdMillis(), failure.why(), failure.inARow()),
+        state.kept().size(),
+        state.sweepEpoch() != 0,
+        state.drilledMillis());
+  }
+
+  private static BackupProgress progress(ClusterMetadata metadata, RunningBackup backup) {
+    return new BackupProgress(
+        backup.order().name(),
+        backup.createdMillis(),
+        backup.step().name(),
+        backup.exported().size(),
+        backup.exported().size() + backup.awaited().size(),
+        backup.leftOut().size(),
+        backup.workers().stream()
+            .limit(5)
+            .map(host -> BackupSeal.address(metadata, host))
+            .toList());
+  }
+
+  /** Returns the problems that the metadata show. */
+  public List<Problem> clusterProblems() {
+    BackupState state = node.state();
+    List<Problem> problems = new ArrayList<>();
+    BackupState.Failure failure = state.failure();
+    if (failure != null) {
+      problems.add(
+          Alert.BACKUP_FAILED.because(
+              "backup " + failure.name() + " has failed: " + failure.why()));
+    }
+    if (isOverdue(state)) {
+      problems.add(
+          Alert.BACKUP_OLD.because(
+              "the schedule has missed a backup"
+                  + (state.running() == null
+                      ? ""
+                      : "; backup " + state.running().order().name() + " is still running")));
+    }
+    List<String> damaged =
+        state.kept().stream().filter(KeptBackup::isDamaged).map(KeptBackup::name).toList();
+    if (!damaged.isEmpty()) {
+      problems.add(
+          Alert.BACKUP_DAMAGED.because(
+              "backup "
+                  + damaged.getLast()
+                  + " is damaged"
+                  + (damaged.size() == 1 ? "" : ", and " + (damaged.size() - 1) + " more")));
+    }
+    return problems;
+  }
+
+  /** Returns the problems of this node with the store. */
+  public List<Problem> ownProblems() {
+    List<Problem> problems = new ArrayList<>();
+    String upload = member.problem();
+    if (upload != null) {
+      problems.add(
+          Alert.BACKUP_STORE_FAILS.because("this node cannot take part in backups: " + upload));
+    }
+    String sweep = sweeper.problem();
+    if (sweep != null) {
+      problems.add(Alert.BACKUP_STORE_FAILS.because("old backups cannot be deleted: " + sweep));
+    }
+    return problems;
+  }
+
+  private boolean isOverdue(BackupState state) {
+    KeptBackup newest = state.newestWhole();
+    long sinceSeconds =
+        Math.max(state.scheduledSeconds(), newest == null ? 0 : newest.createdMillis() / 1_000);
+    return state.schedule().isOn()
+        && node.wallMillis() / 1_000 - sinceSeconds
+            > 2 * state.schedule().everySeconds() + GRACE_SECONDS;
+  }
+}

@@ -1,0 +1,426 @@
+package io.quorate.node.backup;
+
+import io.quorate.environment.Answer;
+import io.quorate.environment.Backoff;
+import io.quorate.environment.CorruptFileException;
+import io.quorate.environment.FileFailure;
+import io.quorate.environment.Throttle;
+import io.quorate.metadata.BackupOrder;
+import io.quorate.metadata.BackupState;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.MetadataChange.BackupChange;
+import io.quorate.metadata.RunningBackup;
+import io.quorate.node.state.NodeService;
+import io.quorate.sstable.maintenance.SnapshotExport;
+import io.quorate.sstable.maintenance.SnapshotManifest;
+import io.quorate.sstable.maintenance.SnapshotManifest.DataFile;
+import io.quorate.sstable.maintenance.SnapshotManifest.SavedTable;
+import io.quorate.sstable.maintenance.Snapshots;
+import io.quorate.sstable.table.StorageTask;
+import java.io.IOException;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * This node's part in the running backup. It does the step for which the metadata wait, and reports
+ * the result there. Each step can be repeated, so a node that starts again just continues.
+ *
+ * <p>A step that fails is tried a few times. Then the node asks to be left out, and the backup goes
+ * on without it if it can.
+ *
+ * <p>Owned by the first shard. All requests to the store are made on a thread of its own, for which
+ * nothing else waits, not even the stop of the node.
+ */
+public final class BackupMember implements NodeService {
+  static final Logger LOG = LoggerFactory.getLogger(BackupMember.class);
+
+  /** The series of the snapshots, as {@code nodetool listsnapshots} shows it. */
+  private static final String SERIES = "backup";
+
+  /** The number of failures in a row, without a new file, after which a step is given up. */
+  private static final int MAX_FAILURES = 5;
+
+  /** A step is given up if a request to the store takes this long. */
+  private static final int MAX_SILENT_SECONDS = 600;
+
+  private final BackupServices node;
+  private final BackupFolder folder;
+  private final Throttle throttle;
+  private final Executor thread;
+
+  private @Nullable Job job;
+
+  /** The last state of the running backup for which old snapshots were deleted. */
+  private List<Object> clearedFor = List.of();
+
+  private volatile @Nullable String problem;
+
+  public BackupMember(BackupServices node, Throttle throttle) {
+    this.node = node;
+    this.folder = node.folder();
+    this.throttle = throttle;
+    this.thread = node.environment().background().serial("backup-uploads");
+  }
+
+  /** Returns why this node's last work for a backup has failed; null if it has not. Any thread. */
+  public @Nullable String problem() {
+    return problem;
+  }
+
+  @Override
+  public void start() {
+    node.ring().onMetadata(newer -> node.shard().execute(this::look));
+    node.eachSecond(() -> {
+      look();
+      if (job != null) {
+        job.countSilence();
+      }
+    });
+  }
+
+  private void look() {
+    BackupState state = node.state();
+    RunningBackup running = state.running();
+    boolean hasWork = running != null && running.workers().contains(node.hostId());
+    if (job != null && !(hasWork && job.isFor(running))) {
+      job.isOver = true;
+      job = null;
+    }
+    if (node.life().isDraining()) {
+      return;
+    }
+    if (running != null && hasWork && job == null) {
+      job = new Job(running);
+      job.attempt();
+    }
+    List<Object> situation = List.of(state.lastNumber(), needsSnapshot(state, state.lastNumber()));
+    if (state.lastNumber() > 0 && !situation.equals(clearedFor)) {
+      clearedFor = situation;
+      clearSnapshots();
+    }
+  }
+
+  /** A node that starts has old metadata, and does not know the later numbers yet. */
+  private boolean needsSnapshot(BackupState state, long number) {
+    RunningBackup running = state.running();
+    return number > state.lastNumber()
+        || (running != null
+            && running.number() == number
+            && running.awaited().contains(node.hostId()));
+  }
+
+  private void clearSnapshots() {
+    Consumer<IOException> warn =
+        failure ->
+            LOG.warn("cannot delete the snapshot of a backup: {}", FileFailure.describe(failure));
+    node.snapshots()
+        .clearAll(
+            name -> {
+              BackupId id = BackupId.parse(name);
+              return id != null && !needsSnapshot(node.state(), id.number());
+            },
+            Answer.of(done -> {}, warn));
+  }
+
+  private interface StoreWork {
+    void run() throws IOException;
+  }
+
+  /** One step of one backup. */
+  private final class Job {
+    private final RunningBackup backup;
+    private final BackupId id;
+    private final Backoff backoff = new Backoff(node.environment().random(), 1_000, 8_000);
+    private int failures;
+    private boolean isReported;
+
+    /** True when the metadata no longer wait for this job. */
+    private volatile boolean isOver;
+
+    /** The seconds for which the thread has had work without progress; -1 while it has none. */
+    private final AtomicInteger silentSeconds = new AtomicInteger(-1);
+
+    // Owned by the thread.
+    private @Nullable BackupUpload upload;
+    private @Nullable StorageTask task;
+
+    Job(RunningBackup backup) {
+      this.backup = backup;
+      this.id = BackupId.of(backup);
+    }
+
+    boolean isFor(@Nullable RunningBackup running) {
+      return running != null
+          && running.number() == backup.number()
+          && running.step() == backup.step();
+    }
+
+    private boolean isWanted() {
+      return !isOver && !node.life().isDraining();
+    }
+
+    /** Begins with the latest metadata, so that a node does not repeat old backups at its start. */
+    void attempt() {
+      if (isWanted() && !isReported) {
+        node.catchUp(this::work, why -> node.shard().schedule(backoff.nextNanos(), this::attempt));
+      }
+    }
+
+    private void work() {
+      look();
+      if (!isWanted()) {
+        return;
+      }
+      ClusterMetadata metadata = node.ring().metadata();
+      switch (backup.step()) {
+        case CLAIMING ->
+            onThread(() -> {
+              folder.claim(metadata.backups(), node.cluster());
+              succeed(new BackupChange.Claimed(id.number()));
+            });
+        case UPLOADING -> takeSnapshot(metadata);
+        case SEALING ->
+            onThread(() ->
+                succeed(
+                    BackupSeal.seal(
+                        folder,
+                        metadata,
+                        backup,
+                        node.environment().random(),
+                        () -> silentSeconds.set(0))));
+      }
+    }
+
+    private void onThread(StoreWork work) {
+      silentSeconds.set(0);
+      thread.execute(() -> {
+        try {
+          if (!isWanted()) {
+            throw new IOException("it is no longer needed");
+          }
+          work.run();
+        } catch (IOException e) {
+          abandonUpload(e);
+        }
+      });
+    }
+
+    void countSilence() {
+      if (silentSeconds.updateAndGet(seconds -> seconds < 0 ? seconds : seconds + 1)
+          == MAX_SILENT_SECONDS) {
+        failed(
+            new BackupFolder.Refusal(folder + " has not answered for " + MAX_SILENT_SECONDS + " s"),
+            false);
+      }
+    }
+
+    // ---- the snapshot ----
+
+    private void takeSnapshot(ClusterMetadata metadata) {
+      Consumer<IOException> failed = failure -> failed(failure, false);
+      node.snapshots()
+          .exists(
+              id.toString(),
+              Answer.<Boolean, IOException>of(
+                      exists -> {
+                        if (exists) {
+                          onThread(() -> beginUpload(metadata.backups()));
+                        } else if (!hasSameLayout()) {
+                          report(new BackupChange.Restart(id.number()));
+                        } else if (isWanted()) {
+                          createSnapshot(metadata);
+                        }
+                      },
+                      failed)
+                  .on(node.shard()));
+    }
+
+    private boolean hasSameLayout() {
+      return node.ring().orderedLayoutEpoch() <= backup.epoch();
+    }
+
+    private void createSnapshot(ClusterMetadata metadata) {
+      BackupOrder order = backup.order();
+      SnapshotContents contents;
+      try {
+        contents =
+            SnapshotContents.of(
+                metadata,
+                node.hostId(),
+                node.cluster(),
+                order.keyspace().isEmpty() ? null : order.keyspace(),
+                order.table().isEmpty() ? null : order.table());
+      } catch (IllegalArgumentException dropped) {
+        report(
+            new BackupChange.LeaveOut(
+                id.number(), node.hostId(), String.valueOf(dropped.getMessage())));
+        return;
+      }
+      Answer<SnapshotManifest, IOException> answer =
+          Answer.of(
+              made -> {
+                if (isOver) {
+                  clearSnapshots();
+                } else {
+                  onThread(() -> beginUpload(metadata.backups()));
+                }
+              },
+              failure -> {
+                if (hasSameLayout()) {
+                  failed(failure, false);
+                } else {
+                  report(new BackupChange.Restart(id.number()));
+                }
+              });
+      node.snapshots()
+          .create(
+              new Snapshots.Request(
+                  id.toString(),
+                  SERIES,
+                  0,
+                  0,
+                  contents.origin(),
+                  contents.tables(),
+                  this::hasSameLayout),
+              answer.on(node.shard()));
+    }
+
+    // ---- the upload, on the thread ----
+
+    private SortedSet<String> currentKey() {
+      return new TreeSet<>(
+          node.keys() == null ? List.of() : List.of(node.keys().get().currentId()));
+    }
+
+    private String manifestKey() {
+      return folder.exports().manifestKey(node.hostId(), id.toString());
+    }
+
+    private void beginUpload(BackupState state) throws IOException {
+      folder.checkOwner(state);
+      SortedSet<String> keyIds = currentKey();
+      if (node.store().exists(manifestKey())) {
+        // The node was killed before its report. That report may yet arrive: nothing may change.
+        if (node.keys() != null && node.store().hasOutdatedEncryption(manifestKey())) {
+          keyIds.addAll(node.keys().get().ids());
+        }
+        succeed(new BackupChange.Uploaded(id.number(), node.hostId(), keyIds));
+        return;
+      }
+      SnapshotExport source = node.snapshots().exportOf(id.toString(), folder.exports());
+      refuseMissingFiles(source.manifest());
+      node.store().abortUploads(folder.exports().backupsFolder(node.hostId()));
+      StorageTask begun = new StorageTask(StorageTask.Kind.EXPORT, id.toString());
+      task = begun;
+      node.tasks().accept(begun);
+      upload = new BackupUpload(folder, state, id.number(), source, begun);
+      continueUpload(upload, begun, keyIds);
+    }
+
+    private void refuseMissingFiles(SnapshotManifest snapshot) throws IOException {
+      for (SavedTable table : snapshot.tables()) {
+        if (!backup.order().acceptsGaps() && table.files().stream().anyMatch(DataFile::missing)) {
+          throw new BackupFolder.Refusal(
+              "the node has damaged files of " + table.name() + ", and lacks their rows");
+        }
+      }
+    }
+
+    private void continueUpload(
+        BackupUpload running, StorageTask progress, SortedSet<String> keyIds) throws IOException {
+      if (progress.isCancelled()) {
+        throw new BackupFolder.Refusal("its upload was cancelled");
+      }
+      if (!running.hasAllFiles()) {
+        long pauseNanos = throttle.pauseNanos(running.step());
+        silentSeconds.set(-1);
+        node.shard()
+            .execute(() ->
+                node.shard()
+                    .schedule(
+                        pauseNanos,
+                        () -> onThread(() -> continueUpload(running, progress, keyIds))));
+        return;
+      }
+      if (currentKey().equals(keyIds)) {
+        running.complete();
+      }
+      if (!currentKey().equals(keyIds)) {
+        node.store().delete(manifestKey());
+        throw new IOException("the master key was rotated during the upload");
+      }
+      progress.end(StorageTask.State.DONE, "uploaded " + running.uploadedFiles() + " files");
+      upload = null;
+      task = null;
+      succeed(new BackupChange.Uploaded(id.number(), node.hostId(), keyIds));
+    }
+
+    private void abandonUpload(IOException failure) {
+      boolean hasProgress = upload != null && upload.uploadedFiles() > 0;
+      if (upload != null) {
+        if (failure instanceof CorruptFileException) {
+          node.snapshots().distrustFiles();
+        }
+        try {
+          upload.close();
+        } catch (IOException alsoFailed) {
+          failure.addSuppressed(alsoFailed); // the next upload or a sweep aborts it
+        }
+      }
+      if (task != null) {
+        task.end(
+            isWanted() && !task.isCancelled()
+                ? StorageTask.State.FAILED
+                : StorageTask.State.CANCELLED,
+            FileFailure.describe(failure));
+      }
+      upload = null;
+      task = null;
+      silentSeconds.set(-1);
+      node.shard().execute(() -> failed(failure, hasProgress));
+    }
+
+    private void succeed(BackupChange result) {
+      silentSeconds.set(-1);
+      node.shard()
+          .execute(() -> {
+            if (!isReported) {
+              problem = null;
+              report(result);
+            }
+          });
+    }
+
+    // ---- the result, on the shard ----
+
+    private void failed(IOException failure, boolean hasProgress) {
+      if (!isWanted() || isReported) {
+        return;
+      }
+      String why = FileFailure.describe(failure);
+      failures = hasProgress ? 1 : failures + 1;
+      if (failures < MAX_FAILURES && !(failure instanceof BackupFolder.Refusal)) {
+        LOG.warn("backup {}: trying again: {}", id.name(), why);
+        node.shard().schedule(backoff.nextNanos(), this::attempt);
+      } else {
+        LOG.error("backup {}: this node gives up: {}", id.name(), why);
+        problem = why;
+        report(
+            new BackupChange.LeaveOut(
+                id.number(), node.hostId(), why.substring(0, Math.min(why.length(), 1_000))));
+      }
+    }
+
+    private void report(BackupChange result) {
+      isReported = true;
+      node.ring().proposeWhile(this::isWanted, result, node.shard());
+    }
+  }
+}

@@ -1,0 +1,166 @@
+package io.quorate.node.backup;
+
+import io.quorate.environment.CorruptFileException;
+import io.quorate.environment.MissingKeyException;
+import io.quorate.environment.ObjectStore;
+import io.quorate.metadata.BackupState;
+import io.quorate.metadata.KeptBackup;
+import io.quorate.sstable.maintenance.SnapshotManifest.SavedTable;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Predicate;
+
+/**
+ * Deletes the objects that no backup needs, by one version of the {@link BackupState}. That version
+ * may be old: garbage stays garbage. A sweep can be interrupted, and can run on several nodes at
+ * once.
+ *
+ * <p>The order keeps each backup that has a manifest complete:
+ *
+ * <ol>
+ *   <li>the manifests of the backups that were deleted or have failed
+ *   <li>their exports, of all nodes
+ *   <li>the files, and the uploads that nodes have not finished
+ * </ol>
+ *
+ * <p>A backup takes a file over only from the newest backup that has the same table of the same
+ * node. So if one backup lacks a file, all later ones do, and a sweep reads few manifests:
+ *
+ * <pre>
+ * backup 10 (deleted)   1@10  2@10
+ * backup 20                   2@10  3@20     the first kept one from 10 on. 1@10 is garbage
+ * backup 30                         3@20     is not read
+ * </pre>
+ *
+ * <p>Owned by one thread.
+ */
+final class BackupSweep {
+  private final BackupFolder folder;
+  private final ObjectStore store;
+  private final BackupState state;
+  private final NavigableMap<Long, KeptBackup> needed = new TreeMap<>();
+  private final Map<Long, Set<UUID>> hostsByNumber = new HashMap<>();
+
+  BackupSweep(BackupFolder folder, BackupState state) {
+    this.folder = folder;
+    this.store = folder.store();
+    this.state = state;
+    state.needed().forEach(backup -> needed.put(backup.number(), backup));
+  }
+
+  /**
+   * Blocks.
+   *
+   * @param isUploading tells whether a node takes part in a backup now
+   */
+  void run(Predicate<UUID> isUploading) throws IOException {
+    if (needed.isEmpty() && !folder.isOwnedBy(state)) {
+      return; // this cluster has written nothing here
+    }
+    folder.checkOwner(state);
+    List<BackupId> sealed = folder.backups();
+    KeptBackup newest = state.newestWhole();
+    if (newest != null && !sealed.contains(BackupId.of(newest))) {
+      throw new IOException(folder + " lacks the newest backup, " + newest.name());
+    }
+    for (BackupId id : sealed) {
+      if (isGarbage(id)) {
+        store.delete(folder.manifestKey(id));
+      }
+    }
+    List<UUID> hosts = folder.exports().hosts();
+    for (UUID host : hosts) {
+      deleteExports(host);
+    }
+    IOException unreadable = null;
+    for (UUID host : hosts) {
+      try {
+        deleteFiles(host);
+      } catch (CorruptFileException | MissingKeyException e) {
+        unreadable = e; // the files of this node stay
+      }
+      if (!isUploading.test(host)) {
+        store.abortUploads(folder.exports().backupsFolder(host));
+      }
+    }
+    if (unreadable != null) {
+      throw unreadable;
+    }
+  }
+
+  private boolean isGarbage(BackupId id) {
+    return state.hasEnded(id.number()) && !needed.containsKey(id.number());
+  }
+
+  private boolean includes(KeptBackup backup, UUID host) throws IOException {
+    Set<UUID> hosts = hostsByNumber.get(backup.number());
+    if (hosts == null) {
+      hosts = Set.copyOf(BackupFolder.hosts(folder.manifest(BackupId.of(backup))));
+      hostsByNumber.put(backup.number(), hosts);
+    }
+    return hosts.contains(host);
+  }
+
+  /** Returns whether a needed backup has left out a node that has uploaded objects for it. */
+  private boolean wasLeftOut(long number, UUID host) throws IOException {
+    KeptBackup backup = needed.get(number);
+    return backup != null && backup.leftOut() > 0 && !backup.isDamaged() && !includes(backup, host);
+  }
+
+  private void deleteExports(UUID host) throws IOException {
+    String parent = folder.exports().backupsFolder(host);
+    for (String name : store.children(parent)) {
+      BackupId id = BackupId.parse(name);
+      if (id != null && (isGarbage(id) || wasLeftOut(id.number(), host))) {
+        for (ObjectStore.Entry entry : store.list(parent + "/" + name)) {
+          store.delete(entry.key());
+        }
+      }
+    }
+  }
+
+  private void deleteFiles(UUID host) throws IOException {
+    // The files that no needed backup has uploaded, by the first needed backup that may have them.
+    NavigableMap<Long, List<BackupFolder.StoredCopy>> doubtful = new TreeMap<>();
+    for (BackupFolder.StoredCopy file : folder.files(host)) {
+      long number = file.uploadedBy();
+      if (number <= state.settledNumber()
+          && (!needed.containsKey(number) || wasLeftOut(number, host))) {
+        doubtful.computeIfAbsent(next(number), any -> new ArrayList<>()).add(file);
+      }
+    }
+    while (!doubtful.isEmpty()) {
+      Map.Entry<Long, List<BackupFolder.StoredCopy>> first = doubtful.pollFirstEntry();
+      KeptBackup backup = needed.get(first.getKey());
+      Set<UUID> tables = new HashSet<>();
+      Set<String> keys = new HashSet<>();
+      if (backup != null && includes(backup, host)) {
+        for (SavedTable table : folder.export(host, BackupId.of(backup)).tables()) {
+          tables.add(table.id());
+          table.files().forEach(file -> keys.add(folder.exports().fileKey(host, table, file)));
+        }
+      }
+      for (BackupFolder.StoredCopy file : first.getValue()) {
+        if (backup != null && !tables.contains(file.table())) {
+          doubtful.computeIfAbsent(next(backup.number()), any -> new ArrayList<>()).add(file);
+        } else if (!keys.contains(file.key())) {
+          store.delete(file.key());
+        }
+      }
+    }
+  }
+
+  /** Returns the number of the next needed backup; {@link Long#MAX_VALUE} if there is none. */
+  private long next(long number) {
+    return Objects.requireNonNullElse(needed.higherKey(number), Long.MAX_VALUE);
+  }
+}

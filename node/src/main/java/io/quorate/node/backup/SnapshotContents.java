@@ -1,0 +1,68 @@
+package io.quorate.node.backup;
+
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.KeyspaceMetadata;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.sstable.maintenance.SnapshotManifest;
+import io.quorate.sstable.maintenance.Snapshots;
+import io.quorate.sstable.row.TokenRange;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The tables of a snapshot of this node, and their description.
+ *
+ * @param tables by ID
+ */
+public record SnapshotContents(SnapshotManifest.Origin origin, Map<UUID, Snapshots.Named> tables) {
+
+  /**
+   * Selects a keyspace, and perhaps one of its tables; null stands for all.
+   *
+   * @throws IllegalArgumentException when they do not exist
+   */
+  public static SnapshotContents of(
+      ClusterMetadata metadata,
+      UUID hostId,
+      String cluster,
+      @Nullable String keyspace,
+      @Nullable String table) {
+    checkExists(metadata, keyspace, table);
+    Map<UUID, Snapshots.Named> tables = new LinkedHashMap<>();
+    for (KeyspaceMetadata each : metadata.keyspaces()) {
+      if (keyspace == null || keyspace.equals(each.name())) {
+        List<TokenRange> owned = metadata.readTokens(hostId, each.name());
+        each.tables().values().stream()
+            .filter(candidate -> table == null || table.equals(candidate.name()))
+            .forEach(
+                chosen -> tables.put(chosen.id(), new Snapshots.Named(chosen.toString(), owned)));
+      }
+    }
+    NodeInfo own = metadata.member(hostId);
+    return new SnapshotContents(
+        new SnapshotManifest.Origin(
+            hostId,
+            cluster,
+            metadata.epoch(),
+            own == null ? List.of() : own.tokens(),
+            List.copyOf(metadata.readingNodes()),
+            SavedSchema.of(metadata, keyspace, table).encode()),
+        tables);
+  }
+
+  /**
+   * @throws IllegalArgumentException when a keyspace or table that is not null does not exist
+   */
+  public static void checkExists(
+      ClusterMetadata metadata, @Nullable String keyspace, @Nullable String table) {
+    if (keyspace == null ? table != null : metadata.keyspace(keyspace) == null) {
+      throw new IllegalArgumentException("keyspace '" + keyspace + "' does not exist");
+    }
+    if (keyspace != null && table != null && metadata.table(keyspace, table) == null) {
+      throw new IllegalArgumentException("table '" + keyspace + "." + table + "' does not exist");
+    }
+  }
+}

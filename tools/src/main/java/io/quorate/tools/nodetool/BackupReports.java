@@ -1,0 +1,143 @@
+package io.quorate.tools.nodetool;
+
+import io.quorate.node.api.SnapshotAnswers.BackupManifest;
+import io.quorate.node.api.SnapshotAnswers.BackupProgress;
+import io.quorate.node.api.SnapshotAnswers.BackupStatus;
+import io.quorate.node.api.SnapshotAnswers.Backups;
+import io.quorate.node.api.SnapshotAnswers.FailedBackup;
+import io.quorate.node.api.SnapshotAnswers.ListedBackup;
+import io.quorate.node.api.SnapshotAnswers.ScheduleStatus;
+import io.quorate.node.api.SnapshotAnswers.Verified;
+import io.quorate.tools.Amounts;
+import io.quorate.tools.Interval;
+import io.quorate.tools.TextTable;
+import java.time.LocalTime;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.BiConsumer;
+
+/** Formats the answers of a node about the backups of the cluster. */
+final class BackupReports {
+  private BackupReports() {}
+
+  static String made(BackupManifest backup, String directory) {
+    List<String> leftOut =
+        backup.nodes().stream()
+            .filter(node -> !node.backedUp())
+            .map(node -> node.address() + " (" + node.reason() + ")")
+            .toList();
+    return "backup "
+        + backup.backup()
+        + (backup.partial() ? " is made: " : " is complete: ")
+        + SnapshotReports.count(backup.nodes().size() - leftOut.size(), "node")
+        + ", "
+        + SnapshotReports.count(backup.files(), "file")
+        + ", "
+        + Amounts.bytes(backup.bytes())
+        + ", in "
+        + directory
+        + "\n"
+        + Reports.lines("not in the backup: ", leftOut);
+  }
+
+  static String list(Backups answer) {
+    if (answer.backups().isEmpty()) {
+      return "no backups in " + answer.directory() + "\n";
+    }
+    TextTable table = new TextTable("Name", "Created", "Of", "Nodes", "Size", "State");
+    for (ListedBackup one : answer.backups()) {
+      String keyspace = one.keyspace().isEmpty() ? "all" : one.keyspace();
+      table.row(
+          one.backup(),
+          SnapshotReports.time(one.createdMillis()),
+          one.table().isEmpty() ? keyspace : keyspace + "." + one.table(),
+          one.nodes() + " of " + one.clusterNodes(),
+          Amounts.bytes(one.bytes()),
+          one.state().toLowerCase(Locale.ROOT));
+    }
+    return table.toString();
+  }
+
+  static String status(BackupStatus status) {
+    StringBuilder out = new StringBuilder();
+    BiConsumer<String, String> line =
+        (label, text) -> out.append(String.format("%-10s%s\n", label, text));
+    line.accept("Place", status.directory());
+    ScheduleStatus schedule = status.schedule();
+    line.accept("Schedule", schedule == null ? "none" : schedule(schedule));
+    if (status.running() != null) {
+      line.accept("Running", progress(status.running()));
+    } else if (schedule != null) {
+      line.accept("Next", SnapshotReports.time(schedule.nextMillis()));
+    }
+    ListedBackup newest = status.newest();
+    line.accept(
+        "Newest",
+        newest == null
+            ? "no complete backup of the whole cluster"
+            : newest.backup()
+                + " of "
+                + SnapshotReports.time(newest.createdMillis())
+                + ", "
+                + Amounts.bytes(newest.bytes()));
+    line.accept(
+        "Kept",
+        SnapshotReports.count(status.kept(), "backup")
+            + (status.sweeping() ? "; old files are being deleted" : ""));
+    line.accept(
+        "Drill",
+        status.drilledMillis() == 0 ? "never" : SnapshotReports.time(status.drilledMillis()));
+    FailedBackup failure = status.failure();
+    if (failure != null) {
+      line.accept(
+          "Failed",
+          failure.backup()
+              + " of "
+              + SnapshotReports.time(failure.createdMillis())
+              + ": "
+              + failure.reason());
+    }
+    return out.toString();
+  }
+
+  private static String schedule(ScheduleStatus schedule) {
+    return "every "
+        + Interval.text(schedule.everySeconds())
+        + (schedule.offsetSeconds() == 0
+            ? ""
+            : " from " + LocalTime.ofSecondOfDay(schedule.offsetSeconds()) + " UTC")
+        + "; keeps the last "
+        + schedule.keep()
+        + (schedule.keepDays() == 0
+            ? ""
+            : ", and one a day for " + SnapshotReports.count(schedule.keepDays(), "day"));
+  }
+
+  static String progress(BackupProgress backup) {
+    return "backup "
+        + backup.backup()
+        + ": "
+        + switch (backup.step()) {
+          case "CLAIMING" -> "checking the store";
+          case "SEALING" -> "checking the uploads";
+          default ->
+              backup.uploadedNodes()
+                  + " of "
+                  + backup.nodes()
+                  + " nodes have uploaded; waiting for "
+                  + String.join(", ", backup.waitsFor())
+                  + (backup.nodes() - backup.uploadedNodes() > backup.waitsFor().size()
+                      ? " and more"
+                      : "");
+        };
+  }
+
+  static String verified(Verified answer) {
+    return Reports.lines("", answer.problems())
+        + "backup "
+        + answer.snapshot()
+        + " is "
+        + (answer.problems().isEmpty() ? "intact" : "damaged")
+        + "\n";
+  }
+}
