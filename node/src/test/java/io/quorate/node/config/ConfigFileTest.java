@@ -95,6 +95,7 @@ class ConfigFileTest {
       backup_s3_endpoint: https://s3.example.com:8333
       backup_s3_region: eu-west-1
       backup_s3_credentials_file: s3-keys
+      backup_throughput: 5
       admin_host_names: [node7, DB.example.org]
       replace_node: 10.0.0.5
       node_name: db-7
@@ -259,7 +260,7 @@ class ConfigFileTest {
                         URI.create("https://s3.example.com:8333"),
                         "eu-west-1",
                         Path.of("/etc/quorate/s3-keys")),
-                    64L << 20),
+                    5L << 20),
                 Set.of("localhost", "0.0.0.0", "10.0.0.7", "node7", "db.example.org"),
                 "10.0.0.5",
                 "db-7",
