@@ -41,16 +41,16 @@ import java.util.function.Predicate;
  * backup 30                         3@20     is not read
  * </pre>
  *
- * <p>Owned by one thread.
+ * <p>Owned by one thread. Public for the simulation, which sweeps by old versions.
  */
-final class BackupSweep {
+public final class BackupSweep {
   private final BackupFolder folder;
   private final ObjectStore store;
   private final BackupState state;
   private final NavigableMap<Long, KeptBackup> needed = new TreeMap<>();
   private final Map<Long, Set<UUID>> hostsByNumber = new HashMap<>();
 
-  BackupSweep(BackupFolder folder, BackupState state) {
+  public BackupSweep(BackupFolder folder, BackupState state) {
     this.folder = folder;
     this.store = folder.store();
     this.state = state;
@@ -62,7 +62,7 @@ final class BackupSweep {
    *
    * @param isUploading tells whether a node takes part in a backup now
    */
-  void run(Predicate<UUID> isUploading) throws IOException {
+  public void run(Predicate<UUID> isUploading) throws IOException {
     if (needed.isEmpty() && !folder.isOwnedBy(state)) {
       return; // this cluster has written nothing here
     }

@@ -1,0 +1,54 @@
+package io.quorate.metadata;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * If this breaks, retention deletes a backup that the operator counts on, or backups run at wrong
+ * times.
+ */
+class BackupScheduleTest {
+  private static KeptBackup at(long hour, boolean isScheduled) {
+    return new KeptBackup(
+        hour,
+        new BackupOrder("b" + hour, "", "", isScheduled, false),
+        TimeUnit.HOURS.toMillis(hour),
+        3,
+        0,
+        1,
+        1,
+        new TreeSet<>(),
+        false);
+  }
+
+  @Test
+  void theNewestTheFirstOfEachDayAndThoseMadeByNameAreKept() {
+    BackupSchedule schedule = new BackupSchedule(3_600, 0, 2, 3);
+    List<KeptBackup> kept = List.of();
+    for (long hour = 0; hour < 24 * 400 + 6; hour++) {
+      kept =
+          schedule.retained(Stream.concat(kept.stream(), Stream.of(at(hour, hour != 5))).toList());
+    }
+    assertThat(kept)
+        .map(KeptBackup::number)
+        .containsExactly(5L, 24 * 398L, 24 * 399L, 24 * 400L, 24 * 400L + 4, 24 * 400L + 5);
+  }
+
+  @Test
+  void aDamagedBackupDoesNotReplaceAnIntactOne() {
+    List<KeptBackup> all = List.of(at(1, true), at(2, true).damaged());
+    assertThat(new BackupSchedule(3_600, 0, 1, 0).retained(all)).isEqualTo(all);
+  }
+
+  @Test
+  void backupsBeginAtTheirTimeOfDay() {
+    BackupSchedule nightly = new BackupSchedule(86_400, 3 * 3_600, 1, 0);
+    assertThat(nightly.nextAfter(0)).isEqualTo(3 * 3_600);
+    assertThat(nightly.nextAfter(3 * 3_600)).isEqualTo(27 * 3_600);
+  }
+}

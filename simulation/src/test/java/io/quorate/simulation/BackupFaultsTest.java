@@ -1,0 +1,214 @@
+package io.quorate.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.environment.simulated.SimulatedBucket;
+import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.metadata.BackupSchedule;
+import io.quorate.metadata.KeptBackup;
+import io.quorate.node.backup.BackupControl;
+import io.quorate.node.config.BackupConfig;
+import io.quorate.node.monitor.AdministeredNode;
+import io.quorate.node.state.Problem;
+import io.quorate.sstable.maintenance.Exports;
+import io.quorate.sstable.table.StorageTask;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * If this breaks, a fault of the store or of a node spoils a backup, or nobody is told about it.
+ * Each test tells one story that {@link BackupRun} would find only by chance.
+ */
+class BackupFaultsTest {
+  private final List<String> uploaded = new ArrayList<>();
+
+  private BackupCluster start(int nodes, int replicas, Consumer<SimulatedCluster> prepare) {
+    BackupCluster backups = new BackupCluster(2, nodes, replicas, prepare);
+    backups.bucket.observe((request, key) -> {
+      if (request == SimulatedBucket.Request.PUT && key.endsWith(".sst")) {
+        uploaded.add(key);
+      }
+    });
+    backups.writeFile(0, 20);
+    return backups;
+  }
+
+  private static SimulatedHost first(BackupCluster backups) {
+    return backups.cluster.hosts().getFirst();
+  }
+
+  private static List<String> alerts(BackupCluster backups) {
+    BackupControl control = backups.cluster.node(first(backups)).parts().backups();
+    return Stream.concat(control.clusterProblems().stream(), control.ownProblems().stream())
+        .map(Problem::name)
+        .toList();
+  }
+
+  private static List<Integer> keys(int count) {
+    return IntStream.range(0, count).boxed().toList();
+  }
+
+  @Test
+  void aBackupNeitherUploadsNorReadsOldFiles() {
+    BackupCluster backups = start(3, 3, any -> {});
+    assertThat(backups.backUp(first(backups), "one")).isEmpty();
+    List<String> old = List.copyOf(uploaded);
+    backups.writeFile(20, 20);
+    List<String> touched = new ArrayList<>();
+    backups.bucket.observe((request, key) -> touched.add(key));
+    assertThat(backups.backUp(first(backups), "two")).isEmpty();
+    assertThat(
+            backups.command(
+                first(backups), (control, answer) -> control.delete("one", false, answer)))
+        .isEmpty();
+    assertThat(
+            backups.command(
+                first(backups), (control, answer) -> control.delete("two", false, answer)))
+        .contains("last complete backup");
+    backups.awaitIdle();
+    assertThat(touched).doesNotContainAnyElementsOf(old);
+    assertThat(backups.sealed()).containsExactly("two");
+    assertThat(backups.missingAfterRestore("two", keys(40))).isEmpty();
+  }
+
+  @Test
+  void aKilledNodeContinuesItsThrottledUpload() {
+    BackupCluster backups = start(1, 1, cluster -> cluster.setBackups(BackupCluster.config(50)));
+    backups.writeFile(20, 20);
+    backups.begin(first(backups), "one");
+    backups.await(() -> !uploaded.isEmpty());
+    backups.world.runFor(TimeUnit.SECONDS.toNanos(1));
+    assertThat(uploaded).hasSize(1);
+    first(backups).crash();
+    backups.cluster.startAll();
+    backups.await(() -> backups.state().named("one") != null);
+    assertThat(uploaded).hasSizeGreaterThan(1).doesNotHaveDuplicates();
+    assertThat(backups.missingAfterRestore("one", keys(40))).isEmpty();
+  }
+
+  @Test
+  void theBaseOfARunningBackupCanBeDeleted() throws IOException {
+    BackupCluster backups = start(1, 1, cluster -> cluster.setBackups(BackupCluster.config(50)));
+    backups.backUp(first(backups), "one");
+    backups.writeFile(20, 20);
+    backups.begin(first(backups), "two");
+    int before = uploaded.size();
+    backups.await(() -> uploaded.size() > before);
+    assertThat(
+            backups.command(
+                first(backups), (control, answer) -> control.delete("one", true, answer)))
+        .isEmpty();
+    assertThat(backups.state().held()).hasSize(1);
+    backups.awaitIdle();
+    assertThat(backups.objectsOf("two")).containsAll(uploaded);
+  }
+
+  @Test
+  void eachFaultOfTheStoreFailsTheBackupWithItsReason() {
+    BackupCluster backups = start(3, 3, any -> {});
+    backups.bucket.refuse("access is denied");
+    assertThat(backups.backUp(first(backups), "one")).contains("access is denied");
+    backups.bucket.refuse(null);
+    backups.bucket.limitTo(500);
+    assertThat(backups.backUp(first(backups), "one")).contains("QuotaExceeded");
+    backups.bucket.limitTo(Long.MAX_VALUE);
+    backups.bucket.lose(1);
+    assertThat(backups.backUp(first(backups), "one")).contains("the connection has failed");
+    backups.world.runFor(TimeUnit.SECONDS.toNanos(1));
+    assertThat(alerts(backups)).contains("QuorateBackupFailed");
+    assertThat(backups.sealed()).isEmpty();
+
+    backups.bucket.lose(0);
+    assertThat(backups.backUp(first(backups), "one")).isEmpty();
+    backups.awaitIdle();
+    backups.world.runFor(TimeUnit.SECONDS.toNanos(2));
+    assertThat(alerts(backups)).isEmpty();
+  }
+
+  @Test
+  void aDamagedFileIsReportedForAllItsBackupsAndIsUploadedAgain() throws IOException {
+    BackupCluster backups = start(1, 1, any -> {});
+    backups.backUp(first(backups), "one");
+    backups.backUp(first(backups), "two");
+    String damaged = uploaded.getFirst();
+    backups.bucket.damage(damaged);
+    AdministeredNode node = backups.cluster.node(first(backups)).parts();
+    StorageTask task = node.backups().verify(new Exports(node.backupStore(), ""), "one");
+    backups.await(() -> task.result() != null);
+    assertThat(String.valueOf(task.result())).contains(damaged, "its checksum is wrong");
+    assertThat(backups.state().kept()).hasSize(2).allMatch(KeptBackup::isDamaged);
+    assertThat(alerts(backups)).containsExactly("QuorateBackupDamaged");
+
+    backups.backUp(first(backups), "three");
+    assertThat(backups.objectsOf("three")).doesNotContain(damaged);
+  }
+
+  @Test
+  void aScheduleThatMissesItsBackupsRaisesAnAlertAndDeletesNothing() {
+    BackupCluster backups = start(1, 1, any -> {});
+    backups.command(
+        first(backups),
+        (control, answer) -> control.schedule(new BackupSchedule(60, 0, 1, 0), answer));
+    backups.await(() -> !backups.state().kept().isEmpty());
+    List<String> sealed = backups.sealed();
+    backups.bucket.limitTo(0);
+    backups.world.runFor(TimeUnit.MINUTES.toNanos(13));
+    assertThat(alerts(backups)).contains("QuorateBackupOld");
+    assertThat(backups.sealed()).isEqualTo(sealed);
+  }
+
+  @Test
+  void theFolderOfAnotherClusterIsOnlyReadUntilItIsTakenOver() throws IOException {
+    BackupCluster old = start(1, 1, any -> {});
+    old.backUp(first(old), "one");
+    BackupCluster next = new BackupCluster(4, 1, 1, any -> {});
+    for (String key : old.bucket.keys()) {
+      next.store().put(key, old.store().get(key));
+    }
+    assertThat(next.backUp(first(next), "two")).contains("belongs to another cluster", "take-over");
+    next.awaitIdle();
+    assertThat(next.bucket.keys()).isEqualTo(old.bucket.keys());
+
+    assertThat(next.command(first(next), BackupControl::takeOver)).isEmpty();
+    assertThat(next.backUp(first(next), "two")).isEmpty();
+    next.awaitIdle();
+    assertThat(next.bucket.keys()).containsAll(old.objectsOf("one"));
+    assertThat(next.command(first(next), (control, answer) -> control.delete("one", false, answer)))
+        .isEmpty();
+    next.awaitIdle();
+    assertThat(next.bucket.keys()).doesNotContainAnyElementsOf(old.objectsOf("one"));
+  }
+
+  @Test
+  void directoriesThatAreNotSharedAreRefused() {
+    BackupCluster backups =
+        start(3, 3, cluster -> cluster.setBackups(new BackupConfig(Path.of("/backups"), null, 0)));
+    assertThat(backups.backUp(first(backups), "one"))
+        .contains("a backup_directory that they share");
+    assertThat(backups.state().kept()).isEmpty();
+  }
+
+  @Test
+  void nothingIsDeletedWithoutAMajority() {
+    BackupCluster backups = start(3, 3, any -> {});
+    backups.backUp(first(backups), "one");
+    backups.bucket.refuse("access is denied");
+    backups.command(first(backups), (control, answer) -> control.delete("one", true, answer));
+    backups.cluster.hosts().subList(1, 3).forEach(SimulatedHost::crash);
+    backups.world.runFor(TimeUnit.SECONDS.toNanos(5));
+    backups.bucket.refuse(null);
+    backups.world.runFor(TimeUnit.MINUTES.toNanos(3));
+    assertThat(backups.sealed()).containsExactly("one");
+
+    backups.cluster.start(backups.cluster.hosts().get(1));
+    backups.awaitIdle();
+    assertThat(backups.bucket.keys()).containsExactly("OWNER");
+  }
+}
