@@ -76,7 +76,7 @@ class ConsoleHistoryTest {
     assertThat(browser.texts("time-chart canvas")).hasSize(12);
 
     cluster.stop(3);
-    browser.awaitText("1 of 3 nodes sent nothing: " + THIRD + " (it is down)");
+    browser.awaitText("1 of 3 nodes sent nothing: " + THIRD + " (down)");
     browser.await(() -> assertThat(firstChart()).startsWith("Requests/s ≥"));
     // The node misses the sample at the end of this step.
     long stoppedStep = System.currentTimeMillis() / 10_000;

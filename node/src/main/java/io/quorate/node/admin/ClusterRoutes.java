@@ -258,7 +258,7 @@ final class ClusterRoutes {
       while (awaited < WINDOW && !unasked.isEmpty()) {
         NodeInfo next = unasked.remove();
         if (!next.hostId().equals(node.hostId()) && !node.isAlive(next.hostId())) {
-          lacks(next, "it is down");
+          lacks(next, "down");
         } else if (clock.nanos() - beganNanos > LAST_QUESTION_NANOS) {
           lacks(next, "there was no time left to ask it");
         } else {

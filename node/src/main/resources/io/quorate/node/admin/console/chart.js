@@ -168,7 +168,7 @@ class TimeChart extends HTMLElement {
     const chosen = this.#plot?.cursor.idx ?? null;
     const step = chosen ?? lacking.length - 1;
     const text = value =>
-      value === null ? NONE : (lacking[step] > 0 ? '≥ ' : '') + UNITS[unit].value(value);
+      value === null ? NONE : ((lacking[step] > 0 ? '≥ ' : '') + UNITS[unit].value(value)).replace('≥ <', '<');
     update(this.#head, [
       !isSmall && h('h3', {}, title),
       (!isSmall || chosen !== null) && h('p', {},

@@ -47,6 +47,8 @@ export class Editor {
         'Ctrl-Space': () => this.#showChoices(),
       },
     });
+    this.#field.getWrapperElement().classList.add('empty');
+    this.#field.on('change', field => field.getWrapperElement().classList.toggle('empty', !field.getValue()));
     // Otherwise the browser would save the text, with its passwords, to restore the session.
     this.#field.getInputField().setAttribute('autocomplete', 'off');
     this.#field.on('change', () => this.#clearMarks());

@@ -15,7 +15,7 @@ const FIGURES = [
   {name: 'p50', title: 'p50', of: each => each.p50_micros, format: latency},
   {name: 'p99', title: 'p99', of: each => each.p99_micros, format: latency},
   {name: 'errors', title: 'Errors', of: each => each.errors, format: errors, isSum: true},
-  {name: 'rows', title: 'Read / returned', of: rowsForEachReturned, format: rows},
+  {name: 'rows', title: 'Rows read', of: rowsForEachReturned, format: rows},
   {name: 'tombstones', title: 'Tombstones', of: each => each.tombstones / each.calls, format: rows},
 ];
 
@@ -63,7 +63,7 @@ function statementTable(list, order) {
     table(statements, [textColumn('Statement', statementCell), ...FIGURES.map(column)],
       'No statement has read or written rows in this time.'),
     statements.length > 0 && note('Time is the share of the summed latencies. Calls/s covers the',
-      ' last seconds. Read / returned is the number of rows read for each row in a result.',
+      ' last seconds. Rows read counts the rows that are read for each row in a result.',
       ' Tombstones are the deleted rows that an average call has passed.'),
   ];
 }
