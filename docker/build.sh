@@ -6,4 +6,6 @@ tag=${1:-quorate:latest}
 [ -f tools/target/quorate.jar ] || { echo "build first: mvn -Dquick package" >&2; exit 1; }
 rm -rf docker/target
 release/runtime docker/target/jre
-docker build -t "$tag" ${BASE:+--build-arg BASE="$BASE"} -f docker/Dockerfile .
+base=${BASE:-debian:bookworm-slim}
+docker build -t "$tag" --build-arg BASE="$base" --build-arg BUILDER="$base" --build-arg IS_BUILT=yes \
+  -f docker/Dockerfile .

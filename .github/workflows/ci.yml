@@ -32,7 +32,7 @@ jobs:
           java-version: 25
           cache: maven
       - run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates
-      - uses: mamba-org/setup-micromamba@v2 # installs SeaweedFS
+      - uses: mamba-org/setup-micromamba@v2 # installs SeaweedFS and Helm
       - run: .ci/run
       - if: ${{ !cancelled() }}
         uses: actions/upload-artifact@v4

@@ -37,7 +37,7 @@ public final class CredentialOptions {
       names = {"-pwf", "--password-file"},
       paramLabel = "FILE",
       scope = ScopeType.INHERIT,
-      description = "a file with the password")
+      description = "a file with the password (or QUORATE_PASSWORD_FILE)")
   private @Nullable Path passwordFile;
 
   @Option(
@@ -98,7 +98,8 @@ public final class CredentialOptions {
         if (name.isEmpty()) {
           throw new CommandFailed("-u takes the name of a role");
         }
-        return new ClientCredentials(name, password(name, passwordFile), token, tls);
+        return new ClientCredentials(
+            name, password(name, path(passwordFile, "QUORATE_PASSWORD_FILE")), token, tls);
       }
       if (password != null || passwordFile != null) {
         throw new CommandFailed("a password needs the name of its role: add -u ROLE");

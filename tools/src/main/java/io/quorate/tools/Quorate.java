@@ -44,6 +44,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       DemoCommand.class,
       DrillCommand.class,
       PointInTimeCommand.class,
+      KubernetesCommands.class,
       LabCommand.class,
       SimCommand.class
     },

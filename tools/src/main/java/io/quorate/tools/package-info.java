@@ -13,6 +13,7 @@
  *       of the lab.
  *   <li>{@link io.quorate.tools.TrainingRun}: makes the startup cache.
  *   <li>{@link io.quorate.tools.Launcher}: the script that starts commands and servers.
+ *   <li>{@code KubernetesCommands}: steps of the Helm chart.
  *   <li>Packages: {@code cluster} ({@code up} and {@code down}), {@code nodetool}, {@code shell},
  *       {@code bench}, {@code demo}, {@code drill} (faults in real processes).
  * </ul>

@@ -2,6 +2,7 @@ package io.quorate.tools;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.introspect.Annotated;
@@ -15,18 +16,21 @@ import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServicePort;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
+import io.quorate.environment.Endpoint;
 import io.quorate.node.config.ConfigFile;
 import io.quorate.node.config.Machine;
 import io.quorate.node.config.NodeConfig;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,8 +38,8 @@ import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /**
- * Compares the manifests for Kubernetes with its schema, with the image and with a node. If this
- * breaks, {@code kubectl apply} refuses them, or the pods never become ready.
+ * Compares the objects of the Helm chart with the schema of Kubernetes, with the image and with a
+ * node. If this breaks, {@code helm install} refuses them, or the pods never become ready.
  */
 class KubernetesTest {
   private static final Path DOCKER = Path.of("../docker");
@@ -64,9 +68,26 @@ class KubernetesTest {
   private final List<PodDisruptionBudget> budgets = new ArrayList<>();
   private StatefulSet nodes = new StatefulSet();
 
+  private static String rendered = "";
+
+  @BeforeAll
+  static void render() throws Exception {
+    assumeTrue(
+        new ProcessBuilder("sh", "-c", "command -v helm").start().waitFor() == 0, "needs helm");
+    String values =
+        "image=quorate,tls.secretName=tls,backup.s3.url=s3://bucket/a,config.datacenter=vienna";
+    Process helm =
+        new ProcessBuilder("helm", "template", "quorate", "helm/quorate", "--set", values)
+            .directory(DOCKER.toFile())
+            .redirectError(ProcessBuilder.Redirect.INHERIT)
+            .start();
+    rendered = new String(helm.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(helm.waitFor()).isZero();
+  }
+
   @BeforeEach
-  void readManifests() throws IOException {
-    for (Object manifest : parse(Files.readString(DOCKER.resolve("kubernetes/quorate.yaml")))) {
+  void readManifests() {
+    for (Object manifest : parse(rendered)) {
       switch (manifest) {
         case Service service -> services.add(service);
         case PodDisruptionBudget budget -> budgets.add(budget);
@@ -81,16 +102,16 @@ class KubernetesTest {
     for (Object document : new Load(LoadSettings.builder().build()).loadAllFromString(yaml)) {
       Map<?, ?> keys = (Map<?, ?>) document;
       Class<?> kind = KINDS.get(keys.get("apiVersion") + " " + keys.get("kind"));
-      assertThat(kind).as("%s %s", keys.get("apiVersion"), keys.get("kind")).isNotNull();
-      manifests.add(STRICT.convertValue(keys, kind));
+      if (kind != null) {
+        manifests.add(STRICT.convertValue(keys, kind));
+      }
     }
     return manifests;
   }
 
   @Test
-  void aKeyThatKubernetesDoesNotKnowIsFound() throws IOException {
-    String yaml = Files.readString(DOCKER.resolve("kubernetes/quorate.yaml"));
-    assertThatThrownBy(() -> parse(yaml.replace("periodSeconds", "periodSecond")))
+  void aKeyThatKubernetesDoesNotKnowIsFound() {
+    assertThatThrownBy(() -> parse(rendered.replace("periodSeconds", "periodSecond")))
         .hasMessageContaining("periodSecond");
   }
 
@@ -134,25 +155,37 @@ class KubernetesTest {
 
   /** Returns the settings of the first pod, as the entrypoint of the image writes them. */
   private NodeConfig settings() {
-    Map<String, String> variables = new TreeMap<>(Map.of("POD_IP", "10.1.2.3"));
-    variables.put("POD_NAME", nodes.getMetadata().getName() + "-0");
-    Map<String, String> secrets = new TreeMap<>();
+    Map<String, String> fields = Map.of("metadata.name", "quorate-0", "status.podIP", "10.1.2.3");
     StringBuilder yaml = new StringBuilder("listen_address: 0.0.0.0\n");
     for (EnvVar variable : container().getEnv()) {
-      String name = variable.getName();
-      if (variable.getValueFrom() != null && variable.getValueFrom().getSecretKeyRef() != null) {
-        secrets.put(name, "a secret");
-      } else if (name.startsWith("QUORATE_") && !name.matches("QUORATE_(HEAP|USERNAME)")) {
-        String value = variable.getValue();
-        for (var known : variables.entrySet()) {
-          value = value.replace("$(" + known.getKey() + ")", known.getValue());
-        }
-        String key = name.substring("QUORATE_".length()).toLowerCase(Locale.ROOT);
+      String key = variable.getName().substring("QUORATE_".length()).toLowerCase(Locale.ROOT);
+      if (!key.matches("heap|username|password_file|ca_file")) {
+        String value =
+            variable.getValueFrom() == null
+                ? variable.getValue().replace("$(QUORATE_NODE_NAME)", "quorate-0")
+                : fields.get(variable.getValueFrom().getFieldRef().getFieldPath());
         yaml.append(key).append(": ").append(value).append('\n');
       }
     }
     return ConfigFile.parse(
-        "manifest", yaml.toString(), Path.of("/"), new Machine(2L << 30, 4L << 30, 2, secrets));
+        "chart", yaml.toString(), Path.of("/"), new Machine(2L << 30, 4L << 30, 2));
+  }
+
+  @Test
+  void theImageHasTheCommandsOfTheChart() {
+    assertThat(rendered).contains("quorate kubernetes zone ", "[quorate, kubernetes, shrink, ");
+    assertThat(Quorate.commandLine().getSubcommands().get("kubernetes").getSubcommands())
+        .containsKeys("zone", "shrink");
+  }
+
+  @Test
+  void onlyTheNodesOfRemovedPodsAreDecommissionedAndTheLastOneFirst() {
+    List<Endpoint> members =
+        Stream.of("db-2.db-nodes", "db-3.db-nodes", "db-10.db-nodes", "db-west-4.db-west-nodes")
+            .map(host -> new Endpoint(host, 7000))
+            .toList();
+    assertThat(KubernetesCommands.surplus("db", 3, members))
+        .containsExactly("db-10.db-nodes", "db-3.db-nodes");
   }
 
   @Test
@@ -166,6 +199,8 @@ class KubernetesTest {
             .toList();
     assertThat(config.seeds()).extracting(seed -> seed.host()).isEqualTo(names);
     assertThat(config.seeds()).contains(config.internode());
+    assertThat(config.datacenter()).isEqualTo("vienna");
+    assertThat(config.backups().bucket().url("")).isEqualTo("s3://bucket/a");
     assertThat(config.nativeTransport()).hasToString("10.1.2.3:9042");
     assertThat(port("internode")).isEqualTo(config.internodePort());
     assertThat(port("cql")).isEqualTo(config.nativeTransportPort());

@@ -1,0 +1,74 @@
+{{/* The labels that select the nodes. */}}
+{{- define "quorate.nodes" -}}
+app.kubernetes.io/name: quorate
+app.kubernetes.io/instance: {{ .Release.Name }}
+app.kubernetes.io/component: node
+{{- end }}
+
+{{- define "quorate.podSecurity" -}}
+enableServiceLinks: false # the node takes variables that begin with QUORATE_ for settings
+automountServiceAccountToken: false
+imagePullSecrets: {{ toJson .Values.imagePullSecrets }}
+nodeSelector: {{ toJson .Values.nodeSelector }}
+tolerations: {{ toJson .Values.tolerations }}
+securityContext:
+  runAsNonRoot: true
+  runAsUser: 999
+  runAsGroup: 999
+  fsGroup: 999
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+{{- end }}
+
+{{- define "quorate.container" -}}
+image: {{ required "set image to the image of Quorate in your registry" .Values.image | quote }}
+imagePullPolicy: {{ .Values.imagePullPolicy }}
+securityContext:
+  allowPrivilegeEscalation: false
+  capabilities: {drop: [ALL]}
+{{- end }}
+
+{{/* The variables with which cqlsh and nodetool log in. */}}
+{{- define "quorate.login" -}}
+- {name: QUORATE_USERNAME, value: admin}
+- {name: QUORATE_PASSWORD_FILE, value: /etc/quorate/password}
+{{- if .Values.tls.secretName }}
+- {name: QUORATE_CA_FILE, value: /etc/quorate/ca.crt}
+{{- end }}
+{{- end }}
+
+{{/* All secrets as files in one volume. Kubernetes updates them in running pods. */}}
+{{- define "quorate.secrets" -}}
+name: secrets
+projected:
+  defaultMode: 0440
+  sources:
+    - secret: {name: {{ .Values.secretName | default .Release.Name }}}
+    {{- range uniq (compact (list .Values.tls.secretName .Values.encryption.secretName .Values.backup.s3.secretName)) }}
+    - secret: {name: {{ . }}}
+    {{- end }}
+{{- end }}
+
+{{/* The keys of quorate.yaml, as YAML. */}}
+{{- define "quorate.config" -}}
+{{- $name := .Release.Name -}}
+seeds: [{{ $name }}-0.{{ $name }}-nodes, {{ $name }}-1.{{ $name }}-nodes, {{ $name }}-2.{{ $name }}-nodes]
+admin_host_names: [{{ $name }}]
+cluster_secret_file: /etc/quorate/cluster-secret
+superuser_password_file: /etc/quorate/password
+{{- with .Values.tls }}{{ if .secretName }}
+tls_certificate_file: /etc/quorate/tls.crt
+tls_key_file: /etc/quorate/tls.key
+client_tls: {{ ternary "required" "optional" .required }}
+admin_tls: {{ ternary "required" "optional" .required }}
+{{- end }}{{ end }}
+{{- if .Values.encryption.secretName }}
+encryption_key_file: /etc/quorate/keys
+{{- end }}
+{{- with .Values.backup.s3 }}{{ if .url }}
+backup_s3_url: {{ .url | quote }}
+backup_s3_endpoint: {{ .endpoint | default "none" | quote }}
+backup_s3_region: {{ .region | default "none" | quote }}
+backup_s3_credentials_file: {{ empty .secretName | ternary "none" "/etc/quorate/credentials" }}
+{{- end }}{{ end }}
+{{- end }}

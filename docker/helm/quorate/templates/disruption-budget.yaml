@@ -1,0 +1,9 @@
+# Maintenance of the machines stops one node at a time, so that QUORUM is always reached.
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: {{ .Release.Name }}
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {{- include "quorate.nodes" . | nindent 6 }}

@@ -1,0 +1,113 @@
+package io.quorate.tools;
+
+import io.quorate.environment.Endpoint;
+import io.quorate.environment.real.PemFiles;
+import io.quorate.node.api.ClusterAnswers.NodeStatus;
+import io.quorate.node.api.ClusterAnswers.Status;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code quorate kubernetes}: the steps that the Helm chart runs in its pods. */
+@Command(name = "kubernetes", hidden = true, description = "Steps of the Helm chart.")
+final class KubernetesCommands {
+  private static final String ZONE_LABEL = "topology.kubernetes.io/zone";
+  private static final Path API_FILES = Path.of("/run/kubernetes-api");
+  private static final int ADMIN_PORT = 7080;
+  private static final int ANSWER_MILLIS = 30_000;
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  /** The part of a Node object of Kubernetes that has its labels. */
+  public record Machine(Metadata metadata) {
+    public record Metadata(@Nullable Map<String, String> labels) {}
+  }
+
+  @Command(description = "Prints the zone of a machine. A pod cannot see this label otherwise.")
+  void zone(@Parameters(paramLabel = "MACHINE") String machine) throws IOException {
+    String host = System.getenv("KUBERNETES_SERVICE_HOST");
+    String port = System.getenv("KUBERNETES_SERVICE_PORT");
+    if (host == null || port == null) {
+      throw new CommandFailed("this command works only in a pod of the Helm chart");
+    }
+    ClientCredentials account =
+        new ClientCredentials(
+            null,
+            "",
+            Files.readString(API_FILES.resolve("token")),
+            PemFiles.clientContext(API_FILES.resolve("ca.crt"), null));
+    AdminClient api = new AdminClient(host, Integer.parseInt(port), ANSWER_MILLIS, account);
+    Map<String, String> labels =
+        api.get("/api/v1/nodes/" + machine, Machine.class).metadata().labels();
+    String zone = labels == null ? null : labels.get(ZONE_LABEL);
+    if (zone == null) {
+      throw new CommandFailed(
+          machine + " has no label " + ZONE_LABEL + ": add it, or set rackFromZone to false");
+    }
+    spec.commandLine().getOut().println(zone);
+  }
+
+  @Command(description = "Decommissions the nodes of the pods that a StatefulSet is about to lose.")
+  int shrink(
+      @Parameters(paramLabel = "STATEFUL_SET") String name,
+      @Parameters(paramLabel = "REPLICAS") int replicas) {
+    List<NodeStatus> nodes;
+    try {
+      ClientCredentials login = new CredentialOptions().resolve(LocalLogin.NONE);
+      AdminClient anyReady = new AdminClient(name, ADMIN_PORT, ANSWER_MILLIS, login);
+      nodes = anyReady.get("/v1/status", Status.class).nodes();
+    } catch (CommandFailed silent) {
+      // An upgrade may be the cure for a cluster that does not answer. It must not remove a pod.
+      if (!isKnown("kubernetes.default")
+          || isKnown(name + "-" + replicas + "." + name + "-nodes")) {
+        throw silent;
+      }
+      spec.commandLine().getOut().println("no running pod is removed; " + silent.getMessage());
+      return 0;
+    }
+    for (String host : surplus(name, replicas, nodes.stream().map(NodeStatus::address).toList())) {
+      int exitCode = Quorate.run("nodetool", "-h", host, "decommission");
+      if (exitCode != 0) {
+        return exitCode;
+      }
+    }
+    return 0;
+  }
+
+  /** Returns the hosts of the pods whose number is {@code replicas} or more, the highest first. */
+  static List<String> surplus(String name, int replicas, List<Endpoint> nodes) {
+    String quoted = Pattern.quote(name);
+    Pattern pod = Pattern.compile(quoted + "-(\\d{1,6})\\." + quoted + "-nodes");
+    return nodes.stream()
+        .map(node -> pod.matcher(node.host()))
+        .filter(found -> found.matches() && number(found) >= replicas)
+        .sorted(Comparator.comparingInt(KubernetesCommands::number).reversed())
+        .map(Matcher::group)
+        .toList();
+  }
+
+  private static int number(Matcher pod) {
+    return Integer.parseInt(Objects.requireNonNull(pod.group(1)));
+  }
+
+  private static boolean isKnown(String host) {
+    try {
+      return InetAddress.getAllByName(host).length > 0;
+    } catch (UnknownHostException e) {
+      return false;
+    }
+  }
+}
