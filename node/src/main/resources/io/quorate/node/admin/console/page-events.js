@@ -9,7 +9,8 @@ const SHOWN_EVENTS = 200;
 
 const KINDS = [
   ['', 'All kinds'], ['node', 'Starts and failures'], ['election', 'Elections'],
-  ['membership', 'Joins and removals'], ['schema', 'Schema changes'], ['problem', 'Problems'],
+  ['membership', 'Joins and removals'], ['schema', 'Schema changes'], ['backup', 'Backups'],
+  ['problem', 'Problems'],
 ];
 
 const timeFormat = new Intl.DateTimeFormat([], {dateStyle: 'medium', timeStyle: 'medium'});
