@@ -20,8 +20,8 @@ import io.quorate.tools.ClientCredentials;
 import io.quorate.tools.CommandFailed;
 import io.quorate.tools.CredentialOptions;
 import io.quorate.tools.HostPort;
-import io.quorate.tools.Interval;
 import io.quorate.tools.TextTable;
+import io.quorate.tools.TimeSpan;
 import io.quorate.tools.cluster.Contact;
 import io.quorate.tools.cluster.LocalCluster;
 import io.quorate.tools.cluster.NodeDirectory;
@@ -104,7 +104,7 @@ final class RestoreDrillCommand implements Callable<Integer> {
   @Option(
       names = "--every",
       paramLabel = "TIME",
-      converter = Interval.class,
+      converter = TimeSpan.class,
       description = "keep running, and repeat the drill after this time, such as 7d")
   private @Nullable Long everySeconds;
 

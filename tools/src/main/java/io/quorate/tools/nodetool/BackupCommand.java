@@ -8,7 +8,7 @@ import io.quorate.node.api.SnapshotAnswers.Verified;
 import io.quorate.node.api.TaskAnswers.Task;
 import io.quorate.tools.AdminClient;
 import io.quorate.tools.CommandFailed;
-import io.quorate.tools.Interval;
+import io.quorate.tools.TimeSpan;
 import java.io.PrintWriter;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
@@ -143,7 +143,7 @@ final class BackupCommand extends CommandGroup {
       @Option(
               names = "--every",
               paramLabel = "TIME",
-              converter = Interval.class,
+              converter = TimeSpan.class,
               description = "time between two backups, such as 15m, 6h or 1d")
           @Nullable Long everySeconds,
       @Option(

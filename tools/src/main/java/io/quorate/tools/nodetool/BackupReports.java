@@ -9,8 +9,8 @@ import io.quorate.node.api.SnapshotAnswers.ListedBackup;
 import io.quorate.node.api.SnapshotAnswers.ScheduleStatus;
 import io.quorate.node.api.SnapshotAnswers.Verified;
 import io.quorate.tools.Amounts;
-import io.quorate.tools.Interval;
 import io.quorate.tools.TextTable;
+import io.quorate.tools.TimeSpan;
 import java.time.LocalTime;
 import java.util.List;
 import java.util.Locale;
@@ -102,7 +102,7 @@ final class BackupReports {
 
   private static String schedule(ScheduleStatus schedule) {
     return "every "
-        + Interval.text(schedule.everySeconds())
+        + TimeSpan.text(schedule.everySeconds())
         + (schedule.offsetSeconds() == 0
             ? ""
             : " from " + LocalTime.ofSecondOfDay(schedule.offsetSeconds()) + " UTC")

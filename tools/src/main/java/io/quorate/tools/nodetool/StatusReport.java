@@ -49,6 +49,9 @@ final class StatusReport {
 
   private static Map<String, TextTable> datacenters(List<NodeStatus> nodes, Set<UUID> silent) {
     Map<String, TextTable> datacenters = new TreeMap<>();
+    // Behind forwarded ports, as in Docker, clients reach all nodes at one host.
+    boolean sharesHosts =
+        nodes.stream().map(node -> node.nativeAddress().host()).distinct().count() < nodes.size();
     for (NodeStatus node : byAddress(nodes)) {
       datacenters
           .computeIfAbsent(
@@ -56,7 +59,7 @@ final class StatusReport {
               d -> new TextTable("--", "Address", "Load", "Owns", "Host ID", "Rack"))
           .row(
               letters(node) + (silent.contains(node.hostId()) ? "*" : ""),
-              node.nativeAddress().host(),
+              (sharesHosts ? node.address() : node.nativeAddress()).host(),
               Amounts.bytes(node.loadBytes()),
               node.role().equals("witness") ? "witness" : Amounts.percent(node.owns()),
               node.hostId(),

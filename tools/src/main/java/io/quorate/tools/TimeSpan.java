@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 import picocli.CommandLine;
 
 /** Converts an option such as {@code --every 6h} to a number of seconds. */
-public final class Interval implements CommandLine.ITypeConverter<Long> {
+public final class TimeSpan implements CommandLine.ITypeConverter<Long> {
   private static final Pattern TEXT = Pattern.compile("([1-9][0-9]{0,8})([dhms])");
   private static final String UNITS = "dhms";
   private static final List<Long> UNIT_SECONDS = List.of(86_400L, 3_600L, 60L, 1L);
