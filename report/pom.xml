@@ -79,7 +79,7 @@
                 <goals><goal>report-aggregate</goal></goals>
                 <configuration>
                   <outputDirectory>${project.build.directory}/coverage</outputDirectory>
-                  <excludes><exclude>**/CqlParser*</exclude><exclude>**/CqlLexer*</exclude><exclude>**/Cql*Visitor*</exclude></excludes>
+                  <excludes><exclude>**/CqlParser*</exclude><exclude>**/CqlLexer*</exclude><exclude>**/Cql*Visitor*</exclude><exclude>**/server.zip</exclude></excludes>
                 </configuration>
               </execution>
             </executions>
