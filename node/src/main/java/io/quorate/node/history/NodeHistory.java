@@ -59,7 +59,7 @@ public final class NodeHistory {
   private boolean isSaving;
   private boolean isClosed;
 
-  /** Whether the last save has failed. Owned by the thread for the disk. */
+  /** True if the last save has failed. Owned by the thread for the disk. */
   private boolean isFailing;
 
   /**
