@@ -270,15 +270,23 @@ groups:
           description: >-
             Raise its limit with 'nodetool settings set compaction_throughput' if the disk has time left;
             otherwise add nodes.
-      - alert: QuorateArchiveWaiting
-        expr: quorate_archive_waiting_segments > 0
-        for: 10m
+      - alert: QuorateArchiveLate
+        expr: quorate_archive_lag_seconds > 120
+        for: 1m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} cannot archive its commit log"
           description: >-
-            Make room in the directory for archived segments, and check that the node may write
-            there: until then it keeps the segments on its own disk.
+            Read the reason in 'nodetool info', and check the credentials, the space and the speed
+            of the store. The node keeps the log on its own disk for a while.
+      - alert: QuorateArchiveGap
+        expr: increase(quorate_archive_gaps_total[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "the archived commit log of {{ $labels.instance }} has a gap"
+          description: >-
+            Make a backup, so that later times can be restored. 'nodetool restore --times' shows
+            whether the logs of other nodes cover the gap.
       - alert: QuorateSnapshotOld
         expr: quorate_snapshot_age_seconds > 2 * 86400
         labels: {severity: warning}

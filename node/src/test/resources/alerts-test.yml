@@ -37,7 +37,8 @@ tests:
       - {series: 'quorate_problems{instance="a", problem="QuorateCertificateExpires"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateCertificateNotLoaded"}', values: '0x10 1x120'}
       - {series: 'quorate_disk_errors_total{instance="broken", operation="write"}', values: '0x10 1x120'}
-      - {series: 'quorate_archive_waiting_segments{instance="a"}', values: '0x10 1x120'}
+      - {series: 'quorate_archive_lag_seconds{instance="a"}', values: '1x18 600x112'}
+      - {series: 'quorate_archive_gaps_total{instance="a"}', values: '0x18 1x112'}
       # Syncs take 100 ms each. The idle node has one a minute, so they take less than 5 % of its time.
       - {series: 'quorate_commitlog_sync_seconds_sum{instance="slow"}', values: '0x10 0+6x120'}
       - {series: 'quorate_commitlog_sync_seconds_count{instance="slow"}', values: '0x10 0+60x120'}
@@ -66,7 +67,8 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 25m
         exp_samples:
-          - {labels: '{alertname="QuorateArchiveWaiting"}', value: 1}
+          - {labels: '{alertname="QuorateArchiveLate"}', value: 1}
+          - {labels: '{alertname="QuorateArchiveGap"}', value: 1}
           - {labels: '{alertname="QuorateCanaryLate"}', value: 1}
           - {labels: '{alertname="QuorateCanaryLost"}', value: 1}
           - {labels: '{alertname="QuorateCertificateExpires"}', value: 1}

@@ -322,9 +322,6 @@ public sealed interface MetadataChange {
    */
   record EndComparison(long step, UUID hostId) implements RoundChange {}
 
-  /** Purges no tombstone until all rows have been compared: the nodes have older data now. */
-  record ResetRounds() implements RoundChange {}
-
   /** A change of the {@link BackupState}. One that comes twice or late has no effect. */
   sealed interface BackupChange extends MetadataChange {
 

@@ -95,7 +95,6 @@ public final class MetadataCodec {
       case MetadataChange.CloseRound c -> 18;
       case MetadataChange.LeaveOutOfRound c -> 19;
       case MetadataChange.EndComparison c -> 20;
-      case MetadataChange.ResetRounds c -> 21;
       case MetadataChange.CreateAs c -> 22;
       case MetadataChange.ChangeRoles c -> 23;
       case MetadataChange.RaiseLifetimeLimit c -> 24;
@@ -213,7 +212,6 @@ public final class MetadataCodec {
         out.writeLong(c.step());
         out.writeUuid(c.hostId());
       }
-      case MetadataChange.ResetRounds c -> {}
       case MetadataChange.BackupChange c -> BackupCodec.writeChange(out, c);
       case MetadataChange.ChangeSetting c -> {
         out.writeUTF(c.key());
@@ -281,7 +279,6 @@ public final class MetadataCodec {
               in.readBoolean());
       case 19 -> new MetadataChange.LeaveOutOfRound(in.readLong(), in.readUuids());
       case 20 -> new MetadataChange.EndComparison(in.readLong(), in.readUuid());
-      case 21 -> new MetadataChange.ResetRounds();
       case 22 -> new MetadataChange.CreateAs(in.readText(), readCreation(in));
       case 23 ->
           new MetadataChange.ChangeRoles(

@@ -7,7 +7,6 @@ import io.quorate.metadata.MetadataChange.BeginRound;
 import io.quorate.metadata.MetadataChange.CloseRound;
 import io.quorate.metadata.MetadataChange.EndComparison;
 import io.quorate.metadata.MetadataChange.LeaveOutOfRound;
-import io.quorate.metadata.MetadataChange.ResetRounds;
 import io.quorate.metadata.MetadataChange.RoundChange;
 import io.quorate.metadata.RepairRound.Step;
 import io.quorate.metadata.RepairRounds.Absence;
@@ -105,7 +104,6 @@ final class RoundRules {
       case CloseRound close -> rules.close(close);
       case LeaveOutOfRound leave -> rules.leaveOut(leave.hosts());
       case EndComparison end -> rules.newest = rules.newest.endedBy(end.hostId());
-      case ResetRounds reset -> rules.reset();
     }
     rules.completeStep();
     return rules.result();
@@ -130,7 +128,6 @@ final class RoundRules {
           newest.stepEpoch() == end.step()
               && newest.step() == Step.COMPARING
               && newest.awaits(end.hostId());
-      case ResetRounds reset -> true;
     };
   }
 
@@ -300,24 +297,6 @@ final class RoundRules {
 
   private void updateHolds(UnaryOperator<Hold> next) {
     held.replaceAll((keyspace, ranges) -> ranges.map(next));
-  }
-
-  /**
-   * Stops the purge until all rows have been compared. Tables were restored to a point in time, so
-   * the nodes have older data now.
-   */
-  private void reset() {
-    owners(metadata)
-        .forEach(host -> absences = absences.with(host, new Absence(0, Long.MIN_VALUE, false, 0)));
-    updateHolds(hold ->
-        new Hold(hold.stage() == Stage.MOVING ? Stage.MOVING : Stage.MOVED, 0, Long.MIN_VALUE));
-    compareSince = PersistentMap.empty();
-    newest = newest.givenUp();
-    equalSeconds = 0;
-    horizonSeconds = 0;
-    comparedSinceMicros = Long.MAX_VALUE;
-    unreported = 0;
-    compared = 0;
   }
 
   // ---------------------------------------------------------------------------------------------

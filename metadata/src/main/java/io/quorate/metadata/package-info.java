@@ -23,6 +23,8 @@
  *   <li>{@code UserTypes}: finds and replaces user types inside other types.
  *   <li>{@link io.quorate.metadata.SchemaRestore}: plans the changes that bring back the schema of
  *       a backup. {@link io.quorate.metadata.RestoredTable} matches the columns of one table.
+ *       {@link io.quorate.metadata.Renaming} gives the schema other names, and {@link
+ *       io.quorate.metadata.RoleRestore} brings back the roles.
  * </ul>
  *
  * <p>Ownership:

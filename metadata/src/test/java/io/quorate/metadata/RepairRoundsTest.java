@@ -8,7 +8,6 @@ import io.quorate.metadata.MetadataChange.CloseRound;
 import io.quorate.metadata.MetadataChange.EndComparison;
 import io.quorate.metadata.MetadataChange.LeaveOutOfRound;
 import io.quorate.metadata.MetadataChange.RegisterNode;
-import io.quorate.metadata.MetadataChange.ResetRounds;
 import io.quorate.metadata.RepairRound.Step;
 import java.util.List;
 import java.util.TreeSet;
@@ -209,21 +208,6 @@ class RepairRoundsTest {
         .isInstanceOf(ChangeOutcome.Conflict.class);
     end(A, C);
     assertThat(rounds().newest().step()).isEqualTo(Step.DONE);
-  }
-
-  @Test
-  void nothingIsPurgedAfterARestoreBeforeAllRowsWereCompared() {
-    completeRound(10 * HOUR);
-    completeRound(11 * HOUR);
-    change(new ResetRounds());
-    assertThat(purgeable(A, B, C)).isZero();
-    completeRound(12 * HOUR);
-    assertThat(purgeable(A, B, C)).isZero();
-    begin(13 * HOUR);
-    for (UUID host : List.of(A, B, C)) {
-      close(host, 100);
-    }
-    assertThat(purgeable(A, B, C)).isEqualTo(12 * HOUR - MARGIN);
   }
 
   /** A table without durable writes loses its memtable, and with it tombstones, in a crash. */

@@ -50,6 +50,7 @@ import io.quorate.node.backup.BackupLeader;
 import io.quorate.node.backup.BackupMember;
 import io.quorate.node.backup.BackupServices;
 import io.quorate.node.backup.BackupSweeper;
+import io.quorate.node.backup.LogArchiver;
 import io.quorate.node.canary.Canaries;
 import io.quorate.node.clients.Clients;
 import io.quorate.node.clients.Queries;
@@ -226,8 +227,7 @@ final class Assembly {
         ReadEffort.DEFAULT,
         config
             .rowSizes()
-            .within(config.commitLogSegmentBytes() / 2, config.requestLimits().memoryBytes() / 4),
-        config.commitLogArchiveDirectory());
+            .within(config.commitLogSegmentBytes() / 2, config.requestLimits().memoryBytes() / 4));
   }
 
   NodeParts make(Events events) {
@@ -331,9 +331,12 @@ final class Assembly {
     BackupServices backupServices = backupServices(backupStore);
     Throttle backupThrottle = new Throttle(environment.clock(), config.backups().bytesPerSecond());
     BackupMember backupMember = new BackupMember(backupServices, backupThrottle);
+    LogArchiver archiver = new LogArchiver(backupServices, engine.archive(), settings);
+    ring.onChange(engine.archive()::noteChange);
     BackupSweeper backupSweeper = new BackupSweeper(backupServices);
     List<NodeService> metadataServices =
         Stream.of(
+                archiver,
                 logins,
                 transitions,
                 new OwnershipLeader(
@@ -400,6 +403,7 @@ final class Assembly {
             rounds,
             backupStore,
             new BackupControl(backupServices, backupMember, backupSweeper),
+            archiver,
             canaries.report(),
             largeData,
             clients,
@@ -479,11 +483,6 @@ final class Assembly {
         fetches,
         config.dataDirectory(),
         ring::metadata,
-        // A restore to a point in time needs all rows since the last snapshot in the archive.
-        // A joining node has no snapshot yet.
-        () ->
-            config.commitLogArchiveDirectory() == null
-                || ring.metadata().node(self.hostId()) == null,
         table -> isDurable(ring.metadata(), table),
         environment.background().serial("streaming"),
         opened.tasks()::add);

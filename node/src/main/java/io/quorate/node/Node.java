@@ -106,11 +106,7 @@ public final class Node {
               List.of(data.resolve("storage"), data.resolve("metadata")),
               config.clusterName());
       Encryption encryption =
-          Encryption.open(
-              environment,
-              config.security().encryptionKeys(),
-              data,
-              config.commitLogArchiveDirectory());
+          Encryption.open(environment, config.security().encryptionKeys(), data);
       ClosedRound lastRound =
           isNew ? ClosedRound.OF_NEW_NODE : ClosedRound.load(environment.files(), data);
       lastRound.clean(false).store(environment.files(), data);

@@ -79,6 +79,7 @@ public final class SimulatedCluster {
   private SecurityConfig security = SecurityConfig.OPEN;
   private int generatedPasswords;
   private long canaryIntervalMillis;
+  private long archiveMillis;
   private @Nullable KeySource encryptionKeys;
   private BackupConfig backups = new BackupConfig(Path.of("/backups"), null, 0);
   private long hintWindowMillis = TimeUnit.HOURS.toMillis(3);
@@ -217,6 +218,11 @@ public final class SimulatedCluster {
   /** Lets nodes test the cluster with rows of their own. Call this before a node starts. */
   void setCanaryInterval(long millis) {
     canaryIntervalMillis = millis;
+  }
+
+  /** Lets nodes archive their commit logs. Call this before a node starts. */
+  void setArchiveInterval(long millis) {
+    archiveMillis = millis;
   }
 
   /** Sets the downtime for which nodes keep hints. Call this before a node starts. */
@@ -371,7 +377,7 @@ public final class SimulatedCluster {
         SyncMode.GROUP,
         1_000,
         COMMIT_LOG_SEGMENT_BYTES,
-        null,
+        archiveMillis,
         memtableBytes,
         memtableMaxAgeMillis,
         BYTES,

@@ -5,8 +5,6 @@ import io.quorate.sstable.commitlog.CommitLogOptions;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.table.TableFiles;
-import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The memory and disk that the engine of a node may use, for all tables together.
@@ -23,8 +21,6 @@ import org.jspecify.annotations.Nullable;
  * @param reservedDiskBytes writes are refused when less than this is free on the disk
  * @param readEffort limits of one answer to a read
  * @param rowSizes the sizes at which a row is stored in pieces, and read in parts
- * @param archiveDirectory directory to which old segments of the commit log are moved; null deletes
- *     them
  */
 public record EngineOptions(
     SyncMode syncMode,
@@ -36,8 +32,7 @@ public record EngineOptions(
     long blockCacheBytes,
     long reservedDiskBytes,
     ReadEffort readEffort,
-    RowSizes rowSizes,
-    @Nullable Path archiveDirectory) {
+    RowSizes rowSizes) {
 
   public static final EngineOptions DEFAULT =
       new EngineOptions(
@@ -50,8 +45,7 @@ public record EngineOptions(
           256L << 20,
           64L << 20,
           ReadEffort.DEFAULT,
-          RowSizes.DEFAULT,
-          null);
+          RowSizes.DEFAULT);
 
   public EngineOptions {
     if (segmentBytes < FileSystem.BLOCK_BYTES
@@ -74,23 +68,7 @@ public record EngineOptions(
         blockCacheBytes,
         reservedDiskBytes,
         readEffort,
-        rowSizes,
-        archiveDirectory);
-  }
-
-  public EngineOptions withArchiveDirectory(@Nullable Path archive) {
-    return new EngineOptions(
-        syncMode,
-        syncPeriodMillis,
-        segmentBytes,
-        commitLogBytes,
-        memtableBytes,
-        memtableMaxAgeMillis,
-        blockCacheBytes,
-        reservedDiskBytes,
-        readEffort,
-        rowSizes,
-        archive);
+        rowSizes);
   }
 
   CommitLogOptions commitLog() {

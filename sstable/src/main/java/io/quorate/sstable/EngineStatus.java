@@ -266,8 +266,7 @@ public final class EngineStatus {
           indexBytes += sstable.indexBytes();
         }
       }
-      done.accept(
-          new StorageMetrics(bytes, indexBytes, quarantined, lost, commitLog.segmentsToArchive()));
+      done.accept(new StorageMetrics(bytes, indexBytes, quarantined, lost));
     });
   }
 

@@ -8,7 +8,6 @@ import io.quorate.sstable.commitlog.CommitLog;
 import io.quorate.sstable.commitlog.CommitLogArchive;
 import io.quorate.sstable.commitlog.CommitLogReplay;
 import io.quorate.sstable.commitlog.EarlierSegments;
-import io.quorate.sstable.commitlog.Timelines;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.memtable.Memtable;
 import io.quorate.sstable.table.Attempts;
@@ -24,10 +23,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
-import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The start of an engine: opens the tables, quarantines damaged SSTables and replays the commit
@@ -154,15 +150,19 @@ final class Recovery {
 
   /** Brings the writes of the commit log into memtables. */
   Outcome replayLog() throws IOException {
-    CommitLogArchive archive = archive();
-    CommitLogReplay replay = replayOf(logDirectory);
-    long nextSegmentId = replay.nextSegmentId();
-    if (archive != null) {
-      nextSegmentId = Math.max(nextSegmentId, replayOf(archive.directory()).nextSegmentId());
-      Timelines lived = Timelines.load(files, archive.directory());
-      nextSegmentId = Math.max(nextSegmentId, lived.firstSegmentId());
-    }
-    ReplayedWrites writes = replayedWrites((segmentId, mutation) -> true);
+    CommitLogArchive archive =
+        new CommitLogArchive(files, logDirectory, options.commitLog(), events);
+    CommitLogReplay replay =
+        new CommitLogReplay(environment, logDirectory, tables.quarantined().directory(), events);
+    long nextSegmentId = Math.max(replay.nextSegmentId(), archive.nextSegmentId());
+    ReplayedWrites writes =
+        new ReplayedWrites(
+            environment.background(),
+            environment.shards().count(),
+            options.memtableBytes(),
+            () -> files.usableBytes(tablesDirectory),
+            tables,
+            this::flush);
     replay.begin();
     writes.replay(replay);
     EarlierSegments earlier = kept(replay, writes);
@@ -200,59 +200,6 @@ final class Recovery {
       // A flush may need less space, and then the whole log can be deleted.
       return writes.fitOnDisk() ? EarlierSegments.NONE : replay.keepInPlace();
     }
-  }
-
-  /** Restores the writes of the archived commit log, as {@link Restore} describes. */
-  Restore restore(long toMicros) throws IOException {
-    openTables();
-    CommitLogArchive archive = Objects.requireNonNull(archive(), "an archive was given");
-    CommitLogReplay old = replayOf(archive.directory());
-    CommitLogReplay newest = replayOf(logDirectory);
-    long last = Math.max(old.lastRecordedId(), newest.lastRecordedId());
-    Timelines timelines = Timelines.load(files, archive.directory()).beginningAfter(last, toMicros);
-    ReplayedWrites writes = replayedWrites(timelines::contains);
-    old.beginArchive();
-    writes.replay(old);
-    newest.begin();
-    writes.replay(newest);
-    writes.flush();
-    timelines.store(files, archive.directory());
-    newest.delete(archive);
-    List<UUID> withNewerRows = new ArrayList<>();
-    for (Table table : tables.tables().values()) {
-      List<SSTable> sstables = table.version().tables();
-      if (sstables.stream().anyMatch(one -> one.statistics().maxTimestampMicros() > toMicros)) {
-        withNewerRows.add(table.id());
-      }
-      tables.release(sstables);
-    }
-    return new Restore(
-        writes.appliedRecords(),
-        writes.unwantedRecords(),
-        writes.skippedRecords(),
-        old.setAsideCount() + newest.setAsideCount(),
-        withNewerRows,
-        List.copyOf(writes.truncatedTables()));
-  }
-
-  private @Nullable CommitLogArchive archive() throws IOException {
-    Path archive = options.archiveDirectory();
-    return archive == null ? null : new CommitLogArchive(files, archive);
-  }
-
-  private CommitLogReplay replayOf(Path segments) throws IOException {
-    return new CommitLogReplay(environment, segments, tables.quarantined().directory(), events);
-  }
-
-  private ReplayedWrites replayedWrites(ReplayedWrites.Choice choice) {
-    return new ReplayedWrites(
-        environment.background(),
-        environment.shards().count(),
-        options.memtableBytes(),
-        () -> files.usableBytes(tablesDirectory),
-        tables,
-        choice,
-        this::flush);
   }
 
   /** Flushes a memtable that the replay has filled. Blocks until the SSTables are durable. */

@@ -2,18 +2,11 @@ package io.quorate.sstable;
 
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
-import io.quorate.environment.FileSystem;
-import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.table.Attempts;
-import io.quorate.sstable.table.PurgeRule;
 import io.quorate.sstable.table.Table;
 import io.quorate.sstable.table.TableFiles;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -22,24 +15,15 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
- * The state of the local data that anti-entropy repair needs: the tokens with damage, the age of
- * recent data, and a restore of which the cluster does not know yet. Safe for concurrent use.
+ * The state of the local data that anti-entropy repair needs: the tokens with damage, and the age
+ * of recent data. Safe for concurrent use.
  */
 public final class RepairState {
-  /** The file that exists from a restore until the cluster knows of it. */
-  static final String RESTORED = "RESTORED";
-
-  /** The file with the time at which this node last fetched rows for new ranges, as text. */
-  static final String FETCHED = "FETCHED";
-
-  private final FileSystem disk;
-  private final Path directory;
   private final TableFiles files;
   private final EngineShards shards;
 
-  RepairState(FileSystem disk, Path directory, TableFiles files, EngineShards shards) {
-    this.disk = disk;
-    this.directory = directory;
+  RepairState(TableFiles files, EngineShards shards) {
+
     this.files = files;
     this.shards = shards;
   }
@@ -136,49 +120,6 @@ public final class RepairState {
     files.execute(() -> {
       try {
         files.arrivals().acknowledge();
-        answer.succeeded(Done.DONE);
-      } catch (IOException e) {
-        answer.failed(e);
-      }
-    });
-  }
-
-  /** Records that this node has fetched rows. A {@link Restore} to an earlier time is refused. */
-  public void recordFetch(long wallMicros, Answer<Done, IOException> answer) {
-    String time = Instant.EPOCH.plus(wallMicros, ChronoUnit.MICROS).toString();
-    files.execute(() -> {
-      try {
-        disk.replace(directory.resolve(FETCHED), time.getBytes(StandardCharsets.UTF_8));
-        answer.succeeded(Done.DONE);
-      } catch (IOException e) {
-        answer.failed(e);
-      }
-    });
-  }
-
-  /**
-   * Returns whether the tables were restored to a point in time, and the cluster has not been told.
-   */
-  public boolean isRestored() {
-    return disk.exists(directory.resolve(RESTORED));
-  }
-
-  /** Returns a rule that purges nothing while {@link #isRestored} is true. */
-  PurgeRule unlessRestored(PurgeRule rule) {
-    return (tableId, settings, nowSeconds) ->
-        isRestored()
-            ? PurgeRule.Horizon.of(Purge.NONE)
-            : rule.horizon(tableId, settings, nowSeconds);
-  }
-
-  /** Records that the cluster knows of the restore. */
-  public void forgetRestore(Answer<Done, IOException> answer) {
-    files.execute(() -> {
-      try {
-        if (isRestored()) {
-          disk.delete(directory.resolve(RESTORED));
-          disk.syncDirectory(directory);
-        }
         answer.succeeded(Done.DONE);
       } catch (IOException e) {
         answer.failed(e);

@@ -15,8 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -43,14 +41,6 @@ final class ReplayedWrites {
     void run(Table table, Memtable memtable) throws IOException;
   }
 
-  /**
-   * Selects the records that are applied, by their first mutations. Called by several threads at a
-   * time.
-   */
-  interface Choice {
-    boolean isWanted(long segmentId, Mutation mutation);
-  }
-
   /** Returns the free space for SSTables. */
   interface Disk {
     long usableBytes() throws IOException;
@@ -66,7 +56,7 @@ final class ReplayedWrites {
   private final long memoryBytes;
   private final Disk disk;
   private final TableFiles files;
-  private final Choice choice;
+
   private final Flush flush;
   private final Set<String> suspects = ConcurrentHashMap.newKeySet();
   private final List<OfShard> shards = new ArrayList<>();
@@ -82,13 +72,12 @@ final class ReplayedWrites {
       long memoryBytes,
       Disk disk,
       TableFiles files,
-      Choice choice,
       Flush flush) {
     this.background = background;
     this.memoryBytes = memoryBytes;
     this.disk = disk;
     this.files = files;
-    this.choice = choice;
+
     this.flush = flush;
 
     for (int i = 0; i < shardCount; i++) {
@@ -96,18 +85,9 @@ final class ReplayedWrites {
     }
   }
 
-  /** Number of mutations that were applied. */
-  long appliedRecords() {
-    return shards.stream().mapToLong(shard -> shard.applied).sum();
-  }
-
   /** Number of mutations whose tables had been dropped or truncated. */
   long skippedRecords() {
     return shards.stream().mapToLong(shard -> shard.skipped).sum();
-  }
-
-  long unwantedRecords() {
-    return shards.stream().mapToLong(shard -> shard.unwanted).sum();
   }
 
   /** Returns the writes that were set aside because of their {@link Attempts}. */
@@ -151,14 +131,7 @@ final class ReplayedWrites {
    * tell whether they came before or after it.
    */
   boolean hasInterruptedTruncation() {
-    return !truncatedTables().isEmpty();
-  }
-
-  /** Returns the tables with writes of a generation that they have not reached. */
-  SortedSet<UUID> truncatedTables() {
-    SortedSet<UUID> truncated = new TreeSet<>();
-    shards.forEach(shard -> truncated.addAll(shard.truncated));
-    return truncated;
+    return shards.stream().anyMatch(shard -> shard.isAheadOfTable);
   }
 
   /** Hands the memtables of a shard over to it. */
@@ -187,10 +160,9 @@ final class ReplayedWrites {
 
     private long lastFlushedSegmentId;
     private long segmentId;
-    private final Set<UUID> truncated = new TreeSet<>();
-    private long applied;
+    private boolean isAheadOfTable;
+
     private long skipped;
-    private long unwanted;
 
     OfShard(int index) {
       this.index = index;
@@ -202,22 +174,16 @@ final class ReplayedWrites {
     }
 
     @Override
-    public void replayed(long fromSegmentId, int generation, Mutation mutation, Mutation first) {
+    public void replayed(long fromSegmentId, int generation, Mutation mutation) {
       segmentId = fromSegmentId;
-      if (!choice.isWanted(segmentId, first)) {
-        unwanted++;
-        return;
-      }
       UUID tableId = mutation.tableId();
       Table table = files.tables().get(tableId);
       if (table == null || generation < table.generation()) {
         skipped++;
         return;
       }
-      applied++;
-      if (generation > table.generation()) {
-        truncated.add(tableId);
-      }
+
+      isAheadOfTable |= generation > table.generation();
       Memtable memtable = memtables.computeIfAbsent(tableId, id -> new Memtable());
       memtable.noteSegment(segmentId);
       if (mutation.bytes().length < LARGE_WRITE_BYTES) {

@@ -8,6 +8,7 @@ import io.quorate.environment.Invariant;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
 import io.quorate.sstable.commitlog.CommitLog;
+import io.quorate.sstable.commitlog.CommitLogArchive;
 import io.quorate.sstable.commitlog.LogAppender;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.commitlog.SyncStart;
@@ -61,8 +62,7 @@ import java.util.function.Consumer;
  * directory/commitlog/                segments, see docs/commit-log-format.md
  * directory/TRUNCATIONS               see {@link Truncations}
  * directory/ARRIVALS                  see {@link Arrivals}
- * directory/FETCHED                   the time of the last fetch; no restore goes back further
- * directory/RESTORED                  exists until the cluster knows of a restore
+ * directory/unarchived/               see {@link CommitLogArchive}
  * directory/tables/&lt;id&gt;/MANIFEST      settings and SSTables of a table, see {@link TableManifest}
  * directory/tables/&lt;id&gt;/&lt;n&gt;.sst       see docs/sstable-format.md
  * directory/snapshots/&lt;name&gt;/         see {@link Snapshots}
@@ -87,6 +87,7 @@ public final class StorageEngine {
   private final Snapshots snapshots;
   private final FileTransfers transfers;
   private final CommitLog commitLog;
+  private final CommitLogArchive archive;
   private final EngineStatus status;
   private final RepairState repairState;
 
@@ -108,32 +109,34 @@ public final class StorageEngine {
     rowSizes = options.rowSizes();
     files = new TableFiles(environment, directory, partitioner, options.tableLimits(), events);
     shards = new EngineShards(environment.shards());
-    repairState = new RepairState(disk, directory, files, shards);
+    repairState = new RepairState(files, shards);
     compaction =
         new Compaction(
             environment,
             files,
             (shard, table) -> shards.get(shard).minTimestampMicros(table),
-            repairState.unlessRestored(purgeRule),
+            purgeRule,
             events);
     flush =
         new MemtableFlush(environment, files, shards, compaction, events, options.memtableBytes());
+
+    transfers = new FileTransfers(environment, files, flush, compaction);
+    Recovery recovery = new Recovery(environment, directory, options, events, files);
+    recovery.openTables();
+    Recovery.Outcome recovered = recovery.replayLog();
+    archive = recovered.log().archive();
+    commitLog =
+        new CommitLog(
+            environment, recovered.log(), options.commitLog(), events, shards::flushBefore);
     snapshots =
         new Snapshots(
             environment,
             files,
             compaction,
             flush::flushWhere,
+            archive::noteImport,
             directory.resolve("snapshots"),
             events);
-
-    transfers = new FileTransfers(environment, files, flush, compaction);
-    Recovery recovery = new Recovery(environment, directory, options, events, files);
-    recovery.openTables();
-    Recovery.Outcome recovered = recovery.replayLog();
-    commitLog =
-        new CommitLog(
-            environment, recovered.log(), options.commitLog(), events, shards::flushBefore);
     status = new EngineStatus(files, shards, commitLog, flush, recovered.replayed());
     for (Shard shard : environment.shards().all()) {
       EngineShard owned = new EngineShard(environment, shard, files, flush, commitLog, options);
@@ -231,8 +234,7 @@ public final class StorageEngine {
   /**
    * Applies several mutations, of any tables, as one record of the commit log. Either all are
    * applied or all are refused, and a crash keeps all or none. Mutations of tables without durable
-   * writes are not in the record. A restore to a point in time goes by the timestamps of the first
-   * mutation. Must be called on the shard that owns all of their tokens.
+   * writes are not in the record. Must be called on the shard that owns all of their tokens.
    *
    * @param epoch as for {@link #apply}
    */
@@ -463,8 +465,21 @@ public final class StorageEngine {
                   shard.discard(memtables, epoch);
                 }
               },
-              () -> flush.endTruncation(table, epoch, answer));
+              () -> afterArchivedWrites(() -> flush.endTruncation(table, epoch, answer)));
         });
+  }
+
+  /** A truncated write that still waits for the log would be archived with the next epoch. */
+  private void afterArchivedWrites(Runnable then) {
+    if (archive.position() == null) {
+      then.run();
+    } else {
+      shards.drainLog(then);
+    }
+  }
+
+  public CommitLogArchive archive() {
+    return archive;
   }
 
   // ---- flush, compaction, snapshots ----

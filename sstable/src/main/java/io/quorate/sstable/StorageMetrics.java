@@ -8,7 +8,5 @@ package io.quorate.sstable;
  *     block cache
  * @param quarantined number of damaged SSTables whose readable rows can still be recovered
  * @param lost number of token ranges whose rows are lost, because blocks could not be recovered
- * @param segmentsToArchive number of commit-log segments that could not be archived yet
  */
-public record StorageMetrics(
-    long tableBytes, long indexBytes, int quarantined, int lost, int segmentsToArchive) {}
+public record StorageMetrics(long tableBytes, long indexBytes, int quarantined, int lost) {}

@@ -42,8 +42,7 @@
  * </ul>
  *
  * <p>Start: {@code Recovery} opens the tables, and {@code ReplayedWrites} brings the writes of the
- * commit log into memtables. {@link io.quorate.sstable.Restore} does the same with an archived log,
- * up to a point in time.
+ * commit log into memtables.
  *
  * <p>Invariants:
  *

@@ -1,7 +1,5 @@
 package io.quorate.sstable;
 
-import static io.quorate.sstable.EngineFixture.DIRECTORY;
-import static io.quorate.sstable.EngineFixture.PARTITIONER;
 import static io.quorate.sstable.EngineFixture.SMALL;
 import static io.quorate.sstable.EngineFixture.TABLE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,7 +11,6 @@ import io.quorate.sstable.row.ApplyOutcome;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.table.TableSettings;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -22,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /** If this breaks, a crash or a restore keeps one half of two writes that belong together. */
 class AtomicRecordTest {
   private static final UUID OTHER = new UUID(8, 8);
-  private static final Path ARCHIVE = Path.of("/archive");
+
   private static final long MILLISECOND = 1_000_000;
 
   private static EngineFixture withTwoTables(EngineOptions options, int shards) throws IOException {
@@ -108,24 +105,5 @@ class AtomicRecordTest {
     fixture.reopen();
     assertThat(fixture.value("key")).isEqualTo(large);
     assertThat(fixture.value(OTHER, "key")).isEqualTo(large);
-  }
-
-  @Test
-  void aRestoreGoesByTheFirstMutation() throws IOException {
-    EngineFixture fixture = withTwoTables(SMALL.withArchiveDirectory(ARCHIVE), 2);
-    Mutation early = fixture.mutation(TABLE, "kept", "value");
-    Mutation earlyOther = fixture.mutation(OTHER, "removed", "value");
-    long toMicros = fixture.timestamp();
-    apply(fixture, early, fixture.mutation(OTHER, "kept", "value"));
-    apply(fixture, fixture.mutation(TABLE, "removed", "value"), earlyOther);
-    fixture.host.crash();
-    Restore.to(
-        fixture.host.boot(), DIRECTORY, ARCHIVE, toMicros, PARTITIONER, SMALL, fixture.events);
-    fixture.host.crash();
-    fixture.reopen();
-    for (UUID table : List.of(TABLE, OTHER)) {
-      assertThat(fixture.value(table, "kept")).isEqualTo("value");
-      assertThat(fixture.value(table, "removed")).isNull();
-    }
   }
 }

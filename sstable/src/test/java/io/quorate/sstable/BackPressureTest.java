@@ -39,8 +39,7 @@ class BackPressureTest {
           1 << 20,
           0,
           ReadEffort.DEFAULT,
-          RowSizes.DEFAULT,
-          null);
+          RowSizes.DEFAULT);
 
   /** An engine whose disk is used by flushes only. Each takes about a second, in 30 steps. */
   private static EngineFixture slowDisk() throws IOException {
@@ -222,8 +221,7 @@ class BackPressureTest {
             1 << 20,
             0,
             ReadEffort.DEFAULT,
-            RowSizes.DEFAULT,
-            null);
+            RowSizes.DEFAULT);
     EngineFixture fixture = new EngineFixture(aged, 2);
     fixture.createTable(TABLE, TableSettings.DEFAULT);
     fixture.put("key", value);

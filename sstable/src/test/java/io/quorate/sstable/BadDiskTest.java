@@ -71,8 +71,7 @@ class BadDiskTest {
           0,
           0,
           ReadEffort.DEFAULT,
-          RowSizes.DEFAULT,
-          null);
+          RowSizes.DEFAULT);
 
   private EngineFixture fixture;
   private SimulatedFileSystem disk;
@@ -465,24 +464,6 @@ class BadDiskTest {
     assertThat(listed).singleElement().satisfies(one -> assertThat(one.manifest()).isNull());
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"SYNC", "RENAME"})
-  void anUnwritableArchive(Operation operation) throws IOException {
-    fixture.host.kill();
-    fixture.reopenWith(UNCACHED.withArchiveDirectory(Path.of("/archive")));
-    disk.fail(operation, "/archive");
-    doEverything();
-    assertThat(fixture.metrics().segmentsToArchive()).isPositive();
-    assertThat(fixture.events.failed).anyMatch(line -> line.startsWith("archiving "));
-    int kept = segments().size();
-    assertThat(kept).isGreaterThan(fixture.metrics().segmentsToArchive());
-    disk.heal();
-    fixture.world.runFor(30 * SECOND);
-    assertThat(fixture.metrics().segmentsToArchive()).isZero();
-    assertThat(fixture.files("/archive/").size()).isGreaterThan(kept / 2);
-    allIsWell(false);
-  }
-
   @Test
   void aFullDisk() throws IOException {
     disk.capacity(1);
@@ -605,8 +586,7 @@ class BadDiskTest {
         0,
         0,
         ReadEffort.DEFAULT,
-        RowSizes.DEFAULT,
-        null);
+        RowSizes.DEFAULT);
   }
 
   @Test

@@ -54,8 +54,7 @@ public final class EngineFixture {
           1 << 20,
           0,
           ReadEffort.DEFAULT,
-          RowSizes.DEFAULT,
-          null);
+          RowSizes.DEFAULT);
   private static final long PATIENCE_NANOS = 60_000_000_000L;
 
   public final SimulatedWorld world;

@@ -40,8 +40,7 @@ class LossTableTest {
           1 << 20,
           0,
           ReadEffort.DEFAULT,
-          RowSizes.DEFAULT,
-          null);
+          RowSizes.DEFAULT);
 
   private record Acknowledged(String key, long atNanos) {}
 

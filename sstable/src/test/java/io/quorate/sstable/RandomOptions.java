@@ -38,8 +38,7 @@ final class RandomOptions {
         roomyCache ? 1L << 30 : (8 << 10) << random.nextInt(8),
         0,
         new ReadEffort(32 << random.nextInt(12), 2 << random.nextInt(8)),
-        randomRowSizes(),
-        null);
+        randomRowSizes());
   }
 
   CompactionOptions compactions() {

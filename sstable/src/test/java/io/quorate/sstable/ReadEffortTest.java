@@ -48,8 +48,7 @@ class ReadEffortTest {
                 small.blockCacheBytes(),
                 small.reservedDiskBytes(),
                 new ReadEffort(1 << 20, EFFORT_ROWS),
-                RowSizes.DEFAULT,
-                null),
+                RowSizes.DEFAULT),
             1);
     fixture.createTable(TABLE, TableSettings.DEFAULT);
   }

@@ -320,8 +320,7 @@ class SecondaryIndexTest {
             1 << 20,
             0,
             effort,
-            RowSizes.DEFAULT,
-            null);
+            RowSizes.DEFAULT);
     fixture = new EngineFixture(options, 1);
     fixture.createTable(TABLE, TableSettings.DEFAULT);
   }

@@ -143,8 +143,7 @@ class SetAsideTest {
         1 << 20,
         0,
         ReadEffort.DEFAULT,
-        RowSizes.DEFAULT,
-        null);
+        RowSizes.DEFAULT);
   }
 
   private Mutation deletion(String key) {

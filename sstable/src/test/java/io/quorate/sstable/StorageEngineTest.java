@@ -356,8 +356,7 @@ class StorageEngineTest {
             1 << 20,
             0,
             ReadEffort.DEFAULT,
-            RowSizes.DEFAULT,
-            null);
+            RowSizes.DEFAULT);
     EngineFixture fixture = new EngineFixture(roomy, 1);
     fixture.createTable(TABLE, TableSettings.DEFAULT);
     assertThat(fixture.metrics().indexBytes()).isZero();

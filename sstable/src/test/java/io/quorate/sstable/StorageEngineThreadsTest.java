@@ -60,8 +60,7 @@ class StorageEngineThreadsTest {
           256 << 10,
           0,
           ReadEffort.DEFAULT,
-          RowSizes.DEFAULT,
-          null);
+          RowSizes.DEFAULT);
 
   private final Queue<String> wrong = new ConcurrentLinkedQueue<>();
 

@@ -243,8 +243,7 @@ public class WriteBenchmark {
           o.blockCacheBytes(),
           o.reservedDiskBytes(),
           o.readEffort(),
-          RowSizes.DEFAULT,
-          null);
+          RowSizes.DEFAULT);
     }
 
     @Setup(Level.Invocation)

@@ -43,7 +43,6 @@ import picocli.CommandLine.UnmatchedArgumentException;
       BenchCommand.class,
       DemoCommand.class,
       DrillCommand.class,
-      PointInTimeCommand.class,
       KubernetesCommands.class,
       LabCommand.class,
       SimCommand.class

@@ -142,6 +142,8 @@ class ArchitectureTest {
   /** The classes in lower packages of the storage engine that other modules may use. */
   private static final Set<String> STORAGE_API =
       Set.of(
+          "io.quorate.sstable.commitlog.ArchivePart",
+          "io.quorate.sstable.commitlog.CommitLogArchive",
           "io.quorate.sstable.commitlog.SyncMode",
           "io.quorate.sstable.commitlog.SyncStart",
           "io.quorate.sstable.compaction.CompactionSettings",
@@ -159,6 +161,7 @@ class ArchitectureTest {
           "io.quorate.sstable.maintenance.CompactionOptions",
           "io.quorate.sstable.maintenance.CompactionStats",
           "io.quorate.sstable.maintenance.Exports",
+          "io.quorate.sstable.maintenance.LaterWrites",
           "io.quorate.sstable.maintenance.Maintenance",
           "io.quorate.sstable.maintenance.SnapshotExport",
           "io.quorate.sstable.maintenance.SnapshotImport",

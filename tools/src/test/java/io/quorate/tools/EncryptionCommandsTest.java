@@ -6,15 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
-import java.util.ArrayList;
 import java.util.Base64;
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +18,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 /**
  * If this breaks, a stolen disk or backup reveals rows, or the steps of docs/guide/encryption.md
@@ -38,7 +33,7 @@ class EncryptionCommandsTest {
 
   private static final String PLAIN =
       "backup_directory: ../backup\ncommitlog_segment_bytes: 1048576\n";
-  private static final String ARCHIVING = PLAIN + "commitlog_archive_directory: archive\n";
+  private static final String ARCHIVING = PLAIN + "commitlog_archive_interval: 1s\n";
   private static final String KEY_FILE = "encryption_key_file: ../keys\n";
 
   @TempDir Path directory;
@@ -88,8 +83,7 @@ class EncryptionCommandsTest {
       for (Path file : all.filter(Files::isRegularFile).toList()) {
         if (!file.endsWith("schema.cql") && Files.readString(file, ISO_8859_1).contains(MARKER)) {
           found.add(
-              Stream.of(
-                      "backup", "archive", "snapshots", "tables", "commitlog", "hints", "metadata")
+              Stream.of("log", "backup", "snapshots", "tables", "commitlog", "hints", "metadata")
                   .filter(kind -> file.toString().contains("/" + kind + "/"))
                   .findFirst()
                   .orElse(file.toString()));
@@ -124,11 +118,11 @@ class EncryptionCommandsTest {
   @Test
   void noFileRevealsARow() throws Exception {
     addKey();
-    fillAllKindsOfFiles(ARCHIVING + KEY_FILE);
+    fillAllKindsOfFiles(PLAIN + KEY_FILE);
     assertThat(revealing()).isEmpty();
-    try (TestServer first = start(FIRST, ARCHIVING + KEY_FILE)) {
+    try (TestServer first = start(FIRST, PLAIN + KEY_FILE)) {
       assertThat(first.tool(0, "encryption", "status"))
-          .contains("tables", "hints", "metadata", "snapshots", "archive", "exports")
+          .contains("tables", "hints", "metadata", "snapshots", "exports")
           .doesNotContain("unencrypted");
       first.tool(0, "flush");
       String file =
@@ -152,15 +146,14 @@ class EncryptionCommandsTest {
   /** The first half is the negative control of the test above. */
   @Test
   void encryptionIsSwitchedOnInANodeWithData() throws Exception {
-    fillAllKindsOfFiles(ARCHIVING);
+    fillAllKindsOfFiles(PLAIN);
     assertThat(revealing())
-        .containsExactly(
-            "archive", "backup", "commitlog", "hints", "metadata", "snapshots", "tables");
+        .containsExactly("backup", "commitlog", "hints", "metadata", "snapshots", "tables");
     delete(directory.resolve(SECOND));
     delete(directory.resolve("copy"));
 
     addKey();
-    try (TestServer first = start(FIRST, ARCHIVING + KEY_FILE)) {
+    try (TestServer first = start(FIRST, PLAIN + KEY_FILE)) {
       assertAllRows(first);
       assertThat(first.tool(0, "encryption", "status")).contains("nodetool encryption rewrite");
       assertThat(first.tool(0, "encryption", "rewrite")).startsWith("encrypted ");
@@ -168,7 +161,7 @@ class EncryptionCommandsTest {
       first.tool(0, "clearsnapshot", "one");
       assertAllRows(first);
     }
-    assertThat(revealing()).containsExactly("archive");
+    assertThat(revealing()).isEmpty();
   }
 
   @Test
@@ -237,36 +230,19 @@ class EncryptionCommandsTest {
     addKey();
     try (TestServer node = start(FIRST, ARCHIVING + KEY_FILE);
         CqlSession session = node.connect()) {
+      node.tool(0, "backup", "empty");
       createTable(session, 1);
-      node.tool(0, "snapshot", "-t", "empty", "app");
       write(session);
     }
-    Path storage = directory.resolve(FIRST + "/data/storage");
-    try (Stream<Path> kept = Files.list(storage.resolve("snapshots/empty"))) {
-      Path table = kept.filter(Files::isDirectory).findFirst().orElseThrow();
-      Path live = storage.resolve("tables").resolve(table.getFileName());
-      delete(live);
-      Files.copy(table.resolve("MANIFEST"), Files.createDirectory(live).resolve("MANIFEST"));
-    }
-    assertThat(restore(1)).contains("is encrypted: give --key-file");
-    assertThat(restore(0, "--key-file", directory.resolve("keys").toString())).contains("restored");
     assertThat(revealing()).isEmpty();
-    try (TestServer node = start(FIRST, ARCHIVING + KEY_FILE)) {
+    try (TestServer node = start(SECOND, PLAIN)) {
+      assertThat(node.tool(1, "restore", "--to", "latest")).contains("encrypted");
+    }
+    delete(directory.resolve(SECOND));
+    try (TestServer node = start(SECOND, PLAIN + KEY_FILE)) {
+      node.tool(0, "restore", "--to", "latest");
       assertAllRows(node);
     }
-  }
-
-  private String restore(int code, String... options) {
-    Path node = directory.resolve(FIRST);
-    List<String> words = new ArrayList<>(List.of("restore", "--to", "2200-01-01T00:00:00Z"));
-    words.addAll(List.of("--data", node + "/data", "--archive", node + "/archive"));
-    words.addAll(List.of(options));
-    StringWriter printed = new StringWriter();
-    CommandLine line = Quorate.commandLine();
-    line.setOut(new PrintWriter(printed));
-    line.setErr(new PrintWriter(printed));
-    assertThat(line.execute(words.toArray(String[]::new))).as(printed::toString).isEqualTo(code);
-    return printed.toString();
   }
 
   private static void delete(Path tree) throws IOException {

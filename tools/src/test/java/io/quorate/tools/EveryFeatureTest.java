@@ -16,7 +16,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Map;
+import java.util.TreeMap;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -218,92 +219,86 @@ class EveryFeatureTest {
 
   @Test
   void aRestoreToAPointInTime() throws Exception {
-    String settings = "commitlog_archive_directory: archive\n" + encryption();
-    try (TestCluster cluster = cluster(238, 3, settings)) {
-      fill(cluster);
-      cluster.atEachNode("snapshot", "--tag", "nightly");
-      EveryFeature.write(cluster.session(), KEYS / 2, KEYS + 3, ALL);
-      Contents expected = Contents.of(cluster.session(), ALL);
-      // This table has no snapshot, and the next one loses its rows before the time.
-      cluster.session().execute("CREATE TABLE shop.later (k int PRIMARY KEY)");
+    try (TestCluster cluster = cluster(238, 3, "commitlog_archive_interval: 1s\n" + encryption())) {
+      // Half of the schema is created after the backup.
+      List<String> schema = EveryFeature.SCHEMA;
+      EveryFeature.run(cluster.session(), schema.subList(0, schema.size() / 2), ALL);
+      cluster.tool(0, "backup", "monday");
+      EveryFeature.run(cluster.session(), schema.subList(schema.size() / 2, schema.size()), ALL);
+      EveryFeature.write(cluster.session(), 0, KEYS / 2, ALL);
+      Contents first = Contents.of(cluster.session(), ALL);
+      String firstTime = Instant.now().toString();
+      cluster.tool(0, "backup", "tuesday");
+      cluster.session().execute("TRUNCATE shop.visits");
+      EveryFeature.write(cluster.session(), KEYS / 4, KEYS, ALL);
+      Contents second = Contents.of(cluster.session(), ALL);
+      String secondTime = Instant.now().toString();
+      EveryFeature.run(cluster.session(), EveryFeature.rows(KEYS), ALL);
       EveryFeature.run(
           cluster.session(),
-          List.of("TRUNCATE \"Other\".windows", "INSERT INTO \"Other\".windows (k) VALUES (-1)"),
+          EveryFeature.CHANGES.stream()
+              .filter(change -> !change.contains("durable_writes"))
+              .toList(),
           ALL);
-      Thread.sleep(100); // on a busy machine, the cluster clock gets some milliseconds ahead
-      Instant time = Instant.now();
-      Thread.sleep(100);
+      Contents third = Contents.withoutSearches(cluster.session(), ALL);
+      String thirdTime = Instant.now().toString();
+      cluster.session().execute("DELETE FROM shop.scalars WHERE k = 1");
 
-      List<String> later = new ArrayList<>(EveryFeature.rows(1));
-      later.removeIf(row -> row.contains("TIMESTAMP")); // a restore goes by the timestamps
-      later.addAll(
-          List.of(
-              "INSERT INTO shop.locks (k) VALUES (100) IF NOT EXISTS",
-              "UPDATE shop.locks SET version = 3 WHERE k = 2 IF version = 2",
-              "DELETE FROM shop.nested WHERE k = 2",
-              "TRUNCATE shop.only_keys",
-              "ALTER TYPE shop.phone ADD extension int",
-              "ALTER TABLE shop.people ADD later int",
-              "CREATE INDEX ON shop.people (phone)",
-              "INSERT INTO shop.later (k) VALUES (1)"));
-      EveryFeature.run(cluster.session(), later, ALL);
-      cluster.stop(3); // so the others keep a hint
-      EveryFeature.run(
-          cluster.session(), List.of("DELETE FROM \"Other\".tiers WHERE k = 3"), QUORUM);
-
-      StringBuilder printed = new StringBuilder();
-      cluster.restart(
-          List.of(1, 2, 3),
-          node -> {
-            Path data = node.resolve("data");
-            useSnapshot(data.resolve("storage"));
-            printed.append(
-                TestServer.run(
-                    0,
-                    "restore",
-                    "--data=" + data,
-                    "--archive=" + node.resolve("archive"),
-                    "--to=" + time,
-                    "--key-file=" + keys()));
-          });
-
-      assertThat(printed.toString().lines().filter(line -> line.startsWith("table ")).distinct())
-          .satisfiesExactlyInAnyOrder(
-              line -> assertThat(line).contains("still has later writes"),
-              line -> assertThat(line).contains("was truncated after its snapshot"));
-      EveryFeature.run(
-          cluster.session(),
-          List.of("DROP TABLE shop.later", "DELETE FROM \"Other\".windows WHERE k = -1"),
-          ALL);
-      Awaitility.await()
-          .atMost(Duration.ofMinutes(1))
-          .until(
-              () -> cluster.running().stream().allMatch(node -> cluster.pendingHints(node) == 0));
-      assertThat(cluster.shell("UPDATE shop.locks SET version = 9 WHERE k = 2 IF version = 3"))
-          .contains("false");
-      assertEachReplicaHas(expected, cluster);
-    }
-  }
-
-  /** Does what the script in the guide does. */
-  private static void useSnapshot(Path storage) throws IOException {
-    for (Path table : list(storage.resolve("snapshots/nightly"))) {
-      if (Files.isDirectory(table)) {
-        Path present = storage.resolve("tables").resolve(table.getFileName());
-        for (Path file : list(present)) {
-          Files.delete(file);
+      assertThat(cluster.tool(0, "restore", "--times")).startsWith("from 20");
+      assertThat(cluster.tool(1, "restore", "--to", secondTime)).contains("exists", "--replace");
+      try (TestCluster smaller = cluster(240, 2, encryption())) {
+        assertThat(smaller.tool(0, "restore", "--to", firstTime)).contains("backup monday");
+        assertEachReplicaHas(first, smaller);
+        assertThat(Contents.of(smaller.session(), ONE).schema()).isEqualTo(first.schema());
+        smaller.tool(0, "restore", "--to", firstTime); // as after an interruption
+        assertEachReplicaHas(first, smaller);
+        for (String keyspace : List.of("shop", "\"Other\"", "spare", "simple")) {
+          smaller.session().execute("DROP KEYSPACE " + keyspace);
         }
-        for (Path file : list(table)) {
-          Files.copy(file, present.resolve(file.getFileName()));
-        }
+        smaller.tool(0, "restore", "--to", thirdTime);
+        Contents restored = Contents.withoutSearches(smaller.session(), ALL);
+        restored.assertSameRowsAs(third);
+        assertThat(restored.schema()).isEqualTo(third.schema());
       }
+
+      assertThat(cluster.tool(0, "restore", "--to", secondTime, "--replace"))
+          .contains("backup tuesday");
+      assertEachReplicaHas(second, cluster);
+      cluster.session().execute("UPDATE shop.visits SET n = n + 1 WHERE k = 5 AND c = 1");
+      assertThat(cluster.shell("UPDATE shop.locks SET version = 3 WHERE k = 2 IF version = 2"))
+          .contains("true");
+      assertThat(cluster.tool(1, "restore", "--to", "latest", "--replace"))
+          .contains("nothing was restored", "got rows from a restore");
+
+      cluster.tool(0, "restore", "--to", firstTime, "shop", "--as", "copy");
+      cluster.tool(0, "restore", "--to", firstTime, "shop.indexed", "--as", "indexed_then");
+      cluster.tool(0, "restore", "tuesday", "shop.nested", "--as", "later.nested");
+      Map<String, String> all = Contents.withoutSearches(cluster.session(), ALL).values();
+      assertThat(valuesOf(all, "copy.")).isEqualTo(valuesOf(first.values(), "shop."));
+      assertThat(valuesOf(all, "shop.indexed_then "))
+          .isEqualTo(valuesOf(first.values(), "shop.indexed "));
+      assertThat(valuesOf(all, "later.nested "))
+          .isEqualTo(valuesOf(first.values(), "shop.nested "));
+      assertThat(cluster.shell("DESCRIBE KEYSPACE copy"))
+          .contains("MASKED WITH", "by_size ON copy.indexed")
+          .doesNotContain("shop.");
+      assertThat(cluster.shell("DESCRIBE TABLE shop.indexed_then"))
+          .contains("indexed_then_by_size");
+      assertThat(cluster.tool(1, "restore", "tuesday", "shop.nested", "--as", "keys"))
+          .contains("no rows were restored");
     }
   }
 
-  private static List<Path> list(Path directory) throws IOException {
-    try (Stream<Path> files = Files.list(directory)) {
-      return files.toList();
-    }
+  /** Returns the values of a keyspace or table, without its name. There must be some. */
+  private static Map<String, String> valuesOf(Map<String, String> values, String prefix) {
+    Map<String, String> found = new TreeMap<>();
+    values.forEach((key, value) -> {
+      if (key.startsWith(prefix)) {
+        found.put(key.substring(prefix.length()), value);
+      }
+    });
+    assertThat(found).as(prefix).isNotEmpty();
+    return found;
   }
 
   /** The negative control of all tests here. */

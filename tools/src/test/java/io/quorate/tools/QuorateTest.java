@@ -12,14 +12,11 @@ import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** If this breaks, scripts see a wrong exit code, or a user reads a stack trace. */
@@ -166,29 +163,6 @@ class QuorateTest {
     } finally {
       node.stop(0);
     }
-  }
-
-  @Test
-  void restorePrintsItsResultInOneLine(@TempDir Path directory) throws IOException {
-    String data = directory.resolve("data").toString();
-    String archive = directory.resolve("archive").toString();
-    String time = "2026-11-21T13:00:00Z";
-    assertThat(run("restore", "--data", data, "--archive", archive, "--to", time)).isEqualTo(1);
-    Files.createDirectories(directory.resolve("data/storage"));
-    assertThat(run("restore", "--data", data, "--archive", archive, "--to", time)).isEqualTo(1);
-    assertThat(run("restore", "--data", data, "--archive", archive, "--to", "noon")).isEqualTo(1);
-    assertThat(err.toString().lines())
-        .satisfiesExactly(
-            line -> assertThat(line).contains("is not the data directory of a node"),
-            line -> assertThat(line).contains("there is no archive"),
-            line -> assertThat(line).contains("'noon' is not a time"));
-    Files.createDirectories(directory.resolve("archive"));
-    assertThat(run("restore", "--data", data, "--archive", archive, "--to", time)).isZero();
-    assertThat(out.toString().strip())
-        .startsWith("restored 0 writes up to " + time)
-        .hasLineCount(1);
-    assertThat(PointInTimeCommand.micros(time)).isEqualTo(1_795_266_000_000_000L);
-    assertThat(PointInTimeCommand.micros("1795266000000001")).isEqualTo(1_795_266_000_000_001L);
   }
 
   @Test

@@ -6,10 +6,14 @@ import io.quorate.client.Session;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** If this breaks, an operator can change the schema by a restore, without the permissions. */
+/**
+ * If this breaks, an operator can change the schema, read rows or get roles by a restore, without
+ * the permissions.
+ */
 class RestorePermissionsTest {
   private static final String ADDRESS = "127.0.229.1";
 
@@ -27,6 +31,8 @@ class RestorePermissionsTest {
       admin.execute("CREATE KEYSPACE ks WITH replication = {'class': 'NetworkTopologyStrategy'}");
       admin.execute("CREATE TABLE ks.t (k int PRIMARY KEY, v text)");
       admin.execute("CREATE TABLE ks.u (k int PRIMARY KEY)");
+      admin.execute("CREATE ROLE anna WITH LOGIN = true AND PASSWORD = 'the secret of anna'");
+      admin.execute("GRANT SELECT ON ks.u TO anna");
       admin.execute("CREATE ROLE olga WITH LOGIN = true AND PASSWORD = 'the secret of olga'");
       admin.execute("GRANT ALL PERMISSIONS ON ALL NODES TO olga");
       String[] restore = {"-u", "olga", "-pw", "the secret of olga", "restore", "one"};
@@ -34,15 +40,38 @@ class RestorePermissionsTest {
       admin.execute("ALTER TABLE ks.t DROP v");
       admin.execute("DROP TABLE ks.u");
 
+      assertThat(node.tool(1, restore)).contains("no rows were restored", "no SELECT permission");
+      admin.execute("CREATE KEYSPACE hers WITH replication = {'class': 'NetworkTopologyStrategy'}");
+      admin.execute("GRANT ALL PERMISSIONS ON KEYSPACE hers TO olga");
+      assertThat(node.tool(1, with(restore, "ks.t", "--as", "hers.t")))
+          .contains("no SELECT permission");
+      admin.execute("GRANT SELECT ON KEYSPACE ks TO olga");
       assertThat(node.tool(1, restore)).contains("no rows were restored", "no CREATE permission");
       admin.execute("GRANT CREATE ON KEYSPACE ks TO olga");
       assertThat(node.tool(1, restore)).contains("no rows were restored", "no ALTER permission");
       admin.execute("GRANT ALTER ON ks.t TO olga");
       node.tool(0, restore);
 
-      assertThat(admin.execute("LIST SELECT ON ks.u OF olga").rows())
-          .as("as its creator")
-          .hasSize(1);
+      assertThat(admin.execute("LIST DROP ON ks.u OF olga").rows()).as("as its creator").hasSize(1);
+      assertThat(node.tool(1, with(restore, "--replace"))).contains("no MODIFY permission");
+      assertThat(node.tool(1, with(restore, "--roles"))).contains("only a superuser");
+
+      // Roles come back only on request, and the operator's own role stays.
+      String[] asAdmin = {"-u", "admin", "-pw", "the new secret", "restore", "one"};
+      admin.execute("ALTER ROLE admin WITH PASSWORD = 'the new secret'");
+      assertThat(node.tool(0, with(asAdmin, "ks.u", "--roles")))
+          .contains("permissions of admin, anna");
+      assertThat(admin.execute("LIST SELECT ON ks.u OF anna").rows()).hasSize(1);
+      admin.execute("DROP ROLE anna");
+      assertThat(node.tool(0, asAdmin)).contains("--roles brings them back");
+      assertThat(admin.execute("LIST ROLES").rows()).hasSize(2);
+      assertThat(node.tool(0, with(asAdmin, "--roles"))).contains("role admin stays as it is");
+      assertThat(admin.execute("LIST SELECT ON ks.u OF anna").rows()).hasSize(1);
+      node.tool(0, "-u", "admin", "-pw", "the new secret", "status");
     }
+  }
+
+  private static String[] with(String[] command, String... more) {
+    return Stream.concat(Stream.of(command), Stream.of(more)).toArray(String[]::new);
   }
 }

@@ -2,7 +2,6 @@ package io.quorate.tools;
 
 import io.quorate.client.Session;
 import io.quorate.node.api.NodeAnswers.InfoAnswer;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -36,11 +35,6 @@ final class TestCluster implements AutoCloseable {
   private final String settings;
   private final SortedMap<Integer, TestServer> nodes = new TreeMap<>();
   private @Nullable Session session;
-
-  /** Work on the directory of a stopped node. */
-  interface OfflineWork {
-    void on(Path node) throws IOException;
-  }
 
   /**
    * Starts the nodes, and waits until they see each other.
@@ -90,15 +84,6 @@ final class TestCluster implements AutoCloseable {
     closeSession();
     Objects.requireNonNull(nodes.remove(number)).close();
     awaitSettled();
-  }
-
-  /** Stops all nodes. Then works on the directories of the given nodes, and starts them. */
-  void restart(List<Integer> numbers, OfflineWork work) throws Exception {
-    close();
-    for (int number : numbers) {
-      work.on(directory.resolve(address(number)));
-    }
-    start(numbers, "");
   }
 
   /** Waits until ownership does not change, and each node knows which nodes are running. */

@@ -33,6 +33,7 @@ import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.ReadLimits;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -517,4 +518,24 @@ public final class BatchLog {
       }
     }
   }
+
+  /**
+   * Returns the batch that a mutation of the batch log stores; null if the mutation removes it.
+   * Both have the same token.
+   */
+  public static @Nullable Stored stored(Mutation entry) {
+    byte[] bytes = entry.bytes();
+    BatchEntry batch =
+        BatchEntry.of(
+            new PartitionRows(
+                entry.token(),
+                Arrays.copyOfRange(bytes, entry.keyOffset(), entry.fragmentOffset()),
+                Arrays.copyOfRange(bytes, entry.fragmentOffset(), bytes.length)));
+    return batch == null
+        ? null
+        : new Stored(batch.epoch(), batch.decoded().stream().map(Mutation::parse).toList());
+  }
+
+  /** The mutations of a batch, and the epoch with which they were planned. */
+  public record Stored(long epoch, List<Mutation> mutations) {}
 }

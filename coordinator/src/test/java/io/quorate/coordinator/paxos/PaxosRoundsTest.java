@@ -214,8 +214,7 @@ class PaxosRoundsTest {
             defaults.blockCacheBytes(),
             defaults.reservedDiskBytes(),
             defaults.readEffort(),
-            RowSizes.DEFAULT,
-            null);
+            RowSizes.DEFAULT);
     assertThat(swap(0, 1)).isTrue();
     Peer full = proposer().crashAndStart();
     full.host.disk().fail(FileSystem.Operation.WRITE, "tables");

@@ -171,8 +171,7 @@ public class WaitingRequestsTest {
             0,
             0,
             ReadEffort.DEFAULT,
-            RowSizes.DEFAULT,
-            null); // no block cache
+            RowSizes.DEFAULT); // no block cache
     Peer slow = replica.flushAndStart();
     slow.host.slowDisk(1_000_000);
     for (int batch = 0; batch < 3; batch++) {

@@ -55,6 +55,7 @@ public final class AdminPort {
     snapshots.addTo(server);
     new BackupControlApi(node, snapshots).addTo(server);
     new BackupApi(environment, node, snapshots).addTo(server);
+    new RestoreApi(environment, node, snapshots).addTo(server);
   }
 
   public void listen(Endpoint endpoint, TlsMode tls) throws IOException {

@@ -4,7 +4,6 @@ import io.quorate.environment.Environment;
 import io.quorate.environment.FileFailure;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.KeyspaceMetadata;
-import io.quorate.metadata.SchemaRestore;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
 import io.quorate.node.api.ClusterAnswers.Epochs;
@@ -29,12 +28,10 @@ import java.util.function.Consumer;
  * <pre>
  *   GET  /v1/epoch                                 the current epoch, by a linearizable read
  *   GET  /v1/backup?name=&amp;directory=               the exports that this node finds
- *   POST /v1/backup/schema?name=&amp;directory=        creates the missing parts of its schema;
- *        &amp;keyspace=&amp;table=&amp;alter=                  with alter=true also columns and indexes
  * </pre>
  */
 final class BackupApi {
-  private final Environment environment;
+
   private final AdministeredNode node;
   private final SnapshotApi snapshots;
 
@@ -42,7 +39,7 @@ final class BackupApi {
   private final Executor thread;
 
   BackupApi(Environment environment, AdministeredNode node, SnapshotApi snapshots) {
-    this.environment = environment;
+
     this.node = node;
     this.snapshots = snapshots;
 
@@ -53,8 +50,6 @@ final class BackupApi {
     server.get("/v1/epoch", (request, reply) -> snapshots.caughtUp(reply, () -> epoch(reply)));
 
     server.get("/v1/backup", this::describe);
-
-    server.post("/v1/backup/schema", this::restoreSchema);
   }
 
   private void epoch(Consumer<Reply> reply) {
@@ -89,35 +84,6 @@ final class BackupApi {
                 reply.accept(Reply.error(500, FileFailure.describe(e)));
               }
             }));
-  }
-
-  private void restoreSchema(Request request, Consumer<Reply> reply) {
-    snapshots.caughtUp(
-        reply,
-        () ->
-            withExports(
-                request, reply, (directory, exports) -> restoreSchema(request, exports, reply)));
-  }
-
-  private void restoreSchema(Request request, List<SnapshotManifest> exports, Consumer<Reply> reply)
-      throws IOException {
-    if (exports.isEmpty()) {
-      throw new IOException("there is no backup " + SnapshotApi.name(request));
-    }
-    SchemaRestore plan =
-        new SchemaRestore(
-            SavedSchema.read(
-                    exports.getFirst().origin(),
-                    request.parameter("keyspace"),
-                    request.parameter("table"))
-                .keyspaces()
-                .values(),
-            node.metadata(),
-            environment.random()::nextUuid);
-    boolean alters = request.isTrue("alter");
-    SchemaRestoration restoration =
-        new SchemaRestoration(environment.clock(), node, request.role(), plan, alters, reply);
-    environment.shards().currentOrFirst().execute(restoration::start);
   }
 
   /** Returns the exports with a name, and the manifest if there is one. */

@@ -16,6 +16,8 @@ import io.quorate.node.api.SnapshotAnswers.ListedSnapshot;
 import io.quorate.node.api.SnapshotAnswers.Verified;
 import io.quorate.node.api.TaskAnswers.StartedTasks;
 import io.quorate.node.backup.BackupFolder;
+import io.quorate.node.backup.ImportTargets;
+import io.quorate.node.backup.RestoreSource;
 import io.quorate.node.backup.SnapshotContents;
 import io.quorate.node.config.BackupConfig;
 import io.quorate.node.monitor.AdministeredNode;
@@ -33,10 +35,10 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 
 /**
  * Snapshots of this node. A request is answered when it is complete; with {@code wait=false}
@@ -48,7 +50,7 @@ import java.util.function.Predicate;
  *   POST /v1/snapshots/clear?name=  /v1/snapshots/verify?name=
  *   POST /v1/snapshots/export?name=&amp;directory=&amp;since=
  *   POST /v1/snapshots/import?name=&amp;directory=&amp;keyspace=&amp;table=&amp;epoch=
- *        &amp;only_verify=&amp;skip_damaged=&amp;merge=
+ *        &amp;only_verify=&amp;skip_damaged=&amp;merge=, and the parameters of {@link RestoreApi}
  * </pre>
  *
  * <p>With {@code epoch}, this node first catches up with the metadata ring.
@@ -63,10 +65,14 @@ final class SnapshotApi {
 
   private final ObjectStore store;
 
+  /** Reads manifests and logs. A slow store must not hold up the shared pool. */
+  private final Executor reader;
+
   SnapshotApi(Environment environment, AdministeredNode node) {
     this.store = node.backupStore();
     this.environment = environment;
     this.node = node;
+    this.reader = environment.background().serial("restore");
   }
 
   void addTo(AdminServer server) {
@@ -146,6 +152,29 @@ final class SnapshotApi {
           }
           reply.accept(Reply.error(400, refusal));
         });
+  }
+
+  /** Work that reads from the store, and may refuse its request by an exception. */
+  interface Reading {
+    void run(Exports folder) throws IOException;
+  }
+
+  /** Reads from the directory that a request names, on a background thread. */
+  void reading(Request request, Consumer<Reply> reply, Reading work) {
+    inDirectory(
+        request,
+        reply,
+        folder ->
+            reader.execute(() ->
+                attempt(
+                    reply,
+                    () -> {
+                      try {
+                        work.run(folder);
+                      } catch (IOException e) {
+                        reply.accept(Reply.error(500, FileFailure.describe(e)));
+                      }
+                    })));
   }
 
   static long number(Request request, String parameter) {
@@ -283,34 +312,44 @@ final class SnapshotApi {
   }
 
   private void importFrom(Request request, Consumer<Reply> reply) {
-    String name = name(request);
-    Consumer<Exports> begin =
-        directory -> {
-          SnapshotImport.Request wanted =
-              new SnapshotImport.Request(
-                  directory,
-                  name,
-                  wanted(request),
-                  new ImportTargets(environment.clock(), node, request),
-                  request.isTrue("only_verify"),
-                  request.isTrue("skip_damaged"));
-          Shard shard = environment.shards().currentOrFirst();
-          ImportAdmission.start(
-              environment.clock(),
-              node.ring(),
-              snapshots(),
-              wanted,
-              Answer.of(
-                  done ->
-                      shard.execute(
-                          () -> attempt(reply, () -> beginImport(wanted, request, reply))),
-                  answering(reply, SnapshotApi::describeResult)::failed));
-        };
+    name(request);
+    Shard shard = environment.shards().currentOrFirst();
+    Runnable begin =
+        () ->
+            reading(
+                request,
+                reply,
+                folder -> admit(RestoreApi.source(folder, request), request, shard, reply));
     if (request.parameter("epoch") == null) {
-      inDirectory(request, reply, begin);
+      begin.run();
     } else {
-      caughtUp(reply, () -> inDirectory(request, reply, begin));
+      caughtUp(reply, begin);
     }
+  }
+
+  private void admit(RestoreSource source, Request request, Shard shard, Consumer<Reply> reply)
+      throws IOException {
+    String lack = source.lackingPermission(request.role(), node.metadata());
+    if (lack != null) {
+      reply.accept(Reply.error(403, lack));
+      return;
+    }
+    boolean skipsDamaged = request.isTrue("skip_damaged");
+    if (!skipsDamaged && !source.problems().isEmpty()) {
+      throw new IOException(String.join("; ", source.problems()));
+    }
+    SnapshotImport.Request wanted =
+        new ImportTargets(
+                environment.clock(), node.hostId(), node.ring(), source, request.isTrue("merge"))
+            .request(request.isTrue("only_verify"), skipsDamaged);
+    ImportAdmission.start(
+        environment.clock(),
+        node.ring(),
+        snapshots(),
+        wanted,
+        Answer.of(
+            done -> shard.execute(() -> attempt(reply, () -> beginImport(wanted, request, reply))),
+            answering(reply, SnapshotApi::describeResult)::failed));
   }
 
   /** Describes the result of a task on snapshots. */
@@ -323,16 +362,5 @@ final class SnapshotApi {
       case SnapshotImport.Imported imported -> imported;
       default -> throw new IllegalArgumentException("not a result of work on snapshots: " + result);
     };
-  }
-
-  private static Predicate<String> wanted(Request request) {
-    String keyspace = request.parameter("keyspace");
-    String table = request.parameter("table");
-    if (keyspace == null) {
-      return name -> true;
-    }
-    return table == null
-        ? name -> name.startsWith(keyspace + ".")
-        : name -> name.equals(keyspace + "." + table);
   }
 }

@@ -36,8 +36,8 @@
  *   <li>{@code MetadataRingApi}: the metadata ring and its recovery.
  *   <li>{@code BackupControlApi}: backups of the cluster.
  *   <li>{@code SnapshotApi}, {@code BackupApi}: snapshots of this node, and its part in a restore
- *       of the cluster. {@code SchemaRestoration} brings it back, and {@code ImportTargets} finds
- *       the tables for its rows.
+ *       of the cluster. {@code RestoreApi} plans a restore, and {@code SchemaRestoration} changes
+ *       the metadata for it.
  * </ul>
  *
  * <p>Invariants:

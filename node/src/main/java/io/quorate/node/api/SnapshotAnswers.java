@@ -136,6 +136,6 @@ public interface SnapshotAnswers {
    */
   record BackupNode(UUID hostId, String address, boolean backedUp, @Nullable String reason) {}
 
-  /** {@code /v1/backup/schema}: the number of changes that are left for the next request. */
+  /** {@code /v1/restore/schema}: the number of changes that are left for the next request. */
   record SchemaProgress(int left, List<String> notes, List<String> differences) {}
 }

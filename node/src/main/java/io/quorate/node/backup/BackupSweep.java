@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -30,6 +31,7 @@ import java.util.function.Predicate;
  *   <li>the manifests of the backups that were deleted or have failed
  *   <li>their exports, of all nodes
  *   <li>the files, and the uploads that nodes have not finished
+ *   <li>the archived commit logs from before the oldest backup of all keyspaces
  * </ol>
  *
  * <p>A backup takes a file over only from the newest backup that has the same table of the same
@@ -92,8 +94,21 @@ public final class BackupSweep {
         store.abortUploads(folder.exports().backupsFolder(host));
       }
     }
+    deleteArchivedLogs();
     if (unreadable != null) {
       throw unreadable;
+    }
+  }
+
+  private void deleteArchivedLogs() throws IOException {
+    OptionalLong oldestMillis =
+        needed.values().stream()
+            .filter(KeptBackup::isWhole)
+            .mapToLong(KeptBackup::createdMillis)
+            .min();
+    if (oldestMillis.isPresent()) {
+      new ArchivedLogs(folder.exports())
+          .deleteBefore(1_000 * oldestMillis.getAsLong() - LogHistory.MARGIN_MICROS);
     }
   }
 

@@ -212,7 +212,13 @@ final class BackupUpload implements Closeable {
     SnapshotManifest local = source.manifest();
     source.complete(
         new SnapshotManifest(
-            local.name(), local.series(), local.createdMillis(), 0, local.origin(), tables));
+            local.name(),
+            local.series(),
+            local.beganMillis(),
+            local.createdMillis(),
+            0,
+            local.origin(),
+            tables));
   }
 
   /** Gives up the file in progress. */

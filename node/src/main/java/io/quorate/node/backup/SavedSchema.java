@@ -7,22 +7,38 @@ import io.quorate.metadata.MetadataCodec;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.sstable.maintenance.SnapshotManifest;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The keyspaces of a snapshot by name, with their types and the tables that it has. Immutable. */
-public record SavedSchema(SortedMap<String, KeyspaceMetadata> keyspaces) {
+/**
+ * The metadata in a snapshot. Immutable.
+ *
+ * <pre>
+ * data := 1 | schema      of some keyspaces or tables
+ *       | 2 | snapshot    of all metadata, with roles and settings; both as in {@link MetadataCodec}
+ * </pre>
+ *
+ * @param keyspaces by name, with their types and the selected tables
+ * @param whole null if the snapshot has only some keyspaces or tables
+ */
+public record SavedSchema(
+    SortedMap<String, KeyspaceMetadata> keyspaces, @Nullable ClusterMetadata whole) {
+  private static final byte SOME = 1;
+  private static final byte WHOLE = 2;
 
   /** Selects a keyspace, and perhaps one of its tables; null stands for all. */
   public static SavedSchema of(
       ClusterMetadata metadata, @Nullable String keyspace, @Nullable String table) {
-    return select(metadata.keyspaces(), keyspace, table);
+    return new SavedSchema(
+        select(metadata.keyspaces(), keyspace, table), keyspace == null ? metadata : null);
   }
 
-  private static SavedSchema select(
+  static SortedMap<String, KeyspaceMetadata> select(
       Collection<KeyspaceMetadata> all, @Nullable String onlyKeyspace, @Nullable String table) {
     String onlyTable = onlyKeyspace == null ? null : table;
     SortedMap<String, KeyspaceMetadata> selected = new TreeMap<>();
@@ -34,7 +50,7 @@ public record SavedSchema(SortedMap<String, KeyspaceMetadata> keyspaces) {
         selected.put(keyspace.name(), keyspace.with(tables, keyspace.types()));
       }
     }
-    return new SavedSchema(Collections.unmodifiableSortedMap(selected));
+    return Collections.unmodifiableSortedMap(selected);
   }
 
   /**
@@ -46,7 +62,18 @@ public record SavedSchema(SortedMap<String, KeyspaceMetadata> keyspaces) {
       SnapshotManifest.Origin origin, @Nullable String keyspace, @Nullable String table)
       throws IOException {
     try {
-      return select(MetadataCodec.decodeSchema(origin.schema().data()), keyspace, table);
+      byte[] data = origin.schema().data();
+      if (data.length == 0 || (data[0] != SOME && data[0] != WHOLE)) {
+        throw new IllegalArgumentException("it is of an unknown kind");
+      }
+      byte[] encoded = Arrays.copyOfRange(data, 1, data.length);
+      ClusterMetadata whole = data[0] == WHOLE ? MetadataCodec.decode(encoded) : null;
+      return new SavedSchema(
+          select(
+              whole == null ? MetadataCodec.decodeSchema(encoded) : whole.keyspaces(),
+              keyspace,
+              table),
+          whole);
     } catch (IllegalArgumentException e) {
       throw new IOException(
           "the schema in the export of node "
@@ -58,8 +85,17 @@ public record SavedSchema(SortedMap<String, KeyspaceMetadata> keyspaces) {
   }
 
   public SnapshotManifest.Schema encode() {
-    return new SnapshotManifest.Schema(
-        MetadataCodec.encodeSchema(keyspaces.values()), Descriptions.script(keyspaces.values()));
+    byte[] encoded =
+        whole == null
+            ? MetadataCodec.encodeSchema(keyspaces.values())
+            : MetadataCodec.encode(whole);
+    byte[] data =
+        ByteBuffer.allocate(1 + encoded.length)
+            .put(whole == null ? SOME : WHOLE)
+            .put(encoded)
+            .array();
+    // The script is not encrypted, so it must not have the roles.
+    return new SnapshotManifest.Schema(data, Descriptions.script(keyspaces.values()));
   }
 
   /** Returns a table by its name in a snapshot, {@code keyspace.table}; null if there is none. */

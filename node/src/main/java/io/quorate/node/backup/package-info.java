@@ -19,6 +19,19 @@
  *   <li>{@link io.quorate.node.backup.SavedSchema}: the part of the metadata that a snapshot saves.
  * </ul>
  *
+ * <p>The archive of the commit logs, and restores:
+ *
+ * <ul>
+ *   <li>{@link io.quorate.node.backup.LogArchiver}: uploads the commit log of this node. {@code
+ *       ArchivedLogs}: the logs of all nodes in the store.
+ *   <li>{@link io.quorate.node.backup.RestoreSource}: the state that a restore brings back, for the
+ *       tables of a {@link io.quorate.node.backup.RestoreScope}.
+ *   <li>{@code LogHistory}: the metadata at a time after a backup, and the reasons why its rows
+ *       would be incomplete. {@code LogCoverage}: the times that the logs cover.
+ *   <li>{@link io.quorate.node.backup.ImportTargets}: the tables that get the rows. {@code
+ *       ArchivedWrites}: the rows from the logs.
+ * </ul>
+ *
  * <p>Invariants:
  *
  * <ul>
@@ -27,6 +40,8 @@
  *       gaps.
  *   <li>No object of a kept or running backup is deleted or changed.
  *   <li>Only the cluster that owns a folder writes or deletes backups there.
+ *   <li>If the names of a node's archived parts cover a time, the parts have all its records of
+ *       that time.
  * </ul>
  *
  * <p>Threads: decisions are made on the first shard. Uploads, sweeps, checks and other requests to

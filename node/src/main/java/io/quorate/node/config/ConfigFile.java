@@ -59,7 +59,7 @@ public final class ConfigFile {
                   "commitlog_sync",
                   "commitlog_sync_period_ms",
                   "commitlog_segment_bytes",
-                  "commitlog_archive_directory",
+                  "commitlog_archive_interval",
                   "memtable_bytes",
                   "memtable_max_age_ms",
                   "block_cache_bytes",
@@ -279,7 +279,7 @@ public final class ConfigFile {
         sync(),
         values.number("commitlog_sync_period_ms", 1_000, 1, 600_000),
         segmentBytes(),
-        values.path("commitlog_archive_directory"),
+        archiveMillis(),
         values.number("memtable_bytes", heapBytes / 4, 1 << 20, Long.MAX_VALUE),
         values.number("memtable_max_age_ms", 3_600_000, 1_000, 604_800_000),
         values.number("block_cache_bytes", machine.blockCacheBytes(), 1 << 20, Long.MAX_VALUE),
@@ -496,5 +496,15 @@ public final class ConfigFile {
     public ConfigException(String message) {
       super(message);
     }
+  }
+
+  private long archiveMillis() {
+    long millis = values.duration("commitlog_archive_interval", "0s");
+    if (millis != 0 && (millis < 100 || millis > 60_000)) {
+      throw new ConfigException(
+          source
+              + ": commitlog_archive_interval must be from 100ms to 1m; 0s switches the archive off");
+    }
+    return millis;
   }
 }

@@ -29,8 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param isWitness true if it votes in the metadata ring and stores no rows
  * @param shards number of event loops; each owns a slice of the token range
  * @param commitLogSync when writes are acknowledged
- * @param commitLogArchiveDirectory directory for segments of the commit log, for point-in-time
- *     restores; null for none
+ * @param commitLogArchiveMillis time between two uploads of the commit log; 0 if it is not archived
  * @param commitLogSegmentBytes size of a file of the commit log; limits mutations to half of it
  * @param memtableMaxAgeMillis age at which memtables are flushed, so that old segments can be
  *     deleted
@@ -69,7 +68,7 @@ public record NodeConfig(
     SyncMode commitLogSync,
     long commitLogSyncPeriodMillis,
     int commitLogSegmentBytes,
-    @Nullable Path commitLogArchiveDirectory,
+    long commitLogArchiveMillis,
     long memtableBytes,
     long memtableMaxAgeMillis,
     long blockCacheBytes,

@@ -9,18 +9,15 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /**
  * The files that a node encrypts: those of the storage engine, the hints and the metadata log. The
  * methods block. Immutable.
- *
- * @param archive the archive of the commit log; null if there is none
  */
-public record DataFiles(FileSystem disk, Path data, @Nullable Path archive) {
+public record DataFiles(FileSystem disk, Path data) {
   /** Names in these directories that are never encrypted. */
-  private static final Set<String> IGNORED =
-      Set.of("lock", "attempts", "schema.cql", "TIMELINES", "lost+found");
+  private static final Set<String> IGNORED = Set.of("lock", "attempts", "schema.cql", "lost+found");
 
   /** The limit of a search, which symbolic links may lead in a circle. */
   private static final int MAX_DEPTH = 16;
@@ -36,7 +33,6 @@ public record DataFiles(FileSystem disk, Path data, @Nullable Path archive) {
     METADATA,
     SNAPSHOTS,
     QUARANTINE,
-    ARCHIVE,
     EXPORTS,
     /** Exports in a backup directory that nodes share. This node never changes them. */
     EXPORTS_OF_OTHER_NODES,
@@ -63,7 +59,7 @@ public record DataFiles(FileSystem disk, Path data, @Nullable Path archive) {
     for (String name : disk.list(storage)) {
       Area area =
           switch (name) {
-            case "commitlog" -> Area.COMMITLOG;
+            case "commitlog", "unarchived" -> Area.COMMITLOG;
             case "snapshots" -> Area.SNAPSHOTS;
             case "quarantine" -> Area.QUARANTINE;
             default -> Area.TABLES;
@@ -73,9 +69,6 @@ public record DataFiles(FileSystem disk, Path data, @Nullable Path archive) {
     found.add(new Entry(storage, Area.TABLES, true));
     add(data.resolve("hints"), Area.HINTS, 0, found);
     add(data.resolve("metadata"), Area.METADATA, 0, found);
-    if (archive != null) {
-      add(archive, Area.ARCHIVE, 0, found);
-    }
     return found;
   }
 
@@ -96,7 +89,7 @@ public record DataFiles(FileSystem disk, Path data, @Nullable Path archive) {
         }
       } else if (name.equals(self.toString())) {
         add(path, Area.EXPORTS, 0, found);
-      } else if (disk.exists(path.resolve("files")) || disk.exists(path.resolve("backups"))) {
+      } else if (Stream.of("files", "backups", "log").map(path::resolve).anyMatch(disk::exists)) {
         add(path, Area.EXPORTS_OF_OTHER_NODES, 0, found);
       }
     }

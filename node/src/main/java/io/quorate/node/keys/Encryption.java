@@ -72,13 +72,11 @@ public final class Encryption {
    * Prepares a locked data directory whose files are not in use yet.
    *
    * @param source null if encryption is off
-   * @param archive the archive of the commit log; null if there is none
    * @return null if encryption is off
    * @throws MissingKeyException when a file needs a key that the source lacks; nothing is changed
    */
   public static @Nullable Encryption open(
-      Environment environment, @Nullable KeySource source, Path data, @Nullable Path archive)
-      throws IOException {
+      Environment environment, @Nullable KeySource source, Path data) throws IOException {
     FileSystem disk = environment.files();
     boolean isMarked = disk.exists(data.resolve(MARK));
     if (source == null) {
@@ -87,7 +85,7 @@ public final class Encryption {
       }
       return null;
     }
-    Encryption encryption = new Encryption(environment, source, new DataFiles(disk, data, archive));
+    Encryption encryption = new Encryption(environment, source, new DataFiles(disk, data));
     encryption.checkKeys(encryption.keys());
     if (!isMarked) {
       disk.replace(data.resolve(MARK), new byte[0]);
@@ -100,17 +98,6 @@ public final class Encryption {
   /** Returns the environment for the storage engine, the hints and the metadata log. */
   public static Environment forData(Environment environment, @Nullable Encryption encryption) {
     return encryption == null ? environment : environment.withFiles(encryption.files);
-  }
-
-  /** Returns an encrypted file of a stopped node or of an archive; null if there is none. */
-  public static @Nullable Path findEncrypted(FileSystem disk, Path data, Path archive)
-      throws IOException {
-    for (Entry entry : new DataFiles(disk, data, archive).ofNode()) {
-      if (!entry.isDirectory() && EncryptedFiles.isEncrypted(disk, entry.path())) {
-        return entry.path();
-      }
-    }
-    return null;
   }
 
   public MasterKeys keys() {

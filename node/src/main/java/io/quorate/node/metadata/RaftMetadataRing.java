@@ -81,8 +81,14 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
 
   private long publishedIndex;
   private volatile ClusterMetadata metadata = ClusterMetadata.EMPTY;
+  private ChangeListener changeListener = (epoch, command) -> {};
   private @Nullable RaftNode raft;
   private volatile Predicate<UUID> isAlive = hostId -> false;
+
+  /** Receives each command that has taken effect, on the ring's shard. */
+  public interface ChangeListener {
+    void applied(long epoch, byte[] command);
+  }
 
   /** Prepares this node for requests with new metadata. */
   public interface Preparation {
@@ -130,6 +136,11 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
   @Override
   public void onMetadata(Consumer<ClusterMetadata> onNewer) {
     listeners.add(onNewer);
+  }
+
+  /** Sets the listener for changes. Called before the ring starts. */
+  public void onChange(ChangeListener listener) {
+    changeListener = listener;
   }
 
   /** As {@link #onMetadata}, but skips most metadata in which no node has changed. */
@@ -269,6 +280,7 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
     ChangeOutcome outcome = ordered.apply(MetadataCodec.decodeChange(command));
     orderedIndex = index;
     if (outcome instanceof ChangeOutcome.Applied applied) {
+      changeListener.applied(applied.metadata().epoch(), command);
       adopt(applied.metadata());
     }
     return encode(outcome);

@@ -52,6 +52,7 @@ public final class SchemaFollower {
     Runnable oneReady =
         () -> {
           if (open.decrementAndGet() == 0) {
+            engine.archive().useEpoch(next.epoch());
             ready.run();
           }
         };

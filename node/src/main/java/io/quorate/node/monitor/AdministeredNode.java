@@ -15,6 +15,7 @@ import io.quorate.node.access.AuditLog;
 import io.quorate.node.access.Authenticator;
 import io.quorate.node.api.TaskAnswers.Work;
 import io.quorate.node.backup.BackupControl;
+import io.quorate.node.backup.LogArchiver;
 import io.quorate.node.canary.CanaryReport;
 import io.quorate.node.clients.Clients;
 import io.quorate.node.config.NodeConfig;
@@ -72,6 +73,7 @@ public record AdministeredNode(
     RoundMember rounds,
     ObjectStore backupStore,
     BackupControl backups,
+    LogArchiver archiver,
     CanaryReport canaries,
     LargeData largeData,
     Clients clients,

@@ -249,12 +249,13 @@ public final class Metrics {
         n -> n.watch().reports().failedWork());
     counter(
         "quorate.archive.failures",
-        "Failed attempts to archive a commit log segment",
-        n -> n.watch().reports().failedArchivings());
+        "Failed attempts to archive the commit log",
+        n -> n.archiver().failures());
+    counter("quorate.archive.gaps", "Gaps in the archived commit log", n -> n.archiver().gaps());
     gauge(
-        "quorate.archive.waiting.segments",
-        "Commit log segments that wait to be archived",
-        n -> n.watch().metrics().segmentsToArchive());
+        "quorate.archive.lag.seconds",
+        "Age of the newest archived part of the commit log; 0 without an archive",
+        n -> n.archiver().lagSeconds());
     gauge(
         "quorate.snapshot.age.seconds",
         "Age of the newest snapshot; NaN if there is none",

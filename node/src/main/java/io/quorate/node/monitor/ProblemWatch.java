@@ -216,6 +216,7 @@ public final class ProblemWatch {
     }
     problems.addAll(node.tlsKeys().problems());
     problems.addAll(node.backups().ownProblems());
+    problems.addAll(node.archiver().problems());
     addSetAsideWork(problems);
     return problems;
   }

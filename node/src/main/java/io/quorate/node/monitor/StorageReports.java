@@ -14,7 +14,7 @@ public final class StorageReports implements StorageEvents {
   private final LongAdder corruptions = new LongAdder();
   private final LongAdder refusals = new LongAdder();
   private final LongAdder failedWork = new LongAdder();
-  private final LongAdder failedArchivings = new LongAdder();
+
   private volatile boolean poisoned;
 
   public StorageReports(Tasks tasks) {
@@ -36,10 +36,6 @@ public final class StorageReports implements StorageEvents {
   /** Returns the number of flushes, compactions and other background tasks that failed. */
   long failedWork() {
     return failedWork.sum();
-  }
-
-  long failedArchivings() {
-    return failedArchivings.sum();
   }
 
   /** Returns whether a sync of the commit log failed. Writes are then refused until a restart. */
@@ -82,12 +78,6 @@ public final class StorageReports implements StorageEvents {
   public void writesRefused(String reason) {
     refusals.increment();
     StorageEvents.super.writesRefused(reason);
-  }
-
-  @Override
-  public void archiveFailed(Path segment, Exception failure) {
-    failedArchivings.increment();
-    StorageEvents.super.archiveFailed(segment, failure);
   }
 
   @Override

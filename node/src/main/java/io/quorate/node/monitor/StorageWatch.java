@@ -30,7 +30,7 @@ public final class StorageWatch {
   private final Path directory;
   private int looks;
 
-  private volatile StorageMetrics metrics = new StorageMetrics(0, 0, 0, 0, 0);
+  private volatile StorageMetrics metrics = new StorageMetrics(0, 0, 0, 0);
   private volatile Space space = new Space(0, 0);
   private volatile double residentBytes = Double.NaN;
   private volatile long newestSnapshotMillis;
@@ -171,12 +171,6 @@ public final class StorageWatch {
                   + metrics.lost()
                   + "; this node refuses reads of them until they are restored from other replicas"
                   + " or a backup"));
-    }
-    if (metrics.segmentsToArchive() > 0) {
-      problems.add(
-          Alert.ARCHIVE_WAITING.because(
-              metrics.segmentsToArchive()
-                  + " segments of the commit log are waiting to be archived"));
     }
     if (files.lastError() != null) {
       problems.add(

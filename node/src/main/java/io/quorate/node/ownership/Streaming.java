@@ -138,8 +138,6 @@ public final class Streaming {
 
   /** The tables of this node, which receive the rows. */
   interface Tables {
-    /** Returns whether this node takes files. Otherwise all rows must pass its commit log. */
-    boolean takeFiles();
 
     /** Returns whether a table still exists; dropped tables are skipped. */
     boolean exists(UUID table);
@@ -155,7 +153,7 @@ public final class Streaming {
     void flush(UUID table, Runnable flushed);
 
     /**
-     * Flushes all tables, and records the time for restores to a point in time.
+     * Flushes all tables.
      *
      * @param answer called on the shard
      */
@@ -207,7 +205,7 @@ public final class Streaming {
     List<Piece> left = all.stream().flatMap(this::remainder).toList();
     Map<List<UUID>, Fetching> byTableAndSource = new HashMap<>();
     for (Piece piece : left.stream().sorted(ORDER).toList()) {
-      if (piece.ofRegisters() || piece.onlyMissing() || !tables.takeFiles()) {
+      if (piece.ofRegisters() || piece.onlyMissing()) {
         newFetching(false).left.add(piece);
       } else {
         byTableAndSource

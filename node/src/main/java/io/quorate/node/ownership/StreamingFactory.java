@@ -17,7 +17,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -28,7 +27,6 @@ import org.slf4j.LoggerFactory;
  * Creates {@link Streaming} instances.
  *
  * @param metadata returns the present metadata
- * @param takesFiles returns whether rows may bypass the commit log
  * @param durable returns whether a write to a table is durable when it is acknowledged
  * @param notes executes the writes of {@link StreamingLog} in order
  * @param tasks receives the task of each {@link Streaming}
@@ -40,7 +38,6 @@ public record StreamingFactory(
     RangeFetch.Services fetches,
     Path dataDirectory,
     Supplier<ClusterMetadata> metadata,
-    BooleanSupplier takesFiles,
     Predicate<UUID> durable,
     Executor notes,
     Consumer<StorageTask> tasks) {
@@ -97,11 +94,6 @@ public record StreamingFactory(
   private final class NodeTables implements Streaming.Tables {
 
     @Override
-    public boolean takeFiles() {
-      return takesFiles.getAsBoolean();
-    }
-
-    @Override
     public boolean exists(UUID table) {
       return metadata.get().table(table) != null;
     }
@@ -127,11 +119,7 @@ public record StreamingFactory(
 
     @Override
     public void finish(Answer<Done, IOException> answer) {
-      Answer<Done, IOException> onShard = answer.on(shard);
-      engine.flushAll(
-          Answer.of(
-              done -> engine.repairState().recordFetch(environment.clock().wallMicros(), onShard),
-              onShard::failed));
+      engine.flushAll(answer.on(shard));
     }
   }
 

@@ -9,7 +9,6 @@ import io.quorate.metadata.MetadataChange.BeginRound;
 import io.quorate.metadata.MetadataChange.CloseRound;
 import io.quorate.metadata.MetadataChange.EndComparison;
 import io.quorate.metadata.MetadataChange.LeaveOutOfRound;
-import io.quorate.metadata.MetadataChange.ResetRounds;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RepairRound;
 import io.quorate.metadata.RepairRounds;
@@ -170,7 +169,7 @@ public final class RoundMember implements NodeService {
     long closed = metadata.repairRounds().closedRound(node.hostId());
     NodeInfo self = metadata.node(node.hostId());
     boolean isOwner = self != null && !self.isWitness();
-    return !isOwner || last.number() >= closed || node.engine().repairState().isRestored()
+    return !isOwner || last.number() >= closed
         ? null
         : "the data directory is an old copy: this node has closed repair round "
             + closed
@@ -191,28 +190,10 @@ public final class RoundMember implements NodeService {
       }
     }
     last = last.clean(false);
-    if (node.engine().repairState().isRestored()) {
-      reset();
-    }
+
     node.ring().onMetadata(newer -> node.shard().execute(this::follow));
     follow();
     look();
-  }
-
-  private void reset() {
-    node.ring()
-        .change(
-            new ResetRounds(),
-            node.environment().clock().nanos() + LOOK_EVERY_NANOS,
-            Answer.of(
-                // Compactions use the new metadata when all shards have been passed.
-                done ->
-                    node.passShards(() ->
-                        node.passShards(() ->
-                            node.engine().repairState().forgetRestore(Answer.ended(() -> {})))),
-                failure ->
-                    node.shard()
-                        .execute(() -> node.shard().schedule(LOOK_EVERY_NANOS, this::reset))));
   }
 
   /** Records whether all replicas have the writes of this node, or hints for them. */

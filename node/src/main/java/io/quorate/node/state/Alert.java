@@ -141,11 +141,14 @@ public enum Alert {
       "QuorateBackupStoreFails",
       false,
       "Check the credentials of this node, its connection to the store, and the free space there; 'nodetool info' has the error."),
-  ARCHIVE_WAITING(
-      "QuorateArchiveWaiting",
+  ARCHIVE_LATE(
+      "QuorateArchiveLate",
       false,
-      "Make room in the directory for archived segments, and check that the node may write there:"
-          + " until then it keeps the segments on its own disk.");
+      "Read the reason in 'nodetool info', and check the credentials, the space and the speed of the store. The node keeps the log on its own disk for a while."),
+  ARCHIVE_GAP(
+      "QuorateArchiveGap",
+      false,
+      "Make a backup, so that later times can be restored. 'nodetool restore --times' shows whether the logs of other nodes cover the gap.");
 
   private final String alert;
   private final boolean critical;

@@ -92,7 +92,8 @@ class JsonTest {
             TaskAnswers.class,
             OwnershipAnswers.class,
             RingAnswers.class,
-            SnapshotAnswers.class)
+            SnapshotAnswers.class,
+            RestoreAnswers.class)
         .flatMap(answers -> Stream.of(answers.getDeclaredClasses()))
         .forEach(type -> describe(type, lines));
     describe(SnapshotImport.Imported.class, lines);

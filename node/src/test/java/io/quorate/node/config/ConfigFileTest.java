@@ -54,7 +54,7 @@ class ConfigFileTest {
       commitlog_sync: batch
       commitlog_sync_period_ms: 50
       commitlog_segment_bytes: 8388608
-      commitlog_archive_directory: kept
+      commitlog_archive_interval: 5s
       memtable_bytes: 2097152
       memtable_max_age_ms: 60000
       block_cache_bytes: 4194304
@@ -160,7 +160,7 @@ class ConfigFileTest {
             SyncMode.GROUP,
             1_000,
             32 << 20,
-            null,
+            0,
             128L << 20,
             3_600_000,
             512L << 20,
@@ -221,7 +221,7 @@ class ConfigFileTest {
                 SyncMode.BATCH,
                 50,
                 8 << 20,
-                Path.of("/etc/quorate/kept"),
+                5_000,
                 2L << 20,
                 60_000,
                 4L << 20,

@@ -41,13 +41,7 @@ class StreamingTest {
   private static final class FirstIsDurable implements Streaming.Tables {
     private final List<UUID> flushed = new ArrayList<>();
 
-    private boolean takeFiles;
     private boolean isFull;
-
-    @Override
-    public boolean takeFiles() {
-      return takeFiles;
-    }
 
     @Override
     public boolean exists(UUID table) {
@@ -86,10 +80,13 @@ class StreamingTest {
   private final List<FileFetch.Listener> fileListeners = new ArrayList<>();
   private final List<String> ended = new ArrayList<>();
 
-  private static Piece piece(int table, boolean ofRegisters) {
+  private boolean takesFiles;
+
+  private Piece piece(int table, boolean ofRegisters) {
     NodeInfo source =
         new NodeInfo(new UUID(0, 9), SOURCE, SOURCE, "dc", "rack", "version", List.of(9L));
-    return new Piece(source, "ks" + table, List.of(new UUID(0, table)), ofRegisters, 0, 100, false);
+    return new Piece(
+        source, "ks" + table, List.of(new UUID(0, table)), ofRegisters, 0, 100, !takesFiles);
   }
 
   private final class Recorded implements Streaming.Fetches {
@@ -172,7 +169,7 @@ class StreamingTest {
 
   @Test
   void aRestartContinuesAfterTheLastPartOfFiles() throws IOException {
-    tables.takeFiles = true;
+    takesFiles = true;
     Piece low = piece(2, false);
     Piece high = low.within(200, 300);
     start(high, low);
@@ -187,7 +184,7 @@ class StreamingTest {
 
   @Test
   void filesFollowAPartThatWasFetchedAsRows() throws IOException {
-    tables.takeFiles = true;
+    takesFiles = true;
     Piece piece = piece(1, false);
     start(piece);
     fileListeners.getLast().needsRows(40);
@@ -200,7 +197,7 @@ class StreamingTest {
   /** A receiver with a full disk once made its source write an SSTable each second. */
   @Test
   void aFetchThatKeepsFailingIsRepeatedRarely() throws IOException {
-    tables.takeFiles = true;
+    takesFiles = true;
     start(piece(1, false));
     long endNanos = world.nowNanos() + TimeUnit.MINUTES.toNanos(10);
 
@@ -216,7 +213,7 @@ class StreamingTest {
 
   @Test
   void aFailureIsShownUntilItsOwnFetchMakesProgress() throws IOException {
-    tables.takeFiles = true;
+    takesFiles = true;
     Streaming streaming = start(piece(2, false), piece(1, false));
     FileFetch.Listener failing = fileListeners.getFirst();
 

@@ -5,6 +5,7 @@ import io.quorate.environment.Clock;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
+import io.quorate.sstable.commitlog.CommitLogArchive.Position;
 import io.quorate.sstable.commitlog.CommitLogSegments.OpenSegment;
 import io.quorate.sstable.row.ApplyOutcome;
 import io.quorate.sstable.row.ByteReader;
@@ -16,6 +17,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +66,7 @@ public final class CommitLog {
   private final Executor thread;
   private final Shard timers;
   private final CommitLogSegments segments;
+  private final CommitLogArchive archive;
   private final Shards shards;
   private final List<LogAppender> appenders = new ArrayList<>();
   private final Backoff backoff;
@@ -131,15 +134,11 @@ public final class CommitLog {
   /**
    * The state of the log after recovery.
    *
-   * @param archive keeps old segments; null when they are deleted
    * @param firstSegmentId greater than the number of every earlier segment, archived ones included
    * @param earlier replayed segments that are still needed
    */
   public record Beginning(
-      Path directory,
-      @Nullable CommitLogArchive archive,
-      long firstSegmentId,
-      EarlierSegments earlier) {}
+      Path directory, CommitLogArchive archive, long firstSegmentId, EarlierSegments earlier) {}
 
   /**
    * @param tooLong told, on a background thread, that memtables which need segments before the
@@ -157,6 +156,7 @@ public final class CommitLog {
     this.thread = environment.background().essential("commitlog");
     this.timers = environment.shards().get(0);
     this.segments = new CommitLogSegments(environment, beginning, options, events);
+    this.archive = beginning.archive();
     this.backoff = Backoff.afterFailure(environment.random());
     this.writer =
         new SegmentWriter(environment.files(), options.segmentBytes(), beginning.earlier());
@@ -167,6 +167,7 @@ public final class CommitLog {
       appenders.add(new LogAppender(this, shard, shards.count(), options));
     }
     segments.begin(appenders, tooLong);
+    archive.begin(this);
   }
 
   /**
@@ -181,9 +182,49 @@ public final class CommitLog {
     return appenders.get(shardIndex);
   }
 
-  /** Number of segments that could not be archived yet. */
-  public int segmentsToArchive() {
-    return segments.toArchive();
+  /**
+   * Writes a note between two rounds. Safe for concurrent use.
+   *
+   * @param then gets the end of the note on the log's thread; null if the log has refused it
+   */
+  void note(LogNote.Kind kind, byte[] content, Consumer<@Nullable Position> then) {
+    thread.execute(() -> {
+      LogNote note = writeAlone(kind, content);
+      then.accept(
+          note == null
+              ? null
+              : new Position(
+                  currentSegmentId, writer.usedBytes(), note.wallMicros(), note.epoch()));
+    });
+  }
+
+  private @Nullable LogNote writeAlone(LogNote.Kind kind, byte[] content) {
+    if (refusal != null) {
+      return null;
+    }
+    try {
+      boolean fits = LogNote.HEAD_BYTES + content.length <= options.maxRecordBytes();
+      LogNote note =
+          fits ? writeNote(kind, content) : writeNote(LogNote.Kind.GAP, LogNote.NO_CONTENT);
+      writer.endRound();
+      // The log of the metadata ring has each change, and a start applies it again.
+      if (kind != LogNote.Kind.CHANGE) {
+        writer.sync();
+      }
+      return note;
+    } catch (IOException e) {
+      failed(e);
+      return null;
+    }
+  }
+
+  private LogNote writeNote(LogNote.Kind kind, byte[] content) throws IOException {
+    LogNote note = new LogNote(kind, clock.wallMicros(), archive.epoch(), content);
+    byte[] payload = note.encode();
+    makeRoom(CommitLogFormat.RECORD_HEAD_BYTES + payload.length);
+    writer.head(-payload.length, CommitLogFormat.crc(payload, 0, payload.length));
+    writer.put(payload, 0, payload.length);
+    return note;
   }
 
   /** Number of syncs that have ended since the start. Safe for concurrent use. */
@@ -346,6 +387,9 @@ public final class CommitLog {
         writer.sync();
         endSegment();
       }
+      if (archive.position() != null) {
+        writeNote(LogNote.Kind.TIME, LogNote.NO_CONTENT);
+      }
       boolean sync = false;
       for (LogBatch batch : round) {
         sync |= batch.needsSync();
@@ -484,6 +528,9 @@ public final class CommitLog {
     }
     try {
       beginNext();
+      if (archive.position() != null) {
+        writeNote(LogNote.Kind.GAP, LogNote.NO_CONTENT);
+      }
       refusal = null;
       backoff.reset();
       // Writes that nobody waited for are missing in the log. Only the memtables have them.

@@ -62,11 +62,6 @@ public interface CommitLogEvents {
     LOG.info("writes are taken again");
   }
 
-  /** A segment could not be archived. It is kept, and archiving is repeated. */
-  default void archiveFailed(Path segment, Exception failure) {
-    LOG.error("{} could not be archived; it is kept, and archiving is repeated", segment, failure);
-  }
-
   /** Work in the background has failed. It will be repeated. */
   default void backgroundWorkFailed(String what, Exception failure) {
     LOG.error("{} failed", what, failure);

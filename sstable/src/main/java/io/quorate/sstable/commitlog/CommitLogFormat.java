@@ -14,11 +14,12 @@ import org.jspecify.annotations.Nullable;
  * The format of commit-log segments. {@code docs/commit-log-format.md} draws all of it.
  *
  * <pre>
- * Segment := header | begin | record* | what the file held before
+ * Segment := header | begin | (record | note)* | what the file held before
  * Header  := magic u32 | version u16 | zero u16 | segmentId i64 | crc32c u32 over these
  * Begin   := FF FF FF FF | headCrc u32 | payloadCrc u32 | previousSegmentId i64 | previousEnd u32
  * Record  := length u32 | headCrc u32 | payloadCrc u32 | payload of so many bytes
  * Payload := (generation u32 | mutationLength u32 | mutation)+
+ * Note    := -length i32 | headCrc u32 | payloadCrc u32 | {@link LogNote} of so many bytes
  * </pre>
  *
  * <p>{@code previousEnd} is the end of the valid part of the previous segment. That part was synced
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CommitLogFormat {
   static final int MAGIC = 0x5143_4C47;
-  static final int VERSION = 4;
+  static final int VERSION = 5;
   static final int HEADER_BYTES = 20;
   static final int RECORD_HEAD_BYTES = 12;
 
@@ -116,7 +117,7 @@ final class CommitLogFormat {
 
   /** The length of a record's payload, from the length in its head. */
   static int payloadBytes(int length) {
-    return length == BEGIN ? BEGIN_PAYLOAD_BYTES : length;
+    return length == BEGIN ? BEGIN_PAYLOAD_BYTES : Math.abs(length);
   }
 
   static int crc(byte[] bytes, int offset, int length) {

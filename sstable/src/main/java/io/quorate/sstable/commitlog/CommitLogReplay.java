@@ -61,12 +61,7 @@ public final class CommitLogReplay {
       return true;
     }
 
-    /**
-     * Receives a mutation.
-     *
-     * @param first the first mutation of its record, which may belong to another sink
-     */
-    void replayed(long segmentId, int generation, Mutation mutation, Mutation first);
+    void replayed(long segmentId, int generation, Mutation mutation);
   }
 
   /** A search for the next valid record of a segment, and its result. */
@@ -150,16 +145,6 @@ public final class CommitLogReplay {
     return greatest + 1;
   }
 
-  /** Number of the last segment with records; 0 when there is none. */
-  public long lastRecordedId() {
-    for (Segment segment : segments.reversed()) {
-      if (chain.hasRecords(segment)) {
-        return segment.id();
-      }
-    }
-    return 0;
-  }
-
   /** Number of delivered mutations. */
   public long recordCount() {
     return recordCount.get();
@@ -172,26 +157,14 @@ public final class CommitLogReplay {
 
   // ---- stretches ----
 
-  /**
-   * Begins to replay an archive. Any segment may end in a torn write, since the archive has the
-   * segments of many runs.
-   */
-  public void beginArchive() {
-    begin(0);
-  }
-
   /** Begins to replay the log of the last run. */
   public void begin() {
     int lastWithRecords = segments.size() - 1;
     while (lastWithRecords > 0 && !chain.hasRecords(segments.get(lastWithRecords))) {
       lastWithRecords--;
     }
-    begin(lastWithRecords);
-  }
-
-  private void begin(int first) {
     reportedAtNanos = clock.nanos();
-    firstThatMayBeTorn = first;
+    firstThatMayBeTorn = lastWithRecords;
     chain
         .lost()
         .forEach((id, successor) -> {
@@ -288,7 +261,7 @@ public final class CommitLogReplay {
         isDamaged.set(true);
         at = DONE;
       } else if (segment.headIsValid(at)) {
-        if (segment.isBegin(at)) {
+        if (segment.hasNoMutation(at)) {
           isDamaged.compareAndSet(false, !segment.payloadIsValid(at));
         } else if (sink.isFor(segment.token(at)) || segment.hasSeveralMutations(at)) {
           delivered += deliver(segment, at, sink);
@@ -330,10 +303,10 @@ public final class CommitLogReplay {
       return 0;
     }
     int delivered = 0;
-    Mutation first = record.getFirst().mutation();
+
     for (LoggedMutation logged : record) {
       if (sink.isFor(logged.mutation().token())) {
-        sink.replayed(segment.segment().id(), logged.generation(), logged.mutation(), first);
+        sink.replayed(segment.segment().id(), logged.generation(), logged.mutation());
         delivered++;
       }
     }
@@ -381,7 +354,7 @@ public final class CommitLogReplay {
         setAsideDamaged(segment, at, segment.length());
         at = DONE;
       } else if (segment.headIsValid(at) && segment.payloadIsValid(at)) {
-        if (!segment.isBegin(at)) {
+        if (!segment.hasNoMutation(at)) {
           setAsideUnreadable(segment, at);
         }
         at = segment.endOf(at);
@@ -437,14 +410,14 @@ public final class CommitLogReplay {
 
   // ---- end of the replay ----
 
-  /**
-   * Deletes the replayed segments, after their writes were flushed, and archives them if there is
-   * an archive.
-   */
-  public void delete(@Nullable CommitLogArchive archive) throws IOException {
+  /** Deletes the replayed segments, after their writes were flushed. */
+  public void delete(CommitLogArchive archive) throws IOException {
+    if (setAsideCount > 0) {
+      archive.discardWaiting(); // it could take the damage for the end of the log
+    }
     for (Segment segment : segments) {
-      if (archive != null && chain.hasRecords(segment)) {
-        archive.add(segment.path());
+      if (setAsideCount == 0 && chain.hasRecords(segment)) {
+        archive.keep(segment);
       }
       files.delete(segment.path());
     }

@@ -1,11 +1,9 @@
 package io.quorate.sstable.commitlog;
 
-import io.quorate.environment.Backoff;
 import io.quorate.environment.DiskFullException;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.FileSystem.StoredFile;
-import io.quorate.environment.Shard;
 import io.quorate.sstable.commitlog.CommitLogFormat.Segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -22,9 +20,9 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files of the commit log. They are created before they are needed, and archived and deleted
- * when no memtable needs them any more. Both take milliseconds, so they run on a thread of their
- * own. The log's thread waits only when it writes faster than segments can be created.
+ * The files of the commit log. They are created before they are needed, and deleted when no
+ * memtable needs them any more. Both take milliseconds, so they run on a thread of their own. The
+ * log's thread waits only when it writes faster than segments can be created.
  *
  * <p>{@link #create} and {@link #takePrepared} are called on the log's thread, all other methods on
  * any thread. The list of closed segments belongs to the thread of this class.
@@ -36,19 +34,13 @@ final class CommitLogSegments {
   private final CommitLogOptions options;
   private final CommitLogEvents events;
   private final Executor thread;
-  private final @Nullable CommitLogArchive archive;
-  private final Shard timers;
-  private final Backoff backoff;
-  private boolean retryPlanned;
+  private final CommitLogArchive archive;
 
   /** Files that can be reused once the removal of their old names is durable. */
   private final List<Path> retired = new ArrayList<>();
 
   private volatile long oldestId;
   private long lastClosedId;
-
-  /** Number of unneeded segments that could not be archived yet. */
-  private volatile int toArchive;
 
   /** Files of old segments that will be reused. Their blocks are allocated already. */
   private final Queue<Path> spares = new ConcurrentLinkedQueue<>();
@@ -88,14 +80,14 @@ final class CommitLogSegments {
       CommitLogOptions options,
       CommitLogEvents events) {
     this.archive = beginning.archive();
-    this.timers = environment.shards().get(0);
+
     this.directory = beginning.directory();
     this.options = options;
     this.events = events;
     this.files = environment.files();
     this.thread = environment.background().essential("commitlog-segments");
     this.lastClosedId = beginning.firstSegmentId() - 1;
-    this.backoff = Backoff.ofBackgroundWork(environment.random());
+
     for (Segment segment : beginning.earlier().segments()) {
       closed.add(new ClosedSegment(segment.id(), segment.path(), true, true));
     }
@@ -245,11 +237,6 @@ final class CommitLogSegments {
     oldestId = oldest == null ? lastClosedId + 1 : oldest.id();
   }
 
-  /** Number of unneeded segments that could not be archived yet. */
-  int toArchive() {
-    return toArchive;
-  }
-
   /** Deletes segments that no shard needs. */
   void release() {
     thread.execute(this::deleteUnneeded);
@@ -261,21 +248,17 @@ final class CommitLogSegments {
       needed = Math.min(needed, appender.neededSegmentId());
     }
     boolean deleted = false;
-    boolean archives = true;
+
     retired.clear();
     for (Iterator<ClosedSegment> each = closed.iterator(); each.hasNext(); ) {
       ClosedSegment segment = each.next();
-      archives = segment.id() >= needed || isArchived(segment);
-      if (segment.id() >= needed || !archives) {
-        break;
-      }
-      if (!deleteOrReuse(segment)) {
+      if (segment.id() >= needed || !deleteOrReuse(segment)) {
         break;
       }
       each.remove();
       deleted = true;
     }
-    toArchive = archives ? 0 : countBefore(needed);
+
     if (deleted) {
       try {
         files.syncDirectory(directory);
@@ -288,39 +271,6 @@ final class CommitLogSegments {
     }
   }
 
-  private int countBefore(long needed) {
-    int count = 0;
-    for (ClosedSegment segment : closed) {
-      count += segment.id() < needed ? 1 : 0;
-    }
-    return count;
-  }
-
-  /** Archives a segment that no memtable needs. After a failure, it is tried again later. */
-  private boolean isArchived(ClosedSegment segment) {
-    if (archive == null || !segment.begun()) {
-      return true;
-    }
-    try {
-      archive.add(segment.path());
-      backoff.reset();
-      return true;
-    } catch (IOException e) {
-      events.archiveFailed(segment.path(), e);
-      if (!retryPlanned) {
-        retryPlanned = true;
-        timers.schedule(
-            backoff.nextNanos(),
-            () ->
-                thread.execute(() -> {
-                  retryPlanned = false;
-                  deleteUnneeded();
-                }));
-      }
-      return false;
-    }
-  }
-
   /**
    * Deletes a segment, or keeps its file for reuse. If that fails, younger segments are kept, too.
    * Otherwise the old segment could be replayed without the younger tombstones that cover its
@@ -328,8 +278,9 @@ final class CommitLogSegments {
    */
   private boolean deleteOrReuse(ClosedSegment segment) {
     Path path = segment.path();
+    boolean isShared = segment.begun() && archive.keep(new Segment(segment.id(), path));
     try {
-      if (isReusable(segment)) {
+      if (!isShared && isReusable(segment)) {
         Path spare = path.resolveSibling(path.getFileName() + CommitLogFormat.STAGED);
         files.rename(path, spare);
         retired.add(spare);
@@ -343,15 +294,11 @@ final class CommitLogSegments {
     }
   }
 
-  /**
-   * Returns whether the file can be reused: the archive does not share it, and the log stays below
-   * its size.
-   */
+  /** Returns whether the file can be reused, and the log stays below its size. */
   private boolean isReusable(ClosedSegment segment) throws IOException {
     Path path = segment.path();
     long kept = (closed.size() + spares.size() + retired.size() + 1L) * options.segmentBytes();
-    return archive == null
-        && !segment.earlier()
+    return !segment.earlier()
         && kept <= options.totalBytes()
         && files.exists(path)
         && files.size(path) == options.segmentBytes();

@@ -108,7 +108,7 @@ final class SegmentBytes {
       return true;
     }
     int length = ByteReader.intAt(bytes, position);
-    return length > left
+    return CommitLogFormat.payloadBytes(length) > left
         && ByteReader.intAt(bytes, position + 4)
             == CommitLogFormat.headCrc(segment.id(), position, length);
   }
@@ -139,9 +139,9 @@ final class SegmentBytes {
     return position + CommitLogFormat.RECORD_HEAD_BYTES + payloadBytes(position);
   }
 
-  /** Returns whether the record is the first one of the segment, which has no mutation. */
-  boolean isBegin(int position) {
-    return ByteReader.intAt(bytes, position) == CommitLogFormat.BEGIN;
+  /** Returns whether the record has no mutation: it begins the segment, or is a note. */
+  boolean hasNoMutation(int position) {
+    return ByteReader.intAt(bytes, position) < 0;
   }
 
   /**

@@ -12,10 +12,10 @@
  *       when a write counts as durable. A record has one or more {@link
  *       io.quorate.sstable.commitlog.LoggedMutation}s, and is atomic.
  *   <li>{@code SegmentWriter}: writes records into the current segment. {@code CommitLogSegments}:
- *       makes, archives and deletes the segments' files.
- *   <li>{@link io.quorate.sstable.commitlog.CommitLogArchive}: keeps old segments for a restore to
- *       a point in time. {@link io.quorate.sstable.commitlog.Timelines}: the writes in the archive
- *       that earlier restores have given up.
+ *       makes and deletes the segments' files.
+ *   <li>{@link io.quorate.sstable.commitlog.CommitLogArchive}: the records that wait to be
+ *       archived. {@code ArchiveReader} reads them into an {@link
+ *       io.quorate.sstable.commitlog.ArchivePart}, with the times from the {@code LogNote}s.
  * </ul>
  *
  * <p>Reading, at start:

@@ -7,8 +7,11 @@ import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableStatistics;
 import io.quorate.sstable.maintenance.SnapshotManifest.DataFile;
 import io.quorate.sstable.maintenance.SnapshotManifest.SavedTable;
+import io.quorate.sstable.memtable.Memtable;
 import io.quorate.sstable.row.ColumnMapping;
+import io.quorate.sstable.row.EntryCursor;
 import io.quorate.sstable.row.Lifetime;
+import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.RowMerger;
 import io.quorate.sstable.row.TokenRange;
@@ -22,6 +25,7 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,6 +33,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -47,17 +52,22 @@ import org.jspecify.annotations.Nullable;
  * the rows would come back. So such a snapshot is refused ({@link PurgedTombstones}).
  */
 public final class SnapshotImport {
+  /** The memory for {@link LaterWrites}. When it is full, they are written to SSTables. */
+  private static final long MEMTABLE_BYTES = 32 << 20;
+
   private final FileSystem files;
   private final TableFiles tableFiles;
   private final Compaction compaction;
   private final Map<UUID, Table> tables;
   private final Request request;
+  private final Consumer<UUID> onImport;
   private final ObjectStore store;
   private final Map<UUID, Staged> staged = new TreeMap<>();
   private final Set<String> omissions = new TreeSet<>();
   private int copiedFiles;
   private int rewrittenFiles;
   private int missingFiles;
+  private long replayedBytes;
 
   /**
    * The parameters of an import.
@@ -67,6 +77,7 @@ public final class SnapshotImport {
    * @param onlyVerify whether to end after the checksums were verified, without importing anything
    * @param skipDamaged whether to continue without damaged files. Exports of other replicas may
    *     have their rows
+   * @param later null to import only the snapshot
    */
   public record Request(
       Exports exports,
@@ -74,11 +85,12 @@ public final class SnapshotImport {
       Predicate<String> wanted,
       Targets targets,
       boolean onlyVerify,
-      boolean skipDamaged) {
+      boolean skipDamaged,
+      @Nullable LaterWrites later) {
 
     /** Imports everything, or nothing when a file is damaged. */
     public Request(Exports exports, String name, Predicate<String> wanted, Targets targets) {
-      this(exports, name, wanted, targets, false, false);
+      this(exports, name, wanted, targets, false, false, null);
     }
   }
 
@@ -174,11 +186,13 @@ public final class SnapshotImport {
       FileSystem files,
       TableFiles tableFiles,
       Compaction compaction,
+      Consumer<UUID> onImport,
       Map<UUID, Table> tables,
       Request request) {
     this.files = files;
     this.tableFiles = tableFiles;
     this.compaction = compaction;
+    this.onImport = onImport;
     this.tables = tables;
     this.request = request;
     this.store = request.exports().store();
@@ -195,7 +209,15 @@ public final class SnapshotImport {
         // The file is damaged or missing, so the import will refuse or skip it.
       }
     }
+    for (LaterWrites.Written table : laterTables()) {
+      longest.merge(table.target().id(), table.lifetimeSeconds(), Math::max);
+    }
     return longest;
+  }
+
+  private List<LaterWrites.Written> laterTables() throws IOException {
+    LaterWrites later = request.later();
+    return later == null ? List.of() : later.tables();
   }
 
   private List<SnapshotManifest> sources() throws IOException {
@@ -225,7 +247,7 @@ public final class SnapshotImport {
         }
       }
     }
-    if (names.isEmpty()) {
+    if (names.isEmpty() && request.later() == null) {
       throw new IOException("snapshot " + request.name() + " has no such table");
     }
     return pieces;
@@ -235,18 +257,34 @@ public final class SnapshotImport {
     List<SnapshotManifest> sources = sources();
     Set<String> names = new TreeSet<>();
     List<Piece> pieces = pieces(sources, names);
-    long bytes = pieces.stream().mapToLong(piece -> piece.file().bytes()).sum();
+    LaterWrites later = request.later();
+    Map<UUID, Replayed> replayed = new TreeMap<>();
+    for (LaterWrites.Written table : laterTables()) {
+      names.add(table.name());
+      replayed.put(table.sourceId(), new Replayed(sources.getFirst().origin(), table));
+    }
+    long bytes =
+        pieces.stream().mapToLong(piece -> piece.file().bytes()).sum()
+            + (later == null ? 0 : later.bytes());
     task.begin(request.onlyVerify() ? bytes : 2 * bytes);
     CheckedCopy copy = new CheckedCopy(files, task);
     int damagedFiles = verify(pieces, copy);
     refuseDeletedRows(pieces);
+    if (later != null) {
+      damagedFiles += later.read(task, request.skipDamaged(), mutation -> {});
+    }
     if (request.onlyVerify()) {
       pieces.clear();
       staged.clear();
     }
+    // Told before and after, so that neither a crash nor a concurrent snapshot hides the import.
+    staged.keySet().forEach(onImport);
     try {
       for (Piece piece : pieces) {
         stage(piece, copy, task);
+      }
+      if (later != null && !request.onlyVerify()) {
+        replay(later, replayed, task);
       }
       refuseDeletedRows(pieces); // more tombstones may have been purged meanwhile
 
@@ -255,6 +293,7 @@ public final class SnapshotImport {
       throw e;
     }
     publish();
+    staged.keySet().forEach(onImport);
     return new Imported(
         sources.stream().map(manifest -> manifest.origin().hostId()).toList(),
         absent(sources),
@@ -293,12 +332,16 @@ public final class SnapshotImport {
     for (Piece piece : pieces) {
       long purgedMicros = piece.purgedMicros().getAsLong();
       if (purgedMicros != Long.MIN_VALUE && oldestMicros(piece) < purgedMicros) {
-        throw new IOException(
-            "rows that were deleted after snapshot "
-                + request.name()
-                + " could come back: TRUNCATE the tables first, or accept this with --merge");
+        throw deletedRowsCouldReturn();
       }
     }
+  }
+
+  private IOException deletedRowsCouldReturn() {
+    return new IOException(
+        "rows that were deleted after snapshot "
+            + request.name()
+            + " could come back: TRUNCATE the tables first, or accept this with --merge");
   }
 
   private long oldestMicros(Piece piece) throws IOException {
@@ -345,15 +388,9 @@ public final class SnapshotImport {
       List<Piece> pieces)
       throws IOException {
     Target target = request.targets().of(origin, table.name());
-    Table own = tables.get(target.id());
-    if (own == null) {
-      throw new IOException("table " + table.name() + " was dropped, or could not be created");
-    }
-    omissions.addAll(target.omissions());
-    staged.computeIfAbsent(own.id(), id -> new Staged(own, own.generation(), new ArrayList<>()));
+    Table own = tableOf(target, table.name());
     List<TokenRange> owned = TokenRange.intersection(target.owned(), current);
-    Version present = own.version();
-    boolean isEmpty = present.tables().isEmpty() && present.quarantined().isEmpty();
+    boolean isEmpty = isEmpty(own);
 
     for (DataFile file : table.files()) {
       if (!TokenRange.anyMeets(owned, file.minToken(), file.maxToken())) {
@@ -375,18 +412,99 @@ public final class SnapshotImport {
     }
   }
 
+  /** Returns the table of a target, which takes part in the import from now on. */
+  private Table tableOf(Target target, String name) throws IOException {
+    Table own = tables.get(target.id());
+    if (own == null) {
+      throw new IOException("table " + name + " was dropped, or could not be created");
+    }
+    omissions.addAll(target.omissions());
+    staged.computeIfAbsent(own.id(), id -> new Staged(own, own.generation(), new ArrayList<>()));
+    return own;
+  }
+
+  private static boolean isEmpty(Table table) {
+    Version present = table.version();
+    return present.tables().isEmpty() && present.quarantined().isEmpty();
+  }
+
+  /** Writes the later writes of the owned tokens to new SSTables. */
+  private void replay(LaterWrites later, Map<UUID, Replayed> replayed, StorageTask task)
+      throws IOException {
+    later.read(
+        task,
+        request.skipDamaged(),
+        mutation -> {
+          Objects.requireNonNull(replayed.get(mutation.tableId())).put(mutation);
+          if (replayedBytes > MEMTABLE_BYTES) {
+            flush(replayed.values(), task);
+          }
+        });
+    flush(replayed.values(), task);
+    for (Replayed table : replayed.values()) {
+      if (table.oldestMicros < table.purgedMicros.getAsLong()) {
+        throw deletedRowsCouldReturn();
+      }
+    }
+  }
+
+  private void flush(Collection<Replayed> replayed, StorageTask task) throws IOException {
+    for (Replayed table : replayed) {
+      table.flush(task);
+    }
+    replayedBytes = 0;
+  }
+
+  /** The later writes of a table that are in memory. */
+  private final class Replayed {
+    private final Target target;
+    private final Table table;
+    private final LongSupplier purgedMicros;
+    private @Nullable Memtable memtable;
+    private long oldestMicros = Long.MAX_VALUE;
+
+    Replayed(SnapshotManifest.Origin origin, LaterWrites.Written written) throws IOException {
+      this.target = written.target();
+      this.table = tableOf(target, written.name());
+      boolean isEmpty = isEmpty(table);
+      SavedTable source = new SavedTable(written.sourceId(), written.name(), List.of(), List.of());
+      this.purgedMicros = () -> target.purged().belowMicros(origin, source, isEmpty);
+    }
+
+    void put(Mutation mutation) {
+      if (TokenRange.anyContains(target.owned(), mutation.token())) {
+        long before = memtable == null ? 0 : memtable.memoryBytes();
+        memtable = memtable == null ? new Memtable() : memtable;
+        memtable.put(mutation);
+        replayedBytes += memtable.memoryBytes() - before;
+      }
+    }
+
+    void flush(StorageTask task) throws IOException {
+      Memtable full = memtable;
+      memtable = null;
+      if (full != null) {
+        full.freeze();
+        oldestMicros = Math.min(oldestMicros, full.minTimestampMicros());
+        requireSpace(table, full.memoryBytes());
+        Objects.requireNonNull(staged.get(table.id()))
+            .sstables()
+            .addAll(convert(full.scanCursor(), table, target.columns(), target.owned(), task));
+      }
+    }
+  }
+
+  private void requireSpace(Table table, long bytes) throws IOException {
+    long free = tableFiles.usableBytes(table.directory());
+    if (free < bytes) {
+      throw new IOException(
+          table.directory() + ": No space left on device: " + bytes + " bytes, " + free + " free");
+    }
+  }
+
   private void stage(Piece piece, CheckedCopy copy, StorageTask task) throws IOException {
     Table table = piece.table();
-    long free = tableFiles.usableBytes(table.directory());
-    if (free < piece.file().bytes()) {
-      throw new IOException(
-          table.directory()
-              + ": No space left on device: "
-              + piece.file().bytes()
-              + " bytes, "
-              + free
-              + " free");
-    }
+    requireSpace(table, piece.file().bytes());
     List<SSTable> made = Objects.requireNonNull(staged.get(table.id())).sstables();
     if (piece.isWhole()) {
       made.add(
@@ -402,24 +520,38 @@ public final class SnapshotImport {
 
   private List<SSTable> rewrite(Piece piece, StorageTask task) throws IOException {
     SSTable source = tableFiles.openElsewhere(store, piece.key());
-    SSTableSeries out = tableFiles.newTables(piece.table());
+    try {
+      return convert(
+          source.scanCursor(bytes -> {}), piece.table(), piece.columns(), piece.owned(), task);
+    } finally {
+      source.release();
+    }
+  }
 
+  /** Writes the owned rows to new SSTables of a table, with its columns. */
+  private List<SSTable> convert(
+      EntryCursor rows,
+      Table table,
+      @Nullable ColumnMapping columns,
+      List<TokenRange> owned,
+      StorageTask task)
+      throws IOException {
+    SSTableSeries out = tableFiles.newTables(table);
     try {
       PartitionCopy copy =
           new PartitionCopy(
-              List.of(source.scanCursor(bytes -> {})),
+              List.of(rows),
               out,
               RowMerger.NEVER_SECONDS,
               token -> Purge.NONE,
-              token -> TokenRange.anyContains(piece.owned(), token));
-      copy.convertRows(piece.columns());
+              token -> TokenRange.anyContains(owned, token));
+      copy.convertRows(columns);
       if (!copy.copy(task::isCancelled)) {
         task.failIfCancelled();
       }
       return out.finish();
     } finally {
       out.abandon();
-      source.release();
     }
   }
 

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * without it is not complete.
  *
  * <pre>
- * body     := name text | series text | createdMillis i64 | expiresMillis i64 (0: never)
- *           | hostId 16 bytes | cluster text | epoch i64
+ * body     := name text | series text | beganMillis i64 | createdMillis i64
+ *           | expiresMillis i64 (0: never) | hostId 16 bytes | cluster text | epoch i64
  *           | tokenCount u32 | token i64 * | hostCount u32 | hostId 16 bytes *
  *           | schema bytes | script text
  *           | tableCount u32 | table *
@@ -36,12 +36,14 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * @param series snapshots of one series replace each other; empty for one that stands alone
- * @param createdMillis since the Unix epoch
+ * @param beganMillis the snapshot has all writes that the node had logged before this time
+ * @param createdMillis it has no write from after this time. Both count from the Unix epoch
  * @param expiresMillis since the Unix epoch, from when on it may be cleared; 0 for never
  */
 public record SnapshotManifest(
     String name,
     String series,
+    long beganMillis,
     long createdMillis,
     long expiresMillis,
     Origin origin,
@@ -170,6 +172,7 @@ public record SnapshotManifest(
     ByteWriter out = new ByteWriter(1024);
     putText(out, name);
     putText(out, series);
+    out.putLong(beganMillis);
     out.putLong(createdMillis);
     out.putLong(expiresMillis);
     putUuid(out, origin.hostId());
@@ -221,6 +224,7 @@ public record SnapshotManifest(
   private static SnapshotManifest decode(ByteReader in) {
     String name = readText(in);
     String series = readText(in);
+    long beganMillis = in.readLong();
     long createdMillis = in.readLong();
     long expiresMillis = in.readLong();
     UUID hostId = readUuid(in);
@@ -240,7 +244,8 @@ public record SnapshotManifest(
     for (int i = in.readInt(); i > 0; i--) {
       tables.add(new SavedTable(readUuid(in), readText(in), readFiles(in), readRanges(in)));
     }
-    return new SnapshotManifest(name, series, createdMillis, expiresMillis, origin, tables);
+    return new SnapshotManifest(
+        name, series, beganMillis, createdMillis, expiresMillis, origin, tables);
   }
 
   private static List<DataFile> readFiles(ByteReader in) {

@@ -35,6 +35,7 @@ import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +67,10 @@ public final class Snapshots {
   private final TableFiles tableFiles;
   private final Compaction compaction;
   private final Flusher flusher;
+
+  /** Told the tables that get imported rows. */
+  private final Consumer<UUID> onImport;
+
   private final StorageEvents events;
   private final Path directory;
   private final Executor thread;
@@ -145,6 +150,7 @@ public final class Snapshots {
       TableFiles tableFiles,
       Compaction compaction,
       Flusher flusher,
+      Consumer<UUID> onImport,
       Path directory,
       StorageEvents events) {
     this.environment = environment;
@@ -153,6 +159,7 @@ public final class Snapshots {
     this.tableFiles = tableFiles;
     this.compaction = compaction;
     this.flusher = flusher;
+    this.onImport = onImport;
     this.events = events;
     this.directory = directory;
     this.thread = environment.background().serial("snapshots");
@@ -246,10 +253,13 @@ public final class Snapshots {
   /** Flushes the tables and makes a snapshot of them. */
   public StorageTask create(Request request, Answer<SnapshotManifest, IOException> answer) {
     StorageTask task = began(StorageTask.Kind.SNAPSHOT, request.name());
+    long beganMillis = nowMillis();
     flusher.flush(
         request.tables().keySet()::contains,
         Answer.of(
-            flushed -> tableFiles.execute(() -> create(request, tableFiles.tables(), task, answer)),
+            flushed ->
+                tableFiles.execute(
+                    () -> create(request, beganMillis, tableFiles.tables(), task, answer)),
             failure -> {
               task.fail(failure);
               answer.failed(failure);
@@ -259,6 +269,7 @@ public final class Snapshots {
 
   private void create(
       Request request,
+      long beganMillis,
       Map<UUID, Table> tables,
       StorageTask task,
       Answer<SnapshotManifest, IOException> answer) {
@@ -272,14 +283,15 @@ public final class Snapshots {
           }
         });
     boolean isCurrent = request.isCurrent().getAsBoolean();
-    run(task, answer, () -> make(request, kept, isCurrent, task));
+    run(task, answer, () -> make(request, beganMillis, kept, isCurrent, task));
   }
 
   /** The SSTables of a table, retained until the snapshot is complete. */
   private record Kept(Table table, Named named, List<SSTable> sstables) {}
 
   private SnapshotManifest make(
-      Request request, List<Kept> kept, boolean isCurrent, StorageTask task) throws IOException {
+      Request request, long beganMillis, List<Kept> kept, boolean isCurrent, StorageTask task)
+      throws IOException {
     try {
       task.failIfCancelled();
       if (!isCurrent) {
@@ -293,7 +305,7 @@ public final class Snapshots {
         throw new IOException("a table of the snapshot was dropped meanwhile");
       }
       remove(request.name());
-      SnapshotManifest manifest = write(request, kept, target, task);
+      SnapshotManifest manifest = write(request, beganMillis, kept, target, task);
       keepNewest(request.series(), request.keep());
       clearExpired();
       return manifest;
@@ -302,7 +314,8 @@ public final class Snapshots {
     }
   }
 
-  private SnapshotManifest write(Request request, List<Kept> kept, Path target, StorageTask task)
+  private SnapshotManifest write(
+      Request request, long beganMillis, List<Kept> kept, Path target, StorageTask task)
       throws IOException {
     try {
       files.createDirectories(target);
@@ -329,7 +342,13 @@ public final class Snapshots {
       long expires = request.lifetimeMillis() == 0 ? 0 : now + request.lifetimeMillis();
       SnapshotManifest manifest =
           new SnapshotManifest(
-              request.name(), request.series(), now, expires, request.origin(), tables);
+              request.name(),
+              request.series(),
+              beganMillis,
+              now,
+              expires,
+              request.origin(),
+              tables);
       files.replace(target.resolve(SnapshotManifest.FILE_NAME), manifest.encode());
       files.delete(target.resolve(UNFINISHED));
       return manifest;
@@ -661,7 +680,8 @@ public final class Snapshots {
       answer(
           transfers,
           answer,
-          new SnapshotImport(files, tableFiles, compaction, known, request)::longestLifetimes);
+          new SnapshotImport(files, tableFiles, compaction, onImport, known, request)
+              ::longestLifetimes);
     });
   }
 
@@ -674,7 +694,9 @@ public final class Snapshots {
       answer(
           task,
           answer,
-          () -> new SnapshotImport(files, tableFiles, compaction, known, request).run(task));
+          () ->
+              new SnapshotImport(files, tableFiles, compaction, onImport, known, request)
+                  .run(task));
     });
     return task;
   }

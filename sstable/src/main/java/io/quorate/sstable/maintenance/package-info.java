@@ -15,7 +15,7 @@
  *   <li>{@link io.quorate.sstable.maintenance.Snapshots}: keeps links to the SSTables of tables,
  *       which a {@link io.quorate.sstable.maintenance.SnapshotManifest} lists. {@code
  *       SnapshotExport} and {@code SnapshotImport} copy them to and from {@code Exports}, with
- *       {@code CheckedCopy}.
+ *       {@code CheckedCopy}. An import can add {@code LaterWrites}.
  * </ul>
  *
  * <p>Invariants:

@@ -245,8 +245,7 @@ class CommitLogInterleavingsTest {
       CommitLogReplay replay = new CommitLogReplay(environment, LOG, LOG, new CommitLogEvents() {});
       replay.begin();
       while (replay.next()) {
-        replay.deliver(
-            (segmentId, number, mutation, first) -> stored.get(number / SHARD).add(number));
+        replay.deliver((segmentId, number, mutation) -> stored.get(number / SHARD).add(number));
       }
       List<Integer> answers = new ArrayList<>(answered);
       answers.sort(null);

@@ -198,7 +198,7 @@ class CommitLogReplayTest {
             }
 
             @Override
-            public void replayed(long segmentId, int number, Mutation mutation, Mutation first) {
+            public void replayed(long segmentId, int number, Mutation mutation) {
               assertThat(segmentId).isEqualTo(number < 1_000 ? 1 : 2);
               assertThat(isFor(mutation.token())).isTrue();
               delivered.add(number);

@@ -126,7 +126,7 @@ class CommitLogThreadsTest {
       CommitLogReplay replay =
           new CommitLogReplay(real.environment(), directory, directory, events);
       CommitLogReplay.Sink sink =
-          (segmentId, generation, mutation, first) -> {
+          (segmentId, generation, mutation) -> {
             int number = Math.toIntExact(mutation.token());
             assertThat(generation).isEqualTo(number / WRITES);
             assertThat(found.get(number)).as("written once").isFalse();

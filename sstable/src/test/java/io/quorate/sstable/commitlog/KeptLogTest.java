@@ -28,7 +28,6 @@ import org.junit.jupiter.api.Test;
  * truncated data.
  */
 class KeptLogTest {
-  private static final Path ARCHIVE = Path.of("/archive");
 
   private static EngineOptions withMemory(long memtableBytes, long maxAgeMillis) {
     return new EngineOptions(
@@ -41,8 +40,7 @@ class KeptLogTest {
         SMALL.blockCacheBytes(),
         SMALL.reservedDiskBytes(),
         SMALL.readEffort(),
-        RowSizes.DEFAULT,
-        null);
+        RowSizes.DEFAULT);
   }
 
   private final EngineFixture fixture = new EngineFixture(SMALL, 2);
@@ -131,22 +129,6 @@ class KeptLogTest {
     crash();
     assertThat(fixture.engine.status().replayedRecords()).isZero();
     seeKeys(4);
-  }
-
-  @Test
-  void replayedSegmentsAreArchivedAfterTheirFlush() throws IOException {
-    putKeys(40);
-    fixture.host.crash();
-    fixture.reopenWith(SMALL.withArchiveDirectory(ARCHIVE));
-    fixture.put("last", "value");
-    assertThat(fixture.host.disk().list(ARCHIVE)).isEmpty();
-    List<Path> segments = fixture.files(".log");
-    fixture.succeed(done -> fixture.engine.flush(TABLE, done));
-    fixture.world.runFor(10_000_000_000L);
-    assertThat(segments).hasSizeGreaterThan(3);
-    assertThat(fixture.host.disk().list(ARCHIVE))
-        .hasSameElementsAs(
-            segments.stream().map(path -> String.valueOf(path.getFileName())).toList());
   }
 
   /** Unsynced writes of a killed process are there after a restart, and readers see them. */
@@ -321,31 +303,6 @@ class KeptLogTest {
     fixture.reopen();
     assertThat(fixture.events.missing).isEmpty();
     assertThat(fixture.value("key")).isEqualTo("another");
-  }
-
-  /** The archive may share the file of a segment, whatever options the next run has. */
-  @Test
-  void archivedSegmentsDoNotChangeInARunWithoutAnArchive() throws IOException {
-    EngineFixture archived = new EngineFixture(SMALL.withArchiveDirectory(ARCHIVE), 1);
-    archived.createTable(TABLE, TableSettings.DEFAULT);
-    for (int i = 0; i < 20; i++) {
-      archived.put("key" + i, "x".repeat(1_000));
-    }
-    archived.host.disk().fail(Operation.DELETE, "/commitlog/");
-    archived.succeed(done -> archived.engine.flush(TABLE, done));
-    archived.world.runFor(1_000_000_000L);
-    Path first = ARCHIVE.resolve(CommitLogFormat.fileName(1));
-    byte[] bytes = archived.host.disk().readAll(first);
-    archived.host.crash();
-    archived.host.disk().heal();
-    archived.reopenWith(SMALL);
-    for (int round = 0; round < 5; round++) {
-      for (int i = 0; i < 20; i++) {
-        archived.put("key" + i, "y".repeat(1_000));
-      }
-      archived.succeed(done -> archived.engine.flush(TABLE, done));
-    }
-    assertThat(archived.host.disk().readAll(first)).isEqualTo(bytes);
   }
 
   /** Repeated updates of a row take less space in an SSTable than in the log. */

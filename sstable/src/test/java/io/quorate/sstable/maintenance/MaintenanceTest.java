@@ -313,8 +313,7 @@ class MaintenanceTest {
             0,
             0,
             ReadEffort.DEFAULT,
-            RowSizes.DEFAULT,
-            null);
+            RowSizes.DEFAULT);
     EngineFixture fixture = new EngineFixture(large, 1);
     CompactionSettings tiered =
         new CompactionSettings(Map.of("class", "SizeTieredCompactionStrategy"));

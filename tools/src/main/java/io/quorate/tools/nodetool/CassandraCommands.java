@@ -112,7 +112,7 @@ public final class CassandraCommands {
     add(
         all,
         "enablebackup disablebackup statusbackup",
-        "'commitlog_archive_directory' in quorate.yaml keeps all writes for a restore to any time");
+        "the setting 'commitlog_archive_interval' keeps all writes for a restore to any time");
     add(all, "cfstats", "'tablestats' shows the tables");
     add(all, "cfhistograms", "'tablehistograms' shows the histograms of a table");
     add(

@@ -5,6 +5,8 @@ import io.quorate.node.api.ClusterAnswers.Epochs;
 import io.quorate.node.api.ClusterAnswers.NodeStatus;
 import io.quorate.node.api.ClusterAnswers.Status;
 import io.quorate.node.api.NodeAnswers.InfoAnswer;
+import io.quorate.node.api.RestoreAnswers.RestorableTimes;
+import io.quorate.node.api.RestoreAnswers.RestorePlan;
 import io.quorate.node.api.SnapshotAnswers.BackupManifest;
 import io.quorate.node.api.SnapshotAnswers.BackupNode;
 import io.quorate.node.api.SnapshotAnswers.FoundBackup;
@@ -21,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
@@ -150,10 +153,36 @@ public final class ClusterRestore {
 
   // ---- restore ----
 
-  /** The result of a restore, with descriptions of the nodes that were down. */
+  /**
+   * The choices of the operator.
+   *
+   * @param state request parameters that name the backup, the time, the tables and their new names
+   * @param merges true to keep present rows, although deleted rows can come back
+   * @param replaces true to discard the present rows of the restored tables
+   */
+  record Options(
+      Map<String, String> state, boolean merges, boolean replaces, Wish roles, Wish settings) {}
+
+  /** The wish to restore a part of the metadata. */
+  enum Wish {
+    YES,
+    NO,
+    IF_CLUSTER_IS_NEW;
+
+    boolean holds(boolean isClusterNew) {
+      return this == YES || (this == IF_CLUSTER_IS_NEW && isClusterNew);
+    }
+  }
+
+  /**
+   * The result of a restore, with descriptions of the nodes that were down.
+   *
+   * @param time null for the state of the backup
+   */
   public record Restored(
       String backup,
       String created,
+      @Nullable String time,
       int nodes,
       List<String> tables,
       long damagedFiles,
@@ -162,8 +191,7 @@ public final class ClusterRestore {
       List<String> down) {}
 
   /**
-   * Restores a backup. Each node imports the rows that it owns now, which may be other rows than at
-   * the time of the backup.
+   * Restores the schema and the rows of a backup, without its roles and settings.
    *
    * @param tables request parameters with a keyspace and perhaps a table; empty for all
    * @param directory relative to the nodes' backup directories; empty for these
@@ -174,10 +202,60 @@ public final class ClusterRestore {
     Map<String, String> parameters = new LinkedHashMap<>(tables);
     parameters.put("name", name);
     parameters.put("directory", directory);
-    Found backup = find(name, parameters);
-    if (backup.answer().keyspaces().isEmpty() && !tables.isEmpty()) {
+    return restore(new Options(parameters, merges, false, Wish.NO, Wish.NO));
+  }
+
+  /** Returns the times that can be restored. */
+  RestorableTimes times(Map<String, String> state) {
+    uploadLogs();
+    return asked.get("/v1/restore/times", state, RestorableTimes.class);
+  }
+
+  /** Has the nodes archive their last writes, so that a time of a moment ago can be restored. */
+  private void uploadLogs() {
+    for (Member member : members) {
+      try {
+        member.admin().post("/v1/archive", Map.of(), Map.class);
+      } catch (CommandFailed failure) {
+        report(member.address() + " has not archived its last writes: " + failure.getMessage());
+      }
+    }
+  }
+
+  /** Finds the backup that leads to a time, and adds both to the parameters. */
+  private RestorePlan planTime(Map<String, String> parameters) {
+    uploadLogs();
+    RestorePlan plan = asked.get("/v1/restore", parameters, RestorePlan.class);
+    if (!plan.problems().isEmpty() && !partial) {
       throw new CommandFailed(
-          "backup " + name + " does not contain " + String.join(".", tables.values()));
+          "nothing was restored: "
+              + String.join("; ", plan.problems())
+              + "; see 'nodetool restore --times', or accept missing writes with --partial");
+    }
+    report("restoring " + plan.time() + " from backup " + plan.backup() + " and the archived logs");
+    parameters.put("name", plan.backup());
+    parameters.put("to", String.valueOf(plan.time()));
+    return plan;
+  }
+
+  /** Restores. Each node imports the rows that it owns now, which may be others than back then. */
+  Restored restore(Options options) {
+    Map<String, String> parameters = new LinkedHashMap<>(options.state());
+    RestorePlan plan = parameters.containsKey("to") ? planTime(parameters) : null;
+    String name = Objects.requireNonNull(parameters.get("name"));
+    Found backup = find(name, parameters);
+    plan =
+        plan == null
+            ? backup.member().admin().get("/v1/restore", parameters, RestorePlan.class)
+            : plan;
+    if (plan.keyspaces() == 0 && parameters.containsKey("keyspace")) {
+      String wanted =
+          parameters.get("keyspace")
+              + (parameters.containsKey("table") ? "." + parameters.get("table") : "");
+      throw new CommandFailed(
+          plan.time() == null
+              ? "backup " + name + " does not contain " + wanted
+              : wanted + " did not exist at " + plan.time());
     }
     Epochs before = asked.get("/v1/epoch", Epochs.class);
     if (before.ownershipIsChanging()) {
@@ -186,23 +264,32 @@ public final class ClusterRestore {
               + " status' shows no change");
     }
 
-    Set<String> notes = new LinkedHashSet<>();
-    boolean hasTables = backup.answer().tables() > 0;
-    restoreSchema(backup.member(), parameters, false, notes);
+    Set<String> notes = new LinkedHashSet<>(plan.notes());
+    plan.problems().forEach(problem -> notes.add("incomplete: " + problem));
+    boolean hasTables = plan.tables() > 0;
+    parameters.put("merge", Boolean.toString(options.merges()));
+    parameters.put("roles", Boolean.toString(options.roles().holds(plan.restoresRoles())));
+    parameters.put("settings", Boolean.toString(options.settings().holds(plan.restoresSettings())));
+    if (options.replaces()) {
+      parameters.put("replace", Long.toString(before.epoch()));
+    }
+    restoreSchema(backup.member(), parameters, "create", notes);
     Outcome<Imported> imported = new Outcome<>(List.of(), List.of());
     if (hasTables) {
       parameters.put("epoch", Long.toString(epoch()));
       parameters.put("skip_damaged", Boolean.toString(partial));
-      parameters.put("merge", Boolean.toString(merges));
+
       checkExports(backup.manifest(), parameters);
       verify(parameters);
-      restoreSchema(backup.member(), parameters, true, notes);
+      restoreSchema(backup.member(), parameters, "alter", notes);
       imported = importRows(parameters, before.ownershipEpoch());
     }
     imported.results().forEach(result -> notes.addAll(result.omissions()));
+    restoreSchema(backup.member(), parameters, "finish", notes);
     return new Restored(
         name,
         backup.manifest() == null ? "" : backup.manifest().created(),
+        plan.time(),
         members.size(),
         hasTables ? imported.results().getFirst().tables() : List.of(),
         imported.sum(Imported::damagedFiles),
@@ -215,23 +302,21 @@ public final class ClusterRestore {
    * A backup in the nodes' backup directories.
    *
    * @param member a node that finds an export, and so can read the schema
-   * @param answer its description of the backup
    */
-  private record Found(@Nullable BackupManifest manifest, Member member, FoundBackup answer) {}
+  private record Found(@Nullable BackupManifest manifest, Member member) {}
 
   private Found find(String name, Map<String, String> parameters) {
     BackupManifest manifest = null;
     Member reader = null;
-    FoundBackup description = null;
+
     for (Member member : members) {
       FoundBackup answer = member.admin().get("/v1/backup", parameters, FoundBackup.class);
       manifest = manifest == null ? answer.manifest() : manifest;
       if (reader == null && !answer.exports().isEmpty()) {
         reader = member;
-        description = answer;
       }
     }
-    if (reader == null || description == null) {
+    if (reader == null) {
       throw new CommandFailed(
           manifest == null
               ? "there is no backup " + name
@@ -241,26 +326,29 @@ public final class ClusterRestore {
       throw new CommandFailed(
           "backup " + name + " was not completed: run 'nodetool backup " + name + "' again");
     }
-    return new Found(manifest, reader, description);
+    return new Found(manifest, reader);
   }
 
   /**
-   * Brings back the missing parts of the schema.
+   * Makes the changes of the metadata that belong to a stage of the restore.
    *
-   * @param altersTables false to leave existing tables as they are, until the files are verified
    * @param notes receives sentences about changed tables, and about the differences that remain
    */
   private void restoreSchema(
-      Member member, Map<String, String> backup, boolean altersTables, Set<String> notes) {
+      Member member, Map<String, String> backup, String stage, Set<String> notes) {
     Map<String, String> parameters = new LinkedHashMap<>(backup);
-    parameters.put("alter", Boolean.toString(altersTables));
+    parameters.put("stage", stage);
+    String failed =
+        stage.equals("finish")
+            ? "the rows were restored, but not all roles and settings: "
+            : "no rows were restored: ";
     long fewest = Long.MAX_VALUE;
     for (int stalls = 0; stalls < ATTEMPTS; ) {
       SchemaProgress answer;
       try {
-        answer = member.admin().post("/v1/backup/schema", parameters, SchemaProgress.class);
+        answer = member.admin().post("/v1/restore/schema", parameters, SchemaProgress.class);
       } catch (CommandFailed refused) {
-        throw new CommandFailed("no rows were restored: " + refused.getMessage(), refused);
+        throw new CommandFailed(failed + refused.getMessage(), refused);
       }
       notes.addAll(answer.notes());
       long left = answer.left();
@@ -273,8 +361,7 @@ public final class ClusterRestore {
       fewest = Math.min(fewest, left);
     }
     throw new CommandFailed(
-        "no rows were restored: other statements keep changing the schema; run the command again"
-            + " later");
+        failed + "other statements keep changing the schema; run the command again" + " later");
   }
 
   /**
@@ -319,6 +406,9 @@ public final class ClusterRestore {
     report("verifying the files at " + count());
     Map<String, String> onlyVerify = new LinkedHashMap<>(parameters);
     onlyVerify.put("only_verify", "true");
+    if (parameters.containsKey("replace")) {
+      onlyVerify.put("merge", "true"); // the tables are truncated afterwards
+    }
     List<String> failures =
         everywhere("/v1/snapshots/import", onlyVerify, Imported.class).failures();
     if (!failures.isEmpty()) {

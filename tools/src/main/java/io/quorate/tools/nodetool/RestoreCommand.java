@@ -1,5 +1,13 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.node.api.RestoreAnswers.RestorableSpan;
+import io.quorate.node.api.RestoreAnswers.RestorableTimes;
+import io.quorate.tools.CommandFailed;
+import io.quorate.tools.nodetool.ClusterRestore.Wish;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -13,27 +21,61 @@ import picocli.CommandLine.ParentCommand;
     name = "restore",
     sortOptions = false,
     description = {
-      "Restores a backup on all nodes of the cluster.",
-      "Creates missing keyspaces, types, tables, columns and indexes. Merges restored rows with"
-          + " existing ones by timestamp: TRUNCATE a table first to get exactly the state of the backup."
+      "Restores a backup or a point in time, on all nodes of the cluster.",
+      "Creates missing keyspaces, types, tables, columns and indexes. A new cluster also gets the roles and settings. Present rows stay, unless --replace is given.",
+      "",
+      "  nodetool restore monday",
+      "  nodetool restore monday shop.orders --as orders_monday",
+      "  nodetool restore --to 2026-12-18T16:36:23Z shop.orders --replace"
     })
 final class RestoreCommand implements Callable<Integer> {
   static final String MERGE = "go on although rows that were deleted since can come back";
 
   @ParentCommand private @Nullable NodeTool parent;
 
-  @Parameters(index = "0", paramLabel = "NAME", description = "name of the backup")
-  private String name = "";
-
   @Parameters(
-      index = "1",
-      arity = "0..1",
-      paramLabel = NodeTool.TABLES,
-      description = "restore only this keyspace or table")
-  private @Nullable String keyspace;
+      arity = "0..3",
+      paramLabel = "NAME " + NodeTool.TABLES,
+      hideParamSyntax = true,
+      description =
+          "the backup, and perhaps a keyspace or table; with --to and --times only the keyspace or table")
+  private List<String> words = new ArrayList<>();
 
-  @Parameters(index = "2", arity = "0..1", paramLabel = "TABLE")
-  private @Nullable String table;
+  @Option(
+      names = "--to",
+      paramLabel = "TIME",
+      description = "restore the state at a time with its zone, or 'latest'")
+  private @Nullable String time;
+
+  @Option(names = "--times", description = "only show the times that can be restored")
+  private boolean showsTimes;
+
+  @Option(
+      names = "--backup",
+      paramLabel = "NAME",
+      description = "with --to: begin at this backup, not at the last one before the time")
+  private @Nullable String backup;
+
+  @Option(
+      names = "--as",
+      paramLabel = "NAME",
+      description = "restore under another name: KEYSPACE, TABLE or KEYSPACE.TABLE")
+  private @Nullable String newName;
+
+  @Option(names = "--replace", description = "truncate the restored tables first")
+  private boolean replaces;
+
+  @Option(
+      names = "--roles",
+      negatable = true,
+      description = "restore the roles and their permissions; default: only in a new cluster")
+  private @Nullable Boolean roles;
+
+  @Option(
+      names = "--settings",
+      negatable = true,
+      description = "restore the settings of the cluster; default: only in a new cluster")
+  private @Nullable Boolean settings;
 
   @Option(names = "--from", paramLabel = "DIR", description = NodeTool.EXPORT_DIRECTORY)
   private String directory = "";
@@ -43,7 +85,7 @@ final class RestoreCommand implements Callable<Integer> {
 
   @Option(
       names = "--partial",
-      description = "go on when nodes are down, or files are missing or damaged, without them")
+      description = "go on when nodes are down, or files or archived writes are missing or damaged")
   private boolean partial;
 
   @Option(names = "--merge", description = MERGE)
@@ -52,10 +94,69 @@ final class RestoreCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     NodeTool nodetool = Objects.requireNonNull(parent);
-    ClusterRestore.Restored done =
-        nodetool
-            .restores(onlyThisNode, partial)
-            .restore(name, NodeTool.tables(keyspace, table), directory, merges);
-    return nodetool.print(done, SnapshotReports::restored);
+    if (replaces && (merges || onlyThisNode)) {
+      throw new CommandFailed(
+          "--replace discards the rows of all nodes: it excludes --merge and --this-node");
+    }
+    if (newName != null && Boolean.TRUE.equals(roles)) {
+      throw new CommandFailed(
+          "--as excludes --roles: permissions are restored for the old names only");
+    }
+    Map<String, String> state = state();
+    ClusterRestore cluster = nodetool.restores(onlyThisNode, partial || showsTimes);
+    if (showsTimes) {
+      return nodetool.print(cluster.times(state), RestoreCommand::describe);
+    }
+    ClusterRestore.Options options =
+        new ClusterRestore.Options(state, merges, replaces, wish(roles), wish(settings));
+    return nodetool.print(cluster.restore(options), SnapshotReports::restored);
+  }
+
+  private static Wish wish(@Nullable Boolean option) {
+    return option == null ? Wish.IF_CLUSTER_IS_NEW : option ? Wish.YES : Wish.NO;
+  }
+
+  /** Returns the request parameters that name the restored state. */
+  private Map<String, String> state() {
+    List<String> names = new ArrayList<>(words);
+    boolean findsBackup = time != null || showsTimes || backup != null;
+    if (findsBackup ? names.size() > 2 : names.isEmpty()) {
+      throw new CommandFailed(
+          "name either a backup, or a time with --to; see 'nodetool restore --help'");
+    }
+    String name = findsBackup ? backup : names.removeFirst();
+    Map<String, String> state =
+        new LinkedHashMap<>(
+            NodeTool.tables(
+                names.isEmpty() ? null : names.get(0), names.size() < 2 ? null : names.get(1)));
+    if (newName != null) {
+      Map<String, String> given = NodeTool.tables(newName, null);
+      boolean isTableAlone = state.containsKey("table") && !given.containsKey("table");
+      state.put("as_keyspace", (isTableAlone ? state : given).get("keyspace"));
+      state.put("as_table", given.get(isTableAlone ? "keyspace" : "table"));
+    }
+    state.put("name", name);
+    state.put("to", time);
+    state.put("directory", directory);
+    state.values().removeIf(Objects::isNull);
+    return state;
+  }
+
+  private static String describe(RestorableTimes times) {
+    StringBuilder out = new StringBuilder();
+    String first = null;
+    for (RestorableSpan span : times.spans()) {
+      first = first == null ? span.first() : first;
+      if (!span.end().isEmpty()) {
+        String last = Objects.requireNonNullElse(span.last(), span.first());
+        out.append(
+            span.last() == null && first.equals(last)
+                ? "no time after backup " + span.backup()
+                : "from " + first + " to " + last);
+        out.append("\n  because ").append(span.end()).append('\n');
+        first = null;
+      }
+    }
+    return out.toString();
   }
 }

@@ -115,7 +115,7 @@ final class SnapshotReports {
 
   static String restored(ClusterRestore.Restored restore) {
     StringBuilder out = new StringBuilder("restored ");
-    out.append(restore.backup())
+    out.append(restore.time() == null ? restore.backup() : restore.time())
         .append(" at ")
         .append(count(restore.nodes(), "node"))
         .append(": ")

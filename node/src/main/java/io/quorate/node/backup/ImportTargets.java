@@ -1,13 +1,11 @@
-package io.quorate.node.admin;
+package io.quorate.node.backup;
 
 import io.quorate.coordinator.replica.PurgeHorizon;
+import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.environment.Clock;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.RestoredTable;
 import io.quorate.metadata.TableMetadata;
-import io.quorate.node.admin.AdminServer.Request;
-import io.quorate.node.backup.SavedSchema;
-import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.sstable.maintenance.SnapshotImport;
 import io.quorate.sstable.maintenance.SnapshotImport.PurgedTombstones;
 import io.quorate.sstable.maintenance.SnapshotManifest.Origin;
@@ -20,19 +18,40 @@ import java.util.Map;
 import java.util.UUID;
 
 /** Finds the tables that receive the rows of one import. Used by the thread of the import. */
-final class ImportTargets implements SnapshotImport.Targets {
+public final class ImportTargets implements SnapshotImport.Targets {
   private final Clock clock;
-  private final AdministeredNode node;
-  private final Request request;
+  private final UUID hostId;
+  private final MetadataRing ring;
+  private final RestoreSource source;
+  private final boolean merges;
   private final ClusterMetadata metadata;
   private final Map<UUID, SavedSchema> schemasByHost = new HashMap<>();
   private final Map<String, List<TokenRange>> ownedByKeyspace = new HashMap<>();
 
-  ImportTargets(Clock clock, AdministeredNode node, Request request) {
+  /**
+   * @param merges true to accept that deleted rows come back
+   */
+  public ImportTargets(
+      Clock clock, UUID hostId, MetadataRing ring, RestoreSource source, boolean merges) {
     this.clock = clock;
-    this.node = node;
-    this.request = request;
-    this.metadata = node.metadata();
+    this.hostId = hostId;
+    this.ring = ring;
+    this.source = source;
+    this.merges = merges;
+    this.metadata = ring.metadata();
+  }
+
+  /** Returns the request that imports the rows of the source into these tables. */
+  public SnapshotImport.Request request(boolean onlyVerify, boolean skipDamaged) {
+    LogHistory history = source.history();
+    return new SnapshotImport.Request(
+        source.folder(),
+        source.backup(),
+        source::usesFilesOf,
+        this,
+        onlyVerify,
+        skipDamaged,
+        history == null ? null : new ArchivedWrites(source, history, this));
   }
 
   @Override
@@ -42,33 +61,33 @@ final class ImportTargets implements SnapshotImport.Targets {
       throw new IOException(
           "the export of node " + origin.hostId() + " lacks the schema of " + name);
     }
-    TableMetadata table = metadata.table(saved.keyspace(), saved.name());
+    TableMetadata renamed = source.scope().renamed(saved);
+    TableMetadata table = source.target(saved, metadata);
     if (table == null) {
-      throw new IOException("table " + name + " is not here; create it first");
+      throw new IOException("table " + renamed + " is not here; create it first");
     }
-    RestoredTable restored = new RestoredTable(saved, table);
+    RestoredTable restored = new RestoredTable(renamed, table);
     List<String> conflicts = restored.conflicts();
     if (!conflicts.isEmpty()) {
       throw new IOException(String.join("; ", conflicts));
     }
     List<String> omissions = new ArrayList<>(restored.omissions());
     if (saved.id().equals(table.id()) && metadata.truncatedAt(table) <= origin.epoch()) {
-      omissions.add(
-          "later updates and deletions stay: to undo them, TRUNCATE their table, and restore again");
+      omissions.add("later updates and deletions stay: to undo them, restore again with --replace");
     }
     return new SnapshotImport.Target(
         table.id(),
         restored.mapping(),
         omissions,
         ownedByKeyspace.computeIfAbsent(
-            table.keyspace(), keyspace -> metadata.ownedTokens(node.hostId(), keyspace)),
-        request.isTrue("merge") ? PurgedTombstones.IGNORED : purged(table));
+            table.keyspace(), keyspace -> metadata.ownedTokens(hostId, keyspace)),
+        merges ? PurgedTombstones.IGNORED : purged(table));
   }
 
   private SavedSchema schema(Origin origin) throws IOException {
     SavedSchema schema = schemasByHost.get(origin.hostId());
     if (schema == null) {
-      schema = SavedSchema.read(origin, request.parameter("keyspace"), request.parameter("table"));
+      schema = source.schemaOf(origin);
       schemasByHost.put(origin.hostId(), schema);
     }
     return schema;
@@ -77,6 +96,6 @@ final class ImportTargets implements SnapshotImport.Targets {
   private PurgedTombstones purged(TableMetadata table) {
     return (origin, files, isEmpty) ->
         PurgeHorizon.purgedSinceSnapshot(
-            node.metadata(), table, origin, files, isEmpty, clock.wallSeconds());
+            ring.metadata(), table, origin, files, isEmpty, clock.wallSeconds());
   }
 }

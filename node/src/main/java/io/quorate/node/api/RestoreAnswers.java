@@ -1,0 +1,35 @@
+package io.quorate.node.api;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The answers about restores. Times are in UTC, as in {@code 2026-12-18T16:36:23Z}. */
+public interface RestoreAnswers {
+
+  /**
+   * {@code GET /v1/restore}: the state that a restore would bring back.
+   *
+   * @param time null for the state of the backup
+   * @param problems the reasons why it would be incomplete
+   * @param restoresRoles true for a new cluster, which gets the roles without being told
+   * @param restoresSettings the same for the settings
+   */
+  record RestorePlan(
+      String backup,
+      @Nullable String time,
+      int keyspaces,
+      int tables,
+      List<String> problems,
+      List<String> notes,
+      boolean restoresRoles,
+      boolean restoresSettings) {}
+
+  /** {@code GET /v1/restore/times}: the times that can be restored. */
+  record RestorableTimes(List<RestorableSpan> spans) {}
+
+  /**
+   * @param last null if no time after this backup can be restored
+   * @param end the reason why later times cannot be restored; empty if the next backup has them
+   */
+  record RestorableSpan(String backup, String first, @Nullable String last, String end) {}
+}

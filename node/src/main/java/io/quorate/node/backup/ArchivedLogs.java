@@ -1,0 +1,162 @@
+package io.quorate.node.backup;
+
+import io.quorate.environment.CorruptFileException;
+import io.quorate.environment.ObjectStore;
+import io.quorate.sstable.commitlog.ArchivePart;
+import io.quorate.sstable.commitlog.ArchivePart.Content;
+import io.quorate.sstable.maintenance.Exports;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The archived commit logs of all nodes. The name of each {@link ArchivePart} has its span of time,
+ * in microseconds, so a listing shows the gaps:
+ *
+ * <pre>
+ * &lt;host id&gt;/log/&lt;day of until, UTC&gt;/&lt;from&gt;-&lt;until&gt;.nothing | .writes | .changes
+ * </pre>
+ *
+ * <p>Spans overlap if a node has repeated an upload. The methods block. Safe for concurrent use.
+ */
+record ArchivedLogs(Exports folder) {
+  private static final Pattern NAME =
+      Pattern.compile(".*/([0-9]{1,18})-([0-9]{1,18})\\.(nothing|writes|changes)");
+
+  /** An object with the records that a node has logged after one time, and up to another. */
+  record Part(UUID host, long fromMicros, long untilMicros, Content content, long storedBytes) {}
+
+  static Instant instant(long micros) {
+    return Instant.EPOCH.plus(micros, ChronoUnit.MICROS);
+  }
+
+  private static String day(long micros) {
+    return LocalDate.ofInstant(instant(micros), ZoneOffset.UTC).toString();
+  }
+
+  private String logOf(UUID host) {
+    return folder.key(host + "/log");
+  }
+
+  private String key(Part part) {
+    return logOf(part.host())
+        + "/"
+        + day(part.untilMicros())
+        + "/"
+        + part.fromMicros()
+        + "-"
+        + part.untilMicros()
+        + "."
+        + part.content().name().toLowerCase(Locale.ROOT);
+  }
+
+  /** Returns the parts of a node that reach into a window of time, in their order. */
+  List<Part> parts(UUID host, long firstMicros, long lastMicros) throws IOException {
+    List<Part> parts = new ArrayList<>();
+    boolean isBeyond = false;
+    for (String day : folder.store().children(logOf(host))) {
+      if (!isBeyond && day.compareTo(day(firstMicros)) >= 0) {
+        for (Part part : partsOf(host, day)) {
+          isBeyond |= part.untilMicros() >= lastMicros;
+          if (part.untilMicros() >= firstMicros && part.fromMicros() < lastMicros) {
+            parts.add(part);
+          }
+        }
+      }
+    }
+    parts.sort(Comparator.comparingLong(Part::fromMicros));
+    return parts;
+  }
+
+  private List<Part> partsOf(UUID host, String day) throws IOException {
+    List<Part> parts = new ArrayList<>();
+    for (ObjectStore.Entry entry : folder.store().list(logOf(host) + "/" + day)) {
+      Matcher name = NAME.matcher(entry.key());
+      if (name.matches()) {
+        parts.add(
+            new Part(
+                host,
+                Long.parseLong(name.group(1)),
+                Long.parseLong(name.group(2)),
+                Content.valueOf(name.group(3).toUpperCase(Locale.ROOT)),
+                entry.storedBytes()));
+      }
+    }
+    return parts;
+  }
+
+  /**
+   * Stores a part. A series of empty parts becomes one object, so an idle node leaves few objects.
+   *
+   * @param previous the part that the node has stored last; null if there is none
+   */
+  Part store(UUID host, ArchivePart records, @Nullable Part previous) throws IOException {
+    boolean isEmpty = records.content() == Content.NOTHING;
+    Part extended =
+        isEmpty
+                && previous != null
+                && previous.content() == Content.NOTHING
+                && previous.untilMicros() == records.fromMicros()
+            ? previous
+            : null;
+    long fromMicros = extended == null ? records.fromMicros() : extended.fromMicros();
+    byte[] bytes = records.encode(fromMicros);
+    Part part = new Part(host, fromMicros, records.untilMicros(), records.content(), bytes.length);
+    (isEmpty ? folder.store().unencrypted() : folder.store()).put(key(part), bytes);
+    if (extended != null) {
+      folder.store().delete(key(extended));
+    }
+    return part;
+  }
+
+  /**
+   * Delivers the entries of a part that were logged in a window of time.
+   *
+   * @throws CorruptFileException when the object is damaged or missing
+   */
+  void read(Part part, long firstMicros, long lastMicros, ArchivePart.Entries entries)
+      throws IOException {
+    Path origin = Path.of(folder.store().describe(key(part)));
+    byte[] object;
+    try {
+      object = folder.store().get(key(part));
+    } catch (NoSuchFileException absent) {
+      throw new CorruptFileException(origin, "it was deleted meanwhile");
+    }
+    ArchivePart.read(object, origin, part.untilMicros(), firstMicros, lastMicros, entries);
+  }
+
+  /** Deletes the parts of a node that end after a time. */
+  void deleteAfter(UUID host, long micros) throws IOException {
+    for (Part part : parts(host, micros + 1, Long.MAX_VALUE)) {
+      folder.store().delete(key(part));
+    }
+  }
+
+  /** Deletes the parts of all nodes, also of removed ones, that end before a time. */
+  void deleteBefore(long micros) throws IOException {
+    for (UUID host : folder.hosts()) {
+      for (String day : folder.store().children(logOf(host))) {
+        if (day.compareTo(day(micros)) <= 0) {
+          for (Part part : partsOf(host, day)) {
+            if (part.untilMicros() < micros) {
+              folder.store().delete(key(part));
+            }
+          }
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,283 @@
+package io.quorate.node.backup;
+
+import io.quorate.environment.Answer;
+import io.quorate.environment.Clock;
+import io.quorate.environment.FileFailure;
+import io.quorate.environment.Shard;
+import io.quorate.environment.Timer;
+import io.quorate.metadata.BackupState;
+import io.quorate.metadata.InternalTable;
+import io.quorate.metadata.KeptBackup;
+import io.quorate.node.backup.ArchivedLogs.Part;
+import io.quorate.node.config.NodeSettings;
+import io.quorate.node.state.Alert;
+import io.quorate.node.state.NodeService;
+import io.quorate.node.state.Problem;
+import io.quorate.sstable.commitlog.CommitLogArchive;
+import io.quorate.sstable.commitlog.CommitLogArchive.Position;
+import io.quorate.sstable.commitlog.CommitLogArchive.Read;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Uploads the new records of the commit log at each {@code commitlog_archive_interval}. An idle
+ * node uploads too, because a restore must know that nothing is missing.
+ *
+ * <p>Owned by the first shard; the uploads run on a thread of their own. The public methods other
+ * than those of the service are safe for concurrent use.
+ */
+public final class LogArchiver implements NodeService {
+  private static final Logger log = LoggerFactory.getLogger(LogArchiver.class);
+
+  /** A store that does not answer delays the stop of the node by this time. */
+  private static final long STOP_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private static final long GAP_REPORTED_NANOS = TimeUnit.HOURS.toNanos(1);
+  private static final double LATE_SECONDS = 120;
+
+  private final Clock clock;
+  private final Shard shard;
+  private final Executor thread;
+  private final BackupServices node;
+
+  private final CommitLogArchive archive;
+  private final ArchivedLogs logs;
+  private final NodeSettings settings;
+
+  private boolean isStarted;
+  private boolean isRunning;
+
+  /**
+   * A starting node goes through old metadata, which may have neither the setting nor a backup. So
+   * it discards no record until it has caught up with the ring once.
+   */
+  private volatile boolean isCaughtUp;
+
+  private @Nullable Timer timer;
+
+  /** The callers that wait for the next upload. Null unless it is due when the present one ends. */
+  private @Nullable List<Runnable> waiting;
+
+  /** The last uploaded part. Owned by the thread. */
+  private @Nullable Part lastPart;
+
+  private final AtomicLong failures = new AtomicLong();
+  private final AtomicLong gaps = new AtomicLong();
+  private volatile @Nullable String failure;
+  private volatile @Nullable Gap lastGap;
+
+  private record Gap(long foundNanos, String what) {}
+
+  public LogArchiver(BackupServices node, CommitLogArchive archive, NodeSettings settings) {
+    this.node = node;
+    this.clock = node.environment().clock();
+    this.shard = node.shard();
+    this.thread = node.environment().background().serial("archive");
+    this.archive = archive;
+    this.logs = new ArchivedLogs(node.folder().exports());
+    this.settings = settings;
+  }
+
+  @Override
+  public void start() {
+    isStarted = true;
+    settings.follow(now -> now, now -> uploadNow(() -> {}));
+  }
+
+  @Override
+  public void stop(Runnable done) {
+    AtomicBoolean isDone = new AtomicBoolean();
+    Runnable once =
+        () -> {
+          if (!isDone.getAndSet(true)) {
+            isStarted = false;
+            done.run();
+          }
+        };
+    shard.schedule(STOP_NANOS, once);
+    uploadNow(once);
+  }
+
+  /**
+   * Uploads all records that are logged by now.
+   *
+   * @param done called on the first shard, also after a failure
+   */
+  public void uploadNow(Runnable done) {
+    shard.execute(() -> {
+      waiting = waiting == null ? new ArrayList<>() : waiting;
+      waiting.add(done);
+      if (!isRunning) {
+        begin();
+      }
+    });
+  }
+
+  private long intervalNanos() {
+    return settings.current().isWitness()
+        ? 0
+        : TimeUnit.MILLISECONDS.toNanos(settings.current().commitLogArchiveMillis());
+  }
+
+  private void begin() {
+    List<Runnable> callers = Objects.requireNonNullElse(waiting, List.of());
+    waiting = null;
+    if (timer != null) {
+      timer.cancel();
+    }
+    if (!isStarted || (intervalNanos() == 0 && archive.position() == null)) {
+      callers.forEach(Runnable::run);
+      return;
+    }
+    isRunning = true;
+    long beganNanos = clock.nanos();
+    Consumer<Work> run =
+        work ->
+            thread.execute(() -> {
+              attempt(work);
+              shard.execute(() -> ended(callers, beganNanos));
+            });
+    if (!isCaughtUp) {
+      node.catchUp(() -> isCaughtUp = true, why -> {});
+    }
+    if (intervalNanos() == 0 && isCaughtUp) {
+      run.accept(archive::stop);
+    } else {
+      archive.markEnd(
+          Answer.of(
+              end -> run.accept(() -> uploadUpTo(end)),
+              refusal ->
+                  run.accept(() -> {
+                    throw refusal;
+                  })));
+    }
+  }
+
+  private void ended(List<Runnable> callers, long beganNanos) {
+    isRunning = false;
+    callers.forEach(Runnable::run);
+    long intervalNanos = intervalNanos() == 0 ? STOP_NANOS : intervalNanos();
+    if (waiting != null) {
+      begin();
+    } else {
+      timer = shard.schedule(Math.max(0, beganNanos + intervalNanos - clock.nanos()), this::begin);
+    }
+  }
+
+  private interface Work {
+    void run() throws IOException;
+  }
+
+  private void attempt(Work work) {
+    try {
+      work.run();
+      if (failure != null) {
+        log.info("the commit log is archived again");
+      }
+      failure = null;
+    } catch (IOException e) {
+      failures.incrementAndGet();
+      if (failure == null) {
+        log.warn("cannot archive the commit log; retrying: {}", FileFailure.describe(e));
+      }
+      failure = FileFailure.describe(e);
+    }
+  }
+
+  private void uploadUpTo(Position end) throws IOException {
+    boolean mayDiscard = isCaughtUp;
+    if (archive.position() == null || !isNeeded()) {
+      if (archive.position() == null || mayDiscard) {
+        archive.advance(end);
+      }
+      return;
+    }
+    Read read;
+    do {
+      read = archive.read(end, LogArchiver::isArchived);
+      long nextMicros = read.next().wallMicros();
+      if (read.gap() != null && nextMicros < read.part().untilMicros()) {
+        // These parts claim to cover times that are still to come.
+        logs.deleteAfter(node.hostId(), nextMicros);
+      } else {
+        lastPart = logs.store(node.hostId(), read.part(), lastPart);
+      }
+      archive.advance(read.next());
+      if (read.gap() != null) {
+        reportGap(
+            "the archived commit log has a gap before "
+                + ArchivedLogs.instant(nextMicros)
+                + ": "
+                + read.gap());
+      }
+    } while (read.next().segmentId() != end.segmentId() || read.next().offset() != end.offset());
+  }
+
+  /**
+   * Returns false if no backup can use the records so far, because its snapshots are still to come.
+   *
+   * @throws IOException when the folder does not belong to this cluster
+   */
+  private boolean isNeeded() throws IOException {
+    BackupState state = node.state();
+    boolean hasWhole = state.kept().stream().anyMatch(KeptBackup::isWhole);
+    // The first backup claims the folder before it takes snapshots.
+    if (!hasWhole && (state.running() == null || !node.folder().isOwnedBy(state))) {
+      return false;
+    }
+    node.folder().checkOwner(state);
+    return true;
+  }
+
+  /** A restore needs neither Paxos registers nor canaries. */
+  private static boolean isArchived(UUID table) {
+    return InternalTable.of(table) == null || table.equals(InternalTable.BATCH_LOG.id());
+  }
+
+  private void reportGap(String what) {
+    log.error("{}", what);
+    gaps.incrementAndGet();
+    lastGap = new Gap(clock.nanos(), what);
+  }
+
+  /** Returns the age of the newest archived record; 0 while the log is not archived. */
+  public double lagSeconds() {
+    Position archived = archive.position();
+    return archived == null ? 0 : Math.max(0, clock.wallMicros() - archived.wallMicros()) / 1e6;
+  }
+
+  public long failures() {
+    return failures.get();
+  }
+
+  public long gaps() {
+    return gaps.get();
+  }
+
+  public List<Problem> problems() {
+    List<Problem> problems = new ArrayList<>();
+    String why = failure;
+    if (why != null || lagSeconds() > LATE_SECONDS) {
+      problems.add(
+          Alert.ARCHIVE_LATE.because(
+              "the commit log was not archived for %d s: %s"
+                  .formatted((long) lagSeconds(), why == null ? "the store is slow" : why)));
+    }
+    Gap gap = lastGap;
+    if (gap != null && clock.nanos() - gap.foundNanos() < GAP_REPORTED_NANOS) {
+      problems.add(Alert.ARCHIVE_GAP.because(gap.what()));
+    }
+    return problems;
+  }
+}

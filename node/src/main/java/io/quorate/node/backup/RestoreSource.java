@@ -1,0 +1,317 @@
+package io.quorate.node.backup;
+
+import io.quorate.environment.CorruptFileException;
+import io.quorate.environment.Randomness;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.KeyspaceMetadata;
+import io.quorate.metadata.TableMetadata;
+import io.quorate.metadata.roles.Access;
+import io.quorate.metadata.roles.Permission;
+import io.quorate.metadata.roles.Resource;
+import io.quorate.metadata.roles.Role;
+import io.quorate.node.api.SnapshotAnswers.BackupManifest;
+import io.quorate.node.backup.LogHistory.Obstacle;
+import io.quorate.sstable.maintenance.Exports;
+import io.quorate.sstable.maintenance.SnapshotManifest;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state that a restore brings back: that of a backup, or that of a later time. For a later time
+ * the archived logs of all nodes are added to the backup. Each restoring node takes from them the
+ * rows that it owns now, so changes of ownership in between make no difference.
+ *
+ * <p>The static methods block. Immutable.
+ */
+public final class RestoreSource {
+  /** A time after all archived logs. */
+  public static final Instant END_OF_TIME = Instant.parse("9999-01-01T00:00:00Z");
+
+  private final Exports folder;
+  private final String backup;
+  private final RestoreScope scope;
+  private final SnapshotManifest oldest;
+  private final Instant firstTime;
+  private final SavedSchema saved;
+  private final @Nullable LogHistory history;
+  private final @Nullable Instant time;
+
+  /** The selected keyspaces and tables at the restored time, under their old names. */
+  private final SavedSchema restored;
+
+  /**
+   * Times that can be restored from one backup.
+   *
+   * @param end the reason why later times cannot; empty if the next backup has them
+   */
+  public record Span(String backup, Instant first, Instant last, String end) {}
+
+  private RestoreSource(
+      Exports folder,
+      String backup,
+      List<SnapshotManifest> snapshots,
+      @Nullable Instant time,
+      RestoreScope scope)
+      throws IOException {
+    this.folder = folder;
+    this.scope = scope;
+    this.time = time;
+    this.firstTime = firstTime(snapshots);
+    this.oldest = Collections.min(snapshots, Comparator.comparingLong(one -> one.origin().epoch()));
+    this.backup = backup;
+    this.saved = SavedSchema.read(oldest.origin(), scope.keyspace(), scope.table());
+    if (time == null) {
+      this.history = null;
+      this.restored = saved;
+      return;
+    }
+    if (saved.whole() == null || time.isBefore(firstTime)) {
+      throw new IOException(
+          "backup %s cannot lead to %s: that takes an earlier backup of all keyspaces"
+              .formatted(backup, time));
+    }
+    long micros = time.getEpochSecond() * 1_000_000 + time.getNano() / 1_000;
+    this.history = new LogHistory(folder, snapshots, saved.whole(), micros, scope);
+    this.restored =
+        new SavedSchema(
+            SavedSchema.select(history.metadata().keyspaces(), scope.keyspace(), scope.table()),
+            history.metadata());
+  }
+
+  /** Returns the time after which no write is in the snapshots. */
+  private static Instant firstTime(List<SnapshotManifest> snapshots) {
+    return Instant.ofEpochMilli(
+        1 + snapshots.stream().mapToLong(SnapshotManifest::createdMillis).max().orElseThrow());
+  }
+
+  /**
+   * @param time null for the state of the backup
+   */
+  public static RestoreSource of(
+      Exports folder, String backup, @Nullable Instant time, RestoreScope scope)
+      throws IOException {
+    List<SnapshotManifest> snapshots = folder.named(backup);
+    if (snapshots.isEmpty()) {
+      throw new IOException("there is no whole export of snapshot " + backup + " in " + folder);
+    }
+    return new RestoreSource(folder, backup, snapshots, time, scope);
+  }
+
+  /** Returns the state at a time, from the last backup before it. */
+  public static RestoreSource at(Exports folder, Instant time, RestoreScope scope)
+      throws IOException {
+    List<BackupManifest> backups = wholeBackups(folder);
+    for (BackupManifest backup : backups.reversed()) {
+      List<SnapshotManifest> snapshots =
+          backup.createdMillis() > time.toEpochMilli() ? List.of() : folder.named(backup.backup());
+      if (!snapshots.isEmpty() && !time.isBefore(firstTime(snapshots))) {
+        return new RestoreSource(folder, backup.backup(), snapshots, time, scope);
+      }
+    }
+    throw new IOException(
+        "%s cannot be restored: the first backup of all keyspaces was begun at %s"
+            .formatted(time, backups.getFirst().created()));
+  }
+
+  /** Returns the last time for which enough nodes have archived their logs. */
+  public static Instant lastTime(Exports folder, RestoreScope scope) throws IOException {
+    RestoreSource all = at(folder, END_OF_TIME, scope);
+    Instant last = ArchivedLogs.instant(Objects.requireNonNull(all.history).archivedUntilMicros());
+    return last.isAfter(all.firstTime) ? last : all.firstTime;
+  }
+
+  /** Returns the times that can be restored, in their order. */
+  public static List<Span> spans(Exports folder, RestoreScope scope) throws IOException {
+    List<Span> spans = new ArrayList<>();
+    Instant next = END_OF_TIME;
+    for (BackupManifest backup : wholeBackups(folder).reversed()) {
+      List<SnapshotManifest> snapshots = folder.named(backup.backup());
+      if (!snapshots.isEmpty() && firstTime(snapshots).isBefore(next)) {
+        Span span = new RestoreSource(folder, backup.backup(), snapshots, next, scope).span();
+        spans.add(span);
+        next = span.first();
+      }
+    }
+    return spans.reversed();
+  }
+
+  private Span span() {
+    List<Obstacle> obstacles = Objects.requireNonNull(history).obstacles();
+    return obstacles.isEmpty()
+        ? new Span(backup, firstTime, Objects.requireNonNull(time), "")
+        : new Span(
+            backup,
+            firstTime,
+            ArchivedLogs.instant(obstacles.getFirst().micros() - 1),
+            obstacles.getFirst().why());
+  }
+
+  /** Returns the backups of all keyspaces, oldest first. There is at least one. */
+  private static List<BackupManifest> wholeBackups(Exports exports) throws IOException {
+    BackupFolder folder = new BackupFolder(exports.store(), exports.folder());
+    List<BackupManifest> backups = new ArrayList<>();
+    String damage = "";
+    for (BackupId id : folder.backups()) {
+      try {
+        backups.add(folder.manifest(id));
+      } catch (CorruptFileException e) {
+        damage = ": " + e.getMessage(); // the logs lead on from an earlier backup
+      }
+    }
+    backups.removeIf(backup -> !backup.keyspace().isEmpty());
+    if (backups.isEmpty()) {
+      throw new IOException(folder + " has no backup of all keyspaces" + damage);
+    }
+    return backups;
+  }
+
+  public Exports folder() {
+    return folder;
+  }
+
+  public String backup() {
+    return backup;
+  }
+
+  /** Returns the restored time; null for the state of the backup. */
+  public @Nullable Instant time() {
+    return time;
+  }
+
+  public RestoreScope scope() {
+    return scope;
+  }
+
+  /** Returns the selected keyspaces, types and tables under their new names. */
+  public List<KeyspaceMetadata> keyspaces() {
+    return restored.keyspaces().values().stream().map(scope::renamed).toList();
+  }
+
+  /** Returns the selected tables under their old names. */
+  public List<TableMetadata> tables() {
+    return restored.keyspaces().values().stream()
+        .flatMap(keyspace -> keyspace.tables().values().stream())
+        .toList();
+  }
+
+  /** Returns all metadata, with roles and settings; null if the backup has only some tables. */
+  public @Nullable ClusterMetadata metadata() {
+    return restored.whole();
+  }
+
+  /** Returns the present table that gets the rows of a selected one; null if there is none. */
+  public @Nullable TableMetadata target(TableMetadata table, ClusterMetadata cluster) {
+    TableMetadata renamed = scope.renamed(table);
+    return cluster.table(renamed.keyspace(), renamed.name());
+  }
+
+  /** Returns the reasons why the restored state would be incomplete. */
+  public List<String> problems() {
+    List<TableMetadata> tables = tables();
+    return history == null
+        ? List.of()
+        : history.obstacles().stream()
+            .filter(one -> one.concerns() == null || tables.stream().anyMatch(one.concerns()))
+            .map(Obstacle::why)
+            .toList();
+  }
+
+  /** Returns sentences about the gaps that the logs of other nodes make up for. */
+  public List<String> notes() {
+    return history == null ? List.of() : List.copyOf(history.notes());
+  }
+
+  /**
+   * Returns an ID for a table that this restore creates. Its first half is the same whenever this
+   * state is restored. So a repeated restore recognizes the tables of an interrupted one.
+   */
+  public UUID newTableId(Randomness random) {
+    return new UUID(mark(), random.nextUuid().getLeastSignificantBits());
+  }
+
+  public boolean hasCreated(TableMetadata table) {
+    return table.id().getMostSignificantBits() == mark();
+  }
+
+  private long mark() {
+    String state =
+        backup + " " + oldest.createdMillis() + " " + time + (scope.renames() ? " " + scope : "");
+    return UUID.nameUUIDFromBytes(state.getBytes(StandardCharsets.UTF_8)).getMostSignificantBits();
+  }
+
+  /**
+   * Returns why a role must not restore these tables; null if it may. Rows that come into another
+   * table than their own get its permissions. So the role must be allowed to read them already.
+   *
+   * @param role empty if the node needs no login
+   */
+  public @Nullable String lackingPermission(String role, ClusterMetadata cluster) {
+    if (role.isEmpty()) {
+      return null;
+    }
+    Role known = cluster.roles().named(role);
+    if (known == null) {
+      return "role " + role + " was dropped";
+    }
+    Access access = cluster.roles().access(known);
+    for (TableMetadata table : tables()) {
+      TableMetadata original = cluster.table(table.id());
+      if (original != null && original.equals(target(table, cluster))) {
+        continue;
+      }
+      // A permission on a new table with the old name proves nothing: its creator has them all.
+      Resource resource =
+          original == null
+              ? Resource.allTables(table.keyspace())
+              : Resource.table(table.keyspace(), table.name());
+      boolean hasMasks = table.hasMasks() || (original != null && original.hasMasks());
+      for (Permission needed :
+          hasMasks ? List.of(Permission.SELECT, Permission.UNMASK) : List.of(Permission.SELECT)) {
+        if (!access.has(needed, resource)) {
+          return access.lacks(needed, resource);
+        }
+      }
+    }
+    return null;
+  }
+
+  /**
+   * Returns whether the restored state has the rows of a table of the backup, by its name there.
+   */
+  boolean usesFilesOf(String name) {
+    ClusterMetadata then = restored.whole();
+    if (history == null || then == null) {
+      String keyspace = scope.keyspace();
+      return keyspace == null
+          || (scope.table() == null
+              ? name.startsWith(keyspace + ".")
+              : name.equals(keyspace + "." + scope.table()));
+    }
+    TableMetadata before = saved.table(name);
+    TableMetadata table = before == null ? null : then.table(before.id());
+    return table != null && then.truncatedAt(table) <= oldest.origin().epoch();
+  }
+
+  /** Returns the schema by which the files of a node's snapshot are read. */
+  SavedSchema schemaOf(SnapshotManifest.Origin origin) throws IOException {
+    return history != null || origin.epoch() == oldest.origin().epoch()
+        ? restored
+        : SavedSchema.read(origin, scope.keyspace(), scope.table());
+  }
+
+  SnapshotManifest.Origin origin() {
+    return oldest.origin();
+  }
+
+  @Nullable LogHistory history() {
+    return history;
+  }
+}

@@ -1,0 +1,439 @@
+package io.quorate.simulation;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Bucket;
+import io.quorate.environment.Done;
+import io.quorate.environment.simulated.SimulatedBucket;
+import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.metadata.BackupOrder;
+import io.quorate.metadata.ChangeOutcome;
+import io.quorate.metadata.SchemaRestore;
+import io.quorate.node.RunningNode;
+import io.quorate.node.backup.BackupFolder;
+import io.quorate.node.backup.ImportTargets;
+import io.quorate.node.backup.RestoreScope;
+import io.quorate.node.backup.RestoreSource;
+import io.quorate.node.config.BackupConfig;
+import io.quorate.node.monitor.AdministeredNode;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.QueryParameters;
+import io.quorate.protocol.Response;
+import io.quorate.sstable.maintenance.Exports;
+import io.quorate.sstable.maintenance.SnapshotImport;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * If this breaks, a restore to a point in time lacks a write from before that time, has one from
+ * after it, or hides a gap. Clients write while nodes crash and join, and the store loses requests.
+ */
+class PointInTimeTest {
+  private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
+  private static final long NEVER = Long.MAX_VALUE / 2;
+
+  /** A conditional update is logged at its commit, which a crash can delay by this time. */
+  private static final long COMMIT_MICROS = 5_000_000;
+
+  private SimulatedWorld world;
+  private SimulatedCluster cluster;
+  private SimulatedBucket bucket;
+  private CqlClient client;
+  private long skewMicros;
+  private long originMicros;
+  private boolean isWorking = true;
+  private final Map<Kind, List<Operation>> operations = new EnumMap<>(Kind.class);
+
+  private enum Kind {
+    INSERT("INSERT INTO ks.plain (k) VALUES (%d) USING TIMESTAMP 1"),
+    DELETE("DELETE FROM ks.plain WHERE k = %d"),
+    CONDITIONAL("INSERT INTO ks.locks (k) VALUES (%d) IF NOT EXISTS"),
+    BATCH(
+        "BEGIN BATCH INSERT INTO ks.pairs (k) VALUES (%1$d); INSERT INTO ks.pairs (k) VALUES (-1%1$d); APPLY BATCH"),
+    INCREMENT("UPDATE ks.counts SET n = n + 1 WHERE k = 0"),
+    SHORT_LIVED("INSERT INTO ks.queue (k) VALUES (%d)"),
+    TRUNCATE("TRUNCATE ks.queue");
+
+    final String cql;
+
+    Kind(String cql) {
+      this.cql = cql;
+    }
+  }
+
+  /** A statement. Its key is its position among those of its kind. */
+  private final class Operation {
+    final long sentMicros = nowMicros();
+    long acknowledgedMicros = NEVER;
+
+    boolean isBefore(long micros) {
+      return acknowledgedMicros + skewMicros < micros;
+    }
+
+    boolean isAfter(long micros) {
+      return sentMicros - skewMicros > micros;
+    }
+  }
+
+  static LongStream seeds() {
+    return LongStream.rangeClosed(1, Long.getLong("quorate.simulation.restores", 3));
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void aRestoreHasTheWritesUpToItsTime(long seed) throws IOException {
+    begin(seed);
+    long first = nowMicros();
+    bucket.lose(0.1);
+    for (int round = 0; round < 4; round++) {
+      runFor(3);
+      SimulatedHost victim = cluster.hosts().get(world.random().nextInt(cluster.hosts().size()));
+      victim.crash();
+      runFor(3);
+      cluster.start(victim);
+      await(() -> cluster.serves(victim));
+      if (round == 1) {
+        SimulatedHost joining = cluster.addHost();
+        cluster.start(joining);
+        await(() -> cluster.serves(joining));
+      }
+    }
+    // The last writes of this node are never archived.
+    cluster.retire(cluster.hosts().get(1));
+    runFor(3);
+    long last = nowMicros();
+    end();
+    for (int i = 0; i < 3; i++) {
+      long micros =
+          i == 0 ? last : first + 1_000L * world.random().nextInt((int) ((last - first) / 1_000));
+      RestoreSource source = source(micros, "copy" + i);
+      assertThat(source.problems()).isEmpty();
+      restore(source, false);
+      assertThat(mistakes("copy" + i, micros)).as("seed %d, %d µs", seed, micros - first).isEmpty();
+    }
+    assertThat(source(last, "any").notes())
+        .as("a crash leaves no gap")
+        .singleElement()
+        .asString()
+        .contains("10.0.0.2");
+  }
+
+  /** The negative control: the checker notices another time, and missing parts of the logs. */
+  @Test
+  void gapsAndDamageAreNotHidden() throws IOException {
+    begin(1);
+    runFor(8);
+    long early = nowMicros();
+    List<String> before = bucket.keys();
+    runFor(3);
+    List<String> parts = bucket.keys().stream().filter(key -> !before.contains(key)).toList();
+    runFor(8);
+    long late = nowMicros();
+    end();
+    restore(source(early, "early"), false);
+    assertThat(mistakes("early", early)).isEmpty();
+    assertThat(mistakes("early", late)).anyMatch(mistake -> mistake.contains("missing"));
+    restore(source(late, "late"), false);
+    assertThat(mistakes("late", early)).anyMatch(mistake -> mistake.contains("present"));
+
+    String damaged =
+        parts.stream().filter(key -> key.endsWith(".writes")).findFirst().orElseThrow();
+    bucket.damage(damaged);
+    assertThatThrownBy(() -> restore(source(late, "damaged"), false)).hasMessageContaining(damaged);
+
+    String oneNode = damaged.substring(0, damaged.indexOf("/log/"));
+    for (String key : parts.stream().filter(key -> key.startsWith(oneNode)).toList()) {
+      folder().store().delete(key);
+    }
+    assertThat(source(late, "one").problems()).isEmpty();
+    assertThat(source(late, "one").notes()).singleElement().asString().contains("gap");
+    restore(source(late, "one"), false);
+    assertThat(mistakes("one", late)).isEmpty();
+
+    for (String key : parts) {
+      folder().store().delete(key);
+    }
+    assertThat(source(late, "all").problems()).anyMatch(problem -> problem.contains("gap"));
+    assertThat(
+            RestoreSource.spans(folder(), new RestoreScope("ks", null, null, null))
+                .getLast()
+                .last())
+        .isBefore(instant(early + 1_000_000));
+    restore(source(late, "all"), true);
+    assertThat(mistakes("all", late)).anyMatch(mistake -> mistake.contains("missing"));
+  }
+
+  @Test
+  void logsAreDeletedWithTheLastBackupThatNeedsThem() throws IOException {
+    begin(2);
+    runFor(2);
+    long early = nowMicros();
+    end();
+    List<String> old = bucket.keys().stream().filter(key -> key.endsWith(".writes")).toList();
+    cluster.hosts().forEach(host -> host.jumpClock(TimeUnit.MINUTES.toMicros(11)));
+    runFor(5);
+    backUp("second");
+    assertThat(source(early, "any").problems()).isEmpty();
+    assertThat(bucket.keys())
+        .containsAll(old)
+        .filteredOn(key -> key.endsWith(".nothing"))
+        .as("an idle node leaves few objects")
+        .hasSizeLessThan(20);
+    this.<Done, String>run(answer -> node().parts().backups().delete("first", false, answer));
+    await(() -> Collections.disjoint(bucket.keys(), old));
+    runFor(3);
+    assertThat(
+            source(cluster.clock(cluster.hosts().getFirst()).wallMicros() - 2_000_000, "any")
+                .problems())
+        .isEmpty();
+  }
+
+  @Test
+  void aFolderOfAnotherClusterGetsNoLogs() throws IOException {
+    begin(3);
+    folder()
+        .store()
+        .unencrypted()
+        .put(
+            "OWNER",
+            "{\"version\": 1, \"folder_id\": \"%s\", \"cluster\": \"other\"}"
+                .formatted(new UUID(1, 1))
+                .getBytes(UTF_8));
+    runFor(1);
+    List<String> before = bucket.keys();
+    runFor(3);
+    assertThat(bucket.keys()).isEqualTo(before);
+    assertThat(node().problems())
+        .anyMatch(
+            problem -> problem.contains("not archived") && problem.contains("another cluster"));
+  }
+
+  // ---- the cluster and its clients ----
+
+  private void begin(long seed) {
+    world = new SimulatedWorld(seed);
+    bucket = world.bucket("backups");
+    cluster = new SimulatedCluster(world, 3);
+    cluster.setBackups(
+        new BackupConfig(Path.of("/backups"), new Bucket("backups", "", null, null, null), 0));
+    cluster.setArchiveInterval(500);
+    cluster.startAll();
+    client = new CqlClient(cluster);
+    originMicros =
+        cluster.clock(cluster.hosts().getFirst()).wallMicros() - world.nowNanos() / 1_000;
+    skewMicros =
+        1
+            + cluster.hosts().stream()
+                .mapToLong(host -> Math.abs(cluster.clock(host).wallMicros() - nowMicros()))
+                .max()
+                .orElseThrow();
+    execute(
+        "CREATE KEYSPACE ks WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}");
+    for (String table : List.of("plain", "locks", "pairs", "queue")) {
+      execute("CREATE TABLE ks." + table + " (k int PRIMARY KEY)");
+    }
+    execute("CREATE TABLE ks.counts (k int PRIMARY KEY, n counter)");
+    for (Kind kind : Kind.values()) {
+      operations.put(kind, new ArrayList<>());
+      repeat(
+          kind,
+          switch (kind) {
+            case TRUNCATE -> 4_000;
+            case DELETE -> 400;
+            default -> 60;
+          });
+    }
+    runFor(1);
+    backUp("first");
+    runFor(1);
+  }
+
+  private void backUp(String name) {
+    this.<Done, String>run(answer ->
+        node().parts().backups().begin(new BackupOrder(name, "", "", false, false), answer));
+    await(() -> node().parts().metadata().backups().named(name) != null);
+  }
+
+  private void end() {
+    isWorking = false;
+    bucket.lose(0);
+    runFor(8);
+  }
+
+  private void repeat(Kind kind, int millis) {
+    SimulatedHost host = client.anyWith("ks", "counts");
+    if (isWorking && host != null) {
+      List<Operation> earlier = operations.get(kind);
+      Operation operation = new Operation();
+      client.send(
+          host,
+          kind.cql.formatted(earlier.size()),
+          QueryParameters.of(ConsistencyLevel.QUORUM),
+          response -> {
+            if (!(response instanceof Response.Failure)) {
+              operation.acknowledgedMicros = nowMicros();
+            } else if (kind == Kind.TRUNCATE && response.toString().contains("UNAVAILABLE")) {
+              earlier.remove(operation);
+            }
+          });
+      earlier.add(operation);
+    }
+    if (isWorking) {
+      world.after(
+          TimeUnit.MILLISECONDS.toNanos(1 + world.random().nextInt(2 * millis)),
+          () -> repeat(kind, millis));
+    }
+  }
+
+  private long nowMicros() {
+    return originMicros + world.nowNanos() / 1_000;
+  }
+
+  private static Instant instant(long micros) {
+    return Instant.EPOCH.plus(micros, ChronoUnit.MICROS);
+  }
+
+  private RunningNode node() {
+    return cluster.node(cluster.hosts().getFirst());
+  }
+
+  private void runFor(int seconds) {
+    world.runFor(seconds * SECOND);
+  }
+
+  private void await(BooleanSupplier condition) {
+    assertThat(world.runUntil(condition, 120 * SECOND)).as("seed %d", world.seed()).isTrue();
+  }
+
+  private <T, F> void run(Consumer<Answer<T, F>> work) {
+    run(cluster.hosts().getFirst(), work);
+  }
+
+  private <T, F> void run(SimulatedHost host, Consumer<Answer<T, F>> work) {
+    List<String> ended = new ArrayList<>();
+    cluster
+        .shard(host, 0)
+        .execute(() ->
+            work.accept(Answer.of(done -> ended.add(""), failure -> ended.add("" + failure))));
+    await(() -> !ended.isEmpty());
+    assertThat(ended).containsExactly("");
+  }
+
+  private List<String> execute(String cql) {
+    List<Response> responses = new ArrayList<>();
+    client.send(
+        cluster.hosts().getFirst(),
+        cql,
+        QueryParameters.of(ConsistencyLevel.QUORUM),
+        responses::add);
+    await(() -> !responses.isEmpty());
+    assertThat(responses.getFirst()).as(cql).isNotInstanceOf(Response.Failure.class);
+    return responses.getFirst() instanceof Response.Rows rows ? CqlClient.lines(rows) : List.of();
+  }
+
+  // ---- restores ----
+
+  private Exports folder() {
+    return new BackupFolder(node().parts().backupStore(), "").exports();
+  }
+
+  private RestoreSource source(long micros, String keyspace) throws IOException {
+    return RestoreSource.at(
+        folder(), instant(micros), new RestoreScope("ks", null, keyspace, null));
+  }
+
+  /** Takes the steps of {@code nodetool restore}. */
+  private void restore(RestoreSource source, boolean skipsDamaged) {
+    for (SchemaRestore.Step step :
+        new SchemaRestore(
+                source.keyspaces(),
+                node().parts().metadata(),
+                () -> source.newTableId(world.random()))
+            .steps()) {
+      this.<ChangeOutcome, RequestFailure>run(answer ->
+          node().parts().ring().change(step.change(), world.nowNanos() + 10 * SECOND, answer));
+    }
+    runFor(1);
+    for (SimulatedHost host : cluster.hosts()) {
+      AdministeredNode node = cluster.node(host).parts();
+      ImportTargets targets =
+          new ImportTargets(cluster.clock(host), node.hostId(), node.ring(), source, false);
+      this.<SnapshotImport.Imported, IOException>run(
+          host,
+          answer ->
+              node.engine().snapshots().importFrom(targets.request(false, skipsDamaged), answer));
+    }
+  }
+
+  /** Compares a restored keyspace with the operations that were surely before or after a time. */
+  private List<String> mistakes(String keyspace, long micros) {
+    Map<String, Set<String>> rows = new TreeMap<>();
+    for (String table : List.of("plain", "locks", "pairs", "queue")) {
+      rows.put(table, Set.copyOf(execute("SELECT k FROM " + keyspace + "." + table)));
+    }
+    List<String> mistakes = new ArrayList<>();
+    for (Kind kind : List.of(Kind.INSERT, Kind.CONDITIONAL, Kind.BATCH, Kind.SHORT_LIVED)) {
+      Set<String> keys = rows.get(kind.cql.replaceFirst(".*?ks\\.(\\w+).*", "$1"));
+      for (int key = 0; key < operations.get(kind).size(); key++) {
+        Operation write = operations.get(kind).get(key);
+        List<Operation> deletes = deletesOf(kind, key, write);
+        boolean isNeeded =
+            write.isBefore(kind == Kind.CONDITIONAL ? micros - COMMIT_MICROS : micros)
+                && deletes.stream().allMatch(delete -> delete.isAfter(micros));
+        boolean isForbidden =
+            write.isAfter(micros)
+                || deletes.stream()
+                    .anyMatch(
+                        delete -> delete.isBefore(micros) && write.isBefore(delete.sentMicros));
+        boolean isPresent = keys.contains("" + key);
+        if (isPresent ? isForbidden : isNeeded) {
+          mistakes.add(kind + " " + key + (isPresent ? " is present" : " is missing"));
+        }
+        if (kind == Kind.BATCH && isPresent != keys.contains("-1" + key)) {
+          mistakes.add("half of batch " + key);
+        }
+      }
+    }
+    long count = Long.parseLong(execute("SELECT sum(n) FROM " + keyspace + ".counts").getFirst());
+    List<Operation> increments = operations.get(Kind.INCREMENT);
+    if (count < increments.stream().filter(each -> each.isBefore(micros)).count()
+        || count > increments.stream().filter(each -> !each.isAfter(micros)).count()) {
+      mistakes.add("the counter is " + count);
+    }
+    return mistakes;
+  }
+
+  /** Returns the operations that may have removed a row. */
+  private List<Operation> deletesOf(Kind kind, int key, Operation write) {
+    return switch (kind) {
+      case INSERT -> operations.get(Kind.DELETE).stream().skip(key).limit(1).toList();
+      case SHORT_LIVED ->
+          operations.get(Kind.TRUNCATE).stream()
+              .filter(each -> !each.isBefore(write.sentMicros))
+              .toList();
+      default -> List.of();
+    };
+  }
+}

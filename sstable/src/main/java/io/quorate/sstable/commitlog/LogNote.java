@@ -1,0 +1,69 @@
+package io.quorate.sstable.commitlog;
+
+import java.nio.ByteBuffer;
+
+/**
+ * A record of the commit log that has no mutation. Notes are written only while the log is
+ * archived. A replay skips them.
+ *
+ * <pre>
+ * Note := kind u8 | wallMicros i64 | epoch i64 | content
+ * </pre>
+ *
+ * <p>The time and the epoch hold for the note, and for all records up to the next note.
+ *
+ * @param wallMicros the wall clock of the node
+ * @param epoch the epoch of the node's metadata
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+record LogNote(Kind kind, long wallMicros, long epoch, byte[] content) {
+  static final int HEAD_BYTES = 17;
+  static final byte[] NO_CONTENT = {};
+
+  /** The kinds, with their codes. Never reuse a code. */
+  enum Kind {
+    /** Has no content. Each round of the log begins with one. */
+    TIME(0),
+    /** A change of the metadata: its epoch i64, and its bytes. */
+    CHANGE(1),
+    /** A table, by its id, gets rows that are not in the log. */
+    IMPORT(2),
+    /** Has no content. The log lacks records since the previous note. */
+    GAP(3);
+
+    private final int code;
+
+    Kind(int code) {
+      this.code = code;
+    }
+
+    /** An unknown kind counts as a gap. */
+    static Kind of(int code) {
+      for (Kind kind : values()) {
+        if (kind.code == code) {
+          return kind;
+        }
+      }
+      return GAP;
+    }
+  }
+
+  byte[] encode() {
+    return ByteBuffer.allocate(HEAD_BYTES + content.length)
+        .put((byte) kind.code)
+        .putLong(wallMicros)
+        .putLong(epoch)
+        .put(content)
+        .array();
+  }
+
+  /** Decodes a payload whose checksum is right. */
+  static LogNote decode(ByteBuffer payload) {
+    Kind kind = Kind.of(payload.get());
+    long wallMicros = payload.getLong();
+    long epoch = payload.getLong();
+    byte[] content = new byte[payload.remaining()];
+    payload.get(content);
+    return new LogNote(kind, wallMicros, epoch, content);
+  }
+}

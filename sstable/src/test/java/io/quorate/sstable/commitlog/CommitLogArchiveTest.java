@@ -1,0 +1,133 @@
+package io.quorate.sstable.commitlog;
+
+import static io.quorate.sstable.EngineFixture.TABLE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.sstable.EngineFixture;
+import io.quorate.sstable.commitlog.CommitLogArchive.Position;
+import io.quorate.sstable.commitlog.CommitLogArchive.Read;
+import io.quorate.sstable.table.TableSettings;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** If this breaks, the archive lacks writes without saying so, or a dead store fills the disk. */
+class CommitLogArchiveTest {
+  private EngineFixture fixture;
+  private final List<String> gaps = new ArrayList<>();
+  private int written;
+  private int archived;
+
+  @BeforeEach
+  void begin() throws IOException {
+    fixture = new EngineFixture(EngineFixture.SMALL, 2);
+    fixture.createTable(TABLE, TableSettings.DEFAULT);
+    fixture.engine.archive().advance(end());
+  }
+
+  private Position end() {
+    return fixture.<Position>run(fixture.engine.archive()::markEnd).value();
+  }
+
+  private void write(int count) {
+    for (int i = 0; i < count; i++) {
+      fixture.put("key" + written++, "x".repeat(1_000));
+    }
+  }
+
+  private void flush() {
+    fixture.succeed(done -> fixture.engine.flush(TABLE, done));
+    fixture.world.runFor(1_000_000_000L);
+  }
+
+  private void archive() throws IOException {
+    CommitLogArchive archive = fixture.engine.archive();
+    Position end = end();
+    Read read;
+    do {
+      read = archive.read(end, table -> true);
+      ArchivePart part = read.part();
+      assertThat(part.fromMicros()).isEqualTo(archive.position().wallMicros());
+      ArchivePart.read(
+          part.encode(part.fromMicros()),
+          Path.of("part"),
+          part.untilMicros(),
+          0,
+          Long.MAX_VALUE,
+          new ArchivePart.Entries() {
+            @Override
+            public void write(long epoch, ByteBuffer mutation) {
+              archived++;
+            }
+          });
+      if (read.gap() != null) {
+        gaps.add(read.gap());
+        assertThat(read.next().wallMicros()).isNotEqualTo(part.untilMicros());
+      }
+      archive.advance(read.next());
+    } while (read.next().segmentId() != end.segmentId() || read.next().offset() != end.offset());
+  }
+
+  @Test
+  void flushesAndCrashesLeaveNoGap() throws IOException {
+    for (int steps = 0; steps < 8; steps++) {
+      write(20);
+      if ((steps & 1) != 0) {
+        flush();
+      }
+      if ((steps & 2) != 0) {
+        fixture.host.crash();
+        fixture.reopen();
+        write(3);
+      }
+      if ((steps & 4) != 0) {
+        archive();
+      }
+    }
+    assertThat(gaps).isEmpty();
+    assertThat(archived).isEqualTo(written);
+    assertThat(fixture.files("/unarchived/commitlog")).hasSizeLessThan(2);
+  }
+
+  @Test
+  void segmentsThatWaitAreBounded() throws IOException {
+    long limitBytes = 8 * EngineFixture.SMALL.commitLogBytes();
+    for (long bytes = 0; bytes < 2 * limitBytes; bytes += 50_000) {
+      write(50);
+      flush();
+      assertThat(fixture.files("/unarchived/commitlog"))
+          .hasSizeLessThanOrEqualTo((int) (limitBytes / EngineFixture.SMALL.segmentBytes()));
+    }
+    archive();
+    assertThat(gaps).hasSize(1);
+    archived = 0;
+    write(20);
+    archive();
+    assertThat(archived).isEqualTo(20);
+  }
+
+  @Test
+  void aLostSegmentIsAGap() throws IOException {
+    write(60);
+    flush();
+    fixture.host.disk().delete(fixture.files("/unarchived/commitlog").get(1));
+    archive();
+    assertThat(gaps).hasSize(1);
+  }
+
+  @Test
+  void onlyALargeStepBackOfTheClockIsAGap() throws IOException {
+    for (long seconds : List.of(1L, 3_600L)) {
+      write(5);
+      fixture.host.jumpClock(-seconds * 1_000_000);
+      write(5);
+      archive();
+    }
+    assertThat(gaps).containsExactly("the clock has gone back");
+    assertThat(archived).isEqualTo(written);
+  }
+}

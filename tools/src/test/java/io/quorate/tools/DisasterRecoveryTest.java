@@ -1,0 +1,216 @@
+package io.quorate.tools;
+
+import static io.quorate.protocol.ConsistencyLevel.ALL;
+import static io.quorate.protocol.ConsistencyLevel.QUORUM;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.client.Session;
+import io.quorate.client.Statement;
+import io.quorate.environment.Bucket;
+import io.quorate.environment.real.SeaweedFs;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * If this breaks, a destroyed cluster cannot be brought back from its bucket and its keys, or lacks
+ * writes or roles afterwards.
+ */
+@Tag("slow")
+class DisasterRecoveryTest {
+  private static final String OLD = "127.0.241.";
+  private static final String NEW = "127.0.242.";
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+  @TempDir Path directory;
+
+  private final List<TestProcess> nodes = new ArrayList<>();
+
+  /** The time at which each row was sent, and that at which it was acknowledged. */
+  private final Map<Integer, Instant> sent = new ConcurrentHashMap<>();
+
+  private final Map<Integer, Instant> acknowledged = new ConcurrentHashMap<>();
+  private volatile boolean isWriting = true;
+
+  @AfterEach
+  void killAll() {
+    isWriting = false;
+    nodes.forEach(TestProcess::kill);
+    nodes.clear();
+  }
+
+  @Test
+  void twoNodesAreRestoredToTheSecondBeforeADrop() throws Exception {
+    try (SeaweedFs server = new SeaweedFs(directory.resolve("s3"), OLD + 9)) {
+      Bucket bucket = server.bucket("shop");
+      Instant time;
+      Contents expected;
+      start(OLD, 3, bucket);
+      try (Session session = connect(OLD, "admin", password(OLD))) {
+        tool(OLD, "settings", "set", "commitlog_archive_interval", "1s");
+        EveryFeature.run(session, EveryFeature.SCHEMA, ALL);
+        EveryFeature.write(session, 0, 3, ALL);
+        session.execute(
+            "CREATE KEYSPACE app WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}");
+        session.execute("CREATE TABLE app.orders (k int PRIMARY KEY, v blob)");
+        Thread load = Thread.ofPlatform().start(() -> write(session));
+        await().atMost(PATIENCE).until(() -> acknowledged.size() >= 100);
+        killDuringAnUpload();
+
+        EveryFeature.write(session, 3, 6, ALL);
+        session.execute("CREATE ROLE anna WITH LOGIN = true AND PASSWORD = 'the secret of anna'");
+        session.execute("GRANT SELECT ON app.orders TO anna");
+        expected = withoutOrders(session);
+        time = Instant.now();
+        Thread.sleep(1_000);
+        session.execute("DROP TABLE app.orders");
+        isWriting = false;
+        load.join();
+        Thread.sleep(3_000); // three intervals of the archive
+      }
+      killAll();
+
+      start(NEW, 2, bucket);
+      try (Session session = connect(NEW, "admin", password(NEW))) {
+        assertThat(tool(NEW, "restore", "--to", time.toString()))
+            .contains("anna", "set commitlog_archive_interval to 1s");
+        withoutOrders(session).assertSameRowsAs(expected);
+      }
+      try (Session anna = connect(NEW, "anna", "the secret of anna")) {
+        Set<Integer> keys = new HashSet<>();
+        anna.execute("SELECT k FROM app.orders").forEach(row -> keys.add(row.getInt("k")));
+        assertThat(keys).containsAll(before(acknowledged, time)).isSubsetOf(before(sent, time));
+        assertThat(acknowledged.size())
+            .as("with the writes after the time")
+            .isGreaterThan(keys.size());
+      }
+    }
+  }
+
+  /** Kills the third node while it uploads a scheduled backup, and starts it after that backup. */
+  private void killDuringAnUpload() throws IOException {
+    tool(OLD, "settings", "set", "backup_throughput", "1");
+    tool(OLD, "backup", "schedule", "--every", "1h", "--keep", "2");
+    await()
+        .atMost(PATIENCE)
+        .until(() -> toolAt(OLD, 3, "tasks", "list").matches("(?si).*export[^\\n]*running.*"));
+    nodes.get(2).kill();
+    tool(OLD, "settings", "reset", "backup_throughput");
+    await()
+        .atMost(PATIENCE)
+        .pollInterval(Duration.ofSeconds(1))
+        .until(() -> tool(OLD, "backup", "list").contains("2 of 3"));
+    nodes.get(2).start();
+    nodes.get(2).awaitReady();
+    await().atMost(PATIENCE).until(() -> tool(OLD, "status").contains("\n3 of "));
+  }
+
+  private void start(String subnet, int count, Bucket bucket) throws IOException {
+    Path keys =
+        Files.writeString(
+            directory.resolve("keys"), Base64.getEncoder().encodeToString(new byte[32]));
+    Path password = Files.writeString(directory.resolve(subnet + "password"), password(subnet));
+    List<String> addresses = IntStream.rangeClosed(1, count).mapToObj(n -> subnet + n).toList();
+    String settings =
+        """
+        seeds: %s
+        leave_out_nodes_after: 5s
+        allow_anonymous: false
+        superuser_password_file: %s
+        encryption_key_file: %s
+        backup_s3_url: %s
+        backup_s3_endpoint: %s
+        backup_s3_credentials_file: %s
+        write_request_timeout_ms: 20000
+        read_request_timeout_ms: 20000
+        range_request_timeout_ms: 25000
+        metadata_request_timeout_ms: 25000
+        """
+            .formatted(
+                addresses,
+                password,
+                keys,
+                bucket.url(""),
+                bucket.endpoint(),
+                bucket.credentialsFile());
+    for (String address : addresses) {
+      nodes.add(new TestProcess(directory, address, settings));
+    }
+    nodes.forEach(TestProcess::awaitReady);
+    await().atMost(PATIENCE).until(() -> tool(subnet, "status").contains("\n" + count + " of "));
+  }
+
+  private static String password(String subnet) {
+    return "the secret of " + subnet;
+  }
+
+  private static Session connect(String subnet, String role, String password) {
+    return Session.builder()
+        .contactPoint(subnet + 1)
+        .onlyContactPoints()
+        .credentials(role, password)
+        .requestTimeout(PATIENCE)
+        .build();
+  }
+
+  private static String tool(String subnet, String... words) {
+    return toolAt(subnet, 1, words);
+  }
+
+  private static String toolAt(String subnet, int node, String... words) {
+    Stream<String> login =
+        Stream.of("nodetool", "-h", subnet + node, "-u", "admin", "-pw", password(subnet));
+    return TestServer.run(0, Stream.concat(login, Stream.of(words)).toArray(String[]::new));
+  }
+
+  private void write(Session session) {
+    SplittableRandom random = new SplittableRandom(1);
+    for (int k = 0; isWriting; k++) {
+      byte[] value = new byte[k < 100 ? 80_000 : 100];
+      random.nextBytes(value);
+      sent.put(k, Instant.now());
+      try {
+        session.execute(
+            Statement.of(
+                    "INSERT INTO app.orders (k, v) VALUES (%d, 0x%s)"
+                        .formatted(k, HexFormat.of().formatHex(value)))
+                .withConsistency(QUORUM));
+        acknowledged.put(k, Instant.now());
+      } catch (RuntimeException unknown) {
+        // The restored table may have this row or not.
+      }
+      LockSupport.parkNanos(10_000_000);
+    }
+  }
+
+  private static List<Integer> before(Map<Integer, Instant> times, Instant time) {
+    return times.keySet().stream().filter(key -> times.get(key).isBefore(time)).toList();
+  }
+
+  private static Contents withoutOrders(Session session) {
+    Contents contents = Contents.of(session, ALL);
+    for (Map<String, String> cells : List.of(contents.values(), contents.writeTimes())) {
+      cells.keySet().removeIf(cell -> cell.startsWith("app.orders "));
+    }
+    return contents;
+  }
+}
