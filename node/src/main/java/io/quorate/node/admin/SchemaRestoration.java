@@ -92,7 +92,7 @@ final class SchemaRestoration implements Answer<ChangeOutcome, RequestFailure> {
     this.reply = reply;
     this.cluster = node.metadata();
     ClusterMetadata saved = source.metadata();
-if (saved == null && (request.isTrue("roles") || request.isTrue("settings"))) {
+    if (saved == null && (request.isTrue("roles") || request.isTrue("settings"))) {
       throw new IllegalArgumentException("only a backup of all keyspaces has roles and settings");
     }
     Stage stage = Stage.valueOf(request.required("stage").toUpperCase(Locale.ROOT));

@@ -4,7 +4,6 @@ import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.FileSystem.StoredFile;
 import io.quorate.sstable.commitlog.CommitLogArchive.Position;
 import io.quorate.sstable.commitlog.CommitLogArchive.Read;
-import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.Mutation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -64,7 +63,6 @@ final class ArchiveReader {
     while (segmentId < end.segmentId()) {
       Begin next = nextSegment();
       if (next == null || (next.previousId() != 0 && next.previousId() != segmentId)) {
-
         return skipToEnd("the segment after " + segmentId + " is missing or damaged");
       }
       Read early = readRecords(next.previousId() == 0 ? UNKNOWN_END : next.previousEnd());
@@ -102,7 +100,7 @@ final class ArchiveReader {
         if (payload != null) {
           return new Begin(id, payload.getLong(), payload.getInt());
         }
-      } catch (NoSuchFileException unused) {
+      } catch (NoSuchFileException _) {
         // If the log had begun it, the next segment names it.
       }
     }
@@ -128,10 +126,13 @@ final class ArchiveReader {
         }
         boolean isNote = window.getInt(offset - windowStart) < 0;
         offset += CommitLogFormat.RECORD_HEAD_BYTES + payload.remaining();
-        if (!isNote) {
+        if (isNote) {
+          Read beforeGap = add(LogNote.decode(payload));
+          if (beforeGap != null) {
+            return beforeGap;
+          }
+        } else {
           addWrites(payload);
-        } else if (add(LogNote.decode(payload)) instanceof Read beforeGap) {
-          return beforeGap;
         }
         if (part.sizeBytes() >= PART_BYTES) {
           return here();
@@ -142,13 +143,13 @@ final class ArchiveReader {
   }
 
   private void addWrites(ByteBuffer payload) {
-    byte[] bytes = payload.array();
+
     for (int at = payload.position(); at < payload.limit(); ) {
-      int length = ByteReader.intAt(bytes, at + Integer.BYTES);
+      int length = payload.getInt(at + Integer.BYTES);
       at += CommitLogFormat.MUTATION_HEAD_BYTES;
       int table = at + Mutation.TABLE_OFFSET;
       if (isWanted.test(new UUID(payload.getLong(table), payload.getLong(table + Long.BYTES)))) {
-        part.addWrite(bytes, at, length);
+        part.addWrite(payload.array(), payload.arrayOffset() + at, length);
       }
       at += length;
     }
