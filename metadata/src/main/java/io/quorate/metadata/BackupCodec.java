@@ -2,8 +2,6 @@ package io.quorate.metadata;
 
 import io.quorate.metadata.MetadataChange.BackupChange;
 import java.io.IOException;
-import java.util.List;
-import java.util.UUID;
 
 /**
  * Encodes the {@link BackupState} and its changes for {@link MetadataCodec}, whose version they
@@ -37,6 +35,8 @@ final class BackupCodec {
       case BackupChange.TakeOver c -> 11;
       case BackupChange.Swept c -> 12;
       case BackupChange.Drilled c -> 13;
+      case BackupChange.TakeLease c -> 14;
+      case BackupChange.EndLease c -> 15;
     };
   }
 
@@ -69,7 +69,14 @@ final class BackupCodec {
       case BackupChange.Delete c -> {
         out.writeLong(c.number());
         out.writeBoolean(c.isForced());
+        out.writeLong(c.wallMillis());
       }
+      case BackupChange.TakeLease c -> {
+        out.writeUuid(c.reader());
+        out.writeLong(c.number());
+        out.writeLong(c.wallMillis());
+      }
+      case BackupChange.EndLease c -> out.writeUuid(c.reader());
       case BackupChange.MarkDamaged c -> out.writeList(c.numbers(), MetadataOutput::writeLong);
       case BackupChange.Schedule c -> {
         writeSchedule(out, c.schedule());
@@ -98,7 +105,7 @@ final class BackupCodec {
       case 5 -> new BackupChange.LeaveOut(in.readLong(), in.readUuid(), in.readText());
       case 6 -> new BackupChange.Sealed(in.readLong(), in.readLong(), in.readLong());
       case 7 -> new BackupChange.Cancel(in.readLong());
-      case 8 -> new BackupChange.Delete(in.readLong(), in.readBoolean());
+      case 8 -> new BackupChange.Delete(in.readLong(), in.readBoolean(), in.readLong());
       case 9 -> new BackupChange.MarkDamaged(in.readList(MetadataInput::readLong));
       case 10 -> new BackupChange.Schedule(readSchedule(in), in.readLong());
       case 11 ->
@@ -106,6 +113,8 @@ final class BackupCodec {
               in.readLong(), in.readUuid(), in.readLong(), in.readList(BackupCodec::readKept));
       case 12 -> new BackupChange.Swept(in.readLong());
       case 13 -> new BackupChange.Drilled(in.readLong());
+      case 14 -> new BackupChange.TakeLease(in.readUuid(), in.readLong(), in.readLong());
+      case 15 -> new BackupChange.EndLease(in.readUuid());
       default -> throw MetadataInput.unknown("kind " + code + " of a change of backups");
     };
   }
@@ -119,6 +128,7 @@ final class BackupCodec {
     out.writeLong(state.distrustedNumber());
     out.writeList(state.kept(), BackupCodec::writeKept);
     out.writeList(state.held(), BackupCodec::writeKept);
+    out.writeList(state.leases(), BackupCodec::writeLease);
     out.writeLong(state.sweepEpoch());
     out.writeLong(state.drilledMillis());
     if (state.folderId() != null) {
@@ -129,51 +139,55 @@ final class BackupCodec {
       out.beginSection(RUNNING);
       writeRunning(out, state.running());
     }
-    BackupState.Failure failure = state.failure();
-    if (failure != null) {
+    if (state.failure() != null) {
       out.beginSection(FAILURE);
-      out.writeUTF(failure.name());
-      out.writeLong(failure.createdMillis());
-      out.writeUTF(failure.why());
-      out.writeInt(failure.inARow());
-      out.endRecord();
+      writeFailure(out, state.failure());
     }
     out.endRecord();
   }
 
   static BackupState read(MetadataInput in) throws IOException {
-    BackupSchedule schedule = readSchedule(in);
-    long dueSeconds = in.readLong();
-    long scheduledSeconds = in.readLong();
-    long lastNumber = in.readLong();
-    long settledNumber = in.readLong();
-    long distrustedNumber = in.readLong();
-    List<KeptBackup> kept = in.readList(BackupCodec::readKept);
-    List<KeptBackup> held = in.readList(BackupCodec::readKept);
-    long sweepEpoch = in.readLong();
-    long drilledMillis = in.readLong();
-    UUID folderId = in.beginSection(FOLDER) ? in.readUuid() : null;
-    RunningBackup running = in.beginSection(RUNNING) ? readRunning(in) : null;
-    BackupState.Failure failure =
-        in.beginSection(FAILURE)
-            ? in.endRecord(
-                new BackupState.Failure(in.readText(), in.readLong(), in.readText(), in.readInt()))
-            : null;
     return in.endRecord(
         new BackupState(
-            folderId,
-            schedule,
-            dueSeconds,
-            scheduledSeconds,
-            lastNumber,
-            settledNumber,
-            distrustedNumber,
-            running,
-            kept,
-            held,
-            failure,
-            sweepEpoch,
-            drilledMillis));
+            readSchedule(in),
+            in.readLong(),
+            in.readLong(),
+            in.readLong(),
+            in.readLong(),
+            in.readLong(),
+            in.readList(BackupCodec::readKept),
+            in.readList(BackupCodec::readKept),
+            in.readList(BackupCodec::readLease),
+            in.readLong(),
+            in.readLong(),
+            in.beginSection(FOLDER) ? in.readUuid() : null,
+            in.beginSection(RUNNING) ? readRunning(in) : null,
+            in.beginSection(FAILURE) ? readFailure(in) : null));
+  }
+
+  private static void writeLease(MetadataOutput out, BackupState.Lease lease) throws IOException {
+    out.writeUuid(lease.reader());
+    out.writeLong(lease.number());
+    out.writeLong(lease.untilMillis());
+    out.endRecord();
+  }
+
+  private static BackupState.Lease readLease(MetadataInput in) throws IOException {
+    return in.endRecord(new BackupState.Lease(in.readUuid(), in.readLong(), in.readLong()));
+  }
+
+  private static void writeFailure(MetadataOutput out, BackupState.Failure failure)
+      throws IOException {
+    out.writeUTF(failure.name());
+    out.writeLong(failure.createdMillis());
+    out.writeUTF(failure.why());
+    out.writeInt(failure.inARow());
+    out.endRecord();
+  }
+
+  private static BackupState.Failure readFailure(MetadataInput in) throws IOException {
+    return in.endRecord(
+        new BackupState.Failure(in.readText(), in.readLong(), in.readText(), in.readInt()));
   }
 
   private static void writeSchedule(MetadataOutput out, BackupSchedule schedule)

@@ -30,6 +30,11 @@ final class BackupRules {
   /** A scheduled backup that has failed is tried again this long after its start. */
   private static final long RETRY_SECONDS = 600;
 
+  /** A lease expires this long after its last renewal. */
+  private static final long LEASE_MILLIS = 600_000;
+
+  private static final int MAX_LEASES = 100;
+
   private final ClusterMetadata metadata;
   private final long epoch;
   private final BackupState before;
@@ -45,6 +50,7 @@ final class BackupRules {
   private @Nullable RunningBackup running;
   private List<KeptBackup> kept;
   private List<KeptBackup> held;
+  private List<BackupState.Lease> leases;
   private BackupState.@Nullable Failure failure;
   private long sweepEpoch;
   private long drilledMillis;
@@ -66,6 +72,7 @@ final class BackupRules {
     this.running = before.running();
     this.kept = before.kept();
     this.held = before.held();
+    this.leases = before.leases();
     this.failure = before.failure();
     this.sweepEpoch = before.sweepEpoch();
     this.drilledMillis = before.drilledMillis();
@@ -77,6 +84,8 @@ final class BackupRules {
       case BackupChange.Begin begin -> rules.begin(begin);
       case BackupChange.OfRunning step -> rules.advance(step);
       case BackupChange.Delete delete -> rules.delete(delete);
+      case BackupChange.TakeLease lease -> rules.takeLease(lease);
+      case BackupChange.EndLease end -> rules.leases = rules.leasesWithout(end.reader()).toList();
       case BackupChange.MarkDamaged damage -> rules.markDamaged(damage.numbers());
       case BackupChange.Schedule next -> rules.schedule(next);
       case BackupChange.TakeOver takeOver -> rules.takeOver(takeOver);
@@ -93,19 +102,20 @@ final class BackupRules {
     }
     BackupState next =
         new BackupState(
-            folderId,
             schedule,
             dueSeconds,
             scheduledSeconds,
             lastNumber,
             settledNumber,
             distrustedNumber,
-            running,
             kept,
             held,
-            failure,
+            leases,
             sweepEpoch,
-            drilledMillis);
+            drilledMillis,
+            folderId,
+            running,
+            failure);
     return next.equals(before)
         ? new ChangeOutcome.Unchanged()
         : new ChangeOutcome.Applied(metadata.with(next));
@@ -328,7 +338,7 @@ final class BackupRules {
             sealed.bytes(),
             backup.keyIds(),
             false));
-    kept = schedule.retained(all);
+    kept = schedule.retained(all, each -> before.isLeased(each, backup.createdMillis()));
     failure = null;
     end(true);
   }
@@ -354,10 +364,41 @@ final class BackupRules {
 
   // ---- the kept backups ----
 
+  private @Nullable KeptBackup numbered(long number) {
+    return kept.stream().filter(each -> each.number() == number).findAny().orElse(null);
+  }
+
+  private Stream<BackupState.Lease> leasesWithout(UUID reader) {
+    return leases.stream().filter(each -> !each.reader().equals(reader));
+  }
+
+  private void takeLease(BackupChange.TakeLease change) {
+    List<BackupState.Lease> others =
+        leasesWithout(change.reader())
+            .filter(each -> each.untilMillis() > change.wallMillis())
+            .toList();
+    if (numbered(change.number()) == null) {
+      refuse("the backup was deleted, or is not complete; see 'nodetool backup list'");
+    } else if (others.size() >= MAX_LEASES) {
+      refuse(MAX_LEASES + " commands are reading backups; try again later");
+    } else {
+      BackupState.Lease lease =
+          new BackupState.Lease(
+              change.reader(), change.number(), change.wallMillis() + LEASE_MILLIS);
+      leases = Stream.concat(others.stream(), Stream.of(lease)).toList();
+    }
+  }
+
   private void delete(BackupChange.Delete delete) {
-    KeptBackup backup =
-        kept.stream().filter(each -> each.number() == delete.number()).findAny().orElse(null);
+    KeptBackup backup = numbered(delete.number());
     if (backup == null) {
+      return;
+    }
+    if (!delete.isForced() && before.isLeased(backup, delete.wallMillis())) {
+      refuse(
+          "a restore, a drill or a verification is reading "
+              + backup.name()
+              + ": wait for its end, or use --force");
       return;
     }
     if (!delete.isForced()

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -52,8 +53,9 @@ public record BackupSchedule(long everySeconds, long offsetSeconds, int keep, in
    * Returns the backups that retention keeps. A damaged backup does not count.
    *
    * @param all oldest first
+   * @param isLeased tells the backups that stay in addition to those that the schedule asks for
    */
-  List<KeptBackup> retained(List<KeptBackup> all) {
+  List<KeptBackup> retained(List<KeptBackup> all, Predicate<KeptBackup> isLeased) {
     List<KeptBackup> intact =
         all.stream().filter(each -> each.order().isScheduled() && each.isWhole()).toList();
     if (!isOn() || intact.size() < keep) {
@@ -70,7 +72,8 @@ public record BackupSchedule(long everySeconds, long offsetSeconds, int keep, in
         .filter(each ->
             !each.order().isScheduled()
                 || each.number() >= oldestRecent
-                || daily.contains(each.number()))
+                || daily.contains(each.number())
+                || isLeased.test(each))
         .toList();
   }
 }

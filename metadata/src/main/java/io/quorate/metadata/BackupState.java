@@ -24,8 +24,6 @@ import org.jspecify.annotations.Nullable;
  * <p>So an object that is garbage by some version of this value stays garbage for ever. A sweep
  * needs no lock, can run beside an upload, and does no harm on a node that was paused for a week.
  *
- * @param folderId the folder in the store belongs to this cluster if it has this ID; null before
- *     the first backup
  * @param dueSeconds wall time of the next scheduled backup
  * @param scheduledSeconds wall time at which the schedule was set
  * @param lastNumber the greatest number that a backup has had
@@ -35,29 +33,55 @@ import org.jspecify.annotations.Nullable;
  *     damaged
  * @param kept oldest first
  * @param held the backups that were deleted while the present one runs. It may use their files
- * @param failure null if the last backup has not failed
+ * @param leases of the restores, drills and verifications in progress. Some may have expired
  * @param sweepEpoch epoch of the last change that has made garbage; 0 if that was swept
  * @param drilledMillis wall time of the last successful restore drill; 0 if there was none
+ * @param folderId the folder in the store belongs to this cluster if it has this ID; null before
+ *     the first backup
+ * @param failure null if the last backup has not failed
  */
 public record BackupState(
-    @Nullable UUID folderId,
     BackupSchedule schedule,
     long dueSeconds,
     long scheduledSeconds,
     long lastNumber,
     long settledNumber,
     long distrustedNumber,
-    @Nullable RunningBackup running,
     List<KeptBackup> kept,
     List<KeptBackup> held,
-    @Nullable Failure failure,
+    List<Lease> leases,
     long sweepEpoch,
-    long drilledMillis) {
+    long drilledMillis,
+    @Nullable UUID folderId,
+    @Nullable RunningBackup running,
+    @Nullable Failure failure) {
 
   /** The state of a new cluster. */
   public static final BackupState NONE =
       new BackupState(
-          null, BackupSchedule.NONE, 0, 0, 0, 0, 0, null, List.of(), List.of(), null, 0, 0);
+          BackupSchedule.NONE,
+          0,
+          0,
+          0,
+          0,
+          0,
+          List.of(),
+          List.of(),
+          List.of(),
+          0,
+          0,
+          null,
+          null,
+          null);
+
+  /**
+   * Keeps a backup from being deleted while a command reads it. The command renews its lease, so
+   * the lease of a killed command expires.
+   *
+   * @param reader a random ID of the command
+   * @param untilMillis wall time
+   */
+  public record Lease(UUID reader, long number, long untilMillis) {}
 
   /**
    * A backup that has failed.
@@ -69,6 +93,7 @@ public record BackupState(
   public BackupState {
     kept = List.copyOf(kept);
     held = List.copyOf(held);
+    leases = List.copyOf(leases);
   }
 
   /** Returns a kept backup; null if none has the name. */
@@ -86,6 +111,12 @@ public record BackupState(
     return Stream.concat(kept.stream(), held.stream())
         .sorted(Comparator.comparingLong(KeptBackup::number))
         .toList();
+  }
+
+  /** Returns whether a backup has a lease that has not expired at a wall time. */
+  boolean isLeased(KeptBackup backup, long wallMillis) {
+    return leases.stream()
+        .anyMatch(each -> each.number() == backup.number() && each.untilMillis() > wallMillis);
   }
 
   /** Returns whether the backup with a number has begun, and will not go on. */

@@ -366,9 +366,15 @@ public sealed interface MetadataChange {
     /**
      * Deletes a kept backup.
      *
-     * @param isForced true to delete even the last complete backup
+     * @param isForced true to delete even the last complete backup, or one that has a lease
      */
-    record Delete(long number, boolean isForced) implements BackupChange {}
+    record Delete(long number, boolean isForced, long wallMillis) implements BackupChange {}
+
+    /** Takes or renews a {@linkplain BackupState.Lease lease} of a kept backup. */
+    record TakeLease(UUID reader, long number, long wallMillis) implements BackupChange {}
+
+    /** Ends a lease before it expires. */
+    record EndLease(UUID reader) implements BackupChange {}
 
     /** Kept backups have a damaged or missing object. */
     record MarkDamaged(List<Long> numbers) implements BackupChange {}

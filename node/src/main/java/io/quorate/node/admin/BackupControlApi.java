@@ -16,6 +16,7 @@ import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.node.monitor.Tasks;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -31,6 +32,8 @@ import java.util.function.Function;
  *   POST /v1/backup/schedule?every_seconds=&amp;offset_seconds=&amp;keep=&amp;keep_days=    all 0 for none
  *   POST /v1/backup/verify?name=&amp;directory=            answers with the ID of a task
  *   POST /v1/backup/delete?name=&amp;force=
+ *   POST /v1/backup/lease?name=&amp;directory=&amp;reader=     keeps a backup for ten minutes
+ *   POST /v1/backup/end-lease?reader=
  *   POST /v1/backup/take-over
  *   POST /v1/backup/drilled                            records that a backup could be restored
  * </pre>
@@ -58,6 +61,10 @@ final class BackupControlApi {
         "/v1/backup/delete",
         (request, reply) ->
             backups.delete(SnapshotApi.name(request), request.isTrue("force"), withStatus(reply)));
+    server.post("/v1/backup/lease", this::takeLease);
+    server.post(
+        "/v1/backup/end-lease",
+        (request, reply) -> backups.endLease(reader(request), withStatus(reply)));
     server.post("/v1/backup/take-over", (request, reply) -> backups.takeOver(withStatus(reply)));
     server.post("/v1/backup/drilled", (request, reply) -> backups.drilled(withStatus(reply)));
   }
@@ -104,6 +111,17 @@ final class BackupControlApi {
             (int) Math.min(SnapshotApi.number(request, "keep"), Integer.MAX_VALUE),
             (int) Math.min(SnapshotApi.number(request, "keep_days"), Integer.MAX_VALUE)),
         withStatus(reply));
+  }
+
+  private static UUID reader(Request request) {
+    return UUID.fromString(request.required("reader"));
+  }
+
+  private void takeLease(Request request, Consumer<Reply> reply) {
+    String name = SnapshotApi.name(request);
+    UUID reader = reader(request);
+    snapshots.inDirectory(
+        request, reply, place -> backups.takeLease(place, name, reader, withStatus(reply)));
   }
 
   private void list(Request request, Consumer<Reply> reply) {

@@ -143,7 +143,7 @@ public final class BackupControl {
   }
 
   /**
-   * @param isForced true to delete even the last complete backup
+   * @param isForced true to delete even the last complete backup, or one that a command reads
    */
   public void delete(String name, boolean isForced, Answer<Done, String> answer) {
     withState(
@@ -153,9 +153,32 @@ public final class BackupControl {
           if (backup == null) {
             answer.failed("this cluster has no backup " + name + "; see 'nodetool backup list'");
           } else {
-            propose(new BackupChange.Delete(backup.number(), isForced), answer);
+            propose(new BackupChange.Delete(backup.number(), isForced, node.wallMillis()), answer);
           }
         });
+  }
+
+  /**
+   * Takes or renews a {@linkplain BackupState.Lease lease} of a backup. Does nothing for the export
+   * of a snapshot, or in the folder of another cluster: this cluster deletes neither.
+   */
+  public void takeLease(Exports place, String name, UUID reader, Answer<Done, String> answer) {
+    BackupFolder folder = new BackupFolder(place.store(), place.folder());
+    inBackground(
+        requests,
+        answer::failed,
+        () -> {
+          BackupId id = folder.find(name);
+          if (id == null || !isOwnAndReadable(folder, node.state())) {
+            answer.succeeded(Done.DONE);
+          } else {
+            propose(new BackupChange.TakeLease(reader, id.number(), node.wallMillis()), answer);
+          }
+        });
+  }
+
+  public void endLease(UUID reader, Answer<Done, String> answer) {
+    propose(new BackupChange.EndLease(reader), answer);
   }
 
   public void schedule(BackupSchedule schedule, Answer<Done, String> answer) {

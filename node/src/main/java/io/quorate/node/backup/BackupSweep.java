@@ -103,7 +103,7 @@ public final class BackupSweep {
   private void deleteArchivedLogs() throws IOException {
     OptionalLong oldestMillis =
         needed.values().stream()
-            .filter(KeptBackup::isWhole)
+            .filter(backup -> backup.order().keyspace().isEmpty())
             .mapToLong(KeptBackup::createdMillis)
             .min();
     if (oldestMillis.isPresent()) {

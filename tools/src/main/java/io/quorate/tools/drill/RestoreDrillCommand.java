@@ -25,6 +25,7 @@ import io.quorate.tools.TimeSpan;
 import io.quorate.tools.cluster.Contact;
 import io.quorate.tools.cluster.LocalCluster;
 import io.quorate.tools.cluster.NodeDirectory;
+import io.quorate.tools.nodetool.BackupLease;
 import io.quorate.tools.nodetool.ClusterRestore;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -183,7 +184,7 @@ final class RestoreDrillCommand implements Callable<Integer> {
     LocalCluster cluster = new LocalCluster(directory, heap, new PrintWriter(Writer.nullWriter()));
     Thread atExit = new Thread(() -> cluster.kill(cluster.nodes()), "end the drill");
     Runtime.getRuntime().addShutdownHook(atExit);
-    try {
+    try (BackupLease _ = BackupLease.ifPossible(live, backup.name(), "", progress)) {
       long begun = System.nanoTime();
       cluster.startNew(1, address, settings(backup), START_LIMIT);
       NodeDirectory node = cluster.nodes().getFirst();

@@ -79,6 +79,10 @@ final class BackupCommand extends CommandGroup {
     if (failure != null && failure.backup().equals(wanted) && isNew) {
       throw new CommandFailed("backup " + wanted + " has failed: " + failure.reason());
     }
+    if (node.get("/v1/backups", Backups.class).backups().stream()
+        .noneMatch(one -> one.backup().equals(wanted))) {
+      throw new CommandFailed("backup " + wanted + " was cancelled");
+    }
     BackupManifest made =
         node.get("/v1/backup/manifest", Map.of("name", wanted), BackupManifest.class);
     return nodetool().print(made, manifest -> BackupReports.made(manifest, status.directory()));
@@ -193,9 +197,13 @@ final class BackupCommand extends CommandGroup {
               defaultValue = "",
               description = NodeTool.EXPORT_DIRECTORY)
           String directory) {
-    Task task =
-        nodetool()
-            .awaitSuccess("/v1/backup/verify", Map.of("name", backup, "directory", directory));
+    Task task;
+    try (BackupLease _ =
+        BackupLease.ifPossible(nodetool().node(), backup, directory, commandLine().getErr())) {
+      task =
+          nodetool()
+              .awaitSuccess("/v1/backup/verify", Map.of("name", backup, "directory", directory));
+    }
     Verified result = TaskWatch.result(task, Verified.class);
     nodetool().print(result, BackupReports::verified);
     return result.problems().isEmpty() ? 0 : 1;
@@ -204,7 +212,10 @@ final class BackupCommand extends CommandGroup {
   @Command(description = "Deletes a backup. Files that other backups need stay in the store.")
   int delete(
       @Parameters(paramLabel = "NAME") String backup,
-      @Option(names = "--force", description = "delete even the last complete backup")
+      @Option(
+              names = "--force",
+              description =
+                  "delete even the last complete backup, or one that a restore is reading")
           boolean force) {
     BackupStatus status =
         command("delete", Map.of("name", backup, "force", Boolean.toString(force)));

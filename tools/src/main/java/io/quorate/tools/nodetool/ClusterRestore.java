@@ -243,11 +243,19 @@ public final class ClusterRestore {
     Map<String, String> parameters = new LinkedHashMap<>(options.state());
     RestorePlan plan = parameters.containsKey("to") ? planTime(parameters) : null;
     String name = Objects.requireNonNull(parameters.get("name"));
+    try (BackupLease _ =
+        BackupLease.required(asked, name, parameters.getOrDefault("directory", ""), progress)) {
+      return restore(name, plan, options, parameters);
+    }
+  }
+
+  private Restored restore(
+      String name, @Nullable RestorePlan ofTime, Options options, Map<String, String> parameters) {
     Found backup = find(name, parameters);
-    plan =
-        plan == null
+    RestorePlan plan =
+        ofTime == null
             ? backup.member().admin().get("/v1/restore", parameters, RestorePlan.class)
-            : plan;
+            : ofTime;
     if (plan.keyspaces() == 0 && parameters.containsKey("keyspace")) {
       String wanted =
           parameters.get("keyspace")

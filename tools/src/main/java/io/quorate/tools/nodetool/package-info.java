@@ -13,6 +13,7 @@
  *   <li>{@code DumpCommand}: reads an SSTable. {@code SSTableJson} prints its entries.
  *   <li>{@code DebugZipCommand}: the state of all nodes in one file, for a bug report.
  *   <li>{@code CassandraCommands}: answers to commands of Cassandra that Quorate does not have.
+ *   <li>{@code BackupLease}: keeps a backup from being deleted while a command reads it.
  *   <li>{@code BackupCommand}, {@code RestoreCommand}, {@code ClusterRestore}: backup and restore
  *       of the whole cluster.
  *   <li>{@code TaskWatch}, {@code TransitionWatch}: wait for tasks and for changes of ownership.

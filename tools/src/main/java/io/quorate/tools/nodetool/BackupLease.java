@@ -1,0 +1,91 @@
+package io.quorate.tools.nodetool;
+
+import io.quorate.tools.AdminClient;
+import io.quorate.tools.CommandFailed;
+import java.io.PrintWriter;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Keeps a cluster from deleting a backup while this command reads it. A thread renews the lease
+ * until it is closed. The lease of a command that is killed expires after ten minutes.
+ */
+public final class BackupLease implements AutoCloseable {
+  private static final long RENEWAL_SECONDS = 60;
+  private static final String TAKE = "/v1/backup/lease";
+  private static final String UNPROTECTED = "the backup is not protected from deletion: ";
+
+  private final AdminClient node;
+  private final Map<String, String> parameters;
+  private final PrintWriter progress;
+  private final ScheduledExecutorService renewals =
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().name("backup-lease").daemon().factory());
+
+  /**
+   * @param directory relative to the node's place of backups; empty for that place
+   */
+  private BackupLease(AdminClient node, String backup, String directory, PrintWriter progress) {
+    this.node = node;
+    this.parameters =
+        Map.of("name", backup, "directory", directory, "reader", UUID.randomUUID().toString());
+    this.progress = progress;
+  }
+
+  /**
+   * Takes a lease for a command that would do harm if it lost its backup.
+   *
+   * @throws CommandFailed when the cluster refuses, for example because the backup was deleted
+   */
+  static BackupLease required(
+      AdminClient node, String backup, String directory, PrintWriter progress) {
+    BackupLease lease = new BackupLease(node, backup, directory, progress);
+    lease.take();
+    return lease;
+  }
+
+  /** Takes a lease for a command that only reads. Prints a warning if the cluster refuses. */
+  public static BackupLease ifPossible(
+      AdminClient node, String backup, String directory, PrintWriter progress) {
+    BackupLease lease = new BackupLease(node, backup, directory, progress);
+    try {
+      lease.take();
+    } catch (CommandFailed refused) {
+      lease.warn(UNPROTECTED + refused.getMessage());
+      lease.renewals.shutdown();
+    }
+    return lease;
+  }
+
+  private void take() {
+    node.post(TAKE, parameters);
+    ScheduledFuture<?> _ =
+        renewals.scheduleWithFixedDelay(
+            () -> post(TAKE, UNPROTECTED), RENEWAL_SECONDS, RENEWAL_SECONDS, TimeUnit.SECONDS);
+  }
+
+  private void post(String path, String consequenceOfFailure) {
+    try {
+      node.post(path, parameters);
+    } catch (CommandFailed failure) {
+      warn(consequenceOfFailure + failure.getMessage());
+    }
+  }
+
+  private void warn(String line) {
+    progress.println(line);
+    progress.flush();
+  }
+
+  @Override
+  public void close() {
+    if (!renewals.isShutdown()) {
+      renewals.close();
+      post("/v1/backup/end-lease", "for ten minutes, deleting the backup needs --force: ");
+    }
+  }
+}
