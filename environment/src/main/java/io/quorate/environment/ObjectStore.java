@@ -5,6 +5,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.List;
 
 /**
@@ -16,7 +17,7 @@ import java.util.List;
  * for concurrent use.
  */
 public interface ObjectStore extends Closeable {
-  /** The limit of {@link #get}. */
+  /** The limit of {@link #get(String)}. */
   int MAX_SMALL_BYTES = 256 << 20;
 
   /** An object of a listing, with the size that it takes in the store. */
@@ -94,9 +95,20 @@ public interface ObjectStore extends Closeable {
    * @throws NoSuchFileException when there is no such object
    */
   default byte[] get(String key) throws IOException {
+    return get(key, MAX_SMALL_BYTES);
+  }
+
+  /**
+   * Reads an object whose size has a known limit.
+   *
+   * @throws NoSuchFileException when there is no such object
+   * @throws CorruptFileException when it is larger
+   */
+  default byte[] get(String key, int maxBytes) throws IOException {
     try (StoredFile object = open(key)) {
-      if (object.size() > MAX_SMALL_BYTES) {
-        throw new IOException(describe(key) + " is too large: " + object.size() + " bytes");
+      if (object.size() > maxBytes) {
+        throw new CorruptFileException(
+            Path.of(describe(key)), "it is too large: " + object.size() + " bytes");
       }
       ByteBuffer bytes = ByteBuffer.allocate((int) object.size());
       object.readFully(bytes, 0);

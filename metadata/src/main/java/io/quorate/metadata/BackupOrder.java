@@ -11,8 +11,12 @@ package io.quorate.metadata;
 public record BackupOrder(
     String name, String keyspace, String table, boolean isScheduled, boolean acceptsGaps) {
 
+  public boolean hasAllKeyspaces() {
+    return keyspace.isEmpty();
+  }
+
   /** Returns whether the backup has a keyspace, or one of its tables. */
   boolean covers(KeyspaceMetadata candidate) {
-    return keyspace.isEmpty() || keyspace.equals(candidate.name());
+    return hasAllKeyspaces() || keyspace.equals(candidate.name());
   }
 }

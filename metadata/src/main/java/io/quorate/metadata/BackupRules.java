@@ -3,7 +3,6 @@ package io.quorate.metadata;
 import io.quorate.metadata.MetadataChange.BackupChange;
 import io.quorate.metadata.RunningBackup.Step;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -419,8 +418,10 @@ final class BackupRules {
     Set<Long> damaged = Set.copyOf(numbers);
     kept =
         kept.stream().map(each -> damaged.contains(each.number()) ? each.damaged() : each).toList();
-    if (!kept.equals(before.kept())) {
-      distrustedNumber = Math.max(distrustedNumber, Collections.max(numbers));
+    // A backup that was deleted meanwhile counts too: later ones may have its files.
+    long newest = numbers.stream().mapToLong(Long::longValue).max().orElse(0);
+    if (newest > distrustedNumber) {
+      distrustedNumber = newest;
       if (running != null && running.step() != Step.CLAIMING) {
         restart(running, running.leftOut()); // it may have taken over the damaged file
       }

@@ -124,6 +124,11 @@ public record BackupState(
     return number <= lastNumber && (running == null || running.number() != number);
   }
 
+  /** Returns whether the backup with a number has failed, or was cancelled or deleted. */
+  public boolean isGone(long number) {
+    return hasEnded(number) && kept.stream().noneMatch(each -> each.number() == number);
+  }
+
   /** Returns whether the schedule asks for a backup. Also true if a clock was far ahead. */
   public boolean isDue(long wallSeconds) {
     return schedule.isOn()

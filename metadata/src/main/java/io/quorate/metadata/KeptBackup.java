@@ -35,7 +35,7 @@ public record KeptBackup(
 
   /** Returns whether it can restore the whole cluster, as far as is known. */
   public boolean isWhole() {
-    return order.keyspace().isEmpty() && !order.acceptsGaps() && !isDamaged;
+    return order.hasAllKeyspaces() && !order.acceptsGaps() && !isDamaged;
   }
 
   KeptBackup damaged() {

@@ -402,7 +402,7 @@ final class Assembly {
             repairs,
             rounds,
             backupStore,
-            new BackupControl(backupServices, backupMember, backupSweeper),
+            new BackupControl(backupServices, backupMember, backupSweeper, backupThrottle),
             archiver,
             canaries.report(),
             largeData,

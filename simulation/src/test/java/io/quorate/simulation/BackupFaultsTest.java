@@ -6,21 +6,36 @@ import io.quorate.environment.simulated.SimulatedBucket;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.BackupSchedule;
 import io.quorate.metadata.KeptBackup;
+import io.quorate.metadata.KeyspaceMetadata;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.Replication;
+import io.quorate.metadata.RunningBackup;
+import io.quorate.metadata.TableOptions;
+import io.quorate.node.api.Json;
+import io.quorate.node.api.SnapshotAnswers.BackupManifest;
 import io.quorate.node.backup.BackupControl;
 import io.quorate.node.config.BackupConfig;
 import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.node.state.Problem;
+import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.maintenance.Exports;
 import io.quorate.sstable.table.StorageTask;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * If this breaks, a fault of the store or of a node spoils a backup, or nobody is told about it.
@@ -139,8 +154,7 @@ class BackupFaultsTest {
     backups.backUp(first(backups), "two");
     String damaged = uploaded.getFirst();
     backups.bucket.damage(damaged);
-    AdministeredNode node = backups.cluster.node(first(backups)).parts();
-    StorageTask task = node.backups().verify(new Exports(node.backupStore(), ""), "one");
+    StorageTask task = verify(backups, "one");
     backups.await(() -> task.result() != null);
     assertThat(String.valueOf(task.result())).contains(damaged, "its checksum is wrong");
     assertThat(backups.state().kept()).hasSize(2).allMatch(KeptBackup::isDamaged);
@@ -148,6 +162,182 @@ class BackupFaultsTest {
 
     backups.backUp(first(backups), "three");
     assertThat(backups.objectsOf("three")).doesNotContain(damaged);
+  }
+
+  private static StorageTask verify(BackupCluster backups, String name) {
+    AdministeredNode node = backups.cluster.node(first(backups)).parts();
+    return node.backups().verify(new Exports(node.backupStore(), ""), name);
+  }
+
+  @Test
+  void aVerificationIsThrottled() {
+    BackupCluster backups = start(1, 1, cluster -> cluster.setBackups(BackupCluster.config(50)));
+    backups.writeFile(20, 20);
+    backups.backUp(first(backups), "one");
+
+    StorageTask task = verify(backups, "one");
+    backups.world.runFor(TimeUnit.SECONDS.toNanos(1));
+
+    assertThat(task.doneBytes()).isPositive().isLessThan(task.totalBytes());
+    assertThat(verify(backups, "one").outcome()).contains("is verifying backup one");
+    backups.await(() -> task.state() == StorageTask.State.DONE);
+    assertThat(task.doneBytes()).isEqualTo(task.totalBytes());
+  }
+
+  /** The damage is found and recorded at each moment of the next backup, which uses the file. */
+  @Test
+  void noBackupThatIsMadeDuringAVerificationHidesItsDamage() throws IOException {
+    BackupCluster backups = start(1, 1, any -> {});
+    backups.backUp(first(backups), "b");
+    for (int round = 0; round < 40; round++) {
+      String damaged = backups.state().kept().getLast().name();
+      String next = "b" + round;
+      backups.bucket.damage(
+          backups.objectsOf(damaged).stream()
+              .filter(key -> key.endsWith(".sst"))
+              .findFirst()
+              .orElseThrow());
+      backups.begin(first(backups), next);
+      backups.await(() ->
+          backups.state().running() == null
+              || backups.state().running().step() == RunningBackup.Step.SEALING);
+      backups.world.runFor(TimeUnit.MICROSECONDS.toNanos(50L * round));
+      StorageTask task = verify(backups, damaged);
+      backups.await(() -> task.result() != null);
+      backups.awaitIdle();
+
+      if (backups.state().kept().getLast().isDamaged()) {
+        backups.backUp(first(backups), next + "-again");
+      }
+      assertThat(backups.objectsOf(backups.state().kept().getLast().name())).isNotEmpty();
+    }
+  }
+
+  /** Lets the steward of a backup write the manifest, but keeps it from learning that. */
+  private static void sealInVain(BackupCluster backups, String name) {
+    backups.bucket.observe((request, key) -> {
+      if (key.endsWith(".json")
+          && request != SimulatedBucket.Request.PUT
+          && key.startsWith(name + "@")) {
+        throw new IOException("access is denied");
+      }
+    });
+    assertThat(backups.backUp(first(backups), name)).contains("access is denied");
+    assertThat(backups.sealed()).contains(name);
+    backups.bucket.observe((request, key) -> {
+      if (request == SimulatedBucket.Request.DELETE) {
+        throw new IOException("access is denied");
+      }
+    });
+  }
+
+  @Test
+  void aFailedBackupThatHasLeftItsManifestIsNeitherFoundNorTakenOver() {
+    BackupCluster backups = start(1, 1, any -> {});
+    backups.backUp(first(backups), "one");
+    sealInVain(backups, "two");
+
+    StorageTask task = verify(backups, "two");
+    backups.await(() -> task.result() != null || task.failure() != null);
+    String refusal = backups.command(first(backups), BackupControl::takeOver);
+
+    assertThat(refusal).isEmpty();
+    // A sweep that began before the take-over may still delete the backup.
+    assertThat(backups.state().kept()).map(KeptBackup::name).containsExactly("one");
+    assertThat(task.outcome()).contains("there is no backup two");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"huge", "without nodes", "long keyspace"})
+  void aForgedManifestIsRefused(String forgery) throws IOException {
+    BackupCluster old = start(1, 1, any -> {});
+    old.backUp(first(old), "one");
+    BackupCluster next = new BackupCluster(4, 1, 1, any -> {});
+    for (String key : old.bucket.keys()) {
+      byte[] bytes = old.store().get(key);
+      next.store().put(key, key.endsWith(".json") ? forged(bytes, forgery) : bytes);
+    }
+
+    assertThat(next.command(first(next), BackupControl::takeOver)).contains("one@", ".json");
+    assertThat(next.state().kept()).isEmpty();
+  }
+
+  private static byte[] forged(byte[] manifest, String forgery) throws IOException {
+    String text = new String(manifest, StandardCharsets.UTF_8);
+    BackupManifest read = Json.read(text, BackupManifest.class);
+    CRC32C withoutNodes = new CRC32C();
+    withoutNodes.update(Long.toString(read.createdMillis()).getBytes(StandardCharsets.UTF_8));
+    String changed =
+        switch (forgery) {
+          case "huge" -> text + " ".repeat(9 << 20);
+          case "without nodes" ->
+              text.replace("true", "false")
+                  .replace(read.checksum(), "%08x".formatted(withoutNodes.getValue()));
+          default -> text.replaceFirst("(\"keyspace\" *: *\")", "$1" + "k".repeat(70_000));
+        };
+    return changed.getBytes(StandardCharsets.UTF_8);
+  }
+
+  @Test
+  void eachDataCentreMustKeepItsLocalQuorums() {
+    BackupCluster backups =
+        new BackupCluster(
+            2,
+            6,
+            3,
+            cluster ->
+                cluster.hosts().subList(3, 6).forEach(host -> cluster.setDatacenter(host, "east")));
+    backups.change(
+        new MetadataChange.CreateKeyspace(
+            new KeyspaceMetadata(
+                "wide",
+                new Replication.NetworkTopology(new TreeMap<>(Map.of("datacenter1", 3, "east", 3))),
+                true),
+            false));
+    SmallRows wide =
+        new SmallRows(backups.cluster, new UUID(2, 2), "wide", "t", TableOptions.DEFAULT);
+    backups.change(new MetadataChange.CreateTable(wide.table(), false));
+    backups.change(new MetadataChange.DropKeyspace(BackupCluster.KEYSPACE, false));
+    List<SimulatedHost> hosts = backups.cluster.hosts();
+
+    List.of(hosts.get(2), hosts.get(5)).forEach(SimulatedHost::crash);
+    backups.world.runFor(TimeUnit.SECONDS.toNanos(30));
+    assertThat(backups.backUp(first(backups), "one")).isEmpty();
+    assertThat(backups.state().kept().getLast().leftOut()).isEqualTo(2);
+
+    backups.cluster.start(hosts.get(2));
+    backups.world.runFor(TimeUnit.SECONDS.toNanos(30));
+    hosts.get(4).crash();
+    backups.world.runFor(TimeUnit.SECONDS.toNanos(30));
+    assertThat(backups.backUp(first(backups), "two"))
+        .contains("would lack writes", "keyspace wide");
+  }
+
+  @Test
+  void theCostOfABackupAndOfItsSweepDoesNotGrowWithTheKeptOnes() {
+    BackupCluster backups = start(1, 1, any -> {});
+    SmallRows dropped =
+        new SmallRows(
+            backups.cluster, new UUID(2, 2), BackupCluster.KEYSPACE, "u", TableOptions.DEFAULT);
+    backups.change(new MetadataChange.CreateTable(dropped.table(), false));
+    dropped.write(first(backups), 1, 1, 1, ConsistencyLevel.ONE, any -> {});
+    backups.world.runFor(TimeUnit.SECONDS.toNanos(1));
+    backups.backUp(first(backups), "first");
+    backups.change(new MetadataChange.DropTable(BackupCluster.KEYSPACE, "u", false));
+    for (int i = 0; i < Integer.getInteger("quorate.simulation.keptBackups", 60); i++) {
+      backups.backUp(first(backups), "b" + i);
+    }
+    backups.awaitIdle();
+    List<String> requests = new ArrayList<>();
+    backups.bucket.observe((request, key) -> requests.add(request + " " + key));
+
+    backups.backUp(first(backups), "last");
+    backups.command(first(backups), (control, answer) -> control.delete("first", false, answer));
+    backups.awaitIdle();
+
+    assertThat(requests).hasSizeLessThan(80);
+    assertThat(backups.bucket.keys())
+        .noneMatch(key -> key.contains(dropped.table().id().toString()));
   }
 
   @Test

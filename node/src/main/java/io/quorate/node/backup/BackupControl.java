@@ -4,6 +4,7 @@ import io.quorate.environment.Answer;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.Done;
 import io.quorate.environment.FileFailure;
+import io.quorate.environment.Throttle;
 import io.quorate.metadata.BackupOrder;
 import io.quorate.metadata.BackupSchedule;
 import io.quorate.metadata.BackupState;
@@ -37,7 +38,9 @@ import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The commands of an operator for backups, and the problems of backups. A command answers with a
@@ -55,12 +58,18 @@ public final class BackupControl {
   private final BackupServices node;
   private final BackupMember member;
   private final BackupSweeper sweeper;
+  private final Throttle throttle;
   private final Executor requests;
   private final Executor checks;
   private final AtomicInteger waiting = new AtomicInteger();
 
-  public BackupControl(BackupServices node, BackupMember member, BackupSweeper sweeper) {
+  /** The backup that this node is verifying; null if there is none. */
+  private final AtomicReference<@Nullable String> verified = new AtomicReference<>();
+
+  public BackupControl(
+      BackupServices node, BackupMember member, BackupSweeper sweeper, Throttle throttle) {
     this.node = node;
+    this.throttle = throttle;
     this.member = member;
     this.sweeper = sweeper;
     this.requests = node.environment().background().serial("backup-requests");
@@ -71,13 +80,13 @@ public final class BackupControl {
     void run() throws IOException;
   }
 
-  private void inBackground(Executor thread, Consumer<String> failed, StoreWork work) {
+  private void inBackground(Consumer<String> failed, StoreWork work) {
     if (waiting.incrementAndGet() > MAX_WAITING) {
       waiting.decrementAndGet();
       failed.accept("too many requests wait for the store of backups; try again later");
       return;
     }
-    thread.execute(() -> {
+    requests.execute(() -> {
       try {
         work.run();
       } catch (IOException e) {
@@ -165,7 +174,6 @@ public final class BackupControl {
   public void takeLease(Exports place, String name, UUID reader, Answer<Done, String> answer) {
     BackupFolder folder = new BackupFolder(place.store(), place.folder());
     inBackground(
-        requests,
         answer::failed,
         () -> {
           BackupId id = folder.find(name);
@@ -198,7 +206,7 @@ public final class BackupControl {
           if (state.running() != null) {
             answer.failed("a backup is running: wait for it, or run 'nodetool backup cancel'");
           } else {
-            inBackground(requests, answer::failed, () -> propose(takeOver(state), answer));
+            inBackground(answer::failed, () -> propose(takeOver(state), answer));
           }
         });
   }
@@ -216,7 +224,7 @@ public final class BackupControl {
       KeptBackup known = state.named(id.name());
       if (known != null && known.number() == id.number()) {
         found.put(id.name(), known);
-      } else if (!isOwn || id.number() > state.settledNumber()) { // else a sweep may be deleting it
+      } else if (!isOwn || !state.isGone(id.number())) { // else a sweep may be deleting it
         // A manifest that cannot be read fails the command: a sweep would delete its backup.
         BackupManifest manifest = folder.manifest(id);
         if (folder.hasExports(manifest)) {
@@ -264,7 +272,6 @@ public final class BackupControl {
   /** Lists the backups in a folder, oldest first. That of another cluster needs no metadata. */
   public void list(Exports place, Answer<List<ListedBackup>, String> answer) {
     inBackground(
-        requests,
         answer::failed,
         () -> answer.succeeded(list(new BackupFolder(place.store(), place.folder()))));
   }
@@ -308,17 +315,19 @@ public final class BackupControl {
 
   public void manifest(Exports place, String name, Answer<BackupManifest, String> answer) {
     BackupFolder folder = new BackupFolder(place.store(), place.folder());
-    inBackground(
-        requests, answer::failed, () -> answer.succeeded(folder.manifest(find(folder, name))));
+    inBackground(answer::failed, () -> answer.succeeded(folder.manifest(find(folder, name))));
   }
 
+  /** A backup that has failed or was deleted keeps its manifest until the next sweep. */
   private BackupId find(BackupFolder folder, String name) throws IOException {
-    KeptBackup kept = node.state().named(name);
-    BackupId id =
-        kept != null && isOwnAndReadable(folder, node.state())
-            ? BackupId.of(kept)
-            : folder.find(name);
-    if (id == null) {
+    BackupState state = node.state();
+    boolean isOwn = isOwnAndReadable(folder, state);
+    KeptBackup kept = state.named(name);
+    if (isOwn && kept != null) {
+      return BackupId.of(kept);
+    }
+    BackupId id = folder.find(name);
+    if (id == null || (isOwn && state.isGone(id.number()))) {
       throw new IOException("there is no backup " + name + " in " + folder);
     }
     return id;
@@ -329,30 +338,80 @@ public final class BackupControl {
    * Damage of this cluster's backups is recorded in the metadata.
    */
   public StorageTask verify(Exports place, String name) {
-    BackupFolder folder = new BackupFolder(place.store(), place.folder());
     StorageTask task = new StorageTask(StorageTask.Kind.VERIFY_SNAPSHOT, name);
     node.tasks().accept(task);
-    Consumer<String> failed = why -> task.fail(new IOException(why));
-    inBackground(
-        checks,
-        failed,
-        () -> {
-          BackupCheck check = new BackupCheck(folder, find(folder, name), task);
-          Snapshots.Verified result = new Snapshots.Verified(name, check.run());
-          if (result.problems().isEmpty() || !isOwnAndReadable(folder, node.state())) {
-            task.succeed(result);
-            return;
-          }
-          BackupMember.LOG.error("backup {} is damaged: {}", name, result.problems().getFirst());
-          propose(
-              new BackupChange.MarkDamaged(check.affected(node.state().kept())),
-              Answer.of(
-                  done -> task.succeed(result),
-                  why ->
-                      failed.accept(
-                          result.problems().getFirst() + "; this cannot be recorded: " + why)));
-        });
+    String other = verified.compareAndExchange(null, name);
+    if (other == null) {
+      new Verification(new BackupFolder(place.store(), place.folder()), name, task).begin();
+    } else {
+      task.fail(new IOException("this node is verifying backup " + other + ": wait for that"));
+    }
     return task;
+  }
+
+  /** Runs a {@link BackupCheck} within the throughput of backups, and records the damage. */
+  private final class Verification {
+    private final BackupFolder folder;
+    private final String name;
+    private final StorageTask task;
+
+    Verification(BackupFolder folder, String name, StorageTask task) {
+      this.folder = folder;
+      this.name = name;
+      this.task = task;
+    }
+
+    void begin() {
+      onThread(() -> read(new BackupCheck(folder, find(folder, name), task)));
+    }
+
+    private void onThread(StoreWork work) {
+      checks.execute(() -> {
+        try {
+          work.run();
+        } catch (IOException e) {
+          fail(FileFailure.describe(e));
+        } catch (RuntimeException e) {
+          fail(e.toString()); // else this node could never verify again
+          throw e;
+        }
+      });
+    }
+
+    private void read(BackupCheck check) throws IOException {
+      if (!check.isDone()) {
+        node.after(throttle.pauseNanos(check.step()), () -> onThread(() -> read(check)));
+      } else if (check.problems().isEmpty() || !isOwnAndReadable(folder, node.state())) {
+        succeed(check);
+      } else if (node.state().isGone(check.number())) {
+        fail("backup " + name + " was deleted meanwhile");
+      } else {
+        BackupMember.LOG.error("backup {} is damaged: {}", name, check.problems().getFirst());
+        // From now on no backup takes over a file of this one. So the second list is complete.
+        mark(
+            check,
+            List.of(check.number()),
+            () -> mark(check, check.affected(node.state().kept()), () -> succeed(check)));
+      }
+    }
+
+    private void mark(BackupCheck check, List<Long> numbers, StoreWork then) {
+      propose(
+          new BackupChange.MarkDamaged(numbers),
+          Answer.of(
+              done -> onThread(then),
+              why -> fail(check.problems().getFirst() + "; this cannot be recorded: " + why)));
+    }
+
+    private void succeed(BackupCheck check) {
+      verified.set(null);
+      task.succeed(new Snapshots.Verified(name, check.problems()));
+    }
+
+    private void fail(String why) {
+      verified.set(null);
+      task.fail(new IOException(why));
+    }
   }
 
   // ---- monitoring ----

@@ -37,6 +37,12 @@ public final class BackupFolder {
   /** The version of {@code OWNER} and of the manifests. A new field needs no new version. */
   static final int VERSION = 1;
 
+  /** Enough for the names of 80,000 tables. A damaged object must not use up the heap. */
+  private static final int MAX_JSON_BYTES = 8 << 20;
+
+  /** Limits the texts that a take-over copies from a manifest into the metadata. */
+  private static final int MAX_NAMES_LENGTH = 4_096;
+
   private static final String OWNER = "OWNER";
   private static final String SUFFIX = ".json";
 
@@ -90,7 +96,7 @@ public final class BackupFolder {
   private <T> @Nullable T read(String key, Class<T> type) throws IOException {
     String text;
     try {
-      text = new String(store.unencrypted().get(key), StandardCharsets.UTF_8);
+      text = new String(store.unencrypted().get(key, MAX_JSON_BYTES), StandardCharsets.UTF_8);
     } catch (NoSuchFileException absent) {
       return null;
     }
@@ -202,6 +208,10 @@ public final class BackupFolder {
     if (!id.equals(new BackupId(manifest.backup(), manifest.number()))
         || !manifest.checksum().equals(checksum(manifest.createdMillis(), manifest.nodes()))) {
       throw damaged(manifestKey(id), "its checksum is wrong");
+    }
+    String names = manifest.keyspace() + manifest.table() + manifest.keyIds();
+    if (hosts(manifest).isEmpty() || names.length() > MAX_NAMES_LENGTH) {
+      throw damaged(manifestKey(id), "it has no nodes, or names that are too long");
     }
     return manifest;
   }

@@ -341,12 +341,7 @@ public final class BackupMember implements NodeService {
       if (!running.hasAllFiles()) {
         long pauseNanos = throttle.pauseNanos(running.step());
         silentSeconds.set(-1);
-        node.shard()
-            .execute(() ->
-                node.shard()
-                    .schedule(
-                        pauseNanos,
-                        () -> onThread(() -> continueUpload(running, progress, keyIds))));
+        node.after(pauseNanos, () -> onThread(() -> continueUpload(running, progress, keyIds)));
         return;
       }
       if (currentKey().equals(keyIds)) {

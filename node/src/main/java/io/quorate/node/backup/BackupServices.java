@@ -62,6 +62,11 @@ public record BackupServices(
         deadlineNanos(), () -> shard.execute(done), why -> shard.execute(() -> failed.accept(why)));
   }
 
+  /** Runs a task on the shard after a pause. Any thread. */
+  void after(long pauseNanos, Runnable task) {
+    shard.execute(() -> shard.schedule(pauseNanos, task));
+  }
+
   /** Runs a task on the shard each second, until the node is drained. */
   void eachSecond(Runnable task) {
     if (!life.isDraining()) {

@@ -103,7 +103,7 @@ public final class BackupSweep {
   private void deleteArchivedLogs() throws IOException {
     OptionalLong oldestMillis =
         needed.values().stream()
-            .filter(backup -> backup.order().keyspace().isEmpty())
+            .filter(backup -> backup.order().hasAllKeyspaces())
             .mapToLong(KeptBackup::createdMillis)
             .min();
     if (oldestMillis.isPresent()) {
@@ -158,15 +158,18 @@ public final class BackupSweep {
       KeptBackup backup = needed.get(first.getKey());
       Set<UUID> tables = new HashSet<>();
       Set<String> keys = new HashSet<>();
+      // A table that a backup of all keyspaces lacks was dropped.
+      boolean decidesAllTables = backup == null;
       if (backup != null && includes(backup, host)) {
+        decidesAllTables = backup.order().hasAllKeyspaces();
         for (SavedTable table : folder.export(host, BackupId.of(backup)).tables()) {
           tables.add(table.id());
           table.files().forEach(file -> keys.add(folder.exports().fileKey(host, table, file)));
         }
       }
       for (BackupFolder.StoredCopy file : first.getValue()) {
-        if (backup != null && !tables.contains(file.table())) {
-          doubtful.computeIfAbsent(next(backup.number()), any -> new ArrayList<>()).add(file);
+        if (!decidesAllTables && !tables.contains(file.table())) {
+          doubtful.computeIfAbsent(next(first.getKey()), any -> new ArrayList<>()).add(file);
         } else if (!keys.contains(file.key())) {
           store.delete(file.key());
         }

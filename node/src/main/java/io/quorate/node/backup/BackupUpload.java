@@ -158,7 +158,7 @@ final class BackupUpload implements Closeable {
           table.files().forEach(file -> copies.put(file.inBackup(0), file));
         }
       }
-      if (backup.order().keyspace().isEmpty()) {
+      if (backup.order().hasAllKeyspaces()) {
         break;
       }
     }

@@ -38,6 +38,9 @@ public record Exports(ObjectStore store, String folder, Catalog catalog) {
   private static final Pattern HOST_ID =
       Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
 
+  /** Enough for a million files. A damaged object must not use up the heap. */
+  private static final int MAX_MANIFEST_BYTES = 64 << 20;
+
   /** Knows the complete backups in the folder. */
   public interface Catalog {
     /** Returns the exports that a backup consists of; null if no backup has the name. */
@@ -89,7 +92,8 @@ public record Exports(ObjectStore store, String folder, Catalog catalog) {
   public @Nullable SnapshotManifest manifest(UUID host, String snapshot) throws IOException {
     String key = manifestKey(host, snapshot);
     try {
-      return SnapshotManifest.decode(store.get(key), Path.of(store.describe(key)));
+      return SnapshotManifest.decode(
+          store.get(key, MAX_MANIFEST_BYTES), Path.of(store.describe(key)));
     } catch (NoSuchFileException absent) {
       return null;
     }
