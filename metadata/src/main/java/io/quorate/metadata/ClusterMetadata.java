@@ -19,6 +19,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -134,6 +135,36 @@ public final class ClusterMetadata {
       this.other =
           topology.transitions().isEmpty() ? null : owners(before, Transition.Step.WRITE_BOTH);
     }
+  }
+
+  /** The parts of the next value. A change replaces some of them. */
+  private final class Draft {
+    long epoch = ClusterMetadata.this.epoch + 1;
+    long schemaEpoch = ClusterMetadata.this.schemaEpoch;
+    SortedMap<String, KeyspaceMetadata> keyspaces = ClusterMetadata.this.keyspaces;
+    Topology topology = ClusterMetadata.this.topology;
+    SortedSet<String> features = ClusterMetadata.this.features;
+    RepairRounds repairRounds = ClusterMetadata.this.repairRounds;
+    Roles roles = ClusterMetadata.this.roles;
+    ClusterSettings settings = ClusterMetadata.this.settings;
+    BackupState backups = ClusterMetadata.this.backups;
+  }
+
+  /** Returns the value of the next epoch, with the parts that a change replaces. */
+  private ClusterMetadata next(Consumer<Draft> change) {
+    Draft draft = new Draft();
+    change.accept(draft);
+    return new ClusterMetadata(
+        this,
+        draft.epoch,
+        draft.schemaEpoch,
+        draft.keyspaces,
+        draft.topology,
+        draft.features,
+        draft.repairRounds,
+        draft.roles,
+        draft.settings,
+        draft.backups);
   }
 
   /**
@@ -399,17 +430,7 @@ public final class ClusterMetadata {
   }
 
   ClusterMetadata with(BackupState changed) {
-    return new ClusterMetadata(
-        this,
-        epoch + 1,
-        schemaEpoch,
-        keyspaces,
-        topology,
-        features,
-        repairRounds,
-        roles,
-        settings,
-        changed);
+    return next(draft -> draft.backups = changed);
   }
 
   /** Returns the repair rounds, which decide when tombstones are purged. */
@@ -711,18 +732,7 @@ public final class ClusterMetadata {
     ClusterSettings changed = settings.with(change, epoch + 1);
     return changed.equals(settings)
         ? new ChangeOutcome.Unchanged()
-        : new ChangeOutcome.Applied(
-            new ClusterMetadata(
-                this,
-                epoch + 1,
-                schemaEpoch,
-                keyspaces,
-                topology,
-                features,
-                repairRounds,
-                roles,
-                changed,
-                backups));
+        : new ChangeOutcome.Applied(next(draft -> draft.settings = changed));
   }
 
   private ChangeOutcome changeRoles(MetadataChange.ChangeRoles change) {
@@ -744,17 +754,10 @@ public final class ClusterMetadata {
 
   private ChangeOutcome with(Roles changed, long newEpoch) {
     return new ChangeOutcome.Applied(
-        new ClusterMetadata(
-            this,
-            newEpoch,
-            schemaEpoch,
-            keyspaces,
-            topology,
-            features,
-            repairRounds,
-            changed,
-            settings,
-            backups));
+        next(draft -> {
+          draft.epoch = newEpoch;
+          draft.roles = changed;
+        }));
   }
 
   /** Applies a change that adds or updates nodes, unless one of them lacks an enabled feature. */
@@ -801,17 +804,10 @@ public final class ClusterMetadata {
   private ClusterMetadata withFeatures(SortedSet<String> names, long newEpoch) {
     SortedSet<String> more = new TreeSet<>(features);
     more.addAll(names);
-    return new ClusterMetadata(
-        this,
-        newEpoch,
-        schemaEpoch,
-        keyspaces,
-        topology,
-        more,
-        repairRounds,
-        roles,
-        settings,
-        backups);
+    return next(draft -> {
+      draft.epoch = newEpoch;
+      draft.features = more;
+    });
   }
 
   private ChangeOutcome change(MetadataChange.RoundChange change) {
@@ -822,17 +818,10 @@ public final class ClusterMetadata {
   }
 
   private ClusterMetadata with(RepairRounds rounds, long newEpoch) {
-    return new ClusterMetadata(
-        this,
-        newEpoch,
-        schemaEpoch,
-        keyspaces,
-        topology,
-        features,
-        rounds,
-        roles,
-        settings,
-        backups);
+    return next(draft -> {
+      draft.epoch = newEpoch;
+      draft.repairRounds = rounds;
+    });
   }
 
   /** Lets the repair rounds follow a change of the topology or of the keyspaces. */
@@ -867,18 +856,7 @@ public final class ClusterMetadata {
         yield withSchema(undone, changed.topology());
       }
       case Topology.Outcome.Changed changed ->
-          followedByRounds(
-              new ClusterMetadata(
-                  this,
-                  epoch + 1,
-                  schemaEpoch,
-                  keyspaces,
-                  changed.topology(),
-                  features,
-                  repairRounds,
-                  roles,
-                  settings,
-                  backups));
+          followedByRounds(next(draft -> draft.topology = changed.topology()));
       case Topology.Outcome.Unchanged unchanged -> new ChangeOutcome.Unchanged();
       case Topology.Outcome.Conflict conflict -> new ChangeOutcome.Conflict();
       case Topology.Outcome.Refused refused -> new ChangeOutcome.Invalid(refused.why());
@@ -916,18 +894,7 @@ public final class ClusterMetadata {
   private ChangeOutcome withSameSchema(KeyspaceMetadata keyspace) {
     SortedMap<String, KeyspaceMetadata> changed = new TreeMap<>(keyspaces);
     changed.put(keyspace.name(), keyspace);
-    return new ChangeOutcome.Applied(
-        new ClusterMetadata(
-            this,
-            epoch + 1,
-            schemaEpoch,
-            changed,
-            topology,
-            features,
-            repairRounds,
-            roles,
-            settings,
-            backups));
+    return new ChangeOutcome.Applied(next(draft -> draft.keyspaces = changed));
   }
 
   private static boolean contains(Map<String, KeyspaceMetadata> schema, Resource resource) {
@@ -945,17 +912,12 @@ public final class ClusterMetadata {
                 epoch + 1)
             : roles;
     return followedByRounds(
-        new ClusterMetadata(
-            this,
-            epoch + 1,
-            epoch + 1,
-            changed,
-            owned,
-            features,
-            repairRounds,
-            kept,
-            settings,
-            backups));
+        next(draft -> {
+          draft.schemaEpoch = epoch + 1;
+          draft.keyspaces = changed;
+          draft.topology = owned;
+          draft.roles = kept;
+        }));
   }
 
   /** Returns whether a change drops a keyspace or a table. No change also creates one. */
