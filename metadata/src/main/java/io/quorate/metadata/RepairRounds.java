@@ -69,8 +69,6 @@ import java.util.concurrent.TimeUnit;
  * @param horizonSeconds tombstones from before this wall time can be purged, except those that a
  *     node in {@code absences} may lack, and those of the ranges in {@code held}. Set when a round
  *     is closed
- * @param latestHorizonSeconds the greatest {@code horizonSeconds} so far. {@code horizonSeconds} is
- *     lower after a restore to a point in time
  * @param compareSince the nodes that may lack data, with the least timestamp of this data. The
  *     present round compares them
  * @param absences the nodes that may lack tombstones, because they were left out of a round or may
@@ -89,7 +87,6 @@ public record RepairRounds(
     long fence,
     long equalSeconds,
     long horizonSeconds,
-    long latestHorizonSeconds,
     SortedMap<UUID, Long> compareSince,
     SortedMap<UUID, Absence> absences,
     SortedMap<String, HeldRanges> held,
@@ -103,7 +100,6 @@ public record RepairRounds(
   public static final RepairRounds NONE =
       new RepairRounds(
           RepairRound.NONE,
-          0,
           0,
           0,
           0,
@@ -183,14 +179,9 @@ public record RepairRounds(
     return newcomers.contains(hostId) ? 0 : fence;
   }
 
-  /** Returns the wall time before which the tombstones of any row may have been purged. */
-  public long purgedBeforeSeconds() {
-    return latestHorizonSeconds;
-  }
-
   /**
-   * Like {@link #purgedBeforeSeconds()}, for some tokens. The time stands still while they are
-   * held. A hold without a horizon tells nothing, because a restore may have reset it.
+   * Returns the wall time before which the tombstones of some tokens may have been purged. The time
+   * stands still while they are held.
    */
   public long purgedBeforeSeconds(String keyspace, TokenRange tokens) {
     HeldRanges ranges = held(keyspace);
@@ -198,8 +189,8 @@ public record RepairRounds(
     long first = tokens.first();
     while (true) {
       Hold hold = ranges.at(first);
-      if (hold == null || hold.horizonSeconds() == 0) {
-        return latestHorizonSeconds;
+      if (hold == null) {
+        return horizonSeconds;
       }
       seconds = Math.max(seconds, hold.horizonSeconds());
       long last = ranges.lastTokenOfRange(first);

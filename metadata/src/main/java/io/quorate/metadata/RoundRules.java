@@ -82,7 +82,6 @@ final class RoundRules {
         fence,
         equalSeconds,
         horizonSeconds,
-        Math.max(horizonSeconds, before.latestHorizonSeconds()),
         compareSince,
         absences,
         held,

@@ -30,7 +30,6 @@ final class RoundsCodec {
     out.writeLong(rounds.fence());
     out.writeLong(rounds.equalSeconds());
     out.writeLong(rounds.horizonSeconds());
-    out.writeLong(rounds.latestHorizonSeconds());
     out.writeMap(rounds.compareSince(), MetadataOutput::writeUuid, MetadataOutput::writeLong);
     out.writeMap(rounds.absences(), MetadataOutput::writeUuid, RoundsCodec::writeAbsence);
     writeHeld(out, rounds.held());
@@ -74,7 +73,6 @@ final class RoundsCodec {
     return in.endRecord(
         new RepairRounds(
             readRound(in),
-            in.readLong(),
             in.readLong(),
             in.readLong(),
             in.readLong(),

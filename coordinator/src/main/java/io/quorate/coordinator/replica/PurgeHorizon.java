@@ -120,7 +120,7 @@ public final class PurgeHorizon implements PurgeRule {
       ClusterMetadata metadata, TableMetadata table, long nowSeconds) {
     return CompactionSettings.purgesByAge(table.options().compaction())
         ? Math.max(0, nowSeconds - table.options().gcGraceSeconds())
-        : metadata.repairRounds().purgedBeforeSeconds();
+        : metadata.repairRounds().horizonSeconds();
   }
 
   /**
@@ -160,11 +160,9 @@ public final class PurgeHorizon implements PurgeRule {
     boolean hasAll =
         isSameTable
             && origin.epoch() >= Math.max(rounds.newest().number(), metadata.fence())
-            && rounds.horizonSeconds() >= rounds.purgedBeforeSeconds()
             && files.files().stream().noneMatch(SnapshotManifest.DataFile::missing);
     long seconds =
-        Math.max(
-            rounds.purgedBeforeSeconds(), rounds.equalSeconds() - rounds.newest().marginSeconds());
+        Math.max(rounds.horizonSeconds(), rounds.equalSeconds() - rounds.newest().marginSeconds());
     return hasAll || seconds == 0 ? Long.MIN_VALUE : TimeUnit.SECONDS.toMicros(seconds);
   }
 

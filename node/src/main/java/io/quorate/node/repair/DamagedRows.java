@@ -119,27 +119,12 @@ public final class DamagedRows implements NodeService {
       if (isDue && internal != null && internal.onDamage() == InternalTable.OnDamage.DISCARD) {
         dropLostRows(id, again);
         return;
-      } else if (isDue && table != null && canBegin(metadata, hostId)) {
+      } else if (isDue && table != null) {
         new Refill(table, again).begin();
         return;
       }
     }
     again.run();
-  }
-
-  /**
-   * Returns whether damaged rows can be restored now. The node has to know which tombstones the
-   * replicas have purged. After a restore to a point in time, this takes two more repair rounds.
-   * Two exceptions could wait for ever: a change of ownership in progress may need the damaged
-   * rows, and so may a round without other nodes.
-   */
-  static boolean canBegin(ClusterMetadata metadata, UUID hostId) {
-    RepairRounds rounds = metadata.repairRounds();
-    return metadata.isChanging()
-        || rounds.horizonSeconds() >= rounds.purgedBeforeSeconds()
-        || metadata.nodes().stream()
-            .map(NodeInfo::hostId)
-            .allMatch(host -> host.equals(hostId) || rounds.newest().absent().contains(host));
   }
 
   /**

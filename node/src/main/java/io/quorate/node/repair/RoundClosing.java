@@ -99,7 +99,7 @@ final class RoundClosing {
     if (!undelivered.isEmpty() && isPatient) {
       waitAndLook("the delivery of hints");
     } else if (node.hasDamage()) {
-      if (!isPatient || !DamagedRows.canBegin(metadata, node.hostId())) {
+      if (!isPatient) {
         node.leaveRound();
       }
       waitAndLook("rows of damaged SSTables");

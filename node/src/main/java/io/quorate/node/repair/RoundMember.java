@@ -372,7 +372,7 @@ public final class RoundMember implements NodeService {
     if (isComparing && node.hasDamage()) {
       // The others cannot compare these rows.
       boolean isPatient = now - stepSinceNanos < node.patienceNanos();
-      if (!isPatient || !DamagedRows.canBegin(metadata, node.hostId())) {
+      if (!isPatient) {
         node.leaveRound();
       }
     }
