@@ -134,7 +134,8 @@ public final class StorageEngine {
             files,
             compaction,
             flush::flushWhere,
-            archive::noteImport,
+            archive,
+            options.memtableBytes(),
             directory.resolve("snapshots"),
             events);
     status = new EngineStatus(files, shards, commitLog, flush, recovered.replayed());

@@ -2,6 +2,7 @@ package io.quorate.sstable.commitlog;
 
 import io.quorate.environment.CheckedFile;
 import io.quorate.environment.CorruptFileException;
+import io.quorate.sstable.file.BlockCompression;
 import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.ByteWriter;
 import java.io.IOException;
@@ -14,23 +15,29 @@ import java.util.UUID;
  * span of a part begins where that of the previous part ends, unless the archive has a gap.
  *
  * <pre>
- * body  := fromMicros i64 | untilMicros i64 | entry*        in a {@link CheckedFile}
+ * body  := fromMicros i64 | untilMicros i64 | compression u8 | length u32 | entry*, compressed
  * entry := 0 | wallMicros i64 | epoch i64                   holds for the entries behind it
  *        | 1 | length uvarint | mutation
  *        | 2 | epoch i64 | length uvarint | change of the metadata
  *        | 3 | table id 16 bytes                            the table gets rows that are in no log
  * </pre>
+ *
+ * <p>The body is in a {@link CheckedFile}. The length is that of the entries before compression.
  */
 public final class ArchivePart {
   private static final CheckedFile FORMAT =
       new CheckedFile("a part of an archived commit log", 0x5141_5243, 1);
+
+  private static final BlockCompression COMPRESSION = BlockCompression.LZ4;
+
+  private static final int HEAD_BYTES = 21;
 
   private static final int TIME = 0;
   private static final int WRITE = 1;
   private static final int CHANGE = 2;
   private static final int IMPORT = 3;
 
-  private final ByteWriter body = new ByteWriter(4096);
+  private final ByteWriter plain = new ByteWriter(4096);
   private final long fromMicros;
   private long untilMicros;
   private long epoch;
@@ -62,8 +69,6 @@ public final class ArchivePart {
     this.fromMicros = fromMicros;
     this.untilMicros = fromMicros + 1;
     this.epoch = epoch;
-    body.putLong(fromMicros);
-    body.putLong(0);
   }
 
   /** Returns the time after which the span begins. */
@@ -80,12 +85,13 @@ public final class ArchivePart {
     return content;
   }
 
-  long epoch() {
+  /** Returns the epoch at the end of the span. */
+  public long epoch() {
     return epoch;
   }
 
   int sizeBytes() {
-    return body.length();
+    return plain.length();
   }
 
   /** Sets the time and the epoch of the next entries. The time never goes back. */
@@ -97,7 +103,7 @@ public final class ArchivePart {
 
   void addWrite(byte[] bytes, int offset, int length) {
     begin(WRITE);
-    body.putLengthPrefixed(bytes, offset, length);
+    plain.putLengthPrefixed(bytes, offset, length);
     content = content == Content.NOTHING ? Content.WRITES : content;
   }
 
@@ -106,25 +112,25 @@ public final class ArchivePart {
    */
   void addChange(byte[] change) {
     begin(CHANGE);
-    body.put(change, 0, Long.BYTES);
-    body.putLengthPrefixed(change, Long.BYTES, change.length - Long.BYTES);
+    plain.put(change, 0, Long.BYTES);
+    plain.putLengthPrefixed(change, Long.BYTES, change.length - Long.BYTES);
     content = Content.CHANGES;
   }
 
   void addImport(byte[] tableId) {
     begin(IMPORT);
-    body.put(tableId);
+    plain.put(tableId);
     content = Content.CHANGES;
   }
 
   private void begin(int kind) {
     if (!isTimeWritten) {
       isTimeWritten = true;
-      body.putByte(TIME);
-      body.putLong(untilMicros);
-      body.putLong(epoch);
+      plain.putByte(TIME);
+      plain.putLong(untilMicros);
+      plain.putLong(epoch);
     }
-    body.putByte(kind);
+    plain.putByte(kind);
   }
 
   /**
@@ -133,8 +139,12 @@ public final class ArchivePart {
    * @param spanFromMicros {@link #fromMicros}, or an earlier time since which nothing was logged
    */
   public byte[] encode(long spanFromMicros) {
-    ByteWriter.setLong(body.bytes(), 0, spanFromMicros);
-    ByteWriter.setLong(body.bytes(), Long.BYTES, untilMicros);
+    ByteWriter body = new ByteWriter(HEAD_BYTES);
+    body.putLong(spanFromMicros);
+    body.putLong(untilMicros);
+    body.putByte(COMPRESSION.code());
+    body.putInt(plain.length());
+    COMPRESSION.compress(plain.bytes(), plain.length(), body);
     return FORMAT.encode(body.buffer());
   }
 
@@ -153,11 +163,7 @@ public final class ArchivePart {
       long lastMicros,
       Entries entries)
       throws IOException {
-    ByteReader in = ByteReader.of(FORMAT.decode(object, origin));
-    in.skip(Long.BYTES);
-    if (in.readLong() != untilMicros) {
-      throw new CorruptFileException(origin, "it has the content of another part");
-    }
+    ByteReader in = entries(object, origin, untilMicros);
     Entries ignoring = new Entries() {};
     long micros = 0;
     long epoch = 0;
@@ -178,5 +184,26 @@ public final class ArchivePart {
         default -> throw new CorruptFileException(origin, "it has an entry of an unknown kind");
       }
     }
+  }
+
+  private static ByteReader entries(byte[] object, Path origin, long untilMicros)
+      throws IOException {
+    ByteBuffer body = FORMAT.decode(object, origin);
+    ByteReader in = ByteReader.of(body);
+    in.skip(Long.BYTES);
+    if (in.readLong() != untilMicros) {
+      throw new CorruptFileException(origin, "it has the content of another part");
+    }
+    BlockCompression compression = BlockCompression.ofCode(in.readByte());
+    int length = in.readInt();
+    int storedBytes = body.limit() - HEAD_BYTES;
+    if (compression != null && length >= 0) {
+      byte[] entries = new byte[length];
+      if (compression.decompress(in.bytes(), in.position(), storedBytes, entries, length)
+          == length) {
+        return ByteReader.of(ByteBuffer.wrap(entries));
+      }
+    }
+    throw new CorruptFileException(origin, "it cannot be decompressed");
   }
 }

@@ -126,6 +126,16 @@ public final class CommitLogArchive {
     }
   }
 
+  /**
+   * Logs the time, if the log is archived. Later writes cannot get an earlier time then, even if
+   * the clock goes back a little.
+   */
+  public void noteTime() {
+    if (position != null) {
+      log().note(LogNote.Kind.TIME, LogNote.NO_CONTENT, end -> {});
+    }
+  }
+
   /** Logs that a table gets rows in files, if the log is archived. */
   public void noteImport(UUID table) {
     if (position != null) {

@@ -11,17 +11,18 @@ import net.jpountz.lz4.LZ4Factory;
 import net.jpountz.lz4.LZ4SafeDecompressor;
 import org.jspecify.annotations.Nullable;
 
-/** The compression of a table's SSTables. */
+/** The compression of a table's SSTables, and of archived commit logs. */
 public enum BlockCompression {
   NONE(0) {
     @Override
-    int compress(byte[] content, int length, ByteWriter out) {
+    public int compress(byte[] content, int length, ByteWriter out) {
       out.put(content, 0, length);
       return length;
     }
 
     @Override
-    int decompress(byte[] stored, int offset, int length, byte[] content, int contentLength) {
+    public int decompress(
+        byte[] stored, int offset, int length, byte[] content, int contentLength) {
       System.arraycopy(stored, offset, content, 0, Math.min(length, contentLength));
       return length;
     }
@@ -29,7 +30,7 @@ public enum BlockCompression {
 
   LZ4(1) {
     @Override
-    int compress(byte[] content, int length, ByteWriter out) {
+    public int compress(byte[] content, int length, ByteWriter out) {
       int bound = LZ4_COMPRESSOR.maxCompressedLength(length);
       out.reserve(bound);
       int compressed =
@@ -39,7 +40,8 @@ public enum BlockCompression {
     }
 
     @Override
-    int decompress(byte[] stored, int offset, int length, byte[] content, int contentLength) {
+    public int decompress(
+        byte[] stored, int offset, int length, byte[] content, int contentLength) {
       try {
         return LZ4_DECOMPRESSOR.decompress(stored, offset, length, content, 0, contentLength);
       } catch (LZ4Exception e) {
@@ -51,7 +53,7 @@ public enum BlockCompression {
   /** Zstandard at level 3: smaller than LZ4, but slower. */
   ZSTD(2) {
     @Override
-    int compress(byte[] content, int length, ByteWriter out) {
+    public int compress(byte[] content, int length, ByteWriter out) {
       int bound = (int) Zstd.compressBound(length);
       out.reserve(bound);
       int compressed =
@@ -63,7 +65,8 @@ public enum BlockCompression {
     }
 
     @Override
-    int decompress(byte[] stored, int offset, int length, byte[] content, int contentLength) {
+    public int decompress(
+        byte[] stored, int offset, int length, byte[] content, int contentLength) {
       try {
         return ZSTD_DECOMPRESSOR
             .get()
@@ -99,13 +102,14 @@ public enum BlockCompression {
   }
 
   /** Appends the compressed content and returns its length in bytes. */
-  abstract int compress(byte[] content, int length, ByteWriter out);
+  public abstract int compress(byte[] content, int length, ByteWriter out);
 
   /**
    * Decompresses into the first {@code contentLength} bytes of {@code content}. Returns the number
-   * of decompressed bytes, or {@link #DAMAGED}.
+   * of decompressed bytes, or a negative number if the bytes are damaged.
    */
-  abstract int decompress(byte[] stored, int offset, int length, byte[] content, int contentLength);
+  public abstract int decompress(
+      byte[] stored, int offset, int length, byte[] content, int contentLength);
 
   public static @Nullable BlockCompression ofCode(int code) {
     return switch (code) {

@@ -3,6 +3,7 @@ package io.quorate.sstable.maintenance;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.ObjectStore;
+import io.quorate.sstable.commitlog.CommitLogArchive;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableStatistics;
 import io.quorate.sstable.maintenance.SnapshotManifest.DataFile;
@@ -33,7 +34,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -52,15 +52,22 @@ import org.jspecify.annotations.Nullable;
  * the rows would come back. So such a snapshot is refused ({@link PurgedTombstones}).
  */
 public final class SnapshotImport {
-  /** The memory for {@link LaterWrites}. When it is full, they are written to SSTables. */
-  private static final long MEMTABLE_BYTES = 32 << 20;
+  /** The memory for the {@link LaterWrites} of each table, which an empty memtable half fills. */
+  private static final long BYTES_PER_TABLE = 16 << 10;
+
+  /** This number of SSTables with later writes of a table is merged into one. */
+  private static final int MERGED_FILES = 8;
 
   private final FileSystem files;
   private final TableFiles tableFiles;
   private final Compaction compaction;
   private final Map<UUID, Table> tables;
   private final Request request;
-  private final Consumer<UUID> onImport;
+  private final CommitLogArchive archive;
+
+  /** Further memory for the later writes of all tables. */
+  private final long sharedBytes;
+
   private final ObjectStore store;
   private final Map<UUID, Staged> staged = new TreeMap<>();
   private final Set<String> omissions = new TreeSet<>();
@@ -186,13 +193,15 @@ public final class SnapshotImport {
       FileSystem files,
       TableFiles tableFiles,
       Compaction compaction,
-      Consumer<UUID> onImport,
+      CommitLogArchive archive,
+      long memtableBytes,
       Map<UUID, Table> tables,
       Request request) {
     this.files = files;
     this.tableFiles = tableFiles;
     this.compaction = compaction;
-    this.onImport = onImport;
+    this.archive = archive;
+    this.sharedBytes = memtableBytes / 4;
     this.tables = tables;
     this.request = request;
     this.store = request.exports().store();
@@ -263,28 +272,27 @@ public final class SnapshotImport {
       names.add(table.name());
       replayed.put(table.sourceId(), new Replayed(sources.getFirst().origin(), table));
     }
-    long bytes =
-        pieces.stream().mapToLong(piece -> piece.file().bytes()).sum()
-            + (later == null ? 0 : later.bytes());
-    task.begin(request.onlyVerify() ? bytes : 2 * bytes);
+    long fileBytes = pieces.stream().mapToLong(piece -> piece.file().bytes()).sum();
+    long bytes = fileBytes + (later == null ? 0 : later.bytes());
+    task.begin(request.onlyVerify() ? bytes : bytes + fileBytes);
     CheckedCopy copy = new CheckedCopy(files, task);
     int damagedFiles = verify(pieces, copy);
     refuseDeletedRows(pieces);
-    if (later != null) {
-      damagedFiles += later.read(task, request.skipDamaged(), mutation -> {});
-    }
     if (request.onlyVerify()) {
       pieces.clear();
       staged.clear();
     }
     // Told before and after, so that neither a crash nor a concurrent snapshot hides the import.
-    staged.keySet().forEach(onImport);
+    staged.keySet().forEach(archive::noteImport);
     try {
       for (Piece piece : pieces) {
         stage(piece, copy, task);
       }
-      if (later != null && !request.onlyVerify()) {
-        replay(later, replayed, task);
+      if (later != null) {
+        damagedFiles +=
+            request.onlyVerify()
+                ? later.read(task, request.skipDamaged(), mutation -> {})
+                : replay(later, replayed, task);
       }
       refuseDeletedRows(pieces); // more tombstones may have been purged meanwhile
 
@@ -293,7 +301,7 @@ public final class SnapshotImport {
       throw e;
     }
     publish();
-    staged.keySet().forEach(onImport);
+    staged.keySet().forEach(archive::noteImport);
     return new Imported(
         sources.stream().map(manifest -> manifest.origin().hostId()).toList(),
         absent(sources),
@@ -428,39 +436,47 @@ public final class SnapshotImport {
     return present.tables().isEmpty() && present.quarantined().isEmpty();
   }
 
-  /** Writes the later writes of the owned tokens to new SSTables. */
-  private void replay(LaterWrites later, Map<UUID, Replayed> replayed, StorageTask task)
+  /** Writes the later writes of the owned tokens to new SSTables. Counts the damaged objects. */
+  private int replay(LaterWrites later, Map<UUID, Replayed> replayed, StorageTask task)
       throws IOException {
-    later.read(
-        task,
-        request.skipDamaged(),
-        mutation -> {
-          Objects.requireNonNull(replayed.get(mutation.tableId())).put(mutation);
-          if (replayedBytes > MEMTABLE_BYTES) {
-            flush(replayed.values(), task);
-          }
-        });
-    flush(replayed.values(), task);
+    long limitBytes = sharedBytes + BYTES_PER_TABLE * replayed.size();
+    int damaged =
+        later.read(
+            task,
+            request.skipDamaged(),
+            mutation -> {
+              Objects.requireNonNull(replayed.get(mutation.tableId())).put(mutation);
+              if (replayedBytes > limitBytes) {
+                // A table with few writes waits, so that it gets no tiny files.
+                flush(replayed.values(), replayedBytes / replayed.size() / 2, task);
+              }
+            });
+    flush(replayed.values(), 0, task);
     for (Replayed table : replayed.values()) {
       if (table.oldestMicros < table.purgedMicros.getAsLong()) {
         throw deletedRowsCouldReturn();
       }
     }
+    return damaged;
   }
 
-  private void flush(Collection<Replayed> replayed, StorageTask task) throws IOException {
+  private void flush(Collection<Replayed> replayed, long leastBytes, StorageTask task)
+      throws IOException {
     for (Replayed table : replayed) {
-      table.flush(task);
+      table.flush(leastBytes, task);
     }
-    replayedBytes = 0;
   }
 
-  /** The later writes of a table that are in memory. */
+  /**
+   * The later writes of a table. Its files are merged like the digits of a counter: 8 flushes give
+   * one file, and 8 of these give one again. So long logs leave few open files.
+   */
   private final class Replayed {
     private final Target target;
     private final Table table;
     private final LongSupplier purgedMicros;
     private @Nullable Memtable memtable;
+    private long flushes;
     private long oldestMicros = Long.MAX_VALUE;
 
     Replayed(SnapshotManifest.Origin origin, LaterWrites.Written written) throws IOException {
@@ -480,17 +496,38 @@ public final class SnapshotImport {
       }
     }
 
-    void flush(StorageTask task) throws IOException {
+    void flush(long leastBytes, StorageTask task) throws IOException {
       Memtable full = memtable;
-      memtable = null;
-      if (full != null) {
-        full.freeze();
-        oldestMicros = Math.min(oldestMicros, full.minTimestampMicros());
-        requireSpace(table, full.memoryBytes());
-        Objects.requireNonNull(staged.get(table.id()))
-            .sstables()
-            .addAll(convert(full.scanCursor(), table, target.columns(), target.owned(), task));
+      if (full == null || full.memoryBytes() < leastBytes) {
+        return;
       }
+      memtable = null;
+      replayedBytes -= full.memoryBytes();
+      full.freeze();
+      oldestMicros = Math.min(oldestMicros, full.minTimestampMicros());
+      requireSpace(table, full.memoryBytes());
+      List<SSTable> made = Objects.requireNonNull(staged.get(table.id())).sstables();
+      if (made.addAll(
+          convert(List.of(full.scanCursor()), table, target.columns(), target.owned(), task))) {
+        flushes++;
+        for (long digits = flushes; digits % MERGED_FILES == 0; digits /= MERGED_FILES) {
+          merge(made.subList(made.size() - MERGED_FILES, made.size()), task);
+        }
+      }
+    }
+
+    /** Replaces the files in a list by one. It is never empty, because nothing is purged. */
+    private void merge(List<SSTable> last, StorageTask task) throws IOException {
+      List<SSTable> sources = List.copyOf(last);
+      requireSpace(table, sources.stream().mapToLong(SSTable::fileBytes).sum());
+      List<EntryCursor> cursors = new ArrayList<>();
+      for (SSTable source : sources) {
+        cursors.add(source.scanCursor(bytes -> {}));
+      }
+      List<SSTable> merged = convert(cursors, table, null, target.owned(), task);
+      last.clear();
+      last.addAll(merged);
+      tableFiles.discard(sources);
     }
   }
 
@@ -522,7 +559,11 @@ public final class SnapshotImport {
     SSTable source = tableFiles.openElsewhere(store, piece.key());
     try {
       return convert(
-          source.scanCursor(bytes -> {}), piece.table(), piece.columns(), piece.owned(), task);
+          List.of(source.scanCursor(bytes -> {})),
+          piece.table(),
+          piece.columns(),
+          piece.owned(),
+          task);
     } finally {
       source.release();
     }
@@ -530,7 +571,7 @@ public final class SnapshotImport {
 
   /** Writes the owned rows to new SSTables of a table, with its columns. */
   private List<SSTable> convert(
-      EntryCursor rows,
+      List<EntryCursor> rows,
       Table table,
       @Nullable ColumnMapping columns,
       List<TokenRange> owned,
@@ -540,7 +581,7 @@ public final class SnapshotImport {
     try {
       PartitionCopy copy =
           new PartitionCopy(
-              List.of(rows),
+              rows,
               out,
               RowMerger.NEVER_SECONDS,
               token -> Purge.NONE,

@@ -7,6 +7,7 @@ import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.Timer;
+import io.quorate.sstable.commitlog.CommitLogArchive;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableStatistics;
 import io.quorate.sstable.maintenance.SnapshotManifest.DataFile;
@@ -35,7 +36,6 @@ import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -68,8 +68,8 @@ public final class Snapshots {
   private final Compaction compaction;
   private final Flusher flusher;
 
-  /** Told the tables that get imported rows. */
-  private final Consumer<UUID> onImport;
+  private final CommitLogArchive archive;
+  private final long memtableBytes;
 
   private final StorageEvents events;
   private final Path directory;
@@ -145,12 +145,16 @@ public final class Snapshots {
     void flush(Predicate<UUID> tables, Answer<Done, IOException> answer);
   }
 
+  /**
+   * @param memtableBytes the memory of the node's memtables
+   */
   public Snapshots(
       Environment environment,
       TableFiles tableFiles,
       Compaction compaction,
       Flusher flusher,
-      Consumer<UUID> onImport,
+      CommitLogArchive archive,
+      long memtableBytes,
       Path directory,
       StorageEvents events) {
     this.environment = environment;
@@ -159,7 +163,8 @@ public final class Snapshots {
     this.tableFiles = tableFiles;
     this.compaction = compaction;
     this.flusher = flusher;
-    this.onImport = onImport;
+    this.archive = archive;
+    this.memtableBytes = memtableBytes;
     this.events = events;
     this.directory = directory;
     this.thread = environment.background().serial("snapshots");
@@ -254,6 +259,7 @@ public final class Snapshots {
   public StorageTask create(Request request, Answer<SnapshotManifest, IOException> answer) {
     StorageTask task = began(StorageTask.Kind.SNAPSHOT, request.name());
     long beganMillis = nowMillis();
+    archive.noteTime();
     flusher.flush(
         request.tables().keySet()::contains,
         Answer.of(
@@ -680,7 +686,7 @@ public final class Snapshots {
       answer(
           transfers,
           answer,
-          new SnapshotImport(files, tableFiles, compaction, onImport, known, request)
+          new SnapshotImport(files, tableFiles, compaction, archive, memtableBytes, known, request)
               ::longestLifetimes);
     });
   }
@@ -695,7 +701,8 @@ public final class Snapshots {
           task,
           answer,
           () ->
-              new SnapshotImport(files, tableFiles, compaction, onImport, known, request)
+              new SnapshotImport(
+                      files, tableFiles, compaction, archive, memtableBytes, known, request)
                   .run(task));
     });
     return task;

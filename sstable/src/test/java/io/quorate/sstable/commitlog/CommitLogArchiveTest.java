@@ -22,6 +22,9 @@ class CommitLogArchiveTest {
   private int written;
   private int archived;
 
+  /** Earlier writes are not counted. */
+  private long firstMicros;
+
   @BeforeEach
   void begin() throws IOException {
     fixture = new EngineFixture(EngineFixture.SMALL, 2);
@@ -56,7 +59,7 @@ class CommitLogArchiveTest {
           part.encode(part.fromMicros()),
           Path.of("part"),
           part.untilMicros(),
-          0,
+          firstMicros,
           Long.MAX_VALUE,
           new ArchivePart.Entries() {
             @Override
@@ -129,5 +132,23 @@ class CommitLogArchiveTest {
     }
     assertThat(gaps).containsExactly("the clock has gone back");
     assertThat(archived).isEqualTo(written);
+  }
+
+  /** A restore reads the log from the time of the snapshot on. */
+  @Test
+  void aWriteAfterASnapshotNeverHasAnEarlierTime() throws IOException {
+    fixture.world.runFor(10_000_000_000L);
+    firstMicros = 1_000 * fixture.trySnapshot("s").value().beganMillis();
+    fixture.host.jumpClock(-5_000_000);
+    write(5);
+    archive();
+    assertThat(archived).isEqualTo(5);
+  }
+
+  @Test
+  void partsAreCompressed() throws IOException {
+    write(50);
+    ArchivePart part = fixture.engine.archive().read(end(), table -> true).part();
+    assertThat(part.encode(part.fromMicros())).hasSizeLessThan(10_000);
   }
 }
