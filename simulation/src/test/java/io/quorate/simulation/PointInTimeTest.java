@@ -8,12 +8,16 @@ import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Bucket;
 import io.quorate.environment.Done;
+import io.quorate.environment.ObjectStore;
 import io.quorate.environment.simulated.SimulatedBucket;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.BackupOrder;
 import io.quorate.metadata.ChangeOutcome;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.MetadataChange.BeginTransition;
 import io.quorate.metadata.SchemaRestore;
+import io.quorate.metadata.Transition;
 import io.quorate.node.RunningNode;
 import io.quorate.node.backup.BackupFolder;
 import io.quorate.node.backup.ImportTargets;
@@ -48,7 +52,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * If this breaks, a restore to a point in time lacks a write from before that time, has one from
- * after it, or hides a gap. Clients write while nodes crash and join, and the store loses requests.
+ * after it, or hides a gap. Clients write while nodes crash, join and leave, and the store loses
+ * requests.
  */
 class PointInTimeTest {
   private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
@@ -119,6 +124,9 @@ class PointInTimeTest {
         cluster.start(joining);
         await(() -> cluster.serves(joining));
       }
+    }
+    if (seed % 2 == 0) {
+      decommission(cluster.hosts().get(2));
     }
     // The last writes of this node are never archived.
     cluster.retire(cluster.hosts().get(1));
@@ -230,6 +238,100 @@ class PointInTimeTest {
             problem -> problem.contains("not archived") && problem.contains("another cluster"));
   }
 
+  @Test
+  void droppedTablesAndColumnsStayEmptyWhenTheyAreCreatedAgain() throws IOException {
+    begin(7);
+    end();
+    execute("ALTER TABLE ks.locks ADD v int");
+    execute("INSERT INTO ks.locks (k, v) VALUES (-1, 1)");
+    backUp("second");
+    execute("INSERT INTO ks.locks (k, v) VALUES (-2, 2)");
+    execute("INSERT INTO ks.plain (k) VALUES (-1)");
+    runFor(2);
+    long before = nowMicros();
+    runFor(2);
+    execute("ALTER TABLE ks.locks DROP v");
+    execute("ALTER TABLE ks.locks ADD v int");
+    execute("DROP TABLE ks.plain");
+    execute("CREATE TABLE ks.plain (k int PRIMARY KEY)");
+    runFor(2);
+    execute("INSERT INTO ks.locks (k, v) VALUES (-3, 4)");
+    execute("INSERT INTO ks.plain (k) VALUES (-2)");
+    runFor(2);
+    long after = nowMicros();
+    runFor(2);
+
+    restore(source(before, "early"), false);
+    assertThat(execute("SELECT sum(v) FROM early.locks")).containsExactly("3");
+    assertThat(execute("SELECT k FROM early.plain")).contains("-1").doesNotContain("-2");
+    // A repeated restore changes nothing.
+    restore(source(after, "late"), false);
+    restore(source(after, "late"), false);
+    assertThat(execute("SELECT sum(v) FROM late.locks")).containsExactly("4");
+    assertThat(execute("SELECT k FROM late.plain")).containsExactly("-2");
+    assertThat(execute("SELECT n FROM late.counts")).isEqualTo(execute("SELECT n FROM ks.counts"));
+  }
+
+  @Test
+  void aPartialBackupIsNotTheBaseOfARestore() throws IOException {
+    begin(4);
+    end();
+    execute(
+        "ALTER KEYSPACE ks WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}");
+    await(() -> !node().parts().metadata().isChanging());
+    SimulatedHost down = cluster.hosts().getLast();
+    down.crash();
+    runFor(10);
+    backUp(new BackupOrder("partial", "", "", false, true));
+    cluster.start(down);
+    await(() -> cluster.serves(down));
+    long time = nowMicros();
+    runFor(3);
+
+    assertThat(source(time, "copy").backup()).isEqualTo("first");
+    assertThat(source(time, "copy").problems()).isEmpty();
+    assertThat(RestoreSource.of(folder(), "partial", instant(time), RestoreScope.ALL).problems())
+        .anyMatch(problem -> problem.contains("the backup lacks 10.0.0.3"));
+  }
+
+  /** The nodes delete their parts that end in the future. The gap begins before the backup. */
+  @Test
+  void clocksThatGoBackBeyondTheBackupHideNoGap() throws IOException {
+    begin(5);
+    end();
+    for (long hours : List.of(-1L, 1L)) {
+      cluster.hosts().forEach(host -> host.jumpClock(TimeUnit.HOURS.toMicros(hours)));
+      runFor(3);
+    }
+    assertThat(source(nowMicros() - 2_000_000, "any").problems()).isNotEmpty();
+
+    backUp("second");
+    runFor(4);
+    assertThat(source(nowMicros() - 2_000_000, "any").problems()).isEmpty();
+  }
+
+  /** A node that gets the metadata in a Raft snapshot does not log the changes. */
+  @Test
+  void aLastChangeThatIsInNoLogIsNoticed() throws IOException {
+    begin(6);
+    end();
+    List<String> before = bucket.keys();
+    execute("TRUNCATE ks.plain");
+    execute("INSERT INTO ks.plain (k) VALUES (-1)");
+    runFor(2);
+    long time = nowMicros();
+    runFor(2);
+    ObjectStore store = folder().store();
+    for (String key : bucket.keys()) {
+      if (key.endsWith(".changes") && !before.contains(key)) {
+        store.put(key.replace(".changes", ".writes"), store.get(key));
+        store.delete(key);
+      }
+    }
+    assertThatThrownBy(() -> restore(source(time, "copy"), false))
+        .hasMessageContaining("lacks change");
+  }
+
   // ---- the cluster and its clients ----
 
   private void begin(long seed) {
@@ -271,9 +373,27 @@ class PointInTimeTest {
   }
 
   private void backUp(String name) {
-    this.<Done, String>run(answer ->
-        node().parts().backups().begin(new BackupOrder(name, "", "", false, false), answer));
-    await(() -> node().parts().metadata().backups().named(name) != null);
+    backUp(new BackupOrder(name, "", "", false, false));
+  }
+
+  private void backUp(BackupOrder order) {
+    this.<Done, String>run(answer -> node().parts().backups().begin(order, answer));
+    await(() -> node().parts().metadata().backups().named(order.name()) != null);
+  }
+
+  private void decommission(SimulatedHost leaving) {
+    UUID id = cluster.node(leaving).parts().hostId();
+    await(() -> !node().parts().metadata().isChanging());
+    cluster.mayFail(leaving);
+    change(BeginTransition.of(Transition.Kind.LEAVE, node().parts().metadata().node(id), false));
+    await(() -> node().parts().metadata().isRemoved(id));
+    runFor(3);
+    cluster.retire(leaving);
+  }
+
+  private void change(MetadataChange change) {
+    this.<ChangeOutcome, RequestFailure>run(
+        answer -> node().parts().ring().change(change, world.nowNanos() + 10 * SECOND, answer));
   }
 
   private void end() {
@@ -372,8 +492,7 @@ class PointInTimeTest {
                 node().parts().metadata(),
                 () -> source.newTableId(world.random()))
             .steps()) {
-      this.<ChangeOutcome, RequestFailure>run(answer ->
-          node().parts().ring().change(step.change(), world.nowNanos() + 10 * SECOND, answer));
+      change(step.change());
     }
     runFor(1);
     for (SimulatedHost host : cluster.hosts()) {

@@ -6,6 +6,7 @@ import io.quorate.client.Session;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,6 +56,12 @@ class RestorePermissionsTest {
       assertThat(admin.execute("LIST DROP ON ks.u OF olga").rows()).as("as its creator").hasSize(1);
       assertThat(node.tool(1, with(restore, "--replace"))).contains("no MODIFY permission");
       assertThat(node.tool(1, with(restore, "--roles"))).contains("only a superuser");
+      admin.execute("CREATE TABLE ks.other (k int PRIMARY KEY, v text)");
+      assertThat(node.tool(1, with(restore, "ks.t", "--as", "other", "--merge")))
+          .contains("no MODIFY permission");
+      String[] future = {"restore", "--to", "2999-01-01T00:00:00Z", "--replace", "--partial"};
+      assertThat(node.tool(1, with(Arrays.copyOf(restore, 4), future)))
+          .contains("is in the future");
 
       // Roles come back only on request, and the operator's own role stays.
       String[] asAdmin = {"-u", "admin", "-pw", "the new secret", "restore", "one"};

@@ -20,6 +20,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
@@ -36,6 +37,8 @@ import java.util.function.Consumer;
  * a later time, {@code keyspace} and {@code table}, {@code as_keyspace} and {@code as_table}.
  */
 final class RestoreApi {
+  private static final String LATEST = "latest";
+
   private final Environment environment;
   private final AdministeredNode node;
   private final SnapshotApi snapshots;
@@ -59,7 +62,7 @@ final class RestoreApi {
         "/v1/restore",
         (request, reply) ->
             snapshots.reading(
-                request, reply, folder -> reply.accept(Reply.json(plan(source(folder, request))))));
+                request, reply, folder -> reply.accept(Reply.json(plan(folder, request)))));
     server.post(
         "/v1/restore/schema",
         (request, reply) -> snapshots.caughtUp(reply, () -> restoreSchema(request, reply)));
@@ -78,7 +81,7 @@ final class RestoreApi {
     RestoreScope scope = scope(request);
     String to = request.parameter("to");
     Instant time =
-        to == null ? null : to.equals("latest") ? RestoreSource.lastTime(folder, scope) : time(to);
+        to == null ? null : to.equals(LATEST) ? RestoreSource.lastTime(folder, scope) : time(to);
     return time != null && request.parameter("name") == null
         ? RestoreSource.at(folder, time, scope)
         : RestoreSource.of(folder, SnapshotApi.name(request), time, scope);
@@ -108,7 +111,14 @@ final class RestoreApi {
     return new RestorableTimes(spans);
   }
 
-  private RestorePlan plan(RestoreSource source) {
+  private RestorePlan plan(Exports folder, Request request) throws IOException {
+    // The state at a future time would include the truncations of this restore.
+    String to = Objects.requireNonNullElse(request.parameter("to"), LATEST);
+    Instant now = Instant.EPOCH.plus(environment.clock().wallMicros(), ChronoUnit.MICROS);
+    if (!to.equals(LATEST) && time(to).isAfter(now)) {
+      throw new IllegalArgumentException(to + " is in the future: it is " + now + " at this node");
+    }
+    RestoreSource source = source(folder, request);
     ClusterMetadata cluster = node.metadata();
     ClusterMetadata saved = source.metadata();
     boolean isOtherCluster =

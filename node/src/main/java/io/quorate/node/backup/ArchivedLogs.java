@@ -29,11 +29,20 @@ import org.jspecify.annotations.Nullable;
  * &lt;host id&gt;/log/&lt;day of until, UTC&gt;/&lt;from&gt;-&lt;until&gt;.nothing | .writes | .changes
  * </pre>
  *
+ * <p>An empty object records each large step back of a node's clock:
+ *
+ * <pre>
+ * &lt;host id&gt;/log/steps/&lt;epoch&gt;-&lt;time after the step&gt;
+ * </pre>
+ *
  * <p>Spans overlap if a node has repeated an upload. The methods block. Safe for concurrent use.
  */
 record ArchivedLogs(Exports folder) {
+  private static final String STEPS = "steps";
   private static final Pattern NAME =
       Pattern.compile(".*/([0-9]{1,18})-([0-9]{1,18})\\.(nothing|writes|changes)");
+
+  private static final Pattern STEP = Pattern.compile(".*/([0-9]{1,18})-([0-9]{1,18})");
 
   /** An object with the records that a node has logged after one time, and up to another. */
   record Part(UUID host, long fromMicros, long untilMicros, Content content, long storedBytes) {}
@@ -66,7 +75,7 @@ record ArchivedLogs(Exports folder) {
   List<Part> parts(UUID host, long firstMicros, long lastMicros) throws IOException {
     List<Part> parts = new ArrayList<>();
     boolean isBeyond = false;
-    for (String day : folder.store().children(logOf(host))) {
+    for (String day : days(host)) {
       if (!isBeyond && day.compareTo(day(firstMicros)) >= 0) {
         for (Part part : partsOf(host, day)) {
           isBeyond |= part.untilMicros() >= lastMicros;
@@ -78,6 +87,12 @@ record ArchivedLogs(Exports folder) {
     }
     parts.sort(Comparator.comparingLong(Part::fromMicros));
     return parts;
+  }
+
+  private List<String> days(UUID host) throws IOException {
+    return folder.store().children(logOf(host)).stream()
+        .filter(name -> !name.equals(STEPS))
+        .toList();
   }
 
   private List<Part> partsOf(UUID host, String day) throws IOException {
@@ -138,17 +153,30 @@ record ArchivedLogs(Exports folder) {
     ArchivePart.read(object, origin, part.untilMicros(), firstMicros, lastMicros, entries);
   }
 
-  /** Deletes the parts of a node that end after a time. */
-  void deleteAfter(UUID host, long micros) throws IOException {
+  /**
+   * Records that the clock of a node has gone back to a time. Deletes the parts that end after it,
+   * because they claim to cover times that are still to come.
+   */
+  void stepBack(UUID host, long epoch, long micros) throws IOException {
+    folder.store().put(logOf(host) + "/" + STEPS + "/" + epoch + "-" + micros, new byte[0]);
     for (Part part : parts(host, micros + 1, Long.MAX_VALUE)) {
       folder.store().delete(key(part));
     }
   }
 
+  /** Returns whether the clock of a node has gone back behind a time, at an epoch or later. */
+  boolean hasSteppedBack(UUID host, long sinceEpoch, long micros) throws IOException {
+    return folder.store().list(logOf(host) + "/" + STEPS).stream()
+        .map(entry -> STEP.matcher(entry.key()))
+        .filter(Matcher::matches)
+        .anyMatch(step ->
+            Long.parseLong(step.group(1)) >= sinceEpoch && Long.parseLong(step.group(2)) <= micros);
+  }
+
   /** Deletes the parts of all nodes, also of removed ones, that end before a time. */
   void deleteBefore(long micros) throws IOException {
     for (UUID host : folder.hosts()) {
-      for (String day : folder.store().children(logOf(host))) {
+      for (String day : days(host)) {
         if (day.compareTo(day(micros)) <= 0) {
           for (Part part : partsOf(host, day)) {
             if (part.untilMicros() < micros) {

@@ -73,7 +73,7 @@ final class ArchivedWrites implements LaterWrites {
     for (Part part : history.partsWithWrites()) {
       task.failIfCancelled();
       try {
-        read(part, inProgress, sink);
+        read(part, skipDamaged, inProgress, sink);
       } catch (CorruptFileException e) {
         if (!skipDamaged) {
           throw e;
@@ -92,13 +92,20 @@ final class ArchivedWrites implements LaterWrites {
     return damaged;
   }
 
-  private void read(Part part, Map<Batch, BatchLog.Stored> inProgress, Sink sink)
+  private void read(
+      Part part, boolean skipDamaged, Map<Batch, BatchLog.Stored> inProgress, Sink sink)
       throws IOException {
     history.read(
         part,
         new ArchivePart.Entries() {
           @Override
           public void write(long epoch, ByteBuffer bytes) throws IOException {
+            if (epoch > history.metadata().epoch() && !skipDamaged) {
+              // A node that gets the metadata in a Raft snapshot logs no changes.
+              throw new IOException(
+                  "the archive lacks change %d of the metadata: choose an earlier time"
+                      .formatted(history.metadata().epoch() + 1));
+            }
             UUID table =
                 new UUID(
                     bytes.getLong(Mutation.TABLE_OFFSET),

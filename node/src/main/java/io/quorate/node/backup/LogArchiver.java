@@ -208,8 +208,9 @@ public final class LogArchiver implements NodeService {
       read = archive.read(end, LogArchiver::isArchived);
       long nextMicros = read.next().wallMicros();
       if (read.gap() != null && nextMicros < read.part().untilMicros()) {
-        // These parts claim to cover times that are still to come.
-        logs.deleteAfter(node.hostId(), nextMicros);
+        // After a restart, either epoch may be an old one.
+        long epoch = Math.max(read.part().epoch(), node.ring().metadata().epoch());
+        logs.stepBack(node.hostId(), epoch, nextMicros);
       } else {
         lastPart = logs.store(node.hostId(), read.part(), lastPart);
       }

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** The times for which the store has the commit log of each node. Not changed once it is filled. */
@@ -46,7 +47,15 @@ final class LogCoverage {
 
   /** Returns the nodes with rows whose logs the store lacks at a time. */
   List<NodeInfo> lacking(ClusterMetadata metadata, long micros) {
-    return metadata.nodes().stream().filter(node -> !covers(node.hostId(), micros)).toList();
+    return nodesExcept(metadata, host -> covers(host, micros));
+  }
+
+  /** Returns the nodes that answer reads, except some. */
+  static List<NodeInfo> nodesExcept(ClusterMetadata metadata, Predicate<UUID> isExcepted) {
+    Set<UUID> reading = metadata.readingNodes();
+    return metadata.members().stream()
+        .filter(node -> reading.contains(node.hostId()) && !isExcepted.test(node.hostId()))
+        .toList();
   }
 
   private boolean covers(UUID host, long micros) {

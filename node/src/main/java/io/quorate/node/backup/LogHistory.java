@@ -104,12 +104,32 @@ final class LogHistory {
       }
     }
     parts.sort(Comparator.comparingLong(Part::fromMicros));
+    findMissingSnapshots(beganMicros.keySet());
     follow();
+  }
+
+  /** The logs cannot make up for the rows from before the backup. */
+  private void findMissingSnapshots(Set<UUID> saved) {
+    List<NodeInfo> missing = LogCoverage.nodesExcept(metadata, saved::contains);
+    for (KeyspaceMetadata keyspace : metadata.keyspaces()) {
+      if (!missing.isEmpty()
+          && isWanted(keyspace)
+          && LogCoverage.areQuorum(missing, metadata, keyspace)) {
+        String why =
+            "the backup lacks %s, which is a quorum for rows of %s"
+                .formatted(addresses(missing), keyspace.name());
+        obstacles.put(
+            "backup " + keyspace.name(), new Obstacle(firstMicros, tablesOf(keyspace), why));
+      }
+    }
   }
 
   private void addLog(UUID host, long snapshotMicros) throws IOException {
     List<Part> own = logs.parts(host, firstMicros - MARGIN_MICROS, lastMicros);
-    coverage.add(host, snapshotMicros, own);
+    // The gap of such a step would look as if the snapshot had made up for it.
+    if (!logs.hasSteppedBack(host, metadata.epoch(), Math.max(firstMicros, snapshotMicros))) {
+      coverage.add(host, snapshotMicros, own);
+    }
     parts.addAll(own);
     for (Part part : own) {
       if (part.content() == Content.CHANGES) {
@@ -254,7 +274,7 @@ final class LogHistory {
           node.hostId(),
           any -> lack(List.of(node), micros) + ": writes that only this node had may be missing");
     }
-    if (lacking.size() == metadata.nodes().size()) {
+    if (lacking.size() == metadata.readingNodes().size()) {
       obstacles.putIfAbsent("all", new Obstacle(micros, null, lack(lacking, micros)));
       return false;
     }
@@ -277,11 +297,13 @@ final class LogHistory {
 
   private static String lack(List<NodeInfo> nodes, long micros) {
     return "the archived log of %s ends or has a gap at %s"
-        .formatted(
-            nodes.stream()
-                .map(node -> node.internode().toString())
-                .collect(Collectors.joining(" and ")),
-            ArchivedLogs.instant(micros));
+        .formatted(addresses(nodes), ArchivedLogs.instant(micros));
+  }
+
+  private static String addresses(List<NodeInfo> nodes) {
+    return nodes.stream()
+        .map(node -> node.internode().toString())
+        .collect(Collectors.joining(" and "));
   }
 
   /** Returns the metadata at the end. */

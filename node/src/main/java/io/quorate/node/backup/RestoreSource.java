@@ -154,7 +154,7 @@ public final class RestoreSource {
             obstacles.getFirst().why());
   }
 
-  /** Returns the backups of all keyspaces, oldest first. There is at least one. */
+  /** Returns the complete backups of all keyspaces, oldest first. There is at least one. */
   private static List<BackupManifest> wholeBackups(Exports exports) throws IOException {
     BackupFolder folder = new BackupFolder(exports.store(), exports.folder());
     List<BackupManifest> backups = new ArrayList<>();
@@ -166,9 +166,9 @@ public final class RestoreSource {
         damage = ": " + e.getMessage(); // the logs lead on from an earlier backup
       }
     }
-    backups.removeIf(backup -> !backup.keyspace().isEmpty());
+    backups.removeIf(backup -> backup.partial() || !backup.keyspace().isEmpty());
     if (backups.isEmpty()) {
-      throw new IOException(folder + " has no backup of all keyspaces" + damage);
+      throw new IOException(folder + " has no complete backup of all keyspaces" + damage);
     }
     return backups;
   }
@@ -249,7 +249,8 @@ public final class RestoreSource {
 
   /**
    * Returns why a role must not restore these tables; null if it may. Rows that come into another
-   * table than their own get its permissions. So the role must be allowed to read them already.
+   * table than their own get its permissions. So the role must be allowed to read them already. It
+   * must also be allowed to modify an existing table that gets the rows under a new name.
    *
    * @param role empty if the node needs no login
    */
@@ -264,8 +265,15 @@ public final class RestoreSource {
     Access access = cluster.roles().access(known);
     for (TableMetadata table : tables()) {
       TableMetadata original = cluster.table(table.id());
-      if (original != null && original.equals(target(table, cluster))) {
+      TableMetadata target = target(table, cluster);
+      if (original != null && original.equals(target)) {
         continue;
+      }
+      if (target != null && scope.renames()) {
+        Resource written = Resource.table(target.keyspace(), target.name());
+        if (!access.has(Permission.MODIFY, written)) {
+          return access.lacks(Permission.MODIFY, written);
+        }
       }
       // A permission on a new table with the old name proves nothing: its creator has them all.
       Resource resource =
