@@ -138,7 +138,8 @@ public final class Node {
               watch,
               tasks,
               lastRound);
-      NodeHistory history = new NodeHistory(environment, data, config.internode());
+      NodeHistory history =
+          new NodeHistory(Encryption.forData(environment, encryption), data, config.internode());
       createInternalTables(
           engine,
           List.of(InternalTable.values()).iterator(),

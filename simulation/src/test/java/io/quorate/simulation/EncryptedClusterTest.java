@@ -124,7 +124,7 @@ class EncryptedClusterTest {
   private static List<Path> unencrypted(SimulatedHost host) throws IOException {
     List<Path> found = new ArrayList<>();
     for (Path file : host.disk().files()) {
-      if (file.toString().matches("/data/(storage|hints|metadata)/.*")
+      if (file.toString().matches("/data/(storage|hints|metadata|history)/.*")
           && !new String(host.disk().readAll(file), ISO_8859_1).startsWith("QRTCRYPT")) {
         found.add(file);
       }

@@ -3,7 +3,7 @@ package io.quorate.node.history;
 import java.util.List;
 import java.util.Locale;
 
-/** A metric that has a history. A change of this list needs a new version of its file. */
+/** A metric that has a history. Its name is part of files and messages: never rename one. */
 public enum Metric {
   REQUESTS_PER_SECOND(Kind.RATE),
   ERRORS_PER_SECOND(Kind.RATE),

@@ -1,7 +1,9 @@
 package io.quorate.node.history;
 
 import io.quorate.node.api.HistoryAnswers.MetricSeries;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -10,18 +12,24 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 
 /**
  * The metrics of this node. Each sample goes into one step of each period. Not thread-safe.
  *
  * <pre>
- *   Body  := Point*                      in the order in which they were begun
- *   Point := period u8 | step i64 | samples i32 | value f32 for each metric
+ *   Body  := length u16 | names | Point*      the points in the order in which they were begun
+ *   names := the names of the metrics in ASCII, with commas between them
+ *   Point := seconds of a step u16 | step i64 | samples i32 | value f32 for each name
  * </pre>
+ *
+ * <p>A reader skips the metrics and the periods that it does not know. So they can change without a
+ * new version of the file.
  */
 final class MetricLog {
   private static final List<Period> PERIODS = List.of(Period.values());
-  private static final int POINT_BYTES = 13 + Float.BYTES * Metric.ALL.size();
+  private static final List<String> NAMES = Metric.ALL.stream().map(Metric::jsonName).toList();
+  private static final int POINT_BYTES = 14 + Float.BYTES * Metric.ALL.size();
 
   /** Points beyond those of a period. A reader's period may end a little before the last sample. */
   private static final int SPARE_POINTS = 6;
@@ -83,10 +91,12 @@ final class MetricLog {
 
   ByteBuffer encode() {
     int count = points.values().stream().mapToInt(Map::size).sum();
-    ByteBuffer body = ByteBuffer.allocate(count * POINT_BYTES);
+    byte[] names = String.join(",", NAMES).getBytes(StandardCharsets.US_ASCII);
+    ByteBuffer body = ByteBuffer.allocate(Character.BYTES + names.length + count * POINT_BYTES);
+    body.putChar((char) names.length).put(names);
     points.forEach((period, steps) ->
         steps.forEach((step, point) -> {
-          body.put((byte) PERIODS.indexOf(period)).putLong(step).putInt(point.samples);
+          body.putChar((char) period.stepSeconds).putLong(step).putInt(point.samples);
           for (float value : point.values) {
             body.putFloat(value);
           }
@@ -94,14 +104,32 @@ final class MetricLog {
     return body.flip();
   }
 
-  /** Reads a body whose checksum is right. */
+  /**
+   * @throws BufferUnderflowException if the body ends too early
+   */
   static MetricLog decode(ByteBuffer body) {
+    byte[] names = new byte[body.getChar()];
+    body.get(names);
+    int[] indexes =
+        Stream.of(new String(names, StandardCharsets.US_ASCII).split(",", -1))
+            .mapToInt(NAMES::indexOf)
+            .toArray();
     MetricLog log = new MetricLog();
     while (body.hasRemaining()) {
-      Point point = log.point(PERIODS.get(body.get()), body.getLong());
+      int stepSeconds = body.getChar();
+      long step = body.getLong();
+      Point point =
+          PERIODS.stream()
+              .filter(period -> period.stepSeconds == stepSeconds)
+              .findAny()
+              .map(period -> log.point(period, step))
+              .orElseGet(Point::new);
       point.samples = body.getInt();
-      for (int i = 0; i < point.values.length; i++) {
-        point.values[i] = body.getFloat();
+      for (int index : indexes) {
+        float value = body.getFloat();
+        if (index >= 0) {
+          point.values[index] = value;
+        }
       }
     }
     return log;

@@ -10,6 +10,7 @@ import io.quorate.node.api.HistoryAnswers.Event;
 import io.quorate.node.api.HistoryAnswers.MetricSeries;
 import io.quorate.node.api.HistoryAnswers.Span;
 import java.io.IOException;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The metrics and the events of this node. Each of the two has a {@link CheckedFile} in the
- * directory {@code history}.
+ * directory {@code history}. They are encrypted if the rows are.
  *
  * <p>The node does not depend on these files. It ignores and later replaces one that it cannot
  * read. While it cannot write them, the history is in memory only.
@@ -37,6 +38,9 @@ public final class NodeHistory {
       new CheckedFile("the history of events", 0x5145_5654, 1); // "QEVT"
 
   private static final int MAX_FILE_BYTES = 2 << 20;
+
+  /** A name in a text may be as long as a statement. */
+  private static final int MAX_TEXT_LENGTH = 300;
 
   /** The last free space of a disk is for rows, and for the next start. */
   private static final long LEAST_FREE_BYTES = 64L << 20;
@@ -61,6 +65,9 @@ public final class NodeHistory {
 
   /** True if the last save has failed. Owned by the thread for the disk. */
   private boolean isFailing;
+
+  /** The first save replaces both files, because encryption may have been switched on. */
+  private boolean isFirstSave = true;
 
   /**
    * Reads the history from a data directory. Blocks.
@@ -91,6 +98,8 @@ public final class NodeHistory {
       }
     } catch (IOException e) {
       log.warn("{} begins again: {}", format.content(), FileFailure.describe(e));
+    } catch (BufferUnderflowException e) {
+      log.warn("{} begins again: {} ends too early", format.content(), file);
     }
   }
 
@@ -121,15 +130,19 @@ public final class NodeHistory {
    * @param span the term of the event, or the epochs in one of which it has happened
    */
   public synchronized void addRingEvent(long atMillis, EventKind kind, String text, Span span) {
-    Event event = new Event(atMillis, kind.text(), text, span, List.of(self));
+    Event event = event(atMillis, kind, text, span);
     if (kind != EventKind.ELECTION || !events.has(event)) {
       add(event, false);
     }
   }
 
   private Event noticed(long atMillis, EventKind kind, String text) {
-    Span span = new Span(atMillis, atMillis + NOTICE_MILLIS);
-    return new Event(atMillis, kind.text(), text, span, List.of(self));
+    return event(atMillis, kind, text, new Span(atMillis, atMillis + NOTICE_MILLIS));
+  }
+
+  private Event event(long atMillis, EventKind kind, String text, Span span) {
+    String cut = text.length() <= MAX_TEXT_LENGTH ? text : text.substring(0, MAX_TEXT_LENGTH) + "…";
+    return new Event(atMillis, kind.text(), cut, span, List.of(self));
   }
 
   private synchronized void add(Event event, boolean isOwn) {
@@ -168,10 +181,11 @@ public final class NodeHistory {
     ByteBuffer newMetrics;
     ByteBuffer newEvents;
     synchronized (this) {
-      newMetrics = unsavedSamples > 0 || isFailing ? metrics.encode() : null;
-      newEvents = hasUnsavedEvents || isFailing ? events.encode() : null;
+      newMetrics = unsavedSamples > 0 || isFailing || isFirstSave ? metrics.encode() : null;
+      newEvents = hasUnsavedEvents || isFailing || isFirstSave ? events.encode() : null;
       unsavedSamples = 0;
       hasUnsavedEvents = false;
+      isFirstSave = false;
     }
     String failure = write(newMetrics, newEvents);
     if (failure != null && !isFailing) {

@@ -12,11 +12,13 @@ public enum Period {
   public static final long SAMPLE_MILLIS = TEN_MINUTES.stepMillis;
 
   private final String text;
+  final int stepSeconds;
   final long stepMillis;
   final int steps;
 
   Period(String text, int stepSeconds, int steps) {
     this.text = text;
+    this.stepSeconds = stepSeconds;
     this.stepMillis = TimeUnit.SECONDS.toMillis(stepSeconds);
     this.steps = steps;
   }

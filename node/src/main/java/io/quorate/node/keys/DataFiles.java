@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The files that a node encrypts: those of the storage engine, the hints and the metadata log. The
- * methods block. Immutable.
+ * The files that a node encrypts: those of the storage engine, the hints, the metadata log and the
+ * history. The methods block. Immutable.
  */
 public record DataFiles(FileSystem disk, Path data) {
   /** Names in these directories that are never encrypted. */
@@ -31,6 +31,8 @@ public record DataFiles(FileSystem disk, Path data) {
     COMMITLOG,
     HINTS,
     METADATA,
+    /** The metrics and events of the past. A node also runs without these files. */
+    HISTORY,
     SNAPSHOTS,
     QUARANTINE,
     EXPORTS,
@@ -52,7 +54,7 @@ public record DataFiles(FileSystem disk, Path data) {
     }
   }
 
-  /** Returns the entries that the node needs to run. A directory comes after its files. */
+  /** Returns the entries in the data directory. A directory comes after its files. */
   List<Entry> ofNode() throws IOException {
     List<Entry> found = new ArrayList<>();
     Path storage = data.resolve("storage");
@@ -69,6 +71,7 @@ public record DataFiles(FileSystem disk, Path data) {
     found.add(new Entry(storage, Area.TABLES, true));
     add(data.resolve("hints"), Area.HINTS, 0, found);
     add(data.resolve("metadata"), Area.METADATA, 0, found);
+    add(data.resolve("history"), Area.HISTORY, 0, found);
     return found;
   }
 

@@ -95,7 +95,9 @@ public final class Encryption {
     return encryption;
   }
 
-  /** Returns the environment for the storage engine, the hints and the metadata log. */
+  /**
+   * Returns the environment for the storage engine, the hints, the metadata log and the history.
+   */
   public static Environment forData(Environment environment, @Nullable Encryption encryption) {
     return encryption == null ? environment : environment.withFiles(encryption.files);
   }
@@ -110,7 +112,9 @@ public final class Encryption {
     DataFiles.visit(
         dataFiles.ofNode(),
         entry -> {
-          String id = entry.isDirectory() || entry.isStaged() ? null : withKeys.keyId(entry.path());
+          boolean isNeeded =
+              !entry.isDirectory() && !entry.isStaged() && entry.area() != Area.HISTORY;
+          String id = isNeeded ? withKeys.keyId(entry.path()) : null;
           if (id != null && !keys.ids().contains(id)) {
             throw new MissingKeyException(entry.path(), id, keys.source());
           }

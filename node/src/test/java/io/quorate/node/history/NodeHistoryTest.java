@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.environment.CheckedFile;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.FileSystem.Operation;
 import io.quorate.environment.simulated.SimulatedHost;
@@ -13,6 +14,8 @@ import io.quorate.node.api.HistoryAnswers.Event;
 import io.quorate.node.api.HistoryAnswers.MetricSeries;
 import io.quorate.node.api.HistoryAnswers.Span;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -147,6 +150,38 @@ class NodeHistoryTest {
         .hasSize(RecentEvents.EVENTS_OF_A_KIND + 1)
         .startsWith("table 1000")
         .endsWith("table 751", "a leads");
+  }
+
+  @Test
+  void longNamesDoNotMakeTheFileUnreadable() throws IOException {
+    for (int i = 1; i <= RecentEvents.EVENTS_OF_A_KIND; i++) {
+      history.addRingEvent(
+          BEGIN + i, EventKind.SCHEMA, "type " + "x".repeat(60_000), new Span(i, i));
+    }
+    sample(1, 0);
+    restartAfterPowerLoss();
+    assertThat(history.events(ALL).size()).isEqualTo(RecentEvents.EVENTS_OF_A_KIND);
+  }
+
+  @Test
+  void aFileWithARightChecksumAndAWrongBodyIsIgnored() throws IOException {
+    sample(3, 1);
+    CheckedFile format = new CheckedFile("metrics", 0x5148_4953, 1);
+    ByteBuffer body = format.read(host.disk(), METRICS);
+    format.write(host.disk(), METRICS, body.limit(body.limit() - 1));
+    restartAfterPowerLoss();
+    assertThat(stepsWithSamples(Period.TEN_MINUTES)).isZero();
+  }
+
+  @Test
+  void aFileOfAVersionWithOtherMetricsKeepsTheKnownOnes() throws IOException {
+    byte[] names = "later,hints".getBytes(StandardCharsets.US_ASCII);
+    ByteBuffer body = ByteBuffer.allocate(100).putShort((short) names.length).put(names);
+    body.putShort((short) 7).putLong(1).putInt(1).putFloat(1).putFloat(1); // an unknown period
+    body.putShort((short) 10).putLong(BEGIN / 10_000 - 1).putInt(1).putFloat(5).putFloat(7);
+    MetricSeries series = MetricLog.decode(body.flip()).series(Period.TEN_MINUTES, BEGIN - 1);
+    assertThat(series.metrics().get("hints")).endsWith(0.0, 7.0);
+    assertThat(series.metrics().get("connections")).containsOnly(0.0);
   }
 
   @Test
