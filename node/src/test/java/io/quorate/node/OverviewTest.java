@@ -13,6 +13,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -36,8 +37,8 @@ import org.junit.jupiter.api.io.TempDir;
 class OverviewTest {
   private static final String SUBNET = "127.0.46";
   private static final byte REQUEST = 1;
-  private static final byte METRICS = 22;
-  private static final byte UNKNOWN = 63;
+  private static final byte ADMIN_QUESTION = 40;
+  private static final String ROUTE = "own-metrics";
 
   private final HttpClient http = HttpClient.newHttpClient();
   private LocalCluster cluster;
@@ -97,14 +98,14 @@ class OverviewTest {
     @Override
     public void send(Endpoint to, ByteBuf message) {
       int at = message.readerIndex();
-      if (message.getByte(at) == REQUEST && message.getByte(at + 1) == METRICS) {
+      if (message.getByte(at) == REQUEST && message.getByte(at + 1) == ADMIN_QUESTION) {
         questions.incrementAndGet();
         if (to.host().equals(hanging)) {
           message.release();
           return;
         }
         if (to.host().equals(old)) {
-          message.setByte(at + 1, UNKNOWN);
+          message.setByte(at + message.toString(StandardCharsets.ISO_8859_1).indexOf(ROUTE), 'x');
         }
       }
       real.send(to, message);
@@ -226,7 +227,9 @@ class OverviewTest {
         .untilAsserted(() -> {
           Map<?, ?> node = node(overview(1), old);
           assertThat(node.get("state")).isEqualTo("UP");
-          assertThat(node.get("note")).asString().contains("unknown to this version");
+          assertThat(node.get("note"))
+              .asString()
+              .contains("route xwn-metrics is unknown to this version");
           assertThat(node.get("reads")).isNull();
         });
   }

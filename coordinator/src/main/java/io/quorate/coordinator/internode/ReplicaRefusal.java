@@ -8,7 +8,8 @@ package io.quorate.coordinator.internode;
  *     the epoch from which on the request may succeed; otherwise 0
  */
 public record ReplicaRefusal(Kind kind, String why, long neededEpoch) {
-  static final ReplicaRefusal NO_ANSWER = new ReplicaRefusal(Kind.TIMEOUT, "no answer in time");
+  public static final ReplicaRefusal NO_ANSWER =
+      new ReplicaRefusal(Kind.TIMEOUT, "no answer in time");
 
   /** The kinds of refusals. The later ones give less hope for another attempt. */
   public enum Kind {

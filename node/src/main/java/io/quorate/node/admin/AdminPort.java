@@ -36,8 +36,8 @@ public final class AdminPort {
     new StatusApi(environment, node, problems).addTo(server);
     server.post(
         "/v1/drain", (request, reply) -> drain.accept(() -> reply.accept(AdminServer.Reply.EMPTY)));
-    new OverviewApi(environment, node, problems).addTo(server);
     ClusterRoutes cluster = new ClusterRoutes(environment, node, problems.thread(), server);
+    new OverviewApi(environment, node, problems).addTo(server, cluster);
     new HistoryApi(environment.clock(), node, history, problems.thread()).addTo(cluster);
     new ClientsApi(environment, node).addTo(server, cluster);
     server.postStatement("/v1/query", new QueryApi(environment, node));

@@ -2,10 +2,10 @@ package io.quorate.node.admin;
 
 import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.internode.Internode;
+import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
-import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.NodeInfo;
@@ -16,6 +16,7 @@ import io.quorate.node.api.ClusterAnswers.Combined;
 import io.quorate.node.api.ClusterAnswers.MissingNode;
 import io.quorate.node.api.Json;
 import io.quorate.node.monitor.AdministeredNode;
+import io.quorate.node.monitor.CollectedAnswers;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -24,11 +25,15 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,9 +41,20 @@ import org.jspecify.annotations.Nullable;
  * node sends {@code GET /v1/NAME} to each node through the connections between nodes, and combines
  * the answers. The parameter {@code node} limits this to the node with that address.
  *
- * <p>The cost is limited in a large cluster. Only {@link #WINDOW} nodes are asked at a time. Each
- * answer is combined with the earlier ones and then dropped. Equal requests share their result for
- * a second, and 10 ms longer for each node.
+ * <pre>
+ *   request  := {"route": NAME, "parameters": {"count": "20"}}
+ *   response := the JSON that the route replies
+ * </pre>
+ *
+ * <p>Nodes of different versions work together. A node ignores unknown fields and parameters, and
+ * refuses an unknown route. A result names the nodes that it lacks.
+ *
+ * <p>The cost is limited in a large cluster. Nothing is sent while nobody looks. Only {@link
+ * #WINDOW} nodes are asked at a time. Equal requests share their result for a second, and 10 ms
+ * longer for each node.
+ *
+ * <p>Each node has one second to answer. A node that did not answer last time is awaited for a
+ * fifth of a second only, so that a node that hangs does not delay each request.
  *
  * <p>Other nodes can call only the routes that were added here, all of which only read. The role of
  * the request has its permission for all nodes.
@@ -47,11 +63,20 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClusterRoutes {
   private static final int WINDOW = 64;
-  private static final int MAX_ROUNDS = 32;
+  private static final int MAX_ROUNDS_OF_A_ROUTE = 16;
   private static final int MAX_NAMED_MISSING = 20;
   private static final int MAX_MESSAGE_BYTES = 1 << 20;
 
-  private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
+  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** Enough for an answer from another continent. */
+  private static final long SHORT_PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+  /** A single slow answer is no problem. */
+  private static final int SILENT_ROUNDS = 3;
+
+  /** After this time without a request, silent nodes are awaited again. */
+  private static final long FORGET_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /** No node is asked later than this, so that the console gets an answer within its 5 s. */
   private static final long LAST_QUESTION_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -68,10 +93,7 @@ final class ClusterRoutes {
   /** The routes of this node, by name. Complete before the messaging starts. */
   private final Map<String, Route> routes = new TreeMap<>();
 
-  /** The rounds that run or are fresh, by their request. */
-  private final Map<String, Round<?>> rounds = new TreeMap<>();
-
-  /** Combines the answers of nodes, in space that does not grow with their number. */
+  /** Combines the answers of nodes as they arrive. */
   interface Merge<T> {
     /** Returns the parameters for the next node. */
     Map<String, String> nextParameters();
@@ -79,7 +101,7 @@ final class ClusterRoutes {
     /**
      * @throws IllegalArgumentException if the answer is invalid
      */
-    void add(Endpoint from, T answer);
+    void add(NodeInfo from, T answer);
 
     Object result();
   }
@@ -114,16 +136,56 @@ final class ClusterRoutes {
    */
   <T> void get(
       String name, Route route, Class<T> type, BiFunction<Request, Integer, Merge<T>> merge) {
-    routes.put(name, route);
+    Topic<T> topic = new Topic<>(name, route, type);
     server.get("/v1/" + name, route);
     server.get(
         "/v1/cluster/" + name,
         (request, reply) -> {
           List<NodeInfo> nodes = chosen(request.parameter("node"));
-          Round<T> round = new Round<>(name, type, nodes, merge.apply(request, nodes.size()));
-          String key = name + Json.write(new TreeMap<>(request.parameters()));
-          thread.execute(() -> join(key, round, reply));
+          Merge<T> merged = merge.apply(request, nodes.size());
+          Round<T> round = new Round<>(topic, nodes, merged, Round::combined);
+          String key = Json.write(new TreeMap<>(request.parameters()));
+          thread.execute(() -> topic.join(key, round, reply));
         });
+  }
+
+  /**
+   * Adds a route without parameters whose result needs the answers of all nodes at once.
+   *
+   * @param name the name of the question between nodes
+   * @param route answers for this node
+   * @param result called on the thread for metrics
+   */
+  <T> void collect(
+      String path,
+      String name,
+      Route route,
+      Class<T> type,
+      Function<CollectedAnswers<T>, Object> result) {
+    Topic<T> topic = new Topic<>(name, route, type);
+    server.get(
+        path,
+        (request, reply) ->
+            thread.execute(() -> {
+              ByHostId<T> all = new ByHostId<>(new TreeMap<>());
+              Function<Round<T>, Object> ofRound =
+                  round ->
+                      result.apply(
+                          new CollectedAnswers<>(all.result(), round.refusals, topic.silent()));
+              topic.join("", new Round<>(topic, chosen(null), all, ofRound), reply);
+            }));
+  }
+
+  private record ByHostId<T>(Map<UUID, T> result) implements Merge<T> {
+    @Override
+    public Map<String, String> nextParameters() {
+      return Map.of();
+    }
+
+    @Override
+    public void add(NodeInfo from, T answer) {
+      result.put(from.hostId(), answer);
+    }
   }
 
   /** Returns all nodes with this one first, or the node with an address. */
@@ -143,25 +205,11 @@ final class ClusterRoutes {
     return nodes;
   }
 
-  private void join(String key, Round<?> unlessShared, Consumer<Reply> reply) {
-    rounds.values().removeIf(Round::isOld);
-    Round<?> round = rounds.get(key);
-    if (round != null) {
-      round.whenOver(reply);
-    } else if (rounds.size() >= MAX_ROUNDS) {
-      reply.accept(Reply.error(429, "too many different requests for the cluster; try again"));
-    } else {
-      rounds.put(key, unlessShared);
-      unlessShared.whenOver(reply);
-      unlessShared.askMore();
-    }
-  }
-
   /** Runs a route of this node. Called on a shard. The answer may come on any thread. */
   private void answer(Question question, Answer<String, String> answer) {
     Route route = routes.get(question.route());
     if (route == null) {
-      answer.failed("its version does not know the request");
+      answer.failed("route " + question.route() + " is unknown to this version");
       return;
     }
     Map<String, List<String>> parameters = new TreeMap<>();
@@ -187,7 +235,7 @@ final class ClusterRoutes {
     reply.send(response);
   }
 
-  /** Asks a node. Called on the first shard. The answer may come on any thread. */
+  /** Asks a node. Called on the first shard. The answer may come on any thread, or never. */
   private void ask(NodeInfo to, Question question, Answer<String, String> answer) {
     if (to.hostId().equals(node.hostId())) {
       answer(question, answer);
@@ -201,7 +249,13 @@ final class ClusterRoutes {
             node.internode().epoch(),
             clock.nanos() + PATIENCE_NANOS,
             ClusterRoutes::text,
-            Answer.of(answer::succeeded, refusal -> answer.failed(refusal.why())));
+            Answer.of(
+                answer::succeeded,
+                refusal -> {
+                  if (!refusal.equals(ReplicaRefusal.NO_ANSWER)) {
+                    answer.failed(refusal.why());
+                  }
+                }));
   }
 
   private static String text(ByteBuf payload) {
@@ -219,30 +273,83 @@ final class ClusterRoutes {
     }
   }
 
+  /** The requests for one route. */
+  private final class Topic<T> {
+    private final String name;
+    private final Class<T> type;
+
+    /** The rounds that run or are fresh, by their parameters. */
+    private final Map<String, Round<T>> rounds = new TreeMap<>();
+
+    /** The number of rounds in a row that a node has not answered. */
+    private final Map<UUID, Integer> silentRounds = new TreeMap<>();
+
+    private long lastRequestNanos = clock.nanos();
+
+    Topic(String name, Route route, Class<T> type) {
+      this.name = name;
+      this.type = type;
+      routes.put(name, route);
+    }
+
+    void join(String key, Round<T> unlessShared, Consumer<Reply> reply) {
+      if (clock.nanos() - lastRequestNanos > FORGET_NANOS) {
+        silentRounds.clear();
+      }
+      lastRequestNanos = clock.nanos();
+      rounds.values().removeIf(Round::isOld);
+      Round<T> round = rounds.get(key);
+      if (round != null) {
+        round.whenOver(reply);
+      } else if (rounds.size() >= MAX_ROUNDS_OF_A_ROUTE) {
+        reply.accept(Reply.error(429, "too many different requests for the cluster; try again"));
+      } else {
+        rounds.put(key, unlessShared);
+        unlessShared.whenOver(reply);
+        unlessShared.askMore();
+      }
+    }
+
+    Set<UUID> silent() {
+      Set<UUID> silent = new TreeSet<>(silentRounds.keySet());
+      silent.removeIf(hostId -> silentRounds.getOrDefault(hostId, 0) < SILENT_ROUNDS);
+      return silent;
+    }
+  }
+
   /** One request to some nodes. */
   private final class Round<T> {
-    private final String route;
-    private final Class<T> type;
+    private final Topic<T> topic;
     private final Merge<T> merge;
+    private final Function<Round<T>, Object> describe;
     private final int nodes;
     private final Queue<NodeInfo> unasked;
     private final long beganNanos = clock.nanos();
     private final List<Consumer<Reply>> waiting = new ArrayList<>();
+    private final Set<UUID> awaited = new TreeSet<>();
     private final List<MissingNode> missing = new ArrayList<>();
-    private int awaited;
+    private final Map<UUID, String> refusals = new TreeMap<>();
     private int answered;
     private @Nullable Reply result;
 
-    Round(String route, Class<T> type, List<NodeInfo> nodes, Merge<T> merge) {
-      this.route = route;
-      this.type = type;
+    /**
+     * @param describe returns the body of the reply when the round is over
+     */
+    Round(
+        Topic<T> topic, List<NodeInfo> nodes, Merge<T> merge, Function<Round<T>, Object> describe) {
+      this.topic = topic;
       this.merge = merge;
+      this.describe = describe;
       this.nodes = nodes.size();
       this.unasked = new ArrayDeque<>(nodes);
     }
 
+    Combined combined() {
+      return new Combined(nodes, answered, missing, merge.result());
+    }
+
     boolean isOld() {
-      return result != null
+      return awaited.isEmpty()
           && clock.nanos() - beganNanos >= FRESH_NANOS + nodes * FRESH_NANOS_A_NODE;
     }
 
@@ -255,44 +362,68 @@ final class ClusterRoutes {
     }
 
     void askMore() {
-      while (awaited < WINDOW && !unasked.isEmpty()) {
+      while (awaited.size() < WINDOW && !unasked.isEmpty()) {
         NodeInfo next = unasked.remove();
         if (!next.hostId().equals(node.hostId()) && !node.isAlive(next.hostId())) {
           lacks(next, "down");
         } else if (clock.nanos() - beganNanos > LAST_QUESTION_NANOS) {
           lacks(next, "there was no time left to ask it");
         } else {
-          awaited++;
-          Question question = new Question(route, merge.nextParameters());
-          Answer<String, String> answer =
-              Answer.of(body -> then(() -> add(next, body)), why -> then(() -> lacks(next, why)));
-          shard.execute(() -> ask(next, question, answer));
+          await(next);
         }
       }
-      if (awaited == 0) {
-        Reply reply = Reply.json(new Combined(nodes, answered, missing, merge.result()));
+      if (awaited.isEmpty()) {
+        Reply reply = Reply.json(describe.apply(this));
         result = reply;
         waiting.forEach(each -> each.accept(reply));
         waiting.clear();
       }
     }
 
-    /** Handles the end of a question on the thread, and asks the next node. */
-    private void then(Runnable task) {
-      thread.execute(() -> {
-        task.run();
-        awaited--;
-        askMore();
+    private void await(NodeInfo next) {
+      awaited.add(next.hostId());
+      Question question = new Question(topic.name, merge.nextParameters());
+      Answer<String, String> answer =
+          Answer.of(
+              body -> thread.execute(() -> heard(next, () -> add(next, body))),
+              why -> thread.execute(() -> heard(next, () -> refused(next, why))));
+      long patienceNanos =
+          topic.silentRounds.containsKey(next.hostId()) ? SHORT_PATIENCE_NANOS : PATIENCE_NANOS;
+      shard.execute(() -> {
+        ask(next, question, answer);
+        shard.schedule(patienceNanos, () -> thread.execute(() -> expired(next)));
       });
+    }
+
+    /** An answer that is too late for this round still shows that the node is not silent. */
+    private void heard(NodeInfo from, Runnable use) {
+      topic.silentRounds.remove(from.hostId());
+      if (awaited.remove(from.hostId())) {
+        use.run();
+        askMore();
+      }
+    }
+
+    private void expired(NodeInfo asked) {
+      if (awaited.remove(asked.hostId())) {
+        topic.silentRounds.merge(asked.hostId(), 1, Integer::sum);
+        lacks(asked, ReplicaRefusal.NO_ANSWER.why());
+        askMore();
+      }
     }
 
     private void add(NodeInfo from, String body) {
       try {
-        merge.add(from.internode(), parse(body, type));
+        merge.add(from, parse(body, topic.type));
         answered++;
       } catch (IllegalArgumentException e) {
-        lacks(from, "its answer is invalid: " + e.getMessage());
+        refused(from, "its answer is invalid: " + e.getMessage());
       }
+    }
+
+    private void refused(NodeInfo from, String why) {
+      refusals.put(from.hostId(), why);
+      lacks(from, why);
     }
 
     private void lacks(NodeInfo silent, String why) {

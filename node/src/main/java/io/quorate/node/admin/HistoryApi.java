@@ -1,7 +1,7 @@
 package io.quorate.node.admin;
 
 import io.quorate.environment.Clock;
-import io.quorate.environment.Endpoint;
+import io.quorate.metadata.NodeInfo;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
 import io.quorate.node.api.HistoryAnswers.Event;
@@ -103,7 +103,7 @@ final class HistoryApi {
     }
 
     @Override
-    public void add(Endpoint from, MetricSeries answer) {
+    public void add(NodeInfo from, MetricSeries answer) {
       sum.add(answer);
     }
 
@@ -135,7 +135,7 @@ final class HistoryApi {
     }
 
     @Override
-    public void add(Endpoint from, Event[] answer) {
+    public void add(NodeInfo from, Event[] answer) {
       union.add(List.of(answer));
     }
 

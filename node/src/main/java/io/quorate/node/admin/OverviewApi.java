@@ -5,13 +5,12 @@ import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.api.OverviewAnswers.SeenProblem;
 import io.quorate.node.monitor.AdministeredNode;
 import io.quorate.node.monitor.AvailabilityWatch;
-import io.quorate.node.monitor.ClusterPoll;
 import io.quorate.node.monitor.ClusterStatements;
+import io.quorate.node.monitor.ClusterStatements.ReportedStatements;
 import io.quorate.node.monitor.Overview;
 import io.quorate.node.monitor.OwnMetrics;
 import io.quorate.node.monitor.ProblemWatch;
 import io.quorate.node.monitor.ReportedMetrics;
-import java.util.function.Consumer;
 
 /**
  * The state of the whole cluster in one answer, for people who watch it.
@@ -28,7 +27,7 @@ import java.util.function.Consumer;
 final class OverviewApi {
   private final AdministeredNode node;
   private final ProblemWatch problems;
-  private final ClusterPoll<ReportedMetrics> poll;
+  private final OwnMetrics own;
   private final ClusterStatements statements;
   private final AvailabilityWatch availability;
 
@@ -36,30 +35,27 @@ final class OverviewApi {
     this.node = node;
     this.problems = problems;
     this.availability = new AvailabilityWatch(node);
-    this.poll =
-        ClusterPoll.ofMetrics(
-            environment, node, new OwnMetrics(environment.clock(), node, problems));
-    poll.handleQuestions();
-    this.statements = new ClusterStatements(environment, node, problems.thread());
-    statements.handleQuestions();
+    this.own = new OwnMetrics(environment.clock(), node, problems);
+    this.statements = new ClusterStatements(node, problems.thread());
   }
 
-  void addTo(AdminServer server) {
+  void addTo(AdminServer server, ClusterRoutes cluster) {
     new ConsolePage().addTo(server);
-    server.get(
+    cluster.collect(
+        "/v1/overview",
+        "own-metrics",
+        (request, reply) -> own.ask(metrics -> reply.accept(Reply.json(metrics))),
+        ReportedMetrics.class,
+        heard -> new Overview(node, heard).describe(availability));
+    cluster.collect(
         "/v1/statements",
-        (request, reply) -> statements.ask(list -> reply.accept(Reply.json(list))));
-    server.get("/v1/overview", (request, reply) -> overview(reply));
+        "own-statements",
+        (request, reply) -> statements.askShards(totals -> reply.accept(Reply.json(totals))),
+        ReportedStatements.class,
+        statements::list);
     server.get(
         "/v1/problems",
         AdminServer.json(request ->
             problems.all().stream().map(each -> SeenProblem.of(each, null, null)).toList()));
-  }
-
-  private void overview(Consumer<Reply> reply) {
-    poll.ask(answers -> {
-      Overview overview = new Overview(node, answers, poll.silent());
-      problems.thread().execute(() -> reply.accept(Reply.json(overview.describe(availability))));
-    });
   }
 }

@@ -1,6 +1,6 @@
 package io.quorate.node.admin;
 
-import io.quorate.environment.Endpoint;
+import io.quorate.metadata.NodeInfo;
 import io.quorate.node.admin.AdminServer.Request;
 import io.quorate.node.api.ClusterAnswers.OnNode;
 import java.util.ArrayList;
@@ -56,9 +56,9 @@ final class TopRows<T, R extends Record> implements ClusterRoutes.Merge<T> {
   }
 
   @Override
-  public void add(Endpoint from, T answer) {
+  public void add(NodeInfo from, T answer) {
     for (R row : rowsOf.apply(answer)) {
-      top.add(new Ranked(rank.applyAsDouble(row), new OnNode(from, row)));
+      top.add(new Ranked(rank.applyAsDouble(row), new OnNode(from.internode(), row)));
     }
     top.sort(order);
     top.subList(Math.min(count, top.size()), top.size()).clear();

@@ -1,22 +1,17 @@
 package io.quorate.node.monitor;
 
-import io.quorate.coordinator.internode.Verb;
 import io.quorate.cql.parser.Fingerprint;
 import io.quorate.environment.Endpoint;
-import io.quorate.environment.Environment;
 import io.quorate.environment.Histogram;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.node.api.OverviewAnswers.Advice;
 import io.quorate.node.api.OverviewAnswers.StatementList;
 import io.quorate.node.api.OverviewAnswers.StatementLoad;
 import io.quorate.node.clients.StatementTotals;
-import io.quorate.node.monitor.ClusterPoll.Heard;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
-import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
@@ -54,28 +49,24 @@ public final class ClusterStatements {
 
   private final AdministeredNode node;
   private final Executor thread;
-  private final ClusterPoll<ReportedStatements> poll;
 
   /** The answer of one node. */
-  record ReportedStatements(List<StatementTotals> statements) {}
+  public record ReportedStatements(List<StatementTotals> statements) {}
 
   /**
    * @param thread adds the totals, which would take too long for a shard
    */
-  public ClusterStatements(Environment environment, AdministeredNode node, Executor thread) {
+  public ClusterStatements(AdministeredNode node, Executor thread) {
     this.node = node;
     this.thread = thread;
-    this.poll =
-        new ClusterPoll<>(
-            environment, node, Verb.STATEMENTS, ReportedStatements.class, this::askShards);
   }
 
-  /** Answers the questions of other nodes. To be called before the messaging starts. */
-  public void handleQuestions() {
-    poll.handleQuestions();
-  }
-
-  private void askShards(Consumer<ReportedStatements> done) {
+  /**
+   * Collects the statements of this node.
+   *
+   * @param done called on the thread
+   */
+  public void askShards(Consumer<ReportedStatements> done) {
     int nodes = Math.max(1, node.metadata().members().size());
     int limit = Math.clamp(MAX_OF_ALL_NODES / nodes, MIN_OF_NODE, MAX_LISTED);
     node.clients()
@@ -84,22 +75,13 @@ public final class ClusterStatements {
                 () -> done.accept(new ReportedStatements(StatementTotals.merge(totals, limit)))));
   }
 
-  /**
-   * Asks all nodes.
-   *
-   * @param done called on the thread
-   */
-  public void ask(Consumer<StatementList> done) {
-    poll.ask(answers -> thread.execute(() -> done.accept(list(answers))));
-  }
-
-  private StatementList list(Map<UUID, Heard<ReportedStatements>> answers) {
+  /** Adds the answers of the nodes. */
+  public StatementList list(CollectedAnswers<ReportedStatements> heard) {
     List<StatementTotals> parts = new ArrayList<>();
     List<Endpoint> missing = new ArrayList<>();
     Collection<NodeInfo> members = node.metadata().members();
     for (NodeInfo member : members) {
-      Heard<ReportedStatements> heard = answers.get(member.hostId());
-      ReportedStatements reported = heard == null ? null : heard.metrics();
+      ReportedStatements reported = heard.answers().get(member.hostId());
       if (reported == null) {
         missing.add(member.internode());
       } else {

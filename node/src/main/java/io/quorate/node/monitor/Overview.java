@@ -13,12 +13,12 @@ import io.quorate.node.api.OverviewAnswers.SeenProblem;
 import io.quorate.node.api.OverviewAnswers.TableLoad;
 import io.quorate.node.api.OverviewAnswers.VoterLog;
 import io.quorate.node.api.OverviewAnswers.WaitingHints;
-import io.quorate.node.monitor.ClusterPoll.Heard;
 import io.quorate.node.state.Alert;
 import io.quorate.node.state.Problem;
 import io.quorate.raft.PeerId;
 import io.quorate.raft.RaftStatus;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -35,12 +35,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The metrics of all nodes as one answer. Computed on the thread of {@link ProblemWatch}, because a
  * cluster may have a thousand nodes.
- *
- * @param answers of the nodes, by host ID
- * @param silent the nodes that have not answered several times in a row
  */
-public record Overview(
-    AdministeredNode node, Map<UUID, Heard<ReportedMetrics>> answers, Set<UUID> silent) {
+public record Overview(AdministeredNode node, CollectedAnswers<ReportedMetrics> heard) {
   private static final int MAX_TABLES = 50;
 
   public ClusterOverview describe(AvailabilityWatch availability) {
@@ -62,12 +58,13 @@ public record Overview(
 
   private Set<UUID> refusingWrites() {
     Set<UUID> refusing = new TreeSet<>();
-    answers.forEach((hostId, heard) -> {
-      ReportedMetrics metrics = heard.metrics();
-      if (metrics != null && metrics.refusesWrites()) {
-        refusing.add(hostId);
-      }
-    });
+    heard
+        .answers()
+        .forEach((hostId, metrics) -> {
+          if (metrics.refusesWrites()) {
+            refusing.add(hostId);
+          }
+        });
     return refusing;
   }
 
@@ -76,13 +73,12 @@ public record Overview(
   }
 
   private @Nullable ReportedMetrics metricsOf(NodeInfo info) {
-    Heard<ReportedMetrics> heard = answers.get(info.hostId());
-    return heard == null ? null : heard.metrics();
+    return heard.answers().get(info.hostId());
   }
 
   private NodeOverview node(
       ClusterMetadata metadata, NodeInfo info, Map<UUID, Double> owned, long newestIndex) {
-    Heard<ReportedMetrics> heard = answers.get(info.hostId());
+    String refusal = heard.refusals().get(info.hostId());
     ReportedMetrics metrics = metricsOf(info);
     return new NodeOverview(
         info.hostId(),
@@ -91,7 +87,7 @@ public record Overview(
         info.rack(),
         info.isWitness() ? "witness" : "data",
         state(metadata, info),
-        heard == null || metrics != null ? null : "it sends no metrics: " + heard.refusal(),
+        refusal == null ? null : "it sends no metrics: " + refusal,
         metrics == null
             ? null
             : new Reported(
@@ -108,7 +104,7 @@ public record Overview(
     if (metrics == null && !node.isAlive(info.hostId())) {
       return "DOWN";
     }
-    if (!answers.containsKey(info.hostId())) {
+    if (metrics == null && !heard.refusals().containsKey(info.hostId())) {
       return "SILENT";
     }
     if (metrics != null && !metrics.state().equals("NORMAL")) {
@@ -136,7 +132,7 @@ public record Overview(
                 seenBy
                     .computeIfAbsent(problem, p -> new ArrayList<>())
                     .add(info.internode().host()));
-      } else if (silent.contains(info.hostId()) && node.isAlive(info.hostId())) {
+      } else if (heard.silent().contains(info.hostId()) && node.isAlive(info.hostId())) {
         silentHosts.add(info.internode().host());
       }
     }
@@ -170,8 +166,8 @@ public record Overview(
         .toList();
   }
 
-  private List<ReportedMetrics> allMetrics() {
-    return answers.values().stream().map(Heard::metrics).filter(Objects::nonNull).toList();
+  private Collection<ReportedMetrics> allMetrics() {
+    return heard.answers().values();
   }
 
   /** Returns the number of tables. Each node has all of them, but sends only the busiest ones. */

@@ -49,7 +49,7 @@ public final class OwnMetrics {
    *
    * @param done called on the thread
    */
-  void ask(Consumer<ReportedMetrics> done) {
+  public void ask(Consumer<ReportedMetrics> done) {
     Executor thread = problems.thread();
     thread.execute(() -> {
       if (last != null && clock.nanos() - lastNanos < FRESH_NANOS) {

@@ -9,9 +9,9 @@
  *   <li>{@link io.quorate.node.monitor.ProblemWatch}: finds the problems. {@code LoadProblems}
  *       finds some of them in the {@code Load} between two {@code LoadTotals}. {@code RecentLoad}
  *       is the load of the last seconds.
- *   <li>{@link io.quorate.node.monitor.Overview}: the metrics of all nodes. {@code ClusterPoll}
- *       asks the nodes. Each answers with its {@code ReportedMetrics}, which {@code OwnMetrics}
- *       collects.
+ *   <li>{@link io.quorate.node.monitor.Overview}: the metrics of all nodes. Each node answers with
+ *       its {@code ReportedMetrics}, which {@code OwnMetrics} collects. {@code CollectedAnswers}
+ *       has the answers of all nodes.
  *   <li>{@link io.quorate.node.monitor.AvailabilityWatch}: the requests that work now. {@code
  *       Availability} computes the share of the rows that each consistency level reaches.
  *   <li>{@link io.quorate.node.monitor.ClusterStatements}: the statements of all nodes, with

@@ -15,6 +15,7 @@ import io.quorate.node.api.OverviewAnswers.WaitingHints;
 import io.quorate.node.api.TaskAnswers.Work;
 import io.quorate.node.state.Alert;
 import io.quorate.raft.PeerId;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Random;
@@ -56,7 +57,7 @@ class ReportedMetricsTest {
   }
 
   @Test
-  void metricsArriveUnchangedAlsoWithTheFieldsOfALaterVersion() {
+  void metricsArriveUnchangedAlsoWithTheFieldsOfALaterVersion() throws IOException {
     assertThat(read(Unpooled.wrappedBuffer(encoded()))).isEqualTo(METRICS);
     ByteBuf later = changed("\"term\"", "\"later\":[1],\"term\"");
     assertThat(read(later)).isEqualTo(METRICS);
@@ -67,8 +68,7 @@ class ReportedMetricsTest {
     byte[] bytes = encoded();
     for (int length = 0; length < bytes.length; length++) {
       ByteBuf part = Unpooled.wrappedBuffer(bytes, 0, length);
-      assertThatThrownBy(() -> read(part))
-          .isInstanceOfAny(IndexOutOfBoundsException.class, IllegalArgumentException.class);
+      assertThatThrownBy(() -> read(part)).isInstanceOf(IOException.class);
     }
     Random random = new Random(7);
     for (int i = 0; i < 20_000; i++) {
@@ -77,7 +77,7 @@ class ReportedMetricsTest {
       try {
         assertThat(read(Unpooled.wrappedBuffer(changed)).load().requestsPerSecond())
             .isNotNegative();
-      } catch (IndexOutOfBoundsException | IllegalArgumentException refused) {
+      } catch (IOException refused) {
         assertThat(refused.getMessage()).isNotBlank().doesNotEndWith("null");
       }
     }
@@ -100,7 +100,7 @@ class ReportedMetricsTest {
         new String(encoded(), StandardCharsets.UTF_8).replace(from, to), StandardCharsets.UTF_8);
   }
 
-  private static ReportedMetrics read(ByteBuf message) {
-    return ClusterPoll.read(message, ReportedMetrics.class);
+  private static ReportedMetrics read(ByteBuf message) throws IOException {
+    return Json.read(message.toString(StandardCharsets.UTF_8), ReportedMetrics.class);
   }
 }
