@@ -341,6 +341,28 @@ class BackupFaultsTest {
   }
 
   @Test
+  void anUnreadableBackupKeepsOnlyItsOwnFilesFromBeingSwept() {
+    BackupCluster backups = start(1, 1, any -> {});
+    backups.backUp(first(backups), "one");
+    backups.backUp(first(backups), "two");
+    List<String> ofTwo = List.copyOf(uploaded);
+    backups.writeFile(20, 20);
+    backups.backUp(first(backups), "three");
+    backups.bucket.keys().stream()
+        .filter(key -> key.matches(".*/two@.*/MANIFEST"))
+        .forEach(backups.bucket::damage);
+
+    for (String name : List.of("one", "three")) {
+      backups.command(first(backups), (control, answer) -> control.delete(name, false, answer));
+    }
+    backups.await(() -> alerts(backups).contains("QuorateBackupStoreFails"));
+
+    assertThat(backups.bucket.keys())
+        .filteredOn(key -> key.endsWith(".sst"))
+        .hasSameElementsAs(ofTwo);
+  }
+
+  @Test
   void aScheduleThatMissesItsBackupsRaisesAnAlertAndDeletesNothing() {
     BackupCluster backups = start(1, 1, any -> {});
     backups.command(

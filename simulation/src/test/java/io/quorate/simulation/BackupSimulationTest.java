@@ -41,7 +41,7 @@ class BackupSimulationTest {
   enum Mistake {
     DELETES_FILES_THAT_LATER_BACKUPS_USE(
         "is not complete",
-        new Edit("node.backup.BackupSweep", "!keys.contains(file.key())", "true")),
+        new Edit("node.backup.BackupSweep", "!used.contains(file.key())", "true")),
     SWEEPS_THE_FILES_OF_LATER_BACKUPS(
         "is not complete",
         new Edit("node.backup.BackupSweep", "number <= state.settledNumber()", "true")),

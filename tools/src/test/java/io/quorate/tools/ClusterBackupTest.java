@@ -7,7 +7,10 @@ import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import io.quorate.node.api.ClusterAnswers.Epochs;
 import io.quorate.node.api.SnapshotAnswers.FoundBackup;
+import io.quorate.tools.nodetool.BackupLease;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -153,6 +156,19 @@ class ClusterBackupTest {
     assertThat(node(1).tool(1, "restore", "monday"))
         .contains(
             "app.t has the primary key ((k int), c int) here, and ((k int)) in the backup: drop the table");
+  }
+
+  @Test
+  void aBackupIsNotDeletedWhileACommandReadsIt() {
+    node(1).tool(0, "backup", "one", "safe");
+    AdminClient first = new AdminClient(SUBNET + 1, 7080, 60_000);
+
+    try (BackupLease _ =
+        BackupLease.ifPossible(first, "one", "", new PrintWriter(Writer.nullWriter()))) {
+      assertThat(node(2).tool(1, "backup", "delete", "one")).contains("is reading one");
+    }
+
+    assertThat(node(2).tool(0, "backup", "delete", "one")).contains("is deleted");
   }
 
   @Test

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes the objects that no backup needs, by one version of the {@link BackupState}. That version
@@ -52,6 +53,9 @@ public final class BackupSweep {
   private final NavigableMap<Long, KeptBackup> needed = new TreeMap<>();
   private final Map<Long, Set<UUID>> hostsByNumber = new HashMap<>();
 
+  /** The failure to read a needed backup. The files that it may have stay. */
+  private @Nullable IOException unreadable;
+
   public BackupSweep(BackupFolder folder, BackupState state) {
     this.folder = folder;
     this.store = folder.store();
@@ -83,13 +87,8 @@ public final class BackupSweep {
     for (UUID host : hosts) {
       deleteExports(host);
     }
-    IOException unreadable = null;
     for (UUID host : hosts) {
-      try {
-        deleteFiles(host);
-      } catch (CorruptFileException | MissingKeyException e) {
-        unreadable = e; // the files of this node stay
-      }
+      deleteFiles(host);
       if (!isUploading.test(host)) {
         store.abortUploads(folder.exports().backupsFolder(host));
       }
@@ -128,7 +127,15 @@ public final class BackupSweep {
   /** Returns whether a needed backup has left out a node that has uploaded objects for it. */
   private boolean wasLeftOut(long number, UUID host) throws IOException {
     KeptBackup backup = needed.get(number);
-    return backup != null && backup.leftOut() > 0 && !backup.isDamaged() && !includes(backup, host);
+    try {
+      return backup != null
+          && backup.leftOut() > 0
+          && !backup.isDamaged()
+          && !includes(backup, host);
+    } catch (CorruptFileException e) {
+      unreadable = e;
+      return false;
+    }
   }
 
   private void deleteExports(UUID host) throws IOException {
@@ -156,25 +163,50 @@ public final class BackupSweep {
     while (!doubtful.isEmpty()) {
       Map.Entry<Long, List<BackupFolder.StoredCopy>> first = doubtful.pollFirstEntry();
       KeptBackup backup = needed.get(first.getKey());
-      Set<UUID> tables = new HashSet<>();
-      Set<String> keys = new HashSet<>();
-      // A table that a backup of all keyspaces lacks was dropped.
-      boolean decidesAllTables = backup == null;
-      if (backup != null && includes(backup, host)) {
-        decidesAllTables = backup.order().hasAllKeyspaces();
-        for (SavedTable table : folder.export(host, BackupId.of(backup)).tables()) {
-          tables.add(table.id());
-          table.files().forEach(file -> keys.add(folder.exports().fileKey(host, table, file)));
+      try {
+        List<BackupFolder.StoredCopy> undecided = deleteUnused(host, backup, first.getValue());
+        if (!undecided.isEmpty()) {
+          doubtful
+              .computeIfAbsent(next(first.getKey()), any -> new ArrayList<>())
+              .addAll(undecided);
         }
-      }
-      for (BackupFolder.StoredCopy file : first.getValue()) {
-        if (!decidesAllTables && !tables.contains(file.table())) {
-          doubtful.computeIfAbsent(next(first.getKey()), any -> new ArrayList<>()).add(file);
-        } else if (!keys.contains(file.key())) {
-          store.delete(file.key());
-        }
+      } catch (CorruptFileException | MissingKeyException e) {
+        unreadable = e;
       }
     }
+  }
+
+  /**
+   * Deletes the files that a backup would have if they were still used.
+   *
+   * @param backup null if there is no later backup than those that have uploaded the files
+   * @return the files of which the backup says nothing, because it lacks their node or keyspace
+   */
+  private List<BackupFolder.StoredCopy> deleteUnused(
+      UUID host, @Nullable KeptBackup backup, List<BackupFolder.StoredCopy> files)
+      throws IOException {
+    if (backup != null && !includes(backup, host)) {
+      return files;
+    }
+    List<SavedTable> tables =
+        backup == null ? List.of() : folder.export(host, BackupId.of(backup)).tables();
+    Set<UUID> tableIds = new HashSet<>();
+    Set<String> used = new HashSet<>();
+    for (SavedTable table : tables) {
+      tableIds.add(table.id());
+      table.files().forEach(file -> used.add(folder.exports().fileKey(host, table, file)));
+    }
+    // A table that a backup of all keyspaces lacks was dropped.
+    boolean decidesAllTables = backup == null || backup.order().hasAllKeyspaces();
+    List<BackupFolder.StoredCopy> undecided = new ArrayList<>();
+    for (BackupFolder.StoredCopy file : files) {
+      if (!decidesAllTables && !tableIds.contains(file.table())) {
+        undecided.add(file);
+      } else if (!used.contains(file.key())) {
+        store.delete(file.key());
+      }
+    }
+    return undecided;
   }
 
   /** Returns the number of the next needed backup; {@link Long#MAX_VALUE} if there is none. */

@@ -29,6 +29,7 @@ import io.quorate.tools.nodetool.BackupLease;
 import io.quorate.tools.nodetool.ClusterRestore;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -132,6 +133,9 @@ final class RestoreDrillCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
+  /** The new node of the drill in progress. */
+  private @Nullable LocalCluster scratch;
+
   /**
    * A backup of the running cluster.
    *
@@ -143,6 +147,7 @@ final class RestoreDrillCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    Runtime.getRuntime().addShutdownHook(new Thread(this::deleteScratch, "end the drill"));
     if (everySeconds == null) {
       return drill();
     }
@@ -152,7 +157,11 @@ final class RestoreDrillCommand implements Callable<Integer> {
       Duration pause = Duration.ofSeconds(everySeconds);
       try {
         drill();
-      } catch (CommandFailed | IOException | ConnectionError | RequestError failure) {
+      } catch (CommandFailed
+          | IOException
+          | UncheckedIOException
+          | ConnectionError
+          | RequestError failure) {
         progress.println("the drill has failed: " + failure.getMessage());
         pause = pause.compareTo(RETRY) < 0 ? pause : RETRY;
       }
@@ -180,10 +189,7 @@ final class RestoreDrillCommand implements Callable<Integer> {
         "restoring %s of %s into a new node%n",
         backup.name(), Instant.ofEpochMilli(backup.createdMillis()));
     progress.flush();
-    Path directory = Files.createTempDirectory("quorate-drill");
-    LocalCluster cluster = new LocalCluster(directory, heap, new PrintWriter(Writer.nullWriter()));
-    Thread atExit = new Thread(() -> cluster.kill(cluster.nodes()), "end the drill");
-    Runtime.getRuntime().addShutdownHook(atExit);
+    LocalCluster cluster = newScratch();
     try (BackupLease _ = BackupLease.ifPossible(live, backup.name(), "", progress)) {
       long begun = System.nanoTime();
       cluster.startNew(1, address, settings(backup), START_LIMIT);
@@ -201,8 +207,22 @@ final class RestoreDrillCommand implements Callable<Integer> {
       }
       return code;
     } finally {
+      deleteScratch();
+    }
+  }
+
+  private synchronized LocalCluster newScratch() throws IOException {
+    Path directory = Files.createTempDirectory("quorate-drill");
+    scratch = new LocalCluster(directory, heap, new PrintWriter(Writer.nullWriter()));
+    return scratch;
+  }
+
+  /** Also runs when the command is stopped, so that no copy of the rows stays behind. */
+  private synchronized void deleteScratch() {
+    LocalCluster cluster = scratch;
+    scratch = null;
+    if (cluster != null) {
       cluster.kill(cluster.nodes());
-      Runtime.getRuntime().removeShutdownHook(atExit);
       cluster.delete();
     }
   }
