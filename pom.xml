@@ -50,6 +50,7 @@
     <jctools.version>4.0.7</jctools.version>
     <micrometer.version>1.17.2</micrometer.version>
     <picocli.version>4.7.7</picocli.version>
+    <reactive-streams.version>1.0.4</reactive-streams.version>
     <jline.version>4.5.0</jline.version>
     <antlr.version>4.13.2</antlr.version>
     <native-protocol.version>1.5.3</native-protocol.version>
@@ -135,6 +136,8 @@
       <dependency><groupId>at.favre.lib</groupId><artifactId>bcrypt</artifactId><version>${bcrypt.version}</version></dependency>
       <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId><version>${caffeine.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
+      <!-- For the AWS SDK. Otherwise a library of the tests would choose an older version. -->
+      <dependency><groupId>org.reactivestreams</groupId><artifactId>reactive-streams</artifactId><version>${reactive-streams.version}</version></dependency>
       <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>${lz4.version}</version></dependency>
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version></dependency>
       <dependency><groupId>org.jctools</groupId><artifactId>jctools-core</artifactId><version>${jctools.version}</version></dependency>

@@ -8,7 +8,8 @@ import picocli.codegen.docgen.manpage.ManPageGenerator;
  * Writes the files of a release that are derived from others, so that they cannot differ from them.
  * release/assemble runs it in the root of the source tree.
  *
- * @param arguments the unpacked archive, a directory for the sources of the manual, the SBOM
+ * @param arguments the unpacked archive, a directory for the sources of the manual, the SBOM, a
+ *     directory for the licences of quorate-testing
  */
 void main(String[] arguments) throws IOException {
   Path home = Path.of(arguments[0]);
@@ -16,7 +17,8 @@ void main(String[] arguments) throws IOException {
   completion(home.resolve("share"));
   manual(Path.of(arguments[1]));
   Map<String, Object> sbom = JSON.std.mapFrom(new File("tools/target/bom.json"));
-  licences(objects(sbom.get("components")), home);
+  Map<String, String> entries = entries(objects(sbom.get("components")), home.resolve("lib"));
+  licences(entries, home, Path.of(arguments[3]));
   addRuntime(sbom);
   write(Path.of(arguments[2]), JSON.std.with(JSON.Feature.PRETTY_PRINT_OUTPUT).asString(sbom));
 }
@@ -100,12 +102,31 @@ List<Map<String, Object>> objects(Object array) {
   return array == null ? List.of() : (List<Map<String, Object>>) array;
 }
 
+/** The texts of the licences, by the names of their files. */
+final Map<String, String> texts = new TreeMap<>();
+
+final Path copyrightFile = Path.of("release/copyrights.txt");
+
+/** Returns the lines of {@link #copyrightFile} for each Maven group. */
+Map<String, String> copyrights() throws IOException {
+  Map<String, String> byGroup = new TreeMap<>();
+  String file = Files.readString(copyrightFile).replaceAll("(?m)^#.*\n", "");
+  for (String entry : file.strip().split("\n\n+")) {
+    String[] groupsAndLines = (entry + "\n").split("\n", 2);
+    for (String group : groupsAndLines[0].split(" ")) {
+      byGroup.put(group, groupsAndLines[1]);
+    }
+  }
+  return byGroup;
+}
+
 /**
- * Lists each bundled library with its licences. Moves the texts of the licences from the SBOM into
- * files, and adds the notices that the jars contain.
+ * Describes each library, by the name of its jar. Moves the texts of the licences from the SBOM
+ * into {@link #texts}.
  */
-void licences(List<Map<String, Object>> components, Path home) throws IOException {
-  Path directory = home.resolve("share/doc/quorate/licenses");
+Map<String, String> entries(List<Map<String, Object>> components, Path lib) throws IOException {
+  Map<String, String> copyrights = copyrights();
+  Set<String> unused = new TreeSet<>(copyrights.keySet());
   Map<String, String> entries = new TreeMap<>();
   for (Map<String, Object> component : components) {
     Matcher classifier = Pattern.compile("classifier=([^&]+)").matcher("" + component.get("purl"));
@@ -117,7 +138,7 @@ void licences(List<Map<String, Object>> components, Path home) throws IOExceptio
     }
     List<String> names = new ArrayList<>();
     for (Map<String, Object> choice : objects(component.get("licenses"))) {
-      names.add(licence(choice, directory));
+      names.add(licence(choice));
     }
     if (names.isEmpty()) {
       throw new IllegalStateException(jar + " declares no licence");
@@ -126,49 +147,97 @@ void licences(List<Map<String, Object>> components, Path home) throws IOExceptio
     objects(component.get("externalReferences")).stream()
         .filter(reference -> reference.get("type").equals("website"))
         .forEach(reference -> entry.append("  ").append(reference.get("url")).append('\n'));
-    entries.put(jar + ".jar", entry.toString());
-    copyNotices(home.resolve("lib/" + jar + ".jar"), directory.resolve(jar));
-  }
-  try (Stream<Path> jars = Files.list(home.resolve("lib"))) {
-    List<Path> unlisted = jars.filter(jar -> !entries.containsKey("" + jar.getFileName())).toList();
-    if (!unlisted.isEmpty()) {
-      throw new IllegalStateException("the SBOM lacks " + unlisted);
+    String group = (String) component.get("group");
+    if (!notices(lib.resolve(jar + ".jar")).isEmpty()) {
+      entry.append("  Its notices are in the directory ").append(jar).append(".\n");
+    } else if (copyrights.containsKey(group)) {
+      entry.append(copyrights.get(group));
+      unused.remove(group);
+    } else if (!group.equals("io.quorate")) {
+      throw new IllegalStateException(
+          jar + " has no licence file: add the group " + group + " to " + copyrightFile);
     }
+    entries.put(jar + ".jar", entry.toString());
   }
-  write(
-      directory.resolve("README"),
-      """
-      Quorate contains the libraries below, unchanged. This directory has the texts of their
-      licences, and the notices from their jars. The Java runtime is OpenJDK (GPL 2.0 with the
-      Classpath Exception); its licences are in runtime/legal.
-
-      """
-          + String.join("\n", entries.values()));
+  if (!unused.isEmpty()) {
+    throw new IllegalStateException("no library needs " + unused + " in " + copyrightFile);
+  }
+  return entries;
 }
 
-/** Returns the name of a licence, and writes its text if the SBOM has it. */
-String licence(Map<String, Object> choice, Path directory) throws IOException {
+/** Writes the licences of the archive, and those of the server inside quorate-testing. */
+void licences(Map<String, String> entries, Path home, Path ofTesting) throws IOException {
+  Path lib = home.resolve("lib");
+  try (Stream<Path> jars = Files.list(lib)) {
+    licences(
+        entries,
+        jars.toList(),
+        home.resolve("share/doc/quorate/licenses"),
+        """
+        Quorate contains the libraries below, unchanged. The Java runtime is OpenJDK (GPL 2.0 with
+        the Classpath Exception); its licences are in runtime/legal.
+        """);
+  }
+  try (ZipFile server = new ZipFile("testing/target/classes/io/quorate/testing/server.zip")) {
+    licences(
+        entries,
+        server.stream().map(jar -> lib.resolve(jar.getName())).toList(),
+        ofTesting,
+        "The file io/quorate/testing/server.zip contains the libraries below, unchanged.\n");
+  }
+}
+
+void licences(Map<String, String> entries, List<Path> jars, Path directory, String heading)
+    throws IOException {
+  StringBuilder list = new StringBuilder(heading);
+  list.append("This directory has the texts of their licences, and the notices from their jars.\n");
+  for (Path jar : jars.stream().sorted().toList()) {
+    String name = jar.getFileName().toString();
+    if (!entries.containsKey(name)) {
+      throw new IllegalStateException("the SBOM lacks " + name);
+    }
+    list.append('\n').append(entries.get(name));
+    Path ofJar = directory.resolve(name.replaceAll("\\.jar$", ""));
+    for (Map.Entry<String, byte[]> notice : notices(jar).entrySet()) {
+      Files.write(Files.createDirectories(ofJar).resolve(notice.getKey()), notice.getValue());
+    }
+  }
+  write(directory.resolve("README"), list.toString());
+  for (Map.Entry<String, String> text : texts.entrySet()) {
+    write(directory.resolve(text.getKey()), text.getValue());
+  }
+  for (Matcher named = Pattern.compile("\\((\\S+\\.txt)\\)").matcher(list); named.find(); ) {
+    if (!texts.containsKey(named.group(1))) {
+      throw new IllegalStateException(copyrightFile + " names the missing text " + named.group(1));
+    }
+  }
+}
+
+/** Returns the name of a licence, and keeps its text if the SBOM has it. */
+String licence(Map<String, Object> choice) {
   if (!(choice.get("license") instanceof Map<?, ?> licence)) {
     return (String) choice.get("expression");
   }
   if (licence.remove("text") instanceof Map<?, ?> text) {
     byte[] content = Base64.getDecoder().decode((String) text.get("content"));
-    write(directory.resolve(licence.get("id") + ".txt"), new String(content, StandardCharsets.UTF_8));
+    texts.put(licence.get("id") + ".txt", new String(content, StandardCharsets.UTF_8));
   }
   return licence.containsKey("id")
       ? (String) licence.get("id")
       : licence.get("name") + (licence.containsKey("url") ? " <" + licence.get("url") + ">" : "");
 }
 
-void copyNotices(Path jar, Path directory) throws IOException {
+/** Returns the licence files and the notices in a jar, by name. */
+Map<String, byte[]> notices(Path jar) throws IOException {
+  Map<String, byte[]> notices = new TreeMap<>();
   try (ZipFile zip = new ZipFile(jar.toFile())) {
     for (ZipEntry entry : zip.stream().toList()) {
       if (entry.getName().matches("(?i)(.*/)?[^/]*(licen[cs]e|notice)[^/]*(?<!\\.class)")) {
-        Files.createDirectories(directory);
-        Files.copy(zip.getInputStream(entry), directory.resolve(entry.getName().replace('/', '_')));
+        notices.put(entry.getName().replace('/', '_'), zip.getInputStream(entry).readAllBytes());
       }
     }
   }
+  return notices;
 }
 
 /** Maven does not know the Java runtime. It is made from the JDK that runs this program. */
