@@ -15,7 +15,10 @@ import io.quorate.node.Patience;
 import io.quorate.protocol.Response;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -93,12 +96,9 @@ class SlowQueryLogTest {
       session.execute("CREATE TABLE shop.orders (k int, c int, v text, PRIMARY KEY (k, c))");
       PreparedStatement insert =
           session.prepare("INSERT INTO shop.orders (k, c, v) VALUES (1, ?, ?)");
-      for (int c = 0; c < 2_000; c++) {
-        session.execute(insert.bind(c, "secret"));
-      }
-      for (int c = 0; c < 1_000; c++) {
-        session.execute("DELETE FROM shop.orders WHERE k = 1 AND c = " + c);
-      }
+      executeAll(2_000, c -> session.executeAsync(insert.bind(c, "secret")));
+      executeAll(
+          1_000, c -> session.executeAsync("DELETE FROM shop.orders WHERE k = 1 AND c = " + c));
       PreparedStatement select =
           session.prepare("SELECT * FROM shop.orders WHERE v = ? ALLOW FILTERING");
       String expected =
@@ -113,6 +113,16 @@ class SlowQueryLogTest {
       assertThat(lines()).noneMatch(line -> line.contains("secret"));
     } finally {
       cluster.close();
+    }
+  }
+
+  /** Sends 50 writes at a time, which share a sync of the commit log. */
+  private static void executeAll(int count, IntFunction<CompletionStage<?>> write) {
+    for (int first = 0; first < count; first += 50) {
+      IntStream.range(first, first + 50)
+          .mapToObj(write)
+          .toList()
+          .forEach(each -> each.toCompletableFuture().join());
     }
   }
 }
