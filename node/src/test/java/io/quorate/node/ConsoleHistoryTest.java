@@ -2,64 +2,33 @@ package io.quorate.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.datastax.oss.driver.api.core.CqlSession;
-import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
-import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * If this breaks, the console shows the past wrongly, or shows only one node as the whole cluster.
  * A browser shows the console of real nodes, one of which dies and returns.
  */
 @Tag("slow")
-class ConsoleHistoryTest {
-  private static final String SUBNET = "127.0.149";
+class ConsoleHistoryTest extends ConsoleFixture {
+  private static final String SUBNET = "127.0.163";
   private static final String CONSOLE = "http://" + SUBNET + ".1:7080/";
   private static final String THIRD = SUBNET + ".3";
 
-  private LocalCluster cluster;
-  private Browser browser;
-  private CqlSession session;
-
-  @BeforeEach
-  void start(@TempDir Path directory) throws Exception {
-    browser = new Browser(directory.resolve("profile"));
-    cluster = new LocalCluster(directory, SUBNET, 3, "");
-    session =
-        CqlSession.builder()
-            .addContactPoint(cluster.contact(1))
-            .withLocalDatacenter("datacenter1")
-            .withConfigLoader(
-                DriverConfigLoader.programmaticBuilder()
-                    .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, Patience.LIMIT)
-                    .build())
-            .build();
-    session.execute(
-        "CREATE KEYSPACE shop WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}");
-    session.execute("CREATE TABLE shop.orders (k text PRIMARY KEY)");
+  ConsoleHistoryTest() {
+    super(SUBNET);
   }
 
-  @AfterEach
-  void stop() throws Exception {
-    if (browser != null) {
-      browser.close();
-    }
-    if (session != null) {
-      session.close();
-    }
-    if (cluster != null) {
-      cluster.close();
-    }
+  @BeforeEach
+  void createTable() {
+    createKeyspace("shop", 3);
+    session.execute("CREATE TABLE shop.orders (k text PRIMARY KEY)");
   }
 
   @Test

@@ -3,32 +3,29 @@ package io.quorate.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.driver.api.core.AllNodesFailedException;
-import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.CqlSessionBuilder;
 import com.datastax.oss.driver.api.core.DefaultConsistencyLevel;
 import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
-import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
+import com.datastax.oss.driver.api.core.config.ProgrammaticDriverConfigLoaderBuilder;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.loadbalancing.NodeDistance;
 import com.datastax.oss.driver.api.core.servererrors.UnavailableException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * If this breaks, the console says that requests work which fail, or the reverse, or one of its
  * pages stays empty. A browser shows the console of real nodes.
  */
 @Tag("slow")
-class ConsoleTest {
+class ConsoleTest extends ConsoleFixture {
   private static final String SUBNET = "127.0.148";
   private static final String CONSOLE = "http://" + SUBNET + ".1:7080/";
 
@@ -36,51 +33,29 @@ class ConsoleTest {
   private static final Pattern CELL =
       Pattern.compile("works for all rows|fails for all rows|partly (\\d+)% of rows");
 
-  private LocalCluster cluster;
-  private Browser browser;
-  private CqlSession session;
   private int createdTables;
 
+  ConsoleTest() {
+    super(SUBNET);
+  }
+
+  /** Only the node of the console coordinates, so its panel applies to all requests. */
+  @Override
+  void configure(CqlSessionBuilder builder, ProgrammaticDriverConfigLoaderBuilder options) {
+    builder.withNodeDistanceEvaluator((node, datacenter) ->
+        cluster.contact(1).equals(node.getEndPoint().resolve()) ? null : NodeDistance.IGNORED);
+    options
+        .withBoolean(DefaultDriverOption.METADATA_SCHEMA_ENABLED, false)
+        .withDuration(DefaultDriverOption.CONTROL_CONNECTION_AGREEMENT_TIMEOUT, Duration.ZERO);
+  }
+
   @BeforeEach
-  void start(@TempDir Path directory) throws Exception {
-    browser = new Browser(directory.resolve("profile"));
-    cluster = new LocalCluster(directory, SUBNET, 3, "");
-    session =
-        CqlSession.builder()
-            .addContactPoint(cluster.contact(1))
-            .withLocalDatacenter("datacenter1")
-            .withNodeDistanceEvaluator((node, datacenter) ->
-                cluster.contact(1).equals(node.getEndPoint().resolve())
-                    ? null
-                    : NodeDistance.IGNORED)
-            .withConfigLoader(
-                DriverConfigLoader.programmaticBuilder()
-                    .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, Patience.LIMIT)
-                    .withBoolean(DefaultDriverOption.METADATA_SCHEMA_ENABLED, false)
-                    .withDuration(
-                        DefaultDriverOption.CONTROL_CONNECTION_AGREEMENT_TIMEOUT, Duration.ZERO)
-                    .build())
-            .build();
+  void createTables() throws Exception {
     for (int factor = 1; factor <= 3; factor++) {
-      session.execute(
-          "CREATE KEYSPACE rf%d WITH replication = {'class': 'SimpleStrategy', 'replication_factor': %1$d}"
-              .formatted(factor));
+      createKeyspace("rf" + factor, factor);
       session.execute("CREATE TABLE rf" + factor + ".t (k int PRIMARY KEY, v int)");
     }
     browser.open(CONSOLE);
-  }
-
-  @AfterEach
-  void stop() throws Exception {
-    if (browser != null) {
-      browser.close();
-    }
-    if (session != null) {
-      session.close();
-    }
-    if (cluster != null) {
-      cluster.close();
-    }
   }
 
   @Test

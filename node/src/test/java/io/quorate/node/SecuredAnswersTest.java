@@ -49,7 +49,7 @@ class SecuredAnswersTest {
     LocalCluster cluster =
         new LocalCluster(
             directory,
-            "127.0.61",
+            "127.0.164",
             1,
             "allow_anonymous: false\nsuperuser_password_file: " + password);
     List<Step> expected = new ArrayList<>();
