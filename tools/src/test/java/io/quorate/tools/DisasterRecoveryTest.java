@@ -112,6 +112,7 @@ class DisasterRecoveryTest {
     tool(OLD, "backup", "schedule", "--every", "1h", "--keep", "2");
     await()
         .atMost(PATIENCE)
+        .pollInterval(Duration.ofSeconds(1))
         .until(() -> toolAt(OLD, 3, "tasks", "list").matches("(?si).*export[^\\n]*running.*"));
     nodes.get(2).kill();
     tool(OLD, "settings", "reset", "backup_throughput");
@@ -198,7 +199,7 @@ class DisasterRecoveryTest {
       } catch (RuntimeException unknown) {
         // The restored table may have this row or not.
       }
-      LockSupport.parkNanos(10_000_000);
+      LockSupport.parkNanos(k < 100 ? 0 : 30_000_000);
     }
   }
 
