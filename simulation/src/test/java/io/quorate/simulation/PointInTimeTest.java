@@ -8,7 +8,11 @@ import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Bucket;
 import io.quorate.environment.Done;
+import io.quorate.environment.MissingKeyException;
 import io.quorate.environment.ObjectStore;
+import io.quorate.environment.encrypted.EncryptedFiles;
+import io.quorate.environment.encrypted.KeySource;
+import io.quorate.environment.encrypted.MasterKeys;
 import io.quorate.environment.simulated.SimulatedBucket;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
@@ -332,15 +336,77 @@ class PointInTimeTest {
         .hasMessageContaining("lacks change");
   }
 
+  @Test
+  void aKeyIsNotNeededForTheBackupsAfterItsRotation() throws IOException {
+    List<String> keys = List.of("A".repeat(43) + "=", "E".repeat(43) + "=");
+    begin(
+        8,
+        () -> {
+          cluster.setEncryptionKeys(new KeySource.InFile(EncryptedClusterTest.KEYS));
+          cluster.hosts().forEach(host -> EncryptedClusterTest.store(host, keys.subList(0, 1)));
+        });
+    long early = nowMicros();
+    for (SimulatedHost host : cluster.hosts()) {
+      EncryptedClusterTest.store(host, keys);
+      host.crash();
+      cluster.start(host);
+      await(() -> cluster.serves(host));
+    }
+    runFor(3);
+    backUp("second");
+    runFor(2);
+    long late = nowMicros();
+    end();
+    RestoreScope scope = new RestoreScope("ks", null, "copy", null);
+    restore(RestoreSource.of(folder(), "first", instant(late), scope), false);
+    assertThat(mistakes("copy", late)).as("with logs under both keys").isEmpty();
+
+    MasterKeys newKey = MasterKeys.parse("test", keys.getLast());
+    ObjectStore store =
+        new EncryptedFiles(cluster.hosts().getFirst().disk(), world.random(), newKey)
+            .protect(folder().store().unencrypted());
+    Exports folder = new BackupFolder(store, "").exports();
+    assertThat(RestoreSource.at(folder, instant(late), scope).problems()).isEmpty();
+    assertThatThrownBy(() -> RestoreSource.at(folder, instant(early), scope))
+        .isInstanceOf(MissingKeyException.class);
+  }
+
+  /** One node of three is a quorum, if it is the only replica in its data centre. */
+  @Test
+  void eachDatacenterNeedsTheLogsOfItsQuorum() throws IOException {
+    begin(
+        9,
+        () -> {
+          cluster.hosts().forEach(host -> cluster.setDatacenter(host, "east"));
+          cluster.setDatacenter(cluster.hosts().getLast(), "west");
+        });
+    execute(
+        "CREATE KEYSPACE sites WITH replication = {'class': 'NetworkTopologyStrategy', 'east': 2, 'west': 1}");
+    execute("CREATE TABLE sites.t (k int PRIMARY KEY)");
+    cluster.retire(cluster.hosts().getLast());
+    runFor(2);
+    long time = nowMicros();
+    end();
+    assertThat(RestoreSource.at(folder(), instant(time), RestoreScope.ALL).problems())
+        .singleElement()
+        .asString()
+        .contains("10.0.0.3", "a quorum for rows of sites");
+  }
+
   // ---- the cluster and its clients ----
 
   private void begin(long seed) {
+    begin(seed, () -> {});
+  }
+
+  private void begin(long seed, Runnable beforeStart) {
     world = new SimulatedWorld(seed);
     bucket = world.bucket("backups");
     cluster = new SimulatedCluster(world, 3);
     cluster.setBackups(
         new BackupConfig(Path.of("/backups"), new Bucket("backups", "", null, null, null), 0));
     cluster.setArchiveInterval(500);
+    beforeStart.run();
     cluster.startAll();
     client = new CqlClient(cluster);
     originMicros =

@@ -1,6 +1,7 @@
 package io.quorate.node.backup;
 
 import io.quorate.environment.CorruptFileException;
+import io.quorate.environment.MissingKeyException;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.KeyspaceMetadata;
@@ -162,6 +163,11 @@ final class LogHistory {
               }
             }
           });
+    } catch (MissingKeyException e) {
+      // A part from before the backup is seldom needed, and its key may have been retired.
+      if (part.untilMicros() >= firstMicros) {
+        throw e;
+      }
     } catch (CorruptFileException e) {
       if (part.untilMicros() >= firstMicros) {
         obstacles.putIfAbsent(

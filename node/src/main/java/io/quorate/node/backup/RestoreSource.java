@@ -105,7 +105,7 @@ public final class RestoreSource {
     return new RestoreSource(folder, backup, snapshots, time, scope);
   }
 
-  /** Returns the state at a time, from the last backup before it. */
+  /** Returns the state at a time, from the last complete backup before it. */
   public static RestoreSource at(Exports folder, Instant time, RestoreScope scope)
       throws IOException {
     List<BackupManifest> backups = wholeBackups(folder);
