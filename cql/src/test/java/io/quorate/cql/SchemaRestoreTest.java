@@ -81,11 +81,22 @@ class SchemaRestoreTest {
         "CREATE TABLE t (k int, v int, PRIMARY KEY (k, v)) | rename the column",
         "CREATE TABLE t (k int, c int, n counter, PRIMARY KEY (k, c)) | has counters only here",
         "DROP TYPE u; CREATE TYPE u (b text, a text) | would be frozen<u> with u = {b text, a text}",
-        "DROP TYPE u; CREATE TYPE u (a text) | alter or drop the user type"
+        "DROP TYPE u; CREATE TYPE u (a int) | alter or drop the user type"
       })
   void aConflictIsExplained(String statements, String explanation) {
     run("DROP TABLE t;" + statements);
     assertThat(plan().conflicts()).singleElement().asString().contains(explanation);
+  }
+
+  /** As when the backups of two days are restored into one cluster. */
+  @Test
+  void aUserTypeGetsTheFieldsThatItLacks() {
+    run("DROP TABLE t; DROP TYPE u; CREATE TYPE u (a text)");
+    run("CREATE TABLE t (k int, c int, f frozen<u>, PRIMARY KEY (k, c))");
+    assertThat(plan().steps().getFirst().notes()).containsExactly("added b to the user type ks.u");
+
+    assertThat(restore().conflicts()).isEmpty();
+    assertThat(plan().steps()).isEmpty();
   }
 
   @Test

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Plans the changes after which the schema can show all rows of a backup. It brings back the
- * keyspaces, types, tables, columns and indexes that are missing, and removes nothing.
+ * keyspaces, types, fields, tables, columns and indexes that are missing, and removes nothing.
  *
  * <p>Example: the column {@code phone} was dropped at 12:00 and added again. It hides all values up
  * to 12:00, also those of a backup from 11:00. So the plan undoes the drop.
@@ -27,11 +27,14 @@ import org.jspecify.annotations.Nullable;
  * <p>A plan is computed once, by one thread. After some of its changes, a new plan has the rest.
  */
 public final class SchemaRestore {
-  private final ClusterMetadata cluster;
+
   private final Supplier<UUID> tableIds;
   private final List<Step> steps = new ArrayList<>();
   private final List<String> conflicts = new ArrayList<>();
   private final List<String> differences = new ArrayList<>();
+
+  /** The metadata, with the fields that the plan adds to user types. */
+  private ClusterMetadata cluster;
 
   /** The user types and the names of indexes in the current keyspace, with the planned ones. */
   private final Map<String, UserType> types = new TreeMap<>();
@@ -72,6 +75,7 @@ public final class SchemaRestore {
   }
 
   private void planKeyspace(KeyspaceMetadata saved) {
+
     KeyspaceMetadata present = cluster.keyspace(saved.name());
     types.clear();
     indexNames.clear();
@@ -91,7 +95,9 @@ public final class SchemaRestore {
     // A type contains more user types than each type that it uses.
     saved.types().values().stream()
         .sorted(Comparator.comparingInt(type -> UserTypes.in(type).size()))
-        .forEach(this::createType);
+        .forEach(this::planType);
+    present = cluster.keyspace(saved.name()); // with the new fields
+
     for (TableMetadata table : saved.tables().values()) {
       TableMetadata existing = present == null ? null : present.table(table.name());
       if (existing == null) {
@@ -126,11 +132,36 @@ public final class SchemaRestore {
     steps.add(new Step(new MetadataChange.CreateKeyspace(keyspace, true), notes));
   }
 
-  private void createType(UserType saved) {
-    if (!types.containsKey(saved.name())) {
+  private void planType(UserType saved) {
+    UserType present = types.get(saved.name());
+    if (present == null) {
       UserType type = (UserType) current(saved);
       types.put(type.name(), type);
       steps.add(new Step(new MetadataChange.CreateType(type, true), List.of()));
+    } else if (present.fieldNames().size() < saved.fieldNames().size()) {
+      addFields(saved, present);
+    }
+  }
+
+  /** Does nothing if the type differs otherwise, or cannot grow. Its columns then conflict. */
+  private void addFields(UserType saved, UserType present) {
+    List<String> names = saved.fieldNames();
+    List<CqlType> fields = saved.fieldTypes().stream().map(this::current).toList();
+    int count = present.fieldNames().size();
+    if (!names.subList(0, count).equals(present.fieldNames())
+        || !fields.subList(0, count).equals(present.fieldTypes())) {
+      return;
+    }
+    UserType grown =
+        new UserType(present.keyspace(), present.name(), names, fields, present.isFrozen());
+    MetadataChange change = new MetadataChange.AlterType(present, grown);
+    if (cluster.apply(change) instanceof ChangeOutcome.Applied applied) {
+      cluster = applied.metadata();
+      types.putAll(Objects.requireNonNull(cluster.keyspace(grown.keyspace())).types());
+      String added = String.join(", ", names.subList(count, names.size()));
+      String note =
+          "added %s to the user type %s.%s".formatted(added, grown.keyspace(), grown.name());
+      steps.add(new Step(change, List.of(note)));
     }
   }
 

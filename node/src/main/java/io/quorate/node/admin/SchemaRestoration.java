@@ -244,7 +244,7 @@ final class SchemaRestoration implements Answer<ChangeOutcome, RequestFailure> {
     Access access = metadata.roles().access(known);
     Permission permission =
         switch (change) {
-          case MetadataChange.AlterTable _ -> Permission.ALTER;
+          case MetadataChange.AlterTable _, MetadataChange.AlterType _ -> Permission.ALTER;
           case MetadataChange.TruncateTable _ -> Permission.MODIFY;
           default -> Permission.CREATE;
         };
