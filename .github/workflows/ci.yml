@@ -43,6 +43,20 @@ jobs:
             node/target/server-logs
             report/target/coverage
 
+  upgrade:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # with the commit of the last release
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      - run: release/test-upgrade
+
   docker:
     runs-on: ubuntu-latest
     timeout-minutes: 30

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -34,17 +33,21 @@ import org.jspecify.annotations.Nullable;
 record Contents(
     List<String> schema,
     List<String> tables,
-    SortedMap<String, String> values,
-    SortedMap<String, String> writeTimes,
-    SortedMap<String, Expiry> expiries) {
+    Map<String, String> values,
+    Map<String, String> writeTimes,
+    Map<String, Expiry> expiries) {
 
   /** The seconds since 1970 between which a cell expires. The query takes some time. */
   record Expiry(long earliest, long latest) {}
 
   /** Reads all tables and runs the searches. At level ONE, a read repairs nothing. */
   static Contents of(Session session, ConsistencyLevel level) {
+    return of(session, level, EveryFeature.SEARCHES);
+  }
+
+  static Contents of(Session session, ConsistencyLevel level, List<String> searches) {
     Contents contents = withoutSearches(session, level);
-    for (String search : EveryFeature.SEARCHES) {
+    for (String search : searches) {
       Set<String> rows = new TreeSet<>();
       session
           .execute(Statement.of(search).withConsistency(level))
@@ -150,6 +153,20 @@ record Contents(
       parts.removeLast();
     }
     return parts.toString();
+  }
+
+  /** Leaves out the cells of the tables whose names begin with a prefix. */
+  Contents without(String prefix) {
+    for (Map<String, ?> cells : List.of(values, writeTimes, expiries)) {
+      cells.keySet().removeIf(cell -> cell.startsWith(prefix));
+    }
+    return this;
+  }
+
+  /** Corrects the expiries that were read from nodes whose clocks are behind. */
+  Contents fromClocksBehindBy(long seconds) {
+    expiries.replaceAll((_, at) -> new Expiry(at.earliest - seconds, at.latest - seconds));
+    return this;
   }
 
   /** Checks the values alone. */

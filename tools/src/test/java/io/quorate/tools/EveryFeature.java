@@ -23,10 +23,14 @@ final class EveryFeature {
   private static List<String> statements(String file) {
     try (InputStream in = EveryFeature.class.getResourceAsStream("/every-feature/" + file)) {
       byte[] text = Objects.requireNonNull(in, file).readAllBytes();
-      return StatementSplitter.split(new String(text, StandardCharsets.UTF_8)).statements();
+      return split(new String(text, StandardCharsets.UTF_8));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  static List<String> split(String script) {
+    return StatementSplitter.split(script).statements();
   }
 
   static void run(Session session, List<String> statements, ConsistencyLevel level) {

@@ -1,6 +1,7 @@
 package io.quorate.tools;
 
 import io.quorate.client.Session;
+import io.quorate.environment.Environment;
 import io.quorate.node.api.NodeAnswers.InfoAnswer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -9,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +35,7 @@ final class TestCluster implements AutoCloseable {
   private final Path directory;
   private final String subnet;
   private final String settings;
+  private final UnaryOperator<Environment> change;
   private final SortedMap<Integer, TestServer> nodes = new TreeMap<>();
   private @Nullable Session session;
 
@@ -43,13 +46,24 @@ final class TestCluster implements AutoCloseable {
    * @param settings lines for the configuration of all nodes
    */
   TestCluster(Path directory, String subnet, int count, String settings) throws Exception {
+    this(directory, subnet, count, settings, world -> world);
+  }
+
+  /** Starts nodes with a changed environment, such as another clock. */
+  TestCluster(
+      Path directory, String subnet, int count, String settings, UnaryOperator<Environment> change)
+      throws Exception {
+    this.change = change;
     this.directory = directory;
     this.subnet = subnet;
-    List<Integer> numbers = IntStream.rangeClosed(1, count).boxed().toList();
-    this.settings =
-        "seeds: %s\nbackup_directory: ../backups\n%s"
-            .formatted(numbers.stream().map(this::address).toList(), TIMEOUTS + settings);
-    start(numbers, "");
+    this.settings = settings(subnet, count) + settings;
+    start(IntStream.rangeClosed(1, count).boxed().toList(), "");
+  }
+
+  /** Returns the configuration that each node of such a cluster has. */
+  static String settings(String subnet, int count) {
+    List<String> seeds = IntStream.rangeClosed(1, count).mapToObj(n -> subnet + n).toList();
+    return "seeds: " + seeds + "\nbackup_directory: ../backups\n" + TIMEOUTS;
   }
 
   String address(int node) {
@@ -71,7 +85,7 @@ final class TestCluster implements AutoCloseable {
 
   private void start(List<Integer> numbers, String more) throws Exception {
     for (int number : numbers) {
-      nodes.put(number, new TestServer(directory, address(number), settings + more));
+      nodes.put(number, new TestServer(directory, address(number), settings + more, change));
     }
     for (int number : numbers) {
       node(number).awaitReady();
@@ -115,8 +129,12 @@ final class TestCluster implements AutoCloseable {
 
   /** Opens a session with one node only. */
   Session connect(int number) {
+    return connect(address(number));
+  }
+
+  static Session connect(String address) {
     return Session.builder()
-        .contactPoint(address(number))
+        .contactPoint(address)
         .onlyContactPoints()
         .requestTimeout(PATIENCE)
         .build();

@@ -6,12 +6,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 
 /** A node in a process of its own, which a test can kill and suspend. */
 final class TestProcess implements AutoCloseable {
+  static final String THIS_BUILD = System.getProperty("java.class.path");
+
   private final Path directory;
   private final String address;
+  private String classPath;
   private Process process;
 
   /**
@@ -20,7 +24,13 @@ final class TestProcess implements AutoCloseable {
    * @param settings lines of its configuration
    */
   TestProcess(Path parent, String address, String settings) throws IOException {
+    this(parent, address, settings, THIS_BUILD);
+  }
+
+  /** Starts a node of the build with the given class path. */
+  TestProcess(Path parent, String address, String settings, String classPath) throws IOException {
     this.address = address;
+    this.classPath = classPath;
     directory = Files.createDirectories(parent.resolve(address));
     Files.writeString(
         directory.resolve("quorate.yaml"), "listen_address: " + address + "\n" + settings);
@@ -37,7 +47,7 @@ final class TestProcess implements AutoCloseable {
             "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
             "-cp",
-            System.getProperty("java.class.path"),
+            classPath,
             NodeProcess.class.getName(),
             directory.resolve("quorate.yaml").toString());
     process =
@@ -54,6 +64,19 @@ final class TestProcess implements AutoCloseable {
         .atMost(Duration.ofSeconds(60))
         .ignoreExceptionsInstanceOf(CommandFailed.class)
         .until(() -> admin.ask("GET", "/health/ready", Map.of()).isOk());
+  }
+
+  /** Stops the node with SIGTERM, and starts the build with the given class path in its place. */
+  void restartWith(String classPath) throws IOException {
+    process.destroy();
+    process.onExit().orTimeout(60, TimeUnit.SECONDS).join();
+    this.classPath = classPath;
+    start();
+    awaitReady();
+  }
+
+  String log() throws IOException {
+    return Files.readString(directory.resolve("quorate.log"));
   }
 
   /** Ends the process with SIGKILL. */

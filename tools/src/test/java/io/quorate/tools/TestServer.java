@@ -124,6 +124,11 @@ public final class TestServer implements AutoCloseable {
 
   /** Runs nodetool, which must exit with the given code, and returns its output. */
   String tool(int code, String... words) {
+    return toolAt(address, code, words);
+  }
+
+  /** Like {@link #tool}, for the node at any address. */
+  static String toolAt(String address, int code, String... words) {
     return run(
         code,
         Stream.concat(Stream.of("nodetool", "-h", address), Stream.of(words))
