@@ -204,17 +204,21 @@ class CommitLogInterleavingsTest {
               simulated.network(),
               simulated.files(),
               simulated.random());
+      CommitLogOptions options = new CommitLogOptions(1_000, 16 << 10, 3_600_000, 64 << 10, 0);
+      CommitLogEvents events = new CommitLogEvents() {};
+      CommitLogArchive archive;
       try {
         environment.files().createDirectories(LOG);
+        archive = new CommitLogArchive(environment.files(), LOG, options, events);
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
       log =
           new CommitLog(
               environment,
-              new CommitLog.Beginning(LOG, null, 1, EarlierSegments.NONE),
-              new CommitLogOptions(1_000, 16 << 10, 3_600_000, 64 << 10, 0),
-              new CommitLogEvents() {},
+              new CommitLog.Beginning(LOG, archive, 1, EarlierSegments.NONE),
+              options,
+              events,
               before -> {});
     }
 

@@ -104,10 +104,11 @@ class CommitLogThreadsTest {
     CountedEvents events = new CountedEvents();
     try (RealEnvironment real =
         new RealEnvironment(SHARDS, failure -> wrong.add(String.valueOf(failure)))) {
+      var archive = new CommitLogArchive(real.environment().files(), directory, OPTIONS, events);
       CommitLog log =
           new CommitLog(
               real.environment(),
-              new CommitLog.Beginning(directory, null, 1, EarlierSegments.NONE),
+              new CommitLog.Beginning(directory, archive, 1, EarlierSegments.NONE),
               OPTIONS,
               events,
               tooLong -> {});
