@@ -69,6 +69,11 @@ final class Operator {
   /** The ownership changes that ran at the same time as another one. */
   private final TreeSet<Long> together = new TreeSet<>();
 
+  /**
+   * The latest epoch that the operator has seen. After a power loss, nodes may serve older ones.
+   */
+  private long newestEpoch;
+
   private long nextPlanNanos;
   private boolean ended;
 
@@ -247,18 +252,17 @@ final class Operator {
     }
   }
 
-  /** Returns a random node with the latest metadata, or null when none serves. */
+  /** Returns a random node with the latest metadata, or null when no such node serves. */
   private @Nullable SimulatedHost upToDateNode() {
-    long newest = -1;
     List<SimulatedHost> upToDateNode = new ArrayList<>();
     for (SimulatedHost host : cluster.hosts()) {
       if (cluster.serves(host) && !removed.contains(host.name())) {
         long epoch = metadata(host).epoch();
-        if (epoch > newest) {
-          newest = epoch;
+        if (epoch > newestEpoch) {
+          newestEpoch = epoch;
           upToDateNode.clear();
         }
-        if (epoch == newest) {
+        if (epoch == newestEpoch) {
           upToDateNode.add(host);
         }
       }

@@ -388,6 +388,9 @@ public final class ShapeSimulation {
     for (SimulatedHost host : cluster.hosts()) {
       RunningNode node = cluster.process(host);
       states.append(host.name()).append(' ').append(host.isUp() ? cluster.state(host) : "down");
+      if (cluster.failure(host) != null) {
+        states.append(", failed: ").append(cluster.failure(host));
+      }
       if (node != null && node.state() == NodeState.NORMAL) {
         var metadata = node.coordinator().metadata();
         states.append(" at epoch ").append(metadata.epoch());
