@@ -42,7 +42,9 @@ final class UpgradeCommands implements Callable<Integer> {
         switch (upgrade.state()) {
           case "MIXED" -> "next: restart the other nodes with the new version, one after the other";
           case "UPGRADED" -> "next: 'nodetool upgrade finalize'. Until then, the nodes can go back";
-          default -> "nothing to do: all features of this version are on";
+          case "FINAL" -> "nothing to do: all features of this version are on";
+          default ->
+              "the state is " + upgrade.state() + ": ask with the nodetool of the newest version";
         };
     return lines + next + "\n";
   }

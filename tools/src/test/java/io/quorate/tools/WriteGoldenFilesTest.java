@@ -1,0 +1,18 @@
+package io.quorate.tools;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Makes the {@link GoldenFiles} of a new release. */
+@Tag("manual")
+class WriteGoldenFilesTest {
+  @Test
+  void write(@TempDir Path directory) throws Exception {
+    assertThat(GoldenFiles.OWN).as("the files of a release are never replaced").doesNotExist();
+    GoldenFiles.write(directory, GoldenFiles.OWN);
+  }
+}
