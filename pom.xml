@@ -24,6 +24,7 @@
     <module>coordinator</module>
     <module>cql</module>
     <module>client</module>
+    <module>migrate</module>
     <module>node</module>
     <module>simulation</module>
     <module>testing</module>
@@ -129,6 +130,7 @@
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-coordinator</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-cql</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-driver</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-migrate</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-simulation</artifactId><version>${project.version}</version></dependency>
 

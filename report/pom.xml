@@ -31,6 +31,7 @@
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-coordinator</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-cql</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-driver</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-migrate</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-node</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-simulation</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-testing</artifactId><version>${project.version}</version></dependency>

@@ -17,6 +17,7 @@
 
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-driver</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-migrate</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-simulation</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.jline</groupId><artifactId>jline</artifactId></dependency>

@@ -8,6 +8,7 @@ import io.quorate.tools.cluster.DownCommand;
 import io.quorate.tools.cluster.UpCommand;
 import io.quorate.tools.demo.DemoCommand;
 import io.quorate.tools.drill.DrillCommand;
+import io.quorate.tools.migrate.MigrateCommand;
 import io.quorate.tools.nodetool.CassandraCommands;
 import io.quorate.tools.nodetool.NodeTool;
 import io.quorate.tools.shell.ShellCommand;
@@ -40,6 +41,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       CertificatesCommand.class,
       ShellCommand.class,
       NodeTool.class,
+      MigrateCommand.class,
       BenchCommand.class,
       DemoCommand.class,
       DrillCommand.class,

@@ -46,6 +46,7 @@ class ArchitectureTest {
               Map.entry(
                   "cql", Set.of("coordinator", "metadata", "protocol", "environment", "sstable")),
               Map.entry("client", Set.of("protocol")),
+              Map.entry("migrate", Set.of("protocol", "client")),
               Map.entry(
                   "node",
                   Set.of(
@@ -400,6 +401,7 @@ class ArchitectureTest {
     return !name.startsWith("io.quorate.environment.real.")
         && !name.startsWith("io.quorate.environment.simulated.")
         && !name.startsWith("io.quorate.client.")
+        && !name.startsWith("io.quorate.migrate.")
         && !name.startsWith("io.quorate.testing.")
         && !name.startsWith("io.quorate.tools.")
         && !name.startsWith("io.quorate.node.NodeProcess");

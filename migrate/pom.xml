@@ -1,0 +1,19 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.quorate</groupId>
+    <artifactId>quorate</artifactId>
+    <version>0.2.0-SNAPSHOT</version>
+  </parent>
+  <artifactId>quorate-migrate</artifactId>
+  <name>Quorate :: migrate</name>
+  <description>Moves schema, roles and rows between two clusters</description>
+
+  <dependencies>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-driver</artifactId></dependency>
+  </dependencies>
+
+</project>

@@ -1,0 +1,142 @@
+package io.quorate.migrate.rows;
+
+import io.quorate.migrate.rows.Findings.Count;
+import java.io.IOException;
+import java.io.Reader;
+import java.io.Writer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.Collection;
+import java.util.Properties;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state from which a migration continues after it was killed. It is a file of properties:
+ *
+ * <pre>
+ *   pass=2                         the pass in progress
+ *   table.shop.orders=1            each table that the migration has written to
+ *   at.3.shop.orders=-812...       the token up to which this pass has finished range 3
+ *   count.COPIED=17                the counts of this pass
+ * </pre>
+ *
+ * <p>Safe for concurrent use.
+ */
+public final class Checkpoint {
+  private final @Nullable Path file;
+  private final Properties state = new Properties();
+
+  private Checkpoint(@Nullable Path file) {
+    this.file = file;
+  }
+
+  /** Returns a checkpoint that is not stored. */
+  public static Checkpoint inMemory() {
+    return new Checkpoint(null);
+  }
+
+  /**
+   * Reads a file, if it exists.
+   *
+   * @throws IOException also if the file is damaged
+   */
+  public static Checkpoint read(Path file) throws IOException {
+    Checkpoint checkpoint = new Checkpoint(file);
+    if (Files.exists(file)) {
+      try (Reader reader = Files.newBufferedReader(file)) {
+        checkpoint.state.load(reader);
+        checkpoint.state.stringPropertyNames().forEach(key -> checkpoint.number(key, 0));
+      } catch (IllegalArgumentException e) {
+        throw new IOException(file + " is damaged: delete it to begin again", e);
+      }
+    }
+    return checkpoint;
+  }
+
+  private long number(String key, long absent) {
+    String text = state.getProperty(key);
+    return text == null ? absent : Long.parseLong(text);
+  }
+
+  private void set(String key, long number) {
+    state.setProperty(key, Long.toString(number));
+  }
+
+  /** Returns the number of the pass in progress, from 1. */
+  public int pass() {
+    return (int) number("pass", 1);
+  }
+
+  /** Returns whether a pass was interrupted. */
+  public boolean isWithinPass() {
+    return state.containsKey("count." + Count.ROWS);
+  }
+
+  public boolean hasBegun(String table) {
+    return state.containsKey("table." + table);
+  }
+
+  /** Records the tables that get rows. This must be on disk before the first row is written. */
+  public void begin(Collection<String> tables) throws IOException {
+    tables.forEach(table -> set("table." + table, 1));
+    write();
+  }
+
+  long position(String table, int range, long start) {
+    return number("at." + range + "." + table, start);
+  }
+
+  void advance(String table, int range, long token) {
+    set("at." + range + "." + table, token);
+  }
+
+  void restore(Findings findings) {
+    for (Count count : Count.values()) {
+      findings.add(count, number("count." + count, 0));
+    }
+  }
+
+  void save(Findings findings) throws IOException {
+    // Positions may advance meanwhile. They must not be stored without the counts of their rows.
+    Properties copy = (Properties) state.clone();
+    for (Count count : Count.values()) {
+      copy.setProperty("count." + count, Long.toString(findings.get(count)));
+    }
+    write(copy);
+  }
+
+  /** Lets the next pass begin at the first token. */
+  public void endPass() throws IOException {
+    state.keySet().removeIf(key -> ((String) key).matches("(at|count)\\..*"));
+    set("pass", pass() + 1);
+    write();
+  }
+
+  /** Forgets the migration, because the target now belongs to its clients. */
+  public void finish() throws IOException {
+    state.clear();
+    if (file != null) {
+      Files.deleteIfExists(file);
+    }
+  }
+
+  private void write() throws IOException {
+    write(state);
+  }
+
+  private synchronized void write(Properties properties) throws IOException {
+    if (file != null) {
+      Path next = file.resolveSibling(file.getFileName() + ".new");
+      try (Writer writer = Files.newBufferedWriter(next)) {
+        properties.store(writer, null);
+      }
+      try (FileChannel channel = FileChannel.open(next, StandardOpenOption.WRITE)) {
+        channel.force(true);
+      }
+      Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+    }
+  }
+}

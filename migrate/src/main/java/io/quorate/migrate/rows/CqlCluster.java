@@ -1,0 +1,118 @@
+package io.quorate.migrate.rows;
+
+import io.quorate.client.ConnectionError;
+import io.quorate.client.PreparedStatement;
+import io.quorate.client.RequestError;
+import io.quorate.client.ResultPage;
+import io.quorate.client.Session;
+import io.quorate.client.Statement;
+import io.quorate.protocol.ConsistencyLevel;
+import java.time.Duration;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
+
+/**
+ * Sends the requests of a migration to one cluster. It limits their number, and repeats them while
+ * the cluster is overloaded or nodes restart. Safe for concurrent use.
+ */
+public final class CqlCluster {
+  /** With these, a request is repeated for about two minutes. */
+  private static final int ATTEMPTS = 12;
+
+  private static final long FIRST_PAUSE_MILLIS = 200;
+  private static final long LONGEST_PAUSE_MILLIS = 20_000;
+
+  private final Session session;
+  private final ConsistencyLevel level;
+  private final Semaphore requests;
+
+  /** A write has failed, but may have been applied, and cannot be repeated. */
+  static final class UnknownOutcome extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    UnknownOutcome(RuntimeException cause) {
+      super(cause.getMessage(), cause);
+    }
+  }
+
+  /**
+   * The cluster has not served a request for minutes. The migration stops, and can be continued.
+   */
+  public static final class Unreachable extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    Unreachable(RuntimeException cause) {
+      super(cause.getMessage(), cause);
+    }
+  }
+
+  /**
+   * @param concurrency the largest number of requests in progress
+   */
+  public CqlCluster(Session session, ConsistencyLevel level, int concurrency) {
+    this.session = session;
+    this.level = level;
+    this.requests = new Semaphore(concurrency);
+  }
+
+  public Session session() {
+    return session;
+  }
+
+  PreparedStatement prepare(String cql) {
+    return repeat(true, () -> session.prepare(cql));
+  }
+
+  /**
+   * Runs a statement that may be applied twice. The supplier is called for each attempt.
+   *
+   * @throws RequestError if the cluster refuses the statement, or fails to read its rows
+   */
+  ResultPage execute(Supplier<Statement> statement) {
+    return execute(true, statement);
+  }
+
+  /** Runs a statement, and throws {@link UnknownOutcome} rather than risk a second application. */
+  ResultPage execute(boolean isIdempotent, Supplier<Statement> statement) {
+    return repeat(isIdempotent, () -> session.execute(statement.get().withConsistency(level)));
+  }
+
+  private <T> T repeat(boolean isIdempotent, Supplier<T> request) {
+    for (int attempt = 1; ; attempt++) {
+      RuntimeException failure;
+      requests.acquireUninterruptibly();
+      try {
+        return request.get();
+      } catch (RequestError refused) {
+        switch (refused.code()) {
+          case UNAVAILABLE, OVERLOADED, IS_BOOTSTRAPPING -> failure = refused;
+          case READ_TIMEOUT, WRITE_TIMEOUT -> failure = unknown(isIdempotent, refused);
+          // A replica has refused the rows, for example because of too many tombstones.
+          case READ_FAILURE, WRITE_FAILURE, SERVER_ERROR -> {
+            failure = unknown(isIdempotent, refused);
+            if (attempt >= ATTEMPTS / 3) {
+              throw refused;
+            }
+          }
+          default -> throw refused;
+        }
+      } catch (ConnectionError lost) {
+        failure = unknown(isIdempotent, lost);
+      } finally {
+        requests.release();
+      }
+      if (attempt == ATTEMPTS) {
+        throw new Unreachable(failure);
+      }
+      ReadRate.sleep(
+          Duration.ofMillis(Math.min(FIRST_PAUSE_MILLIS << (attempt - 1), LONGEST_PAUSE_MILLIS)));
+    }
+  }
+
+  private static RuntimeException unknown(boolean isIdempotent, RuntimeException failure) {
+    if (!isIdempotent) {
+      throw new UnknownOutcome(failure);
+    }
+    return failure;
+  }
+}

@@ -1,0 +1,233 @@
+package io.quorate.migrate.rows;
+
+import io.quorate.client.PreparedStatement;
+import io.quorate.client.RequestError;
+import io.quorate.client.ResultPage;
+import io.quorate.client.Row;
+import io.quorate.client.Statement;
+import io.quorate.migrate.rows.TableLayout.Column;
+import io.quorate.protocol.ErrorCode;
+import io.quorate.protocol.types.CqlType;
+import io.quorate.protocol.types.Parts;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the rows of a table by CQL, with their write times and TTLs. Safe for concurrent use. */
+public final class CqlRows implements TableRows {
+  /** The size of a page follows that of the rows. The first page shows how large they are. */
+  private static final int FIRST_PAGE_ROWS = 8;
+
+  private static final int MAX_PAGE_ROWS = 2_000;
+  private static final long PAGE_BYTES = 1 << 20;
+
+  private final CqlCluster cluster;
+  private final TableLayout table;
+  private final ReadRate rate;
+  private final boolean showsElementTimes;
+  private final PreparedStatement range;
+  private final PreparedStatement regularRow;
+  private final PreparedStatement staticRow;
+
+  public CqlRows(CqlCluster cluster, TableLayout table, ReadRate rate) {
+    this.cluster = cluster;
+    this.table = table;
+    this.rate = rate;
+    this.showsElementTimes = accepts(select(true));
+    String select = select(showsElementTimes) + " WHERE ";
+    String token = "token(" + TableLayout.names(table.partitionKey()) + ")";
+    this.range = cluster.prepare(select + token + " > ? AND " + token + " <= ?");
+    this.regularRow = cluster.prepare(select + table.where(false));
+    this.staticRow = cluster.prepare(select + table.where(true) + " LIMIT 1");
+  }
+
+  private boolean accepts(String query) {
+    try {
+      cluster.prepare(query);
+      return true;
+    } catch (RequestError refused) {
+      if (refused.code() != ErrorCode.INVALID) {
+        throw refused;
+      }
+      return false;
+    }
+  }
+
+  private String select(boolean withElementTimes) {
+    StringBuilder text = new StringBuilder("SELECT " + TableLayout.names(table.keyColumns(false)));
+    for (Column column :
+        Stream.concat(table.statics().stream(), table.regular().stream()).toList()) {
+      String selectors =
+          hasTimes(column, withElementTimes) ? ", %1$s, writetime(%1$s), ttl(%1$s)" : ", %s";
+      text.append(selectors.formatted(column.name()));
+    }
+    return text + " FROM " + table.name();
+  }
+
+  /** Older servers also refuse to show the times of frozen collections. */
+  private static boolean hasTimes(Column column, boolean withElementTimes) {
+    return !column.isCounter()
+        && (withElementTimes || !(column.type().isMultiCell() || column.type().isCollection()));
+  }
+
+  @Override
+  public Scan scan(long after, long last) {
+    return new Pages(range.bind(after, last));
+  }
+
+  @Override
+  public @Nullable MovedRow read(RowAddress address) {
+    PreparedStatement query = address.isStatic() ? staticRow : regularRow;
+    Pages pages = new Pages(query.bindEncoded(address.values()));
+    MovedRow row;
+    do {
+      row = pages.next();
+    } while (row != null && row.address().isStatic() != address.isStatic());
+    return row;
+  }
+
+  private final class Pages implements Scan {
+    private final Statement query;
+    private final Queue<MovedRow> rows = new ArrayDeque<>();
+    private byte @Nullable [] pagingState;
+    private boolean hasEnded;
+    private int pageRows = FIRST_PAGE_ROWS;
+    private @Nullable RowAddress lastPartition;
+
+    /** The time from which the server has counted the TTLs of the page, roughly. */
+    private long askedSeconds;
+
+    Pages(Statement query) {
+      this.query = query;
+    }
+
+    @Override
+    public @Nullable MovedRow next() {
+      while (rows.isEmpty() && !hasEnded) {
+        readPage();
+      }
+      return rows.poll();
+    }
+
+    private void readPage() {
+      ResultPage page = cluster.execute(this::nextAttempt);
+      page.rows().forEach(this::add);
+      pagingState = page.pagingState();
+      hasEnded = !page.hasNextPage();
+      long bytes = rows.stream().mapToLong(MovedRow::sizeBytes).sum();
+      long fitting = PAGE_BYTES * page.rows().size() / Math.max(1, bytes);
+      pageRows = Math.clamp(Math.min(fitting, 16L * pageRows), 1, MAX_PAGE_ROWS);
+      rate.pay(bytes);
+    }
+
+    /** Each attempt asks for fewer rows, because the size of a page may be why it has failed. */
+    private Statement nextAttempt() {
+      askedSeconds = System.currentTimeMillis() / 1000;
+      Statement attempt = query.withPageSize(pageRows).withPagingState(pagingState);
+      pageRows = Math.max(1, pageRows / 4);
+      return attempt;
+    }
+
+    /** Each row of an answer repeats the static columns. Without rows, its clustering is null. */
+    private void add(Row row) {
+      List<byte[]> partitionKey = new ArrayList<>();
+      List<byte @Nullable []> clustering = new ArrayList<>();
+      int at = 0;
+      while (partitionKey.size() < table.partitionKey().size()) {
+        partitionKey.add(Objects.requireNonNull(row.bytes(at++)));
+      }
+      while (clustering.size() < table.clustering().size()) {
+        clustering.add(row.bytes(at++));
+      }
+      if (!table.statics().isEmpty()) {
+        RowAddress partition = new RowAddress(table, partitionKey, null);
+        if (lastPartition == null || !partition.isInPartitionOf(lastPartition)) {
+          List<List<MovedCell>> statics = columns(row, at, table.statics());
+          if (!statics.stream().allMatch(List::isEmpty)) {
+            rows.add(new MovedRow(partition, statics));
+          }
+        }
+        lastPartition = partition;
+        for (Column column : table.statics()) {
+          at += width(column);
+        }
+      }
+      if (clustering.isEmpty() || clustering.getFirst() != null) {
+        RowAddress address = new RowAddress(table, partitionKey, clustering);
+        rows.add(new MovedRow(address, columns(row, at, table.regular())));
+      }
+    }
+
+    private int width(Column column) {
+      return hasTimes(column, showsElementTimes) ? 3 : 1;
+    }
+
+    private List<List<MovedCell>> columns(Row row, int first, List<Column> columns) {
+      List<List<MovedCell>> all = new ArrayList<>(columns.size());
+      int at = first;
+      for (Column column : columns) {
+        byte[] value = row.bytes(at);
+        if (value == null) {
+          all.add(List.of());
+        } else if (width(column) == 1) {
+          all.add(cells(column.type(), value, null, null));
+        } else {
+          all.add(cells(column.type(), value, numbers(row, at + 1), numbers(row, at + 2)));
+        }
+        at += width(column);
+      }
+      return all;
+    }
+
+    /** Returns one number, or one for each element or field. */
+    private static List<?> numbers(Row row, int column) {
+      Object value = row.value(column);
+      return value instanceof List<?> list ? list : Collections.singletonList(value);
+    }
+
+    private List<MovedCell> cells(
+        CqlType type, byte[] value, @Nullable List<?> writeTimes, @Nullable List<?> ttls) {
+      if (!type.isMultiCell()) {
+        return List.of(cell(MovedCell.NO_BYTES, value, 0, writeTimes, ttls));
+      }
+      List<MovedCell> cells = new ArrayList<>();
+      Iterator<byte @Nullable []> parts = Parts.split(type, value).iterator();
+      for (int i = 0; parts.hasNext(); i++) {
+        byte[] path =
+            switch (type.kind()) {
+              case MAP, SET -> Objects.requireNonNull(parts.next());
+              case USER -> MovedCell.fieldPath(i);
+              default -> MovedCell.NO_BYTES;
+            };
+        byte[] part = type.kind() == CqlType.Kind.SET ? MovedCell.NO_BYTES : parts.next();
+        if (part != null) {
+          cells.add(cell(path, part, i, writeTimes, ttls));
+        }
+      }
+      return cells;
+    }
+
+    private MovedCell cell(
+        byte[] path,
+        byte[] value,
+        int index,
+        @Nullable List<?> writeTimes,
+        @Nullable List<?> ttls) {
+      if (writeTimes == null || ttls == null) {
+        return new MovedCell(path, value, MovedCell.UNKNOWN, MovedCell.UNKNOWN);
+      }
+      Object ttl = index < ttls.size() ? ttls.get(index) : null;
+      return new MovedCell(
+          path,
+          value,
+          (Long) writeTimes.get(index),
+          ttl instanceof Integer seconds ? askedSeconds + seconds : MovedCell.NEVER);
+    }
+  }
+}

@@ -1,0 +1,160 @@
+package io.quorate.migrate.rows;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.DoublePredicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** One walk through all tables, with several token ranges at the same time. Used by one thread. */
+public final class Pass {
+  /** The ranges of each table. This number is part of the meaning of a {@link Checkpoint}. */
+  private static final int RANGES = 16;
+
+  private static final long CHECKPOINT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private final List<Range> ranges = new ArrayList<>();
+  private final Checkpoint checkpoint;
+  private final Findings findings;
+  private final RowTasks tasks = new RowTasks();
+
+  /**
+   * A table of the pass.
+   *
+   * @param weight its size in any unit, from which the remaining time is estimated
+   * @param copy prepares the statements. It is called when the table's turn comes
+   */
+  public record Table(String name, long weight, Supplier<TableCopy> copy) {}
+
+  /** Continues the pass of a checkpoint. */
+  public Pass(List<Table> tables, Checkpoint checkpoint, Findings findings) {
+    this.checkpoint = checkpoint;
+    this.findings = findings;
+    checkpoint.restore(findings);
+    for (Table table : tables) {
+      AtomicReference<@Nullable TableCopy> copy = new AtomicReference<>();
+      for (int number = 0; number < RANGES; number++) {
+        ranges.add(new Range(table, copy, number));
+      }
+    }
+  }
+
+  /**
+   * Runs the pass to its end.
+   *
+   * @param parallelism the number of ranges that are read at the same time
+   * @param progress is told each second which share is done, from 0 to 1. It returns false to stop
+   * @throws CqlCluster.Unreachable if a cluster stays unavailable. The checkpoint is saved
+   */
+  public void run(int parallelism, DoublePredicate progress)
+      throws IOException, InterruptedException {
+    Queue<Range> waiting = new ConcurrentLinkedQueue<>(ranges);
+    CountDownLatch ended = new CountDownLatch(parallelism);
+    for (int i = 0; i < parallelism; i++) {
+      Thread.ofVirtual().start(() -> work(waiting, ended));
+    }
+    CancellationException stop = new CancellationException();
+    while (!ended.await(1, TimeUnit.SECONDS)) {
+      checkpoint.save(findings);
+      if (!progress.test(share())) {
+        tasks.fail(stop);
+      }
+    }
+    checkpoint.save(findings);
+    try {
+      tasks.throwIfFailed();
+    } catch (CancellationException e) {
+      if (!e.equals(stop)) {
+        throw e;
+      }
+    }
+  }
+
+  private void work(Queue<Range> waiting, CountDownLatch ended) {
+    try {
+      for (Range range = waiting.poll(); range != null; range = waiting.poll()) {
+        range.run();
+      }
+    } catch (RuntimeException e) {
+      tasks.fail(e);
+    } catch (Error e) {
+      tasks.fail(new IllegalStateException(e));
+    } finally {
+      ended.countDown();
+    }
+  }
+
+  /** Returns the share of the pass that is done, from 0 to 1. */
+  public double share() {
+    double done = 0;
+    double all = 0;
+    for (Range range : ranges) {
+      double weight = Math.max(1, range.table.weight());
+      done +=
+          weight * ((double) range.position - range.start) / ((double) range.last - range.start);
+      all += weight;
+    }
+    return all == 0 ? 1 : done / all;
+  }
+
+  /** The tokens above {@code start}, up to {@code last}. No key has the lowest token. */
+  private final class Range {
+    final Table table;
+    final AtomicReference<@Nullable TableCopy> copy;
+    final int number;
+    final long start;
+    final long last;
+    final RowTasks.Group rows = tasks.new Group();
+    volatile long position;
+    long savedNanos;
+
+    Range(Table table, AtomicReference<@Nullable TableCopy> copy, int number) {
+      long width = Long.divideUnsigned(-1, RANGES);
+      this.table = table;
+      this.copy = copy;
+      this.number = number;
+      this.start = Long.MIN_VALUE + number * width;
+      this.last = number == RANGES - 1 ? Long.MAX_VALUE : start + width;
+      this.position = checkpoint.position(table.name(), number, start);
+    }
+
+    void run() {
+      if (position != last) {
+        tasks.throwIfFailed();
+        savedNanos = System.nanoTime();
+        copy().run(position, last, rows, this::begins);
+        finishUpTo(last);
+      }
+    }
+
+    private TableCopy copy() {
+      synchronized (copy) {
+        return Objects.requireNonNull(
+            copy.updateAndGet(made -> made == null ? table.copy().get() : made));
+      }
+    }
+
+    private void begins(long token) {
+      tasks.throwIfFailed();
+      position = token - 1;
+      if (System.nanoTime() - savedNanos > CHECKPOINT_NANOS) {
+        finishUpTo(token - 1);
+      }
+    }
+
+    private void finishUpTo(long token) {
+      rows.await();
+      position = token;
+      checkpoint.advance(table.name(), number, token);
+      savedNanos = System.nanoTime();
+    }
+  }
+}

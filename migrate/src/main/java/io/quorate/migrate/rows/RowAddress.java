@@ -1,0 +1,92 @@
+package io.quorate.migrate.rows;
+
+import io.quorate.protocol.Murmur3;
+import io.quorate.protocol.types.ByteComparable;
+import io.quorate.protocol.types.CompositeKey;
+import io.quorate.protocol.types.ValueFormat;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The primary key of a row. Addresses are in the order of a scan: by token, by partition key, and
+ * by clustering columns, with the static row first. Immutable.
+ */
+public final class RowAddress implements Comparable<RowAddress> {
+  private final TableLayout table;
+  private final List<byte @Nullable []> values;
+  private final boolean isStatic;
+  private final byte[] partition;
+  private final long token;
+
+  /**
+   * @param clustering null for the static row. A compact table may have null values in it
+   */
+  public RowAddress(
+      TableLayout table, List<byte[]> partitionKey, @Nullable List<byte @Nullable []> clustering) {
+    this.table = table;
+    this.isStatic = clustering == null;
+    this.partition = CompositeKey.encode(partitionKey);
+    this.token = Murmur3.token(partition);
+    this.values = new ArrayList<>(partitionKey);
+    if (clustering != null) {
+      values.addAll(clustering);
+    }
+  }
+
+  public long token() {
+    return token;
+  }
+
+  boolean isStatic() {
+    return isStatic;
+  }
+
+  /** Returns the values of {@link TableLayout#keyColumns}. */
+  List<byte @Nullable []> values() {
+    return values;
+  }
+
+  boolean isInPartitionOf(RowAddress other) {
+    return Arrays.equals(partition, other.partition);
+  }
+
+  @Override
+  public int compareTo(RowAddress other) {
+    int order =
+        token != other.token
+            ? Long.compare(token, other.token)
+            : Arrays.compareUnsigned(partition, other.partition);
+    if (order != 0 || isStatic || other.isStatic) {
+      return order != 0 ? order : Boolean.compare(other.isStatic, isStatic);
+    }
+    int at = table.partitionKey().size();
+    for (TableLayout.Column column : table.clustering()) {
+      byte[] left = values.get(at);
+      byte[] right = other.values.get(at++);
+      if (left == null || right == null) {
+        return Boolean.compare(left != null, right != null);
+      }
+      order = Arrays.equals(left, right) ? 0 : ByteComparable.compare(column.type(), left, right);
+      if (order != 0) {
+        // An empty value comes first in both orders.
+        return column.isDescending() && left.length > 0 && right.length > 0 ? -order : order;
+      }
+    }
+    return 0;
+  }
+
+  /** Returns the condition that selects the row, such as {@code k = 1 AND c = 'a'}. */
+  @Override
+  public String toString() {
+    List<TableLayout.Column> columns = table.keyColumns(isStatic);
+    StringJoiner text = new StringJoiner(" AND ");
+    for (int i = 0; i < columns.size(); i++) {
+      text.add(
+          columns.get(i).name() + " = " + ValueFormat.toCql(columns.get(i).type(), values.get(i)));
+    }
+    return text.toString();
+  }
+}

@@ -1,0 +1,373 @@
+package io.quorate.migrate.rows;
+
+import io.quorate.client.PreparedStatement;
+import io.quorate.client.Statement;
+import io.quorate.migrate.rows.RowDifference.Pair;
+import io.quorate.migrate.rows.TableLayout.Column;
+import io.quorate.protocol.BoundValues;
+import io.quorate.protocol.types.CqlType;
+import io.quorate.protocol.types.Identifiers;
+import io.quorate.protocol.types.Parts;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Removes the differences of rows by ordinary statements, which any CQL server accepts. Cells with
+ * the same write time and expiry share a statement:
+ *
+ * <pre>
+ *   UPDATE t USING TIMESTAMP ? SET m = m - ?, l = l - ? WHERE k = ?           removes elements
+ *   INSERT INTO t (k, v) VALUES (?, ?) USING TIMESTAMP ? AND TTL ?            has the row marker
+ *   UPDATE t USING TIMESTAMP ? AND TTL ? SET v = ?, m = m + ?, u.f = ? ...    writes all others
+ * </pre>
+ *
+ * <p>A collection is never assigned, because that would delete the elements with older write times.
+ * A cell is deleted at its own write time, so that any later write still wins. Safe for concurrent
+ * use.
+ */
+final class TargetWriter {
+  /** Larger rows are written in several requests. */
+  private static final int REQUEST_BYTES = 256 << 10;
+
+  private static final int REQUEST_STATEMENTS = 100;
+
+  private final CqlCluster target;
+  private final TableLayout table;
+  private final Statements ofRegularRows;
+  private final Statements ofStaticRows;
+
+  TargetWriter(CqlCluster target, TableLayout table) {
+    this.target = target;
+    this.table = table;
+    this.ofRegularRows = new Statements(false);
+    this.ofStaticRows = new Statements(true);
+  }
+
+  /**
+   * Makes the target's row equal to the source's.
+   *
+   * @param overrides whether to use the present time, which wins against older tombstones
+   */
+  void write(RowDifference difference, boolean overrides) {
+    Statements statements = difference.address().isStatic() ? ofStaticRows : ofRegularRows;
+    new Plan(statements, difference, overrides).send();
+  }
+
+  private enum Verb {
+    DELETE,
+    REMOVE,
+    INSERT,
+    UPDATE
+  }
+
+  /** The statements for one kind of rows. They have markers for all columns; most stay unset. */
+  private final class Statements {
+    private final boolean isStatic;
+    private final List<Column> columns;
+    private final Map<Verb, PreparedStatement> prepared = new ConcurrentHashMap<>();
+
+    Statements(boolean isStatic) {
+      this.isStatic = isStatic;
+      this.columns = table.cellColumns(isStatic);
+    }
+
+    PreparedStatement of(Verb verb) {
+      return prepared.computeIfAbsent(verb, _ -> target.prepare(text(verb)));
+    }
+
+    private String text(Verb verb) {
+      List<String> parts =
+          columns.stream().flatMap(column -> parts(verb, column).stream()).toList();
+      String where = " WHERE " + table.where(isStatic);
+      String using =
+          table.hasCounters()
+              ? ""
+              : verb == Verb.UPDATE ? " USING TIMESTAMP ? AND TTL ?" : " USING TIMESTAMP ?";
+      return switch (verb) {
+        case DELETE -> "DELETE FROM " + table.name() + using + where;
+        case REMOVE, UPDATE ->
+            "UPDATE " + table.name() + using + " SET " + String.join(", ", parts) + where;
+        case INSERT -> {
+          List<String> names = new ArrayList<>(parts);
+          table.keyColumns(isStatic).forEach(column -> names.add(column.name()));
+          yield "INSERT INTO %s (%s) VALUES (?%s) USING TIMESTAMP ? AND TTL ?"
+              .formatted(table.name(), String.join(", ", names), ", ?".repeat(names.size() - 1));
+        }
+      };
+    }
+
+    /** Returns a part of a statement for each marker that a column has in it. */
+    private static List<String> parts(Verb verb, Column column) {
+      String name = column.name();
+      CqlType type = column.type();
+      if (markers(verb, column) == 0) {
+        return List.of();
+      } else if (verb == Verb.INSERT) {
+        return List.of(name);
+      } else if (type.isMultiCell() && type instanceof CqlType.UserType user) {
+        return user.fieldNames().stream()
+            .map(field -> name + "." + Identifiers.quoteIfNeeded(field) + " = ?")
+            .toList();
+      } else if (type.isMultiCell() || column.isCounter()) {
+        return List.of(name + " = " + name + (verb == Verb.REMOVE ? " - ?" : " + ?"));
+      }
+      return List.of(name + " = ?");
+    }
+
+    static int markers(Verb verb, Column column) {
+      CqlType type = column.type();
+      return switch (verb) {
+        case DELETE -> 0;
+        case REMOVE -> type.isMultiCell() && type.isCollection() ? 1 : 0;
+        case INSERT -> type.isMultiCell() ? 0 : 1;
+        case UPDATE -> type.isMultiCell() && !type.isCollection() ? type.parts().size() : 1;
+      };
+    }
+  }
+
+  private record Times(Verb verb, long writeMicros, long expirySeconds) {}
+
+  /** One statement, with the cells that it writes or removes. */
+  private static final class Write {
+    final Times times;
+    final Map<Integer, List<Pair>> columns = new HashMap<>();
+    int bytes;
+
+    Write(Times times) {
+      this.times = times;
+    }
+  }
+
+  /** The statements for one row, in the order in which they must be applied. */
+  private final class Plan {
+    private final Statements statements;
+    private final RowDifference difference;
+    private final boolean overrides;
+    private final long nowMicros = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
+    private final List<Write> writes = new ArrayList<>();
+    private final Map<Times, Write> open = new HashMap<>();
+    private final Map<Integer, Long> latestInLists = new HashMap<>();
+
+    Plan(Statements statements, RowDifference difference, boolean overrides) {
+      this.statements = statements;
+      this.difference = difference;
+      this.overrides = overrides;
+      MovedRow source = difference.source();
+      if (source == null && !statements.isStatic) {
+        long latest =
+            difference.pairs().stream().mapToLong(this::deletionMicros).max().orElse(nowMicros);
+        add(new Times(Verb.DELETE, latest, MovedCell.NEVER));
+        return;
+      }
+      difference.pairs().stream().filter(pair -> pair.source() == null).forEach(this::remove);
+      Times marker =
+          source == null || statements.isStatic || table.hasCounters() ? null : marker(source);
+      if (marker != null) {
+        add(marker);
+      }
+      for (Pair pair : difference.pairs()) {
+        if (pair.source() != null) {
+          write(pair, pair.source(), marker);
+        }
+      }
+    }
+
+    /**
+     * CQL does not show the row marker, which keeps a row without cells alive. Most rows come from
+     * an INSERT, so the marker gets the times of the cell that lives longest.
+     */
+    private Times marker(MovedRow source) {
+      MovedCell longest = null;
+      for (List<MovedCell> cells : source.columns()) {
+        for (MovedCell cell : cells) {
+          if (longest == null
+              || cell.expirySeconds() > longest.expirySeconds()
+              || (cell.expirySeconds() == longest.expirySeconds()
+                  && cell.writeMicros() > longest.writeMicros())) {
+            longest = cell;
+          }
+        }
+      }
+      return longest == null
+          ? new Times(Verb.INSERT, nowMicros, MovedCell.UNKNOWN)
+          : new Times(Verb.INSERT, writeMicros(longest, null), longest.expirySeconds());
+    }
+
+    private long writeMicros(MovedCell cell, @Nullable MovedCell present) {
+      long micros = cell.writeMicros() == MovedCell.UNKNOWN ? nowMicros : cell.writeMicros();
+      if (overrides) {
+        micros = Math.max(micros, nowMicros);
+      }
+      // Of two cells with the same write time, the same one wins in both clusters.
+      boolean loses =
+          present != null
+              && (present.writeMicros() > micros || (overrides && present.writeMicros() == micros));
+      return present != null && loses ? present.writeMicros() + 1 : micros;
+    }
+
+    private long deletionMicros(Pair pair) {
+      long micros = Objects.requireNonNull(pair.target()).writeMicros();
+      return overrides || micros == MovedCell.UNKNOWN ? Math.max(micros, nowMicros) : micros;
+    }
+
+    private void remove(Pair pair) {
+      Column column = statements.columns.get(pair.column());
+      if (column.isCounter()) {
+        String cql =
+            "DELETE %s FROM %s WHERE %s"
+                .formatted(column.name(), table.name(), table.where(statements.isStatic));
+        PreparedStatement delete = target.prepare(cql);
+        target.execute(() -> delete.bindEncoded(difference.address().values()));
+        return;
+      }
+      // A list removes all elements with a value at once, so the latest write time must cover them.
+      long micros = column.isList() ? latestInList(pair.column()) : deletionMicros(pair);
+      Verb verb = Statements.markers(Verb.REMOVE, column) > 0 ? Verb.REMOVE : Verb.UPDATE;
+      put(new Times(verb, micros, MovedCell.NEVER), pair, Objects.requireNonNull(pair.target()));
+    }
+
+    private long latestInList(int column) {
+      return latestInLists.computeIfAbsent(
+          column,
+          _ ->
+              difference.pairs().stream()
+                  .filter(pair -> pair.column() == column && pair.target() != null)
+                  .mapToLong(this::deletionMicros)
+                  .max()
+                  .orElseThrow());
+    }
+
+    private void write(Pair pair, MovedCell cell, @Nullable Times marker) {
+      Column column = statements.columns.get(pair.column());
+      long micros = writeMicros(cell, pair.target());
+      Times insert = new Times(Verb.INSERT, micros, cell.expirySeconds());
+      Times times =
+          insert.equals(marker) && !column.type().isMultiCell()
+              ? insert
+              : new Times(Verb.UPDATE, micros, cell.expirySeconds());
+      if (!column.isList()) {
+        put(times, pair, cell);
+        return;
+      }
+      // An element must follow the one before it, so it cannot join an earlier statement.
+      Write earlier = open.get(times);
+      if (earlier != null && !earlier.equals(writes.getLast())) {
+        open.remove(times);
+      }
+      put(times, pair, cell);
+    }
+
+    private void put(Times times, Pair pair, MovedCell cell) {
+      Write write = open.get(times);
+      if (write == null || write.bytes > REQUEST_BYTES) {
+        write = add(times);
+      }
+      write.columns.computeIfAbsent(pair.column(), _ -> new ArrayList<>()).add(pair);
+      write.bytes += cell.path().length + cell.value().length + 2 * Integer.BYTES;
+    }
+
+    private Write add(Times times) {
+      Write write = new Write(times);
+      writes.add(write);
+      open.put(times, write);
+      return write;
+    }
+
+    /** Sends the statements in batches, one after the other. A batch is applied atomically. */
+    void send() {
+      for (int first = 0, end = 0; first < writes.size(); first = end) {
+        for (int bytes = 0;
+            end < writes.size() && bytes < REQUEST_BYTES && end - first < REQUEST_STATEMENTS; ) {
+          bytes += writes.get(end++).bytes;
+        }
+        List<Write> batch = writes.subList(first, end);
+        batch.forEach(write -> statements.of(write.times.verb()));
+        target.execute(
+            difference.isIdempotent(),
+            () ->
+                batch.size() == 1
+                    ? bind(batch.getFirst())
+                    : Statement.unloggedBatch(batch.stream().map(this::bind).toList()));
+      }
+    }
+
+    private Statement bind(Write write) {
+      Verb verb = write.times.verb();
+      List<byte @Nullable []> values = new ArrayList<>();
+      for (int i = 0; i < statements.columns.size(); i++) {
+        Column column = statements.columns.get(i);
+        int first = values.size();
+        values.addAll(
+            Collections.nCopies(Statements.markers(verb, column), BoundValues.UNSET_VALUE));
+        List<Pair> pairs = write.columns.getOrDefault(i, List.of());
+        if (column.type().isMultiCell() && column.type().isCollection()) {
+          // Cassandra 5.0 fails to append an unset list, so a collection is empty instead.
+          if (values.size() > first) {
+            values.set(first, elements(column.type(), verb, pairs));
+          }
+          continue;
+        }
+        for (Pair pair : pairs) {
+          MovedCell cell = Objects.requireNonNullElse(pair.source(), pair.target());
+          int field = column.type().isMultiCell() ? cell.fieldPosition() : 0;
+          values.set(
+              first + field,
+              pair.source() == null
+                  ? null
+                  : column.isCounter() ? increment(cell, pair.target()) : cell.value());
+        }
+      }
+      values.addAll(difference.address().values());
+      if (!table.hasCounters()) {
+        values.addAll(verb == Verb.INSERT ? values.size() : 0, using(write.times));
+      }
+      return statements.of(verb).bindEncoded(values);
+    }
+
+    /** The TTL is counted at each attempt. An unset TTL is the default of the table. */
+    private static List<byte[]> using(Times times) {
+      byte[] timestamp = ByteBuffer.allocate(Long.BYTES).putLong(times.writeMicros()).array();
+      if (times.verb() == Verb.DELETE || times.verb() == Verb.REMOVE) {
+        return List.of(timestamp);
+      }
+      if (times.expirySeconds() == MovedCell.UNKNOWN) {
+        return List.of(timestamp, BoundValues.UNSET_VALUE);
+      }
+      long left = Math.max(1, times.expirySeconds() - System.currentTimeMillis() / 1000);
+      int ttl = times.expirySeconds() == MovedCell.NEVER ? 0 : Math.toIntExact(left);
+      return List.of(timestamp, ByteBuffer.allocate(Integer.BYTES).putInt(ttl).array());
+    }
+
+    private static byte[] increment(MovedCell wanted, @Nullable MovedCell present) {
+      long missing =
+          ByteBuffer.wrap(wanted.value()).getLong()
+              - (present == null ? 0 : ByteBuffer.wrap(present.value()).getLong());
+      return ByteBuffer.allocate(Long.BYTES).putLong(missing).array();
+    }
+
+    /** Returns the collection that is added or subtracted. A map subtracts a set of keys. */
+    private static byte[] elements(CqlType type, Verb verb, List<Pair> pairs) {
+      boolean isList = type.kind() == CqlType.Kind.LIST;
+      boolean hasEntries = type.kind() == CqlType.Kind.MAP && verb == Verb.UPDATE;
+      List<byte @Nullable []> parts = new ArrayList<>();
+      for (Pair pair : pairs) {
+        MovedCell cell = Objects.requireNonNullElse(pair.source(), pair.target());
+        parts.add(isList ? cell.value() : cell.path());
+        if (hasEntries) {
+          parts.add(cell.value());
+        }
+      }
+      return Parts.join(
+          isList || hasEntries ? type : new CqlType.SetType(type.parts().getFirst(), false), parts);
+    }
+  }
+}

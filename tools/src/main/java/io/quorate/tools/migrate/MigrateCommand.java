@@ -1,0 +1,147 @@
+package io.quorate.tools.migrate;
+
+import io.quorate.environment.FileFailure;
+import io.quorate.migrate.rows.Checkpoint;
+import io.quorate.migrate.rows.Findings.Count;
+import io.quorate.migrate.rows.TableCopy.Mode;
+import io.quorate.tools.CommandFailed;
+import io.quorate.tools.migrate.Migration.MovedTable;
+import io.quorate.tools.migrate.Migration.PassResult;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Copies a cluster, and repeats the copy until the target is equal or comes no closer. */
+@Command(
+    name = "migrate",
+    description = "Move schema, roles and rows from Cassandra or ScyllaDB, or back.",
+    subcommands = {MigrateVerifyCommand.class},
+    exitCodeListHeading = "Exit codes:%n",
+    exitCodeList = {
+      "0:the target is equal to the source",
+      "1:some rows could not be moved, or another error",
+      "3:the source still changes: pause its writers, and add --last"
+    })
+public final class MigrateCommand implements Callable<Integer> {
+  private static final int STILL_CHANGING = 3;
+
+  /** Another pass follows only if this one had at most this share of the last one's changes. */
+  private static final double PROGRESS = 0.7;
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+  @Mixin MigrateOptions options = new MigrateOptions();
+
+  @Option(
+      names = "--last",
+      description = "nobody writes to the source any more, so one pass is enough")
+  private boolean isLast;
+
+  @Option(
+      names = "--overwrite",
+      description = "also copy into tables that have rows; rows that the source lacks are deleted")
+  private boolean overwrites;
+
+  @Override
+  public Integer call() throws InterruptedException {
+    try (Migration migration = new Migration(options, spec.commandLine());
+        FileChannel _ = lock()) {
+      Checkpoint checkpoint = Checkpoint.read(options.state.resolve("checkpoint"));
+      List<MovedTable> tables = migration.tables();
+      List<MovedTable> inUse =
+          tables.stream()
+              .filter(table ->
+                  !checkpoint.hasBegun(table.identity()) && migration.hasRowsInTarget(table))
+              .toList();
+      if (!overwrites && !inUse.isEmpty()) {
+        requireEqual(migration, inUse);
+        tables = tables.stream().filter(table -> !inUse.contains(table)).toList();
+      }
+      checkpoint.begin(tables.stream().map(MovedTable::identity).toList());
+      return copy(migration, tables, checkpoint);
+    } catch (IOException e) {
+      throw new CommandFailed(FileFailure.describe(e), e);
+    }
+  }
+
+  /** Two copies at the same time would both append to a list, and both add to a counter. */
+  private FileChannel lock() throws IOException {
+    Files.createDirectories(options.state);
+    FileChannel file =
+        FileChannel.open(
+            options.state.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    if (file.tryLock() == null) {
+      file.close();
+      throw new CommandFailed("another migration runs with the state in " + options.state);
+    }
+    return file;
+  }
+
+  /** Clients may have moved to the target already. A copy would then undo their writes. */
+  private static void requireEqual(Migration migration, List<MovedTable> tables)
+      throws IOException, InterruptedException {
+    PassResult result =
+        migration.pass(
+            "rows that the target has already",
+            tables,
+            Mode.COMPARE,
+            Checkpoint.inMemory(),
+            findings ->
+                findings.get(Count.DIFFERENT)
+                        + findings.get(Count.CHANGING)
+                        + findings.get(Count.FAILED)
+                    > 0);
+    if (result.different() + result.changing() + result.failed() > 0) {
+      throw new CommandFailed(
+          "no rows were copied, because the target has rows already, and they differ from the source's (see %s). Add --overwrite to make them equal, unless clients write only to the target by now"
+              .formatted(migration.report()));
+    }
+  }
+
+  private int copy(Migration migration, List<MovedTable> tables, Checkpoint checkpoint)
+      throws IOException, InterruptedException {
+    long lastChanges = Long.MAX_VALUE;
+    while (true) {
+      // In a table that has had rows, a tombstone may hide a write. So the write is read back.
+      Mode mode = checkpoint.pass() == 1 && !(isLast && overwrites) ? Mode.COPY : Mode.FIX;
+      PassResult result =
+          migration.pass("pass " + checkpoint.pass(), tables, mode, checkpoint, _ -> false);
+      checkpoint.endPass();
+      long changes = result.changing() + (isLast ? 0 : result.copied());
+      if (changes == 0) {
+        return finish(migration, result, checkpoint);
+      }
+
+      if (changes > PROGRESS * lastChanges) {
+        migration.say(
+            isLast
+                ? "rows still change: make sure that nobody writes, and run the command again"
+                : "the source still changes: pause its writers, and run the command again with --last");
+        return STILL_CHANGING;
+      }
+      lastChanges = changes;
+    }
+  }
+
+  private static int finish(Migration migration, PassResult last, Checkpoint checkpoint)
+      throws IOException {
+    if (last.failed() > 0) {
+      throw new CommandFailed(
+          "some rows could not be moved. They are named in " + migration.report());
+    }
+    checkpoint.finish();
+    migration.say(
+        last.later() == 0
+            ? "the target is equal to the source"
+            : "the target has the values and TTLs of the source. Later write times are named in "
+                + migration.report());
+    return 0;
+  }
+}

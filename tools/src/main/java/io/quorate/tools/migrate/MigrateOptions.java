@@ -1,0 +1,144 @@
+package io.quorate.tools.migrate;
+
+import io.quorate.client.ConnectionError;
+import io.quorate.client.RequestError;
+import io.quorate.client.Session;
+import io.quorate.client.SessionBuilder;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.tools.ClientCredentials;
+import io.quorate.tools.CommandFailed;
+import io.quorate.tools.CredentialOptions;
+import io.quorate.tools.HostPort;
+import io.quorate.tools.LocalLogin;
+import io.quorate.tools.Quorate;
+import io.quorate.tools.cluster.Contact;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ScopeType;
+
+/** The options that {@code migrate} and its subcommands share. */
+final class MigrateOptions {
+  private static final int CQL_PORT = 9042;
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(60);
+
+  @Option(
+      names = "--from",
+      split = ",",
+      paramLabel = "HOST[:PORT]",
+      scope = ScopeType.INHERIT,
+      description = "nodes of the source, which is only read")
+  List<String> from = new ArrayList<>();
+
+  @Option(
+      names = "--to",
+      split = ",",
+      paramLabel = "HOST[:PORT]",
+      scope = ScopeType.INHERIT,
+      description = "nodes of the target (default: " + Contact.DEFAULT + ")")
+  List<String> to = new ArrayList<>();
+
+  @Mixin private SourceLogin sourceLogin = new SourceLogin();
+  @Mixin private CredentialOptions targetLogin = new CredentialOptions();
+
+  @Option(
+      names = "--only",
+      split = ",",
+      paramLabel = "KEYSPACE[.TABLE]",
+      scope = ScopeType.INHERIT,
+      description = "these keyspaces and tables (default: all but those of the system)")
+  List<String> only = new ArrayList<>();
+
+  @Option(
+      names = "--from-consistency",
+      paramLabel = "LEVEL",
+      scope = ScopeType.INHERIT,
+      description = "for reads of the source (default: ${DEFAULT-VALUE})")
+  ConsistencyLevel sourceLevel = ConsistencyLevel.QUORUM;
+
+  @Option(
+      names = "--consistency",
+      paramLabel = "LEVEL",
+      scope = ScopeType.INHERIT,
+      description = "for the target (default: ${DEFAULT-VALUE})")
+  ConsistencyLevel targetLevel = ConsistencyLevel.QUORUM;
+
+  @Option(
+      names = "--parallel",
+      paramLabel = "N",
+      scope = ScopeType.INHERIT,
+      description = "token ranges that are read at the same time (default: ${DEFAULT-VALUE})")
+  int parallelism = 4;
+
+  @Option(
+      names = "--rate",
+      paramLabel = "MIB",
+      scope = ScopeType.INHERIT,
+      description =
+          "MiB that are read from the source in a second; 0 means no limit (default: ${DEFAULT-VALUE})")
+  double rateMebibytes = 32;
+
+  @Option(
+      names = "--state",
+      paramLabel = "DIRECTORY",
+      scope = ScopeType.INHERIT,
+      description = "for the progress and the report (default: ${DEFAULT-VALUE})")
+  Path state = Path.of("quorate-migration");
+
+  @Option(
+      names = "--json",
+      scope = ScopeType.INHERIT,
+      description = "print each result as a line of JSON")
+  boolean isJson;
+
+  void check() {
+    if (parallelism < 1 || parallelism > 256) {
+      throw new CommandFailed("--parallel takes a number from 1 to 256");
+    }
+    if (!(rateMebibytes >= 0)) {
+      throw new CommandFailed("--rate takes 0 or more MiB");
+    }
+  }
+
+  /** Returns whether {@code --only} selects a table. Its names have no quotes. */
+  boolean selects(String keyspace, String table) {
+    return only.isEmpty() || only.contains(keyspace) || only.contains(keyspace + "." + table);
+  }
+
+  Session connectToSource() {
+    if (from.isEmpty()) {
+      throw new CommandFailed("name the source: --from HOST");
+    }
+    return connect("the source", sourceLogin.resolve(), addresses(from));
+  }
+
+  Session connectToTarget() {
+    List<InetSocketAddress> nodes = addresses(to);
+    if (nodes.isEmpty()) {
+      Contact contact = Contact.of(null);
+      nodes = List.of(new InetSocketAddress(contact.host(), contact.nativePort()));
+    }
+    InetSocketAddress first = nodes.getFirst();
+    LocalLogin local = Contact.loginAt(null, first.getHostString(), first.getPort());
+    return connect("the target", targetLogin.resolve(local), nodes);
+  }
+
+  private static List<InetSocketAddress> addresses(List<String> hosts) {
+    return hosts.stream().map(host -> HostPort.parse(host, CQL_PORT)).toList();
+  }
+
+  private static Session connect(
+      String side, ClientCredentials login, List<InetSocketAddress> nodes) {
+    SessionBuilder builder = login.session().requestTimeout(REQUEST_TIMEOUT);
+    nodes.forEach(builder::contactPoint);
+    try {
+      return builder.build();
+    } catch (RequestError | ConnectionError e) {
+      throw new CommandFailed(side + ": " + Quorate.describe(e), e);
+    }
+  }
+}

@@ -1,0 +1,55 @@
+package io.quorate.tools.migrate;
+
+import io.quorate.environment.FileFailure;
+import io.quorate.migrate.rows.Checkpoint;
+import io.quorate.migrate.rows.TableCopy.Mode;
+import io.quorate.tools.CommandFailed;
+import io.quorate.tools.migrate.Migration.PassResult;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
+
+/** Compares all rows of two clusters. */
+@Command(
+    name = "verify",
+    description = "Compare the values, write times and TTLs of both clusters.")
+final class MigrateVerifyCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec = CommandSpec.create();
+  @ParentCommand private MigrateCommand parent = new MigrateCommand();
+
+  @Option(
+      names = "--fix",
+      description = "make the rows of the target equal; rows that the source lacks are deleted")
+  private boolean fixes;
+
+  @Option(
+      names = "--allow-later",
+      description = "accept a later write time in the target, if the value and the TTL are equal")
+  private boolean allowsLater;
+
+  @Override
+  public Integer call() throws InterruptedException {
+    try (Migration migration = new Migration(parent.options, spec.commandLine())) {
+      Mode mode = fixes ? Mode.FIX : Mode.COMPARE;
+      PassResult result =
+          migration.pass("verify", migration.tables(), mode, Checkpoint.inMemory(), _ -> false);
+      if (result.different()
+              + result.changing()
+              + result.failed()
+              + (allowsLater ? 0 : result.later())
+          > 0) {
+        throw new CommandFailed(
+            "the clusters differ in the rows that are named in " + migration.report());
+      }
+      migration.say(
+          result.copied() > 0 ? "the differences are fixed" : "the target is equal to the source");
+      return 0;
+    } catch (IOException e) {
+      throw new CommandFailed(FileFailure.describe(e), e);
+    }
+  }
+}
