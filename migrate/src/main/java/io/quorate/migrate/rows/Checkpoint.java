@@ -1,6 +1,5 @@
 package io.quorate.migrate.rows;
 
-import io.quorate.migrate.rows.Findings.Count;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.Writer;
@@ -11,6 +10,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Collection;
 import java.util.Properties;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  *   pass=2                         the pass in progress
  *   table.shop.orders=1            each table that the migration has written to
  *   at.3.shop.orders=-812...       the token up to which this pass has finished range 3
- *   count.COPIED=17                the counts of this pass
  * </pre>
  *
  * <p>Safe for concurrent use.
@@ -28,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class Checkpoint {
   private final @Nullable Path file;
   private final Properties state = new Properties();
+  private final AtomicBoolean hasAdvanced = new AtomicBoolean();
 
   private Checkpoint(@Nullable Path file) {
     this.file = file;
@@ -70,9 +70,9 @@ public final class Checkpoint {
     return (int) number("pass", 1);
   }
 
-  /** Returns whether a pass was interrupted. */
+  /** Returns whether a part of the pass is done. */
   public boolean isWithinPass() {
-    return state.containsKey("count." + Count.ROWS);
+    return state.keySet().stream().anyMatch(Checkpoint::isPosition);
   }
 
   public boolean hasBegun(String table) {
@@ -91,26 +91,22 @@ public final class Checkpoint {
 
   void advance(String table, int range, long token) {
     set("at." + range + "." + table, token);
+    hasAdvanced.set(true);
   }
 
-  void restore(Findings findings) {
-    for (Count count : Count.values()) {
-      findings.add(count, number("count." + count, 0));
-    }
+  private static boolean isPosition(Object key) {
+    return ((String) key).startsWith("at.");
   }
 
-  void save(Findings findings) throws IOException {
-    // Positions may advance meanwhile. They must not be stored without the counts of their rows.
-    Properties copy = (Properties) state.clone();
-    for (Count count : Count.values()) {
-      copy.setProperty("count." + count, Long.toString(findings.get(count)));
+  void save() throws IOException {
+    if (hasAdvanced.getAndSet(false)) {
+      write();
     }
-    write(copy);
   }
 
   /** Lets the next pass begin at the first token. */
   public void endPass() throws IOException {
-    state.keySet().removeIf(key -> ((String) key).matches("(at|count)\\..*"));
+    state.keySet().removeIf(Checkpoint::isPosition);
     set("pass", pass() + 1);
     write();
   }
@@ -123,15 +119,11 @@ public final class Checkpoint {
     }
   }
 
-  private void write() throws IOException {
-    write(state);
-  }
-
-  private synchronized void write(Properties properties) throws IOException {
+  private synchronized void write() throws IOException {
     if (file != null) {
       Path next = file.resolveSibling(file.getFileName() + ".new");
       try (Writer writer = Files.newBufferedWriter(next)) {
-        properties.store(writer, null);
+        state.store(writer, null);
       }
       try (FileChannel channel = FileChannel.open(next, StandardOpenOption.WRITE)) {
         channel.force(true);

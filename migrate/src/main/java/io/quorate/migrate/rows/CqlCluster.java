@@ -9,6 +9,7 @@ import io.quorate.client.Statement;
 import io.quorate.protocol.ConsistencyLevel;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
@@ -17,14 +18,21 @@ import java.util.function.Supplier;
  */
 public final class CqlCluster {
   /** With these, a request is repeated for about two minutes. */
-  private static final int ATTEMPTS = 12;
+  private static final int ATTEMPTS = 13;
 
-  private static final long FIRST_PAUSE_MILLIS = 200;
+  /** A replica that answers with a failure will probably do so again. */
+  private static final int ATTEMPTS_AFTER_FAILURES = 4;
+
+  /** If more requests in a row time out at each attempt, the cause is not in their rows. */
+  private static final int MAX_TIMED_OUT = 8;
+
+  private static final long FIRST_PAUSE_MILLIS = 100;
   private static final long LONGEST_PAUSE_MILLIS = 20_000;
 
   private final Session session;
   private final ConsistencyLevel level;
   private final Semaphore requests;
+  private final AtomicInteger timedOut = new AtomicInteger();
 
   /** A write has failed, but may have been applied, and cannot be repeated. */
   static final class UnknownOutcome extends RuntimeException {
@@ -82,15 +90,23 @@ public final class CqlCluster {
       RuntimeException failure;
       requests.acquireUninterruptibly();
       try {
-        return request.get();
+        T answer = request.get();
+        timedOut.set(0);
+        return answer;
       } catch (RequestError refused) {
         switch (refused.code()) {
           case UNAVAILABLE, OVERLOADED, IS_BOOTSTRAPPING -> failure = refused;
-          case READ_TIMEOUT, WRITE_TIMEOUT -> failure = unknown(isIdempotent, refused);
+          case READ_TIMEOUT, WRITE_TIMEOUT -> {
+            failure = unknown(isIdempotent, refused);
+            // One row that is too large must not stop each run at the same place.
+            if (attempt == ATTEMPTS && timedOut.incrementAndGet() <= MAX_TIMED_OUT) {
+              throw refused;
+            }
+          }
           // A replica has refused the rows, for example because of too many tombstones.
           case READ_FAILURE, WRITE_FAILURE, SERVER_ERROR -> {
             failure = unknown(isIdempotent, refused);
-            if (attempt >= ATTEMPTS / 3) {
+            if (attempt >= ATTEMPTS_AFTER_FAILURES) {
               throw refused;
             }
           }

@@ -8,14 +8,15 @@ import io.quorate.client.Statement;
 import io.quorate.migrate.rows.TableLayout.Column;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.types.CqlType;
+import io.quorate.protocol.types.InvalidValueException;
 import io.quorate.protocol.types.Parts;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
-import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -78,27 +79,67 @@ public final class CqlRows implements TableRows {
 
   @Override
   public Scan scan(long after, long last) {
-    return new Pages(range.bind(after, last));
+    return new ReadAhead(new Pages(range.bind(after, last)));
   }
 
   @Override
   public @Nullable MovedRow read(RowAddress address) {
     PreparedStatement query = address.isStatic() ? staticRow : regularRow;
     Pages pages = new Pages(query.bindEncoded(address.values()));
-    MovedRow row;
-    do {
-      row = pages.next();
-    } while (row != null && row.address().isStatic() != address.isStatic());
-    return row;
+    while (!pages.hasEnded) {
+      for (MovedRow row : pages.next()) {
+        if (row.address().isStatic() == address.isStatic()) {
+          // Quorate sorts the sets inside a key, and Cassandra does not always.
+          if (row.address().compareTo(address) != 0) {
+            throw new InvalidValueException("one cluster changes the key to " + row.address());
+          }
+          return row;
+        }
+      }
+    }
+    return null;
   }
 
-  private final class Pages implements Scan {
+  /** Asks for the next page while the rows of one are used. */
+  private static final class ReadAhead implements Scan {
+    private final Pages pages;
+    private Iterator<MovedRow> rows = Collections.emptyIterator();
+    private @Nullable CompletableFuture<List<MovedRow>> nextPage;
+
+    ReadAhead(Pages pages) {
+      this.pages = pages;
+      ask();
+    }
+
+    private void ask() {
+      nextPage =
+          pages.hasEnded
+              ? null
+              : CompletableFuture.supplyAsync(pages::next, Thread::startVirtualThread);
+    }
+
+    @Override
+    public @Nullable MovedRow next() {
+      while (!rows.hasNext() && nextPage != null) {
+        try {
+          rows = nextPage.join().iterator();
+        } catch (CompletionException e) {
+          throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
+        ask();
+      }
+      return rows.hasNext() ? rows.next() : null;
+    }
+  }
+
+  /** The pages of a query. Used by one thread at a time. */
+  private final class Pages {
     private final Statement query;
-    private final Queue<MovedRow> rows = new ArrayDeque<>();
     private byte @Nullable [] pagingState;
     private boolean hasEnded;
     private int pageRows = FIRST_PAGE_ROWS;
     private @Nullable RowAddress lastPartition;
+    private long staticBytes;
 
     /** The time from which the server has counted the TTLs of the page, roughly. */
     private long askedSeconds;
@@ -107,23 +148,20 @@ public final class CqlRows implements TableRows {
       this.query = query;
     }
 
-    @Override
-    public @Nullable MovedRow next() {
-      while (rows.isEmpty() && !hasEnded) {
-        readPage();
-      }
-      return rows.poll();
-    }
-
-    private void readPage() {
+    List<MovedRow> next() {
       ResultPage page = cluster.execute(this::nextAttempt);
-      page.rows().forEach(this::add);
+      List<MovedRow> rows = new ArrayList<>(page.rows().size());
+      // Each column has a length, even if it is null.
+      long bytes = (long) Integer.BYTES * page.columns().size() * page.rows().size();
+      for (Row row : page.rows()) {
+        bytes += add(row, rows);
+      }
       pagingState = page.pagingState();
       hasEnded = !page.hasNextPage();
-      long bytes = rows.stream().mapToLong(MovedRow::sizeBytes).sum();
       long fitting = PAGE_BYTES * page.rows().size() / Math.max(1, bytes);
       pageRows = Math.clamp(Math.min(fitting, 16L * pageRows), 1, MAX_PAGE_ROWS);
       rate.pay(bytes);
+      return rows;
     }
 
     /** Each attempt asks for fewer rows, because the size of a page may be why it has failed. */
@@ -134,8 +172,11 @@ public final class CqlRows implements TableRows {
       return attempt;
     }
 
-    /** Each row of an answer repeats the static columns. Without rows, its clustering is null. */
-    private void add(Row row) {
+    /**
+     * Converts a row of an answer, and returns its size. Each one repeats the static columns. In a
+     * partition without rows, its clustering is null.
+     */
+    private long add(Row row, List<MovedRow> rows) {
       List<byte[]> partitionKey = new ArrayList<>();
       List<byte @Nullable []> clustering = new ArrayList<>();
       int at = 0;
@@ -148,9 +189,10 @@ public final class CqlRows implements TableRows {
       if (!table.statics().isEmpty()) {
         RowAddress partition = new RowAddress(table, partitionKey, null);
         if (lastPartition == null || !partition.isInPartitionOf(lastPartition)) {
-          List<List<MovedCell>> statics = columns(row, at, table.statics());
-          if (!statics.stream().allMatch(List::isEmpty)) {
-            rows.add(new MovedRow(partition, statics));
+          MovedRow statics = new MovedRow(partition, columns(row, at, table.statics()));
+          staticBytes = statics.sizeBytes();
+          if (!statics.columns().stream().allMatch(List::isEmpty)) {
+            rows.add(statics);
           }
         }
         lastPartition = partition;
@@ -158,10 +200,12 @@ public final class CqlRows implements TableRows {
           at += width(column);
         }
       }
-      if (clustering.isEmpty() || clustering.getFirst() != null) {
-        RowAddress address = new RowAddress(table, partitionKey, clustering);
-        rows.add(new MovedRow(address, columns(row, at, table.regular())));
+      if (!clustering.isEmpty() && clustering.getFirst() == null) {
+        return staticBytes;
       }
+      RowAddress address = new RowAddress(table, partitionKey, clustering);
+      rows.add(new MovedRow(address, columns(row, at, table.regular())));
+      return staticBytes + rows.getLast().sizeBytes();
     }
 
     private int width(Column column) {
@@ -175,7 +219,7 @@ public final class CqlRows implements TableRows {
         byte[] value = row.bytes(at);
         if (value == null) {
           all.add(List.of());
-        } else if (width(column) == 1) {
+        } else if (width(column) == 1 || lacksFieldTimes(row, at, column)) {
           all.add(cells(column.type(), value, null, null));
         } else {
           all.add(cells(column.type(), value, numbers(row, at + 1), numbers(row, at + 2)));
@@ -183,6 +227,11 @@ public final class CqlRows implements TableRows {
         at += width(column);
       }
       return all;
+    }
+
+    /** Cassandra 3.11 accepts {@code writetime} of a user type, but has no time for each field. */
+    private static boolean lacksFieldTimes(Row row, int at, Column column) {
+      return column.type().isMultiCell() && !row.columns().get(at + 1).type().isCollection();
     }
 
     /** Returns one number, or one for each element or field. */

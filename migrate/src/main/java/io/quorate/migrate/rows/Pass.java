@@ -3,13 +3,11 @@ package io.quorate.migrate.rows;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.DoublePredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +21,7 @@ public final class Pass {
 
   private final List<Range> ranges = new ArrayList<>();
   private final Checkpoint checkpoint;
-  private final Findings findings;
+
   private final RowTasks tasks = new RowTasks();
 
   /**
@@ -35,12 +33,11 @@ public final class Pass {
   public record Table(String name, long weight, Supplier<TableCopy> copy) {}
 
   /** Continues the pass of a checkpoint. */
-  public Pass(List<Table> tables, Checkpoint checkpoint, Findings findings) {
+  public Pass(List<Table> tables, Checkpoint checkpoint) {
     this.checkpoint = checkpoint;
-    this.findings = findings;
-    checkpoint.restore(findings);
+
     for (Table table : tables) {
-      AtomicReference<@Nullable TableCopy> copy = new AtomicReference<>();
+      SharedCopy copy = new SharedCopy(table.copy());
       for (int number = 0; number < RANGES; number++) {
         ranges.add(new Range(table, copy, number));
       }
@@ -62,13 +59,18 @@ public final class Pass {
       Thread.ofVirtual().start(() -> work(waiting, ended));
     }
     CancellationException stop = new CancellationException();
-    while (!ended.await(1, TimeUnit.SECONDS)) {
-      checkpoint.save(findings);
-      if (!progress.test(share())) {
-        tasks.fail(stop);
+    try {
+      while (!ended.await(1, TimeUnit.SECONDS)) {
+        checkpoint.save();
+        if (!progress.test(share())) {
+          tasks.fail(stop);
+        }
       }
+    } catch (IOException | InterruptedException e) {
+      tasks.fail(stop);
+      throw e;
     }
-    checkpoint.save(findings);
+    checkpoint.save();
     try {
       tasks.throwIfFailed();
     } catch (CancellationException e) {
@@ -80,9 +82,13 @@ public final class Pass {
 
   private void work(Queue<Range> waiting, CountDownLatch ended) {
     try {
+      // The last rows of a range may wait for seconds. The next range begins meanwhile.
+      RowTasks.Group endings = tasks.new Group();
       for (Range range = waiting.poll(); range != null; range = waiting.poll()) {
-        range.run();
+        range.walk();
+        endings.start(0, range::end);
       }
+      endings.await();
     } catch (RuntimeException e) {
       tasks.fail(e);
     } catch (Error e) {
@@ -105,10 +111,34 @@ public final class Pass {
     return all == 0 ? 1 : done / all;
   }
 
+  /** The copy of a table. It is kept only while the ranges of the table need its statements. */
+  private static final class SharedCopy {
+    private final Supplier<TableCopy> maker;
+    private @Nullable TableCopy copy;
+    private int rangesLeft = RANGES;
+
+    SharedCopy(Supplier<TableCopy> maker) {
+      this.maker = maker;
+    }
+
+    synchronized TableCopy get() {
+      if (copy == null) {
+        copy = maker.get();
+      }
+      return copy;
+    }
+
+    synchronized void endRange() {
+      if (--rangesLeft == 0) {
+        copy = null;
+      }
+    }
+  }
+
   /** The tokens above {@code start}, up to {@code last}. No key has the lowest token. */
   private final class Range {
     final Table table;
-    final AtomicReference<@Nullable TableCopy> copy;
+    final SharedCopy copy;
     final int number;
     final long start;
     final long last;
@@ -116,7 +146,7 @@ public final class Pass {
     volatile long position;
     long savedNanos;
 
-    Range(Table table, AtomicReference<@Nullable TableCopy> copy, int number) {
+    Range(Table table, SharedCopy copy, int number) {
       long width = Long.divideUnsigned(-1, RANGES);
       this.table = table;
       this.copy = copy;
@@ -126,20 +156,17 @@ public final class Pass {
       this.position = checkpoint.position(table.name(), number, start);
     }
 
-    void run() {
+    void walk() {
       if (position != last) {
         tasks.throwIfFailed();
         savedNanos = System.nanoTime();
-        copy().run(position, last, rows, this::begins);
-        finishUpTo(last);
+        copy.get().run(position, last, rows, this::begins);
       }
+      copy.endRange();
     }
 
-    private TableCopy copy() {
-      synchronized (copy) {
-        return Objects.requireNonNull(
-            copy.updateAndGet(made -> made == null ? table.copy().get() : made));
-      }
+    void end() {
+      finishUpTo(last);
     }
 
     private void begins(long token) {

@@ -50,16 +50,26 @@ final class RowDifference {
 
   /** CQL cannot insert into a list. So the target's list is continued, or replaced as a whole. */
   private void compareLists(int column, List<MovedCell> wanted, List<MovedCell> found) {
-    int same = 0;
-    while (same < Math.min(wanted.size(), found.size())
-        && matches(new Pair(column, wanted.get(same), found.get(same)))) {
-      same++;
+    int w = 0;
+    for (int f = 0; f < found.size(); ) {
+      if (w < wanted.size() && matches(new Pair(column, wanted.get(w), found.get(f)))) {
+        w++;
+        f++;
+      } else if (w < wanted.size() && isExpiring(wanted.get(w))) {
+        w++;
+      } else if (isExpiring(found.get(f))) {
+        f++;
+      } else {
+        found.forEach(cell -> pairs.add(new Pair(column, null, cell)));
+        w = 0;
+        break;
+      }
     }
-    if (same < found.size()) {
-      found.forEach(cell -> pairs.add(new Pair(column, null, cell)));
-      same = 0;
+    for (MovedCell cell : wanted.subList(w, wanted.size())) {
+      if (!isExpiring(cell)) {
+        pairs.add(new Pair(column, cell, null));
+      }
     }
-    wanted.subList(same, wanted.size()).forEach(cell -> pairs.add(new Pair(column, cell, null)));
   }
 
   /** Both servers return the cells in the order of their paths. */
@@ -87,7 +97,10 @@ final class RowDifference {
   private boolean matches(Pair pair) {
     MovedCell wanted = pair.source();
     MovedCell found = pair.target();
-    if (wanted == null || found == null || !hasSameValue(pair.column(), wanted, found)) {
+    if (wanted == null || found == null) {
+      return isExpiring(Objects.requireNonNullElse(wanted, found));
+    }
+    if (!hasSameValue(pair.column(), wanted, found)) {
       return false;
     }
     if (wanted.writeMicros() == MovedCell.UNKNOWN || found.writeMicros() == MovedCell.UNKNOWN) {
@@ -100,6 +113,14 @@ final class RowDifference {
       later = pair;
     }
     return true;
+  }
+
+  /** Returns whether a cell may have expired in one cluster already. */
+  private static boolean isExpiring(MovedCell cell) {
+    long expiry = cell.expirySeconds();
+    return expiry != MovedCell.NEVER
+        && expiry != MovedCell.UNKNOWN
+        && expiry <= System.currentTimeMillis() / 1000 + EXPIRY_TOLERANCE_SECONDS;
   }
 
   private static boolean hasSameExpiry(MovedCell wanted, MovedCell found) {
@@ -151,7 +172,12 @@ final class RowDifference {
   }
 
   boolean needsWrite() {
-    return !pairs.isEmpty() || (source == null) != (target == null);
+    return !pairs.isEmpty()
+        || (source == null ? hasOnlyKey(target) : target == null && hasOnlyKey(source));
+  }
+
+  private static boolean hasOnlyKey(@Nullable MovedRow row) {
+    return row != null && row.columns().stream().allMatch(List::isEmpty);
   }
 
   boolean isEqual() {
@@ -160,10 +186,13 @@ final class RowDifference {
 
   /** Returns whether the write can be applied twice. An append and an increment cannot. */
   boolean isIdempotent() {
-    return source == null
-        || pairs.stream()
-            .map(pair -> columns.get(pair.column()))
-            .noneMatch(column -> column.isList() || column.isCounter());
+    for (Pair pair : pairs) {
+      Column column = columns.get(pair.column());
+      if (source != null && (column.isList() || column.isCounter())) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Returns whether the write would hide nothing in the target that may be newer. */

@@ -2,8 +2,12 @@ package io.quorate.migrate.rows;
 
 import io.quorate.client.RequestError;
 import io.quorate.migrate.rows.Findings.Count;
+import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.types.InvalidValueException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +31,17 @@ import org.jspecify.annotations.Nullable;
 public final class TableCopy {
   /** The time within which a client's write reaches both clusters. A later pass fixes the rest. */
   static final Duration SETTLE_TIME = Duration.ofSeconds(1);
+
+  /** A row is examined again after a write of unknown outcome, up to this number of writes. */
+  private static final int WRITE_ATTEMPTS = 3;
+
+  /** A range that cannot be read is split into this number of parts, again and again. */
+  private static final int PARTS = 16;
+
+  /** The part of a range that is given up. One in four billion partitions is in it by chance. */
+  private static final long SMALLEST_PART_TOKENS = 1L << 32;
+
+  private static final int MAX_SPLITS = 200;
 
   /** The work of a pass. */
   public enum Mode {
@@ -59,73 +74,154 @@ public final class TableCopy {
    * Goes through the rows whose tokens are above {@code after}, up to {@code last}.
    *
    * @param rows runs the work for each row that differs
-   * @param begins is told each token before its first row is examined
+   * @param begins is told a token when the work for all rows before it has been started
    */
   void run(long after, long last, RowTasks.Group rows, LongConsumer begins) {
-    long token = after;
-    try (TableRows.Scan wanted = source.scan(after, last);
-        TableRows.Scan found = target.scan(after, last)) {
-      MovedRow left = wanted.next();
-      MovedRow right = found.next();
-      while (left != null || right != null) {
-        int order =
-            left == null ? 1 : right == null ? -1 : left.address().compareTo(right.address());
-        RowAddress address = Objects.requireNonNull(order <= 0 ? left : right).address();
-        if (address.token() != token) {
-          token = address.token();
-          begins.accept(token);
+    new Walk(rows, begins).readAroundFailures(after, last);
+  }
+
+  /** The merge join of one range. Used by one thread. */
+  private final class Walk {
+    private final RowTasks.Group rows;
+    private final LongConsumer begins;
+    private NewRows newRows = new NewRows();
+    private int splits;
+
+    /** All rows up to this token have been examined. */
+    private long examined;
+
+    Walk(RowTasks.Group rows, LongConsumer begins) {
+      this.rows = rows;
+      this.begins = begins;
+    }
+
+    /** One partition with too many tombstones must not keep its neighbours from being moved. */
+    void readAroundFailures(long after, long last) {
+      examined = after;
+      try {
+        join(after, last);
+      } catch (RequestError | InvalidValueException unreadable) {
+        long from = examined;
+        long partTokens = (last - from) / PARTS;
+        if (!isCausedByRows(unreadable)
+            || last - from <= SMALLEST_PART_TOKENS
+            || ++splits > MAX_SPLITS) {
+          String where =
+              "token(%1$s) > %2$d AND token(%1$s) <= %3$d"
+                  .formatted(TableLayout.names(table.partitionKey()), from, last);
+          findings.report(Count.FAILED, table, where, "cannot be read: " + unreadable.getMessage());
+          return;
         }
-        examine(
-            new RowDifference(table, address, order <= 0 ? left : null, order >= 0 ? right : null),
-            rows);
-        left = order <= 0 ? wanted.next() : left;
-        right = order >= 0 ? found.next() : right;
+        rows.await(); // two tasks for one row would both append to its lists
+        for (int part = 1; part <= PARTS; part++, from += partTokens) {
+          readAroundFailures(from, part == PARTS ? last : from + partTokens);
+        }
       }
-    } catch (RequestError | InvalidValueException unreadable) {
-      String where =
-          "token(%s) from %d to %d".formatted(TableLayout.names(table.partitionKey()), token, last);
-      findings.report(Count.FAILED, table, where, "cannot be read: " + unreadable.getMessage());
+    }
+
+    private static boolean isCausedByRows(RuntimeException failure) {
+      return failure instanceof RequestError error
+          && (error.code() == ErrorCode.READ_FAILURE || error.code() == ErrorCode.READ_TIMEOUT);
+    }
+
+    private void join(long after, long last) {
+      try (TableRows.Scan wanted = source.scan(after, last);
+          TableRows.Scan found = target.scan(after, last)) {
+        MovedRow left = wanted.next();
+        MovedRow right = found.next();
+        while (left != null || right != null) {
+          int order =
+              left == null ? 1 : right == null ? -1 : left.address().compareTo(right.address());
+          RowAddress address = Objects.requireNonNull(order <= 0 ? left : right).address();
+          if (address.token() - 1 != examined) {
+            examined = address.token() - 1;
+            begins.accept(newRows.firstTokenOr(address.token()));
+          }
+          examine(
+              new RowDifference(
+                  table, address, order <= 0 ? left : null, order >= 0 ? right : null));
+          left = order <= 0 ? wanted.next() : left;
+          right = order >= 0 ? found.next() : right;
+        }
+      } finally {
+        startNewRows();
+      }
+    }
+
+    private void examine(RowDifference seen) {
+      long bytes = seen.source() == null ? 0 : seen.source().sizeBytes();
+      if (seen.source() != null) {
+        findings.add(Count.ROWS, 1);
+        findings.add(Count.BYTES, bytes);
+      }
+      boolean isNew =
+          mode == Mode.COPY && seen.target() == null && seen.needsWrite() && seen.isIdempotent();
+      if (isNew && newRows.add(seen, bytes)) {
+        return;
+      }
+      startNewRows();
+      if (!seen.isEqual() && !(isNew && newRows.add(seen, bytes))) {
+        rows.start(
+            bytes + (seen.target() == null ? 0 : seen.target().sizeBytes()), () -> resolve(seen));
+      }
+    }
+
+    private void startNewRows() {
+      if (!newRows.rows().isEmpty()) {
+        NewRows full = newRows;
+        newRows = new NewRows();
+        rows.start(full.memoryBytes(), () -> writeTogether(full.rows()));
+      }
     }
   }
 
-  private void examine(RowDifference seen, RowTasks.Group rows) {
-    long bytes = seen.source() == null ? 0 : seen.source().sizeBytes();
-    if (seen.source() != null) {
-      findings.add(Count.ROWS, 1);
-      findings.add(Count.BYTES, bytes);
-    }
-    if (!seen.isEqual()) {
-      rows.start(
-          bytes + (seen.target() == null ? 0 : seen.target().sizeBytes()), () -> resolve(seen));
+  private void writeTogether(List<RowDifference> newRows) {
+    try {
+      writer.writeTogether(newRows, nowMicros());
+      findings.add(Count.COPIED, newRows.size());
+    } catch (RequestError | InvalidValueException _) {
+      // The target refuses one of the rows, or batches of this size.
+      newRows.forEach(this::resolve);
     }
   }
 
   private void resolve(RowDifference seen) {
-    try {
-      if (mode == Mode.COPY && seen.target() == null) {
-        writer.write(seen, false);
-        findings.add(Count.COPIED, 1);
-      } else if (mode != Mode.COMPARE
-          && seen.needsWrite()
-          && seen.onlyAdds()
-          && seen.isIdempotent()) {
-        fix(seen);
-      } else {
-        confirm(seen);
+    RowAddress address = seen.address();
+    for (int attempt = 1; ; attempt++) {
+      try {
+        if (attempt == 1) {
+          act(seen);
+        } else {
+          confirm(read(address));
+          findings.report(Count.CHANGING, table, address, "a write that failed may still arrive");
+        }
+        return;
+      } catch (CqlCluster.UnknownOutcome | RequestError | InvalidValueException failure) {
+        if (!(failure instanceof CqlCluster.UnknownOutcome) || attempt == WRITE_ATTEMPTS) {
+          findings.report(Count.FAILED, table, address, String.valueOf(failure.getMessage()));
+          return;
+        }
       }
-    } catch (CqlCluster.UnknownOutcome unknown) {
-      findings.report(
-          Count.CHANGING,
-          table,
-          seen.address(),
-          "the write may have failed: " + unknown.getMessage());
-    } catch (RequestError | InvalidValueException refused) {
-      findings.report(Count.FAILED, table, seen.address(), String.valueOf(refused.getMessage()));
+    }
+  }
+
+  private void act(RowDifference seen) {
+    if (mode == Mode.COPY && seen.target() == null) {
+      writer.write(seen, nowMicros(), false);
+      findings.add(Count.COPIED, 1);
+    } else if (mode != Mode.COMPARE
+        && seen.needsWrite()
+        && seen.onlyAdds()
+        && seen.isIdempotent()) {
+      fix(seen, nowMicros());
+    } else {
+      confirm(seen);
     }
   }
 
   /** Reads a row again, and acts only on a difference that lasts. */
   private void confirm(RowDifference seen) {
+    long seenMicros = nowMicros();
     RowDifference now = settle(seen.address());
     if (now.isEqual()) {
       return;
@@ -139,42 +235,55 @@ public final class TableCopy {
     } else if (mode == Mode.COMPARE) {
       findings.report(Count.DIFFERENT, table, now.address(), now.describe());
     } else {
-      fix(now);
+      fix(now, seenMicros);
     }
   }
 
   /** A tombstone in the target can hide the write. Then only a later write time helps. */
-  private void fix(RowDifference difference) {
+  private void fix(RowDifference difference, long seenMicros) {
     RowAddress address = difference.address();
-    RowDifference written = writeAndRead(difference, false);
+    RowDifference written = writeAndRead(difference, seenMicros, false);
     if (written.needsWrite()) {
+      long writtenMicros = nowMicros();
       RowDifference now = settle(address);
       if (now.needsWrite()
           && !(isSame(written.source(), now.source(), address)
               && isSame(written.target(), now.target(), address))) {
-        findings.add(Count.CHANGING, 1);
+        findings.report(
+            Count.CHANGING, table, address, "clients change the row, and " + now.describe());
         return;
       }
-      written = now.needsWrite() ? writeAndRead(now, true) : now;
+      written = now.needsWrite() ? writeAndRead(now, writtenMicros, true) : now;
     }
     if (written.needsWrite()) {
       findings.report(Count.FAILED, table, address, "it was written, but " + written.describe());
-    } else {
-      findings.add(Count.COPIED, 1);
+      return;
+    }
+    findings.add(Count.COPIED, 1);
+    if (!written.isEqual()) {
+      findings.report(Count.LATER, table, address, written.describe());
     }
   }
 
-  private RowDifference writeAndRead(RowDifference difference, boolean overrides) {
-    writer.write(difference, overrides);
+  private RowDifference writeAndRead(RowDifference difference, long nowMicros, boolean overrides) {
+    writer.write(difference, nowMicros, overrides);
     RowAddress address = difference.address();
     return new RowDifference(table, address, difference.source(), target.read(address));
   }
 
-  /** Reads the target first. The other order would find rows that seem deleted in the source. */
   private RowDifference settle(RowAddress address) {
     ReadRate.sleep(SETTLE_TIME);
+    return read(address);
+  }
+
+  /** Reads the target first. The other order would find rows that seem deleted in the source. */
+  private RowDifference read(RowAddress address) {
     MovedRow found = target.read(address);
     return new RowDifference(table, address, source.read(address), found);
+  }
+
+  private static long nowMicros() {
+    return ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
   }
 
   private boolean isSame(@Nullable MovedRow before, @Nullable MovedRow after, RowAddress address) {

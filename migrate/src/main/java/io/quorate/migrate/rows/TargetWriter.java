@@ -9,8 +9,6 @@ import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.Identifiers;
 import io.quorate.protocol.types.Parts;
 import java.nio.ByteBuffer;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -55,11 +53,22 @@ final class TargetWriter {
   /**
    * Makes the target's row equal to the source's.
    *
-   * @param overrides whether to use the present time, which wins against older tombstones
+   * @param nowMicros the write time where the source shows none, such as that of a deletion
+   * @param overrides whether to use that time also for cells that a tombstone in the target hides
    */
-  void write(RowDifference difference, boolean overrides) {
-    Statements statements = difference.address().isStatic() ? ofStaticRows : ofRegularRows;
-    new Plan(statements, difference, overrides).send();
+  void write(RowDifference difference, long nowMicros, boolean overrides) {
+    new Plan(difference, nowMicros, overrides).send();
+  }
+
+  /** Writes small rows in one request. All their writes must be idempotent. */
+  void writeTogether(List<RowDifference> differences, long nowMicros) {
+    List<Plan> plans = differences.stream().map(row -> new Plan(row, nowMicros, false)).toList();
+    plans.forEach(Plan::prepare);
+    target.execute(() -> {
+      List<Statement> bound = new ArrayList<>();
+      plans.forEach(plan -> plan.writes.forEach(write -> bound.add(plan.bind(write))));
+      return Statement.unloggedBatch(bound);
+    });
   }
 
   private enum Verb {
@@ -152,13 +161,14 @@ final class TargetWriter {
     private final Statements statements;
     private final RowDifference difference;
     private final boolean overrides;
-    private final long nowMicros = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
+    private final long nowMicros;
     private final List<Write> writes = new ArrayList<>();
     private final Map<Times, Write> open = new HashMap<>();
     private final Map<Integer, Long> latestInLists = new HashMap<>();
 
-    Plan(Statements statements, RowDifference difference, boolean overrides) {
-      this.statements = statements;
+    Plan(RowDifference difference, long nowMicros, boolean overrides) {
+      this.statements = difference.address().isStatic() ? ofStaticRows : ofRegularRows;
+      this.nowMicros = nowMicros;
       this.difference = difference;
       this.overrides = overrides;
       MovedRow source = difference.source();
@@ -204,14 +214,13 @@ final class TargetWriter {
 
     private long writeMicros(MovedCell cell, @Nullable MovedCell present) {
       long micros = cell.writeMicros() == MovedCell.UNKNOWN ? nowMicros : cell.writeMicros();
-      if (overrides) {
-        micros = Math.max(micros, nowMicros);
+      if (present == null || present.writeMicros() == MovedCell.UNKNOWN) {
+        return overrides ? Math.max(micros, nowMicros) : micros;
       }
-      // Of two cells with the same write time, the same one wins in both clusters.
+      // No tombstone is later than a cell that can be read. Equal write times are tried first.
       boolean loses =
-          present != null
-              && (present.writeMicros() > micros || (overrides && present.writeMicros() == micros));
-      return present != null && loses ? present.writeMicros() + 1 : micros;
+          present.writeMicros() > micros || (overrides && present.writeMicros() == micros);
+      return loses ? present.writeMicros() + 1 : micros;
     }
 
     private long deletionMicros(Pair pair) {
@@ -282,15 +291,21 @@ final class TargetWriter {
       return write;
     }
 
+    /** Prepares the statements outside of a request, because that takes a request itself. */
+    void prepare() {
+      writes.forEach(write -> statements.of(write.times.verb()));
+    }
+
     /** Sends the statements in batches, one after the other. A batch is applied atomically. */
     void send() {
+      prepare();
       for (int first = 0, end = 0; first < writes.size(); first = end) {
         for (int bytes = 0;
             end < writes.size() && bytes < REQUEST_BYTES && end - first < REQUEST_STATEMENTS; ) {
           bytes += writes.get(end++).bytes;
         }
         List<Write> batch = writes.subList(first, end);
-        batch.forEach(write -> statements.of(write.times.verb()));
+
         target.execute(
             difference.isIdempotent(),
             () ->

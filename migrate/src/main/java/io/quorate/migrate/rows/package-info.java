@@ -5,7 +5,7 @@
  *   <li>{@link io.quorate.migrate.rows.Pass}: all tables once, by token ranges. {@code Checkpoint}
  *       lets it continue, {@code Findings} has its result, and {@code RowTasks} bounds its memory.
  *   <li>{@link io.quorate.migrate.rows.TableCopy}: walks both sides of a range, and decides what
- *       happens to a row that differs.
+ *       happens to a row that differs. {@code NewRows} are those that it writes in one batch.
  *   <li>{@code TableLayout}, {@code RowAddress}, {@code MovedRow}, {@code MovedCell}: the rows. A
  *       {@code TableRows} gives them; {@code CqlRows} is the one for a cluster.
  *   <li>{@code RowDifference} compares two rows, and {@code TargetWriter} turns that into

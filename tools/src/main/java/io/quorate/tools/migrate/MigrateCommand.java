@@ -9,8 +9,6 @@ import io.quorate.tools.migrate.Migration.MovedTable;
 import io.quorate.tools.migrate.Migration.PassResult;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -41,7 +39,8 @@ public final class MigrateCommand implements Callable<Integer> {
 
   @Option(
       names = "--last",
-      description = "nobody writes to the source any more, so one pass is enough")
+      description =
+          "nobody writes to the source any more, so a pass that checks its writes is the last one")
   private boolean isLast;
 
   @Option(
@@ -52,7 +51,7 @@ public final class MigrateCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     try (Migration migration = new Migration(options, spec.commandLine());
-        FileChannel _ = lock()) {
+        FileChannel _ = migration.lock()) {
       Checkpoint checkpoint = Checkpoint.read(options.state.resolve("checkpoint"));
       List<MovedTable> tables = migration.tables();
       List<MovedTable> inUse =
@@ -69,19 +68,6 @@ public final class MigrateCommand implements Callable<Integer> {
     } catch (IOException e) {
       throw new CommandFailed(FileFailure.describe(e), e);
     }
-  }
-
-  /** Two copies at the same time would both append to a list, and both add to a counter. */
-  private FileChannel lock() throws IOException {
-    Files.createDirectories(options.state);
-    FileChannel file =
-        FileChannel.open(
-            options.state.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-    if (file.tryLock() == null) {
-      file.close();
-      throw new CommandFailed("another migration runs with the state in " + options.state);
-    }
-    return file;
   }
 
   /** Clients may have moved to the target already. A copy would then undo their writes. */
@@ -107,18 +93,24 @@ public final class MigrateCommand implements Callable<Integer> {
 
   private int copy(Migration migration, List<MovedTable> tables, Checkpoint checkpoint)
       throws IOException, InterruptedException {
+    if (isLast && checkpoint.pass() > 1 && checkpoint.isWithinPass()) {
+      checkpoint.endPass(); // the writers are waiting, and a whole pass is needed anyway
+    }
     long lastChanges = Long.MAX_VALUE;
     while (true) {
+      boolean isContinued = checkpoint.isWithinPass();
       // In a table that has had rows, a tombstone may hide a write. So the write is read back.
       Mode mode = checkpoint.pass() == 1 && !(isLast && overwrites) ? Mode.COPY : Mode.FIX;
       PassResult result =
           migration.pass("pass " + checkpoint.pass(), tables, mode, checkpoint, _ -> false);
       checkpoint.endPass();
-      long changes = result.changing() + (isLast ? 0 : result.copied());
+      if (isContinued) {
+        continue; // the source may have changed since the first part, whose failures are forgotten
+      }
+      long changes = result.changing() + (isLast && mode == Mode.FIX ? 0 : result.copied());
       if (changes == 0) {
         return finish(migration, result, checkpoint);
       }
-
       if (changes > PROGRESS * lastChanges) {
         migration.say(
             isLast

@@ -6,6 +6,7 @@ import io.quorate.migrate.rows.TableCopy.Mode;
 import io.quorate.tools.CommandFailed;
 import io.quorate.tools.migrate.Migration.PassResult;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -33,7 +34,8 @@ final class MigrateVerifyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    try (Migration migration = new Migration(parent.options, spec.commandLine())) {
+    try (Migration migration = new Migration(parent.options, spec.commandLine());
+        FileChannel _ = migration.lock()) {
       Mode mode = fixes ? Mode.FIX : Mode.COMPARE;
       PassResult result =
           migration.pass("verify", migration.tables(), mode, Checkpoint.inMemory(), _ -> false);

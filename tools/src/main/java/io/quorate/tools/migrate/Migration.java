@@ -21,9 +21,11 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -120,6 +122,21 @@ final class Migration implements AutoCloseable {
     return target.session().execute(first.withConsistency(options.targetLevel)).first() != null;
   }
 
+  /**
+   * Two runs at the same time would both append to a list, add to a counter, and write the report.
+   */
+  FileChannel lock() throws IOException {
+    Files.createDirectories(options.state);
+    FileChannel file =
+        FileChannel.open(
+            options.state.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    if (file.tryLock() == null) {
+      file.close();
+      throw new CommandFailed("another migration runs with the state in " + options.state);
+    }
+    return file;
+  }
+
   Path report() {
     return options.state.resolve("report.txt");
   }
@@ -144,10 +161,9 @@ final class Migration implements AutoCloseable {
       Predicate<Findings> stops)
       throws IOException, InterruptedException {
     Files.createDirectories(options.state);
-    boolean continues = checkpoint.isWithinPass();
+
     try (PrintStream report =
-        new PrintStream(
-            new FileOutputStream(report().toFile(), continues), true, StandardCharsets.UTF_8)) {
+        new PrintStream(new FileOutputStream(report().toFile()), true, StandardCharsets.UTF_8)) {
       Findings findings = new Findings(report::println);
       List<Pass.Table> work = new ArrayList<>();
       for (MovedTable table : tables) {
@@ -155,7 +171,7 @@ final class Migration implements AutoCloseable {
             new Pass.Table(
                 table.identity(), table.estimatedBytes(), () -> copy(table, mode, findings)));
       }
-      Pass pass = new Pass(work, checkpoint, findings);
+      Pass pass = new Pass(work, checkpoint);
       PassProgress progress = new PassProgress(err, title, findings, pass.share());
       try {
         pass.run(

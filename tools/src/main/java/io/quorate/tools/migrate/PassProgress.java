@@ -22,7 +22,7 @@ final class PassProgress {
       Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
   private final long beginNanos = System.nanoTime();
   private final double firstShare;
-  private final long firstRows;
+
   private long shownNanos = beginNanos;
 
   /**
@@ -33,7 +33,7 @@ final class PassProgress {
     this.title = title;
     this.findings = findings;
     this.firstShare = share;
-    this.firstRows = findings.get(Count.ROWS);
+
     if (share > 0) {
       out.println(title + " continues at " + Amounts.percent(share));
       out.flush();
@@ -56,7 +56,7 @@ final class PassProgress {
                 title,
                 Amounts.percent(share),
                 Amounts.count(rows),
-                Amounts.count(Math.round((rows - firstRows) / seconds())));
+                Amounts.count(Math.round(rows / seconds())));
     if (share > firstShare) {
       text +=
           ", "
