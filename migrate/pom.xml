@@ -14,6 +14,7 @@
 
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-driver</artifactId></dependency>
+    <dependency><groupId>at.favre.lib</groupId><artifactId>bcrypt</artifactId></dependency>
   </dependencies>
 
 </project>

@@ -112,6 +112,11 @@ public final class CredentialOptions {
     }
   }
 
+  /** Returns whether the client has a certificate of its own, by which a server may know it. */
+  public boolean hasCertificate() {
+    return path(certificate, "QUORATE_CERTIFICATE_FILE") != null;
+  }
+
   private @Nullable SSLContext tls(@Nullable Path ownCertificate, @Nullable Path localCa)
       throws IOException {
     Path ownKey = path(key, "QUORATE_KEY_FILE");

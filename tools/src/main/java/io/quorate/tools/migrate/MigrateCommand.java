@@ -9,7 +9,10 @@ import io.quorate.tools.migrate.Migration.MovedTable;
 import io.quorate.tools.migrate.Migration.PassResult;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -21,15 +24,18 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "migrate",
     description = "Move schema, roles and rows from Cassandra or ScyllaDB, or back.",
-    subcommands = {MigrateVerifyCommand.class},
+    subcommands = {MigrateVerifyCommand.class, MigrateReleaseCommand.class},
     exitCodeListHeading = "Exit codes:%n",
     exitCodeList = {
       "0:the target is equal to the source",
       "1:some rows could not be moved, or another error",
-      "3:the source still changes: pause its writers, and add --last"
+      "3:the source still changes: pause its writers, and add --last",
+      "4:the rows are equal, but something else cannot move: see --accept"
     })
 public final class MigrateCommand implements Callable<Integer> {
   private static final int STILL_CHANGING = 3;
+  private static final String STILL_HELD =
+      "the target keeps its tombstones until the copy ends, or quorate migrate release";
 
   /** Another pass follows only if this one had at most this share of the last one's changes. */
   private static final double PROGRESS = 0.7;
@@ -48,26 +54,50 @@ public final class MigrateCommand implements Callable<Integer> {
       description = "also copy into tables that have rows; rows that the source lacks are deleted")
   private boolean overwrites;
 
+  @Option(
+      names = "--no-rows",
+      description = "only prepare the target, for example before clients write to both clusters")
+  private boolean skipsRows;
+
+  /** The tables whose rows were equal before this migration wrote any. */
+  private final Set<String> equalTables = new HashSet<>();
+
   @Override
   public Integer call() throws InterruptedException {
     try (Migration migration = new Migration(options, spec.commandLine());
-        FileChannel _ = migration.lock()) {
+        FileChannel _ = Migration.lock(options)) {
       Checkpoint checkpoint = Checkpoint.read(options.state.resolve("checkpoint"));
-      List<MovedTable> tables = migration.tables();
-      List<MovedTable> inUse =
-          tables.stream()
-              .filter(table ->
-                  !checkpoint.hasBegun(table.identity()) && migration.hasRowsInTarget(table))
-              .toList();
-      if (!overwrites && !inUse.isEmpty()) {
-        requireEqual(migration, inUse);
-        tables = tables.stream().filter(table -> !inUse.contains(table)).toList();
+      if (skipsRows) {
+        prepare(migration, checkpoint);
+        migration.say(STILL_HELD);
+        return migration.schema().exitCode();
       }
-      checkpoint.begin(tables.stream().map(MovedTable::identity).toList());
-      return copy(migration, tables, checkpoint);
+      return copy(migration, checkpoint);
     } catch (IOException e) {
       throw new CommandFailed(FileFailure.describe(e), e);
     }
+  }
+
+  /** Brings the schema up to date, and returns the tables that the next pass may write to. */
+  private List<MovedTable> prepare(Migration migration, Checkpoint checkpoint)
+      throws IOException, InterruptedException {
+    List<MovedTable> tables = new ArrayList<>(migration.schema().move());
+    tables.removeIf(table -> equalTables.contains(table.identity()));
+    List<MovedTable> inUse =
+        tables.stream()
+            .filter(
+                table -> !checkpoint.hasBegun(table.identity()) && migration.hasRowsInTarget(table))
+            .toList();
+    if (!overwrites && !inUse.isEmpty()) {
+      if (!skipsRows) {
+        requireEqual(migration, inUse);
+      }
+      inUse.forEach(table -> equalTables.add(table.identity()));
+      tables.removeAll(inUse);
+    }
+    migration.schema().hold(tables);
+    checkpoint.begin(tables.stream().map(MovedTable::identity).toList());
+    return tables;
   }
 
   /** Clients may have moved to the target already. A copy would then undo their writes. */
@@ -91,7 +121,7 @@ public final class MigrateCommand implements Callable<Integer> {
     }
   }
 
-  private int copy(Migration migration, List<MovedTable> tables, Checkpoint checkpoint)
+  private int copy(Migration migration, Checkpoint checkpoint)
       throws IOException, InterruptedException {
     if (isLast && checkpoint.pass() > 1 && checkpoint.isWithinPass()) {
       checkpoint.endPass(); // the writers are waiting, and a whole pass is needed anyway
@@ -99,6 +129,7 @@ public final class MigrateCommand implements Callable<Integer> {
     long lastChanges = Long.MAX_VALUE;
     while (true) {
       boolean isContinued = checkpoint.isWithinPass();
+      List<MovedTable> tables = prepare(migration, checkpoint);
       // In a table that has had rows, a tombstone may hide a write. So the write is read back.
       Mode mode = checkpoint.pass() == 1 && !(isLast && overwrites) ? Mode.COPY : Mode.FIX;
       PassResult result =
@@ -112,6 +143,7 @@ public final class MigrateCommand implements Callable<Integer> {
         return finish(migration, result, checkpoint);
       }
       if (changes > PROGRESS * lastChanges) {
+        migration.say(STILL_HELD);
         migration.say(
             isLast
                 ? "rows still change: make sure that nobody writes, and run the command again"
@@ -123,17 +155,19 @@ public final class MigrateCommand implements Callable<Integer> {
   }
 
   private static int finish(Migration migration, PassResult last, Checkpoint checkpoint)
-      throws IOException {
+      throws IOException, InterruptedException {
     if (last.failed() > 0) {
+      migration.say(STILL_HELD);
       throw new CommandFailed(
           "some rows could not be moved. They are named in " + migration.report());
     }
+    migration.schema().release();
     checkpoint.finish();
     migration.say(
         last.later() == 0
             ? "the target is equal to the source"
             : "the target has the values and TTLs of the source. Later write times are named in "
                 + migration.report());
-    return 0;
+    return migration.schema().exitCode();
   }
 }

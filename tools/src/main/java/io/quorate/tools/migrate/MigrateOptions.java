@@ -2,8 +2,10 @@ package io.quorate.tools.migrate;
 
 import io.quorate.client.ConnectionError;
 import io.quorate.client.RequestError;
-import io.quorate.client.Session;
 import io.quorate.client.SessionBuilder;
+import io.quorate.migrate.schema.ChosenTables;
+import io.quorate.migrate.schema.MigratedCluster;
+import io.quorate.migrate.schema.MigrationPlan;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.tools.ClientCredentials;
 import io.quorate.tools.CommandFailed;
@@ -16,7 +18,9 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
@@ -52,6 +56,27 @@ final class MigrateOptions {
       scope = ScopeType.INHERIT,
       description = "these keyspaces and tables (default: all but those of the system)")
   List<String> only = new ArrayList<>();
+
+  @Option(
+      names = "--datacenter",
+      paramLabel = "OLD=NEW",
+      scope = ScopeType.INHERIT,
+      description = "the name of a data centre in the target; OLD= leaves it out")
+  private Map<String, String> datacenters = new HashMap<>();
+
+  @Option(
+      names = "--no-roles",
+      scope = ScopeType.INHERIT,
+      description = "leave out roles, passwords and permissions")
+  private boolean skipsRoles;
+
+  @Option(
+      names = "--accept",
+      split = ",",
+      paramLabel = "NAME",
+      scope = ScopeType.INHERIT,
+      description = "objects that cannot move, and that you can do without; or all")
+  private List<String> accepted = new ArrayList<>();
 
   @Option(
       names = "--from-consistency",
@@ -104,19 +129,31 @@ final class MigrateOptions {
     }
   }
 
-  /** Returns whether {@code --only} selects a table. Its names have no quotes. */
-  boolean selects(String keyspace, String table) {
-    return only.isEmpty() || only.contains(keyspace) || only.contains(keyspace + "." + table);
+  ChosenTables chosen() {
+    return new ChosenTables(only);
   }
 
-  Session connectToSource() {
+  boolean movesRoles() {
+    return !skipsRoles;
+  }
+
+  boolean accepts(String name) {
+    return accepted.contains(name) || accepted.contains("all");
+  }
+
+  MigrationPlan plan(MigratedCluster source, MigratedCluster target) {
+    return new MigrationPlan(source, target, chosen(), datacenters);
+  }
+
+  ClusterLink connectToSource() {
     if (from.isEmpty()) {
       throw new CommandFailed("name the source: --from HOST");
     }
-    return connect("the source", sourceLogin.resolve(), addresses(from));
+    return connect(
+        "the source", sourceLogin.resolve(), sourceLogin.hasCertificate(), addresses(from));
   }
 
-  Session connectToTarget() {
+  ClusterLink connectToTarget() {
     List<InetSocketAddress> nodes = addresses(to);
     if (nodes.isEmpty()) {
       Contact contact = Contact.of(null);
@@ -124,19 +161,19 @@ final class MigrateOptions {
     }
     InetSocketAddress first = nodes.getFirst();
     LocalLogin local = Contact.loginAt(null, first.getHostString(), first.getPort());
-    return connect("the target", targetLogin.resolve(local), nodes);
+    return connect("the target", targetLogin.resolve(local), targetLogin.hasCertificate(), nodes);
   }
 
   private static List<InetSocketAddress> addresses(List<String> hosts) {
     return hosts.stream().map(host -> HostPort.parse(host, CQL_PORT)).toList();
   }
 
-  private static Session connect(
-      String side, ClientCredentials login, List<InetSocketAddress> nodes) {
+  private static ClusterLink connect(
+      String side, ClientCredentials login, boolean hasCertificate, List<InetSocketAddress> nodes) {
     SessionBuilder builder = login.session().requestTimeout(REQUEST_TIMEOUT);
     nodes.forEach(builder::contactPoint);
     try {
-      return builder.build();
+      return new ClusterLink(side, builder.build(), login, hasCertificate);
     } catch (RequestError | ConnectionError e) {
       throw new CommandFailed(side + ": " + Quorate.describe(e), e);
     }

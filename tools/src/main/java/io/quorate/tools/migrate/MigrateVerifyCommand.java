@@ -35,10 +35,11 @@ final class MigrateVerifyCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     try (Migration migration = new Migration(parent.options, spec.commandLine());
-        FileChannel _ = migration.lock()) {
+        FileChannel _ = Migration.lock(parent.options)) {
       Mode mode = fixes ? Mode.FIX : Mode.COMPARE;
       PassResult result =
-          migration.pass("verify", migration.tables(), mode, Checkpoint.inMemory(), _ -> false);
+          migration.pass(
+              "verify", migration.schema().tables(), mode, Checkpoint.inMemory(), _ -> false);
       if (result.different()
               + result.changing()
               + result.failed()

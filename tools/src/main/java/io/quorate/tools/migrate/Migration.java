@@ -1,7 +1,6 @@
 package io.quorate.tools.migrate;
 
 import io.quorate.client.KeyspaceSchema.TableSchema;
-import io.quorate.client.Row;
 import io.quorate.client.Statement;
 import io.quorate.migrate.rows.Checkpoint;
 import io.quorate.migrate.rows.CqlCluster;
@@ -27,12 +26,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.StringJoiner;
-import java.util.UUID;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import picocli.CommandLine;
@@ -50,15 +45,21 @@ final class Migration implements AutoCloseable {
   private final CqlCluster source;
   private final CqlCluster target;
   private final ReadRate rate;
+  private final SchemaMove schema;
 
   /**
    * A table of both clusters.
    *
+   * @param schema has the columns of the source. The target may have more
    * @param identity tells it from a table with the same name in another pair of clusters
    */
-  record MovedTable(String keyspace, String name, String identity, long estimatedBytes) {
+  record MovedTable(String keyspace, TableSchema schema, String identity, long estimatedBytes) {
+    String name() {
+      return schema.name();
+    }
+
     String quoted() {
-      return Identifiers.quoteIfNeeded(keyspace) + "." + Identifiers.quoteIfNeeded(name);
+      return Identifiers.quoteIfNeeded(keyspace) + "." + Identifiers.quoteIfNeeded(name());
     }
   }
 
@@ -80,41 +81,22 @@ final class Migration implements AutoCloseable {
     this.out = line.getOut();
     this.err = line.getErr();
     this.rate = new ReadRate((long) (options.rateMebibytes * (1 << 20)));
-    this.source =
-        new CqlCluster(
-            options.connectToSource(), options.sourceLevel, SOURCE_REQUESTS + options.parallelism);
+    ClusterLink from = options.connectToSource();
+    ClusterLink to;
     try {
-      this.target = new CqlCluster(options.connectToTarget(), options.targetLevel, TARGET_REQUESTS);
+      to = options.connectToTarget();
     } catch (RuntimeException e) {
-      source.session().close();
+      from.close();
       throw e;
     }
+    this.source =
+        new CqlCluster(from.session(), options.sourceLevel, SOURCE_REQUESTS + options.parallelism);
+    this.target = new CqlCluster(to.session(), options.targetLevel, TARGET_REQUESTS);
+    this.schema = new SchemaMove(options, from, to, out, this::say);
   }
 
-  /** Returns the selected tables of the source, all of which the target must have. */
-  List<MovedTable> tables() {
-    String query = "SELECT keyspace_name, table_name, id FROM system_schema.tables";
-    Map<List<String>, UUID> targetIds = new HashMap<>();
-    target.session().execute(query).forEach(row -> targetIds.put(name(row), row.getUuid("id")));
-    List<MovedTable> tables = new ArrayList<>();
-    for (Row row : source.session().execute(query)) {
-      String keyspace = name(row).getFirst();
-      String table = name(row).getLast();
-      if (!keyspace.matches("system(_.*)?") && options.selects(keyspace, table)) {
-        UUID targetId = targetIds.get(name(row));
-        if (targetId == null) {
-          throw new CommandFailed("the target has no table " + keyspace + "." + table);
-        }
-        tables.add(new MovedTable(keyspace, table, row.getUuid("id") + "." + targetId, 1));
-      }
-    }
-    return tables;
-  }
-
-  private static List<String> name(Row row) {
-    return List.of(
-        Objects.requireNonNull(row.getString("keyspace_name")),
-        Objects.requireNonNull(row.getString("table_name")));
+  SchemaMove schema() {
+    return schema;
   }
 
   boolean hasRowsInTarget(MovedTable table) {
@@ -125,7 +107,7 @@ final class Migration implements AutoCloseable {
   /**
    * Two runs at the same time would both append to a list, add to a counter, and write the report.
    */
-  FileChannel lock() throws IOException {
+  static FileChannel lock(MigrateOptions options) throws IOException {
     Files.createDirectories(options.state);
     FileChannel file =
         FileChannel.open(
@@ -198,13 +180,7 @@ final class Migration implements AutoCloseable {
   }
 
   private TableCopy copy(MovedTable table, Mode mode, Findings findings) {
-    TableSchema schema =
-        target
-            .session()
-            .schema(table.keyspace())
-            .map(keyspace -> keyspace.tables().get(table.name()))
-            .orElseThrow(() -> new CommandFailed("the target has no table " + table.quoted()));
-    TableLayout layout = TableLayout.read(target.session(), table.keyspace(), schema);
+    TableLayout layout = TableLayout.read(target.session(), table.keyspace(), table.schema());
     return new TableCopy(layout, new CqlRows(source, layout, rate), target, mode, findings);
   }
 

@@ -81,6 +81,10 @@ final class SourceLogin {
     }
   }
 
+  boolean hasCertificate() {
+    return certificate != null;
+  }
+
   private String password() throws IOException {
     if (passwordFile != null) {
       return Files.readString(passwordFile).strip();

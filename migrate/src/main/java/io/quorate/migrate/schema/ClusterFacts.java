@@ -1,0 +1,94 @@
+package io.quorate.migrate.schema;
+
+import io.quorate.migrate.schema.Catalog.Entry;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+
+/**
+ * The kind and the nodes of a cluster.
+ *
+ * @param version of Cassandra, or of the Cassandra that the server presents itself as
+ * @param nodes the number of nodes in each data centre; empty if it is not known
+ */
+public record ClusterFacts(
+    Product product, String version, String partitioner, SortedMap<String, Integer> nodes) {
+  static final String MURMUR3 = "Murmur3Partitioner";
+
+  /** A target that does not run yet. */
+  public static final ClusterFacts FUTURE_TARGET =
+      new ClusterFacts(Product.QUORATE, "5.0", MURMUR3, Collections.emptySortedMap());
+
+  /** The servers that a migration knows. */
+  public enum Product {
+    CASSANDRA,
+    SCYLLADB,
+    QUORATE
+  }
+
+  public static ClusterFacts read(Catalog catalog) {
+    Entry local = catalog.table("system.local").getFirst();
+    List<Entry> keyspaces = catalog.table("system_schema.keyspaces");
+    if (keyspaces.isEmpty()) {
+      throw new MigrationRefused(
+          "Cassandra " + local.text("release_version") + " is too old: upgrade it to 3.11 first");
+    }
+    Product product =
+        keyspaces.getFirst().values().containsKey("commitlog_sync")
+            ? Product.QUORATE
+            : local.values().containsKey("supported_features")
+                ? Product.SCYLLADB
+                : Product.CASSANDRA;
+    return new ClusterFacts(
+        product,
+        local.text("release_version"),
+        CqlWords.simpleName(local.text("partitioner")),
+        countNodes(catalog, local));
+  }
+
+  /** A node lists all nodes but itself, and each query may go to another node. */
+  private static SortedMap<String, Integer> countNodes(Catalog catalog, Entry local) {
+    Map<String, Entry> byId = new HashMap<>(Map.of(local.text("host_id"), local));
+    for (int i = 0; i < 2; i++) {
+      List<Entry> peers = catalog.table("system.peers_v2");
+      (peers.isEmpty() ? catalog.table("system.peers") : peers)
+          .forEach(peer -> byId.put(peer.text("host_id"), peer));
+    }
+    SortedMap<String, Integer> nodes = new TreeMap<>();
+    byId.values().stream()
+        .filter(node -> !node.texts("tokens").isEmpty())
+        .forEach(node -> nodes.merge(node.text("data_center"), 1, Integer::sum));
+    return nodes;
+  }
+
+  boolean isQuorate() {
+    return product == Product.QUORATE;
+  }
+
+  /** Returns whether {@code writetime} and {@code ttl} work on collections. */
+  boolean showsElementTimes() {
+    return isQuorate() || (product == Product.CASSANDRA && !version.matches("[34]\\..*"));
+  }
+
+  int nodeCount() {
+    return nodes.values().stream().mapToInt(count -> count).sum();
+  }
+
+  @Override
+  public String toString() {
+    String name =
+        switch (product) {
+          case CASSANDRA -> "Cassandra " + version;
+          case SCYLLADB -> "ScyllaDB";
+          case QUORATE -> "Quorate";
+        };
+    StringJoiner text = new StringJoiner(", ").add(name);
+    nodes.forEach((datacenter, count) ->
+        text.add(count + (count == 1 ? " node in " : " nodes in ") + datacenter));
+    return text.toString();
+  }
+}

@@ -1,0 +1,25 @@
+/**
+ * Moves everything but the rows: the schema and the roles. Both are read from system tables, which
+ * Cassandra 3.11 to 5, ScyllaDB and Quorate share, and written by ordinary CQL.
+ *
+ * <ul>
+ *   <li>{@link io.quorate.migrate.schema.Catalog}: the system tables of a cluster. {@code
+ *       ClusterFacts}, {@code ClusterSchema} and {@code ClusterRoles} are read from it, and so are
+ *       {@code OwnPermissions} and {@code SizeEstimates}.
+ *   <li>{@link io.quorate.migrate.schema.SchemaPlan} and {@link
+ *       io.quorate.migrate.schema.RolePlan}: compare both clusters, and compute the {@code
+ *       PlannedStatement}s that the target needs. They change nothing, so {@code migrate check}
+ *       shows exactly their {@code Remark}s.
+ *   <li>{@code TableDefinition}, {@code MovedOptions}, {@code DatacenterMap} and {@code CqlWords}:
+ *       the parts of these statements.
+ *   <li>{@link io.quorate.migrate.schema.TargetChanges}: runs the statements.
+ *   <li>{@link io.quorate.migrate.schema.PurgeHold}: keeps the tombstones of the target.
+ * </ul>
+ *
+ * <p>A plan only adds to the target. It never drops, revokes or replaces anything. It has no state
+ * outside the two clusters, so an interrupted plan is simply computed again.
+ */
+@NullMarked
+package io.quorate.migrate.schema;
+
+import org.jspecify.annotations.NullMarked;

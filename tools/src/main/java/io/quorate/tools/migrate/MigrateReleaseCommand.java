@@ -1,0 +1,49 @@
+package io.quorate.tools.migrate;
+
+import io.quorate.environment.FileFailure;
+import io.quorate.migrate.schema.ClusterSchema;
+import io.quorate.node.api.Json;
+import io.quorate.tools.CommandFailed;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
+
+/** Ends a migration that is not to be finished. It needs only the target. */
+@Command(
+    name = "release",
+    description = "Give up a migration, and let the target purge its tombstones again.")
+final class MigrateReleaseCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec = CommandSpec.create();
+  @ParentCommand private MigrateCommand parent = new MigrateCommand();
+
+  /** The result in JSON. */
+  record Released(int tables) {}
+
+  @Override
+  public Integer call() throws InterruptedException {
+    MigrateOptions options = parent.options;
+    try (ClusterLink target = options.connectToTarget();
+        FileChannel _ = Migration.lock(options)) {
+      ClusterSchema schema = ClusterSchema.read(target.catalog());
+      options.chosen().check(schema, target.side());
+      // Clients may use the target from now on, so a later copy has to ask for --overwrite.
+      Files.deleteIfExists(options.state.resolve("checkpoint"));
+      int tables = SchemaMove.release(target, schema, options.chosen()::has);
+      spec.commandLine()
+          .getOut()
+          .println(
+              options.isJson
+                  ? Json.write(new Released(tables))
+                  : "released " + RemarkText.counts(Map.of("table", tables)));
+      return 0;
+    } catch (IOException e) {
+      throw new CommandFailed(FileFailure.describe(e), e);
+    }
+  }
+}

@@ -1,0 +1,203 @@
+package io.quorate.tools.migrate;
+
+import io.quorate.migrate.schema.ClusterSchema;
+import io.quorate.migrate.schema.MigratedCluster;
+import io.quorate.migrate.schema.MigrationPlan;
+import io.quorate.migrate.schema.PlannedStatement;
+import io.quorate.migrate.schema.PurgeHold;
+import io.quorate.migrate.schema.Remark;
+import io.quorate.migrate.schema.Remark.Kind;
+import io.quorate.migrate.schema.SizeEstimates;
+import io.quorate.migrate.schema.TableDefinition;
+import io.quorate.migrate.schema.TargetChanges;
+import io.quorate.node.api.Json;
+import io.quorate.tools.Amounts;
+import io.quorate.tools.CommandFailed;
+import io.quorate.tools.migrate.Migration.MovedTable;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * The part of a migration that is not about rows: the schema, the roles, and the hold on the purge
+ * of tombstones. Used by one thread.
+ */
+final class SchemaMove {
+  /** The exit code if something cannot move, and {@code --accept} does not name it. */
+  static final int LEFT_BEHIND = 4;
+
+  private static final int NAMES_SHOWN = 5;
+
+  private final MigrateOptions options;
+  private final ClusterLink source;
+  private final ClusterLink target;
+  private final PrintWriter out;
+  private final Consumer<String> say;
+  private final Set<Remark> remarks = new LinkedHashSet<>();
+  private boolean hasMoved;
+
+  /** The result of {@link #move} in JSON. */
+  record SchemaResult(Map<String, Integer> objects, int statements, List<Remark> remarks) {}
+
+  SchemaMove(
+      MigrateOptions options,
+      ClusterLink source,
+      ClusterLink target,
+      PrintWriter out,
+      Consumer<String> say) {
+    this.options = options;
+    this.source = source;
+    this.target = target;
+    this.out = out;
+    this.say = say;
+  }
+
+  /**
+   * Adds to the target what it lacks, and returns the tables that both clusters have then. Later
+   * calls print only what is new.
+   */
+  List<MovedTable> move() throws InterruptedException {
+    MigratedCluster to = target.read(options.movesRoles());
+    MigrationPlan plan = options.plan(source.read(options.movesRoles()), to);
+    refuseConflicts(plan.remarks());
+
+    List<Remark> found = new ArrayList<>(plan.remarks());
+    List<PlannedStatement> statements = plan.statements();
+    if (!hasMoved) {
+      String changes = statements.size() == 1 ? " change" : " changes";
+      say.accept(
+          "schema: %s; %s"
+              .formatted(
+                  RemarkText.counts(plan.counts()),
+                  statements.isEmpty() ? "no change" : Amounts.count(statements.size()) + changes));
+    }
+    found.addAll(new TargetChanges(target.session(), to.schema().facts()).run(statements));
+    found.removeIf(remark -> !remarks.add(remark));
+    if (!options.isJson) {
+      RemarkText.lines(found, NAMES_SHOWN).forEach(say);
+    } else if (!hasMoved || !found.isEmpty()) {
+      out.println(Json.write(new SchemaResult(plan.counts(), statements.size(), found)));
+      out.flush();
+    }
+    hasMoved = true;
+    return inBoth(plan.tables(), statements.isEmpty() ? to.schema() : targetSchema());
+  }
+
+  /** Returns the tables to compare, and changes nothing. */
+  List<MovedTable> tables() {
+    MigratedCluster from = source.read(false);
+    MigratedCluster to = target.read(false);
+    options.chosen().check(from.schema(), source.side());
+    List<TableDefinition> wanted = new ArrayList<>();
+    List<TableDefinition> counterparts = new ArrayList<>();
+    List<Remark> conflicts = new ArrayList<>();
+    for (TableDefinition table : from.schema().tables()) {
+      if (options.chosen().has(table)) {
+        Optional<TableDefinition> counterpart = to.schema().counterpart(table);
+        if (counterpart.isPresent()) {
+          wanted.add(table);
+          counterparts.add(counterpart.get());
+        } else if (!options.accepts(table.toString())) {
+          String text =
+              "the target lacks the table or one of its columns. Run quorate migrate, or name the table in --accept";
+          conflicts.add(new Remark(Kind.CONFLICT, table.toString(), text));
+        }
+      }
+    }
+    conflicts.addAll(from.own().toRead(wanted, source.side()));
+    conflicts.addAll(to.own().toRead(counterparts, target.side()));
+    refuseConflicts(conflicts);
+    return inBoth(wanted, to.schema());
+  }
+
+  private void refuseConflicts(List<Remark> found) {
+    List<Remark> conflicts = found.stream().filter(each -> each.kind() == Kind.CONFLICT).toList();
+    if (!conflicts.isEmpty()) {
+      RemarkText.lines(conflicts, NAMES_SHOWN).forEach(say);
+      throw new CommandFailed("stopped before any further change of the target");
+    }
+  }
+
+  private List<MovedTable> inBoth(List<TableDefinition> tables, ClusterSchema inTarget) {
+    SizeEstimates sizes = new SizeEstimates(source.catalog());
+    List<MovedTable> moved = new ArrayList<>();
+    for (TableDefinition table : tables) {
+      inTarget
+          .counterpart(table)
+          .ifPresent(counterpart ->
+              moved.add(
+                  new MovedTable(
+                      table.keyspace(),
+                      table.schema(),
+                      table.id() + "." + counterpart.id(),
+                      Math.max(1, sizes.bytes(table)))));
+    }
+    return moved;
+  }
+
+  private ClusterSchema targetSchema() {
+    return ClusterSchema.read(target.catalog());
+  }
+
+  /** Makes the target keep the tombstones of tables. This must precede the first read of rows. */
+  void hold(List<MovedTable> tables) throws InterruptedException {
+    ClusterSchema schema = targetSchema();
+    Set<String> names =
+        tables.stream()
+            .map(table -> table.keyspace() + "." + table.name())
+            .collect(Collectors.toSet());
+    List<TableDefinition> wanted =
+        schema.tables().stream().filter(table -> names.contains(table.toString())).toList();
+    new TargetChanges(target.session(), schema.facts()).run(PurgeHold.hold(wanted, schema.facts()));
+  }
+
+  /** Ends the hold of tables that the source has. Those of another migration keep theirs. */
+  void release() throws InterruptedException {
+    Set<String> names =
+        ClusterSchema.read(source.catalog()).tables().stream()
+            .filter(options.chosen()::has)
+            .map(TableDefinition::toString)
+            .collect(Collectors.toSet());
+    release(target, targetSchema(), table -> names.contains(table.toString()));
+  }
+
+  /** Ends the hold of some tables, and returns their number. */
+  static int release(ClusterLink target, ClusterSchema schema, Predicate<TableDefinition> tables)
+      throws InterruptedException {
+    List<PlannedStatement> statements =
+        PurgeHold.release(schema.tables().stream().filter(tables).toList());
+    new TargetChanges(target.session(), schema.facts()).run(statements);
+    return statements.size();
+  }
+
+  /** Returns the exit code of a migration that has done all it can. */
+  int exitCode() {
+    return exitCode(options, remarks, say);
+  }
+
+  static int exitCode(MigrateOptions options, Collection<Remark> remarks, Consumer<String> say) {
+    List<String> names =
+        remarks.stream()
+            .filter(remark -> remark.kind() == Kind.CANNOT_MOVE)
+            .map(Remark::subject)
+            .filter(name -> !options.accepts(name))
+            .distinct()
+            .toList();
+    if (names.isEmpty()) {
+      return 0;
+    }
+    String text =
+        "left behind: %s. If you can do without, add --accept with these names"
+            .formatted(RemarkText.names(names, NAMES_SHOWN));
+    RemarkText.wrap("", "  ", text).forEach(say);
+    return LEFT_BEHIND;
+  }
+}
