@@ -38,14 +38,22 @@ public final class PurgeHold {
 
   private PurgeHold() {}
 
-  public static boolean isHeld(TableDefinition table) {
+  private static boolean isMarked(TableDefinition table) {
     return MARKED.matcher(table.row().text("comment")).find();
+  }
+
+  /** An operator may have changed an option since the table was marked. */
+  private static boolean isHeld(TableDefinition table, ClusterFacts target) {
+    return isMarked(table)
+        && table.row().number(GRACE) == HELD_SECONDS
+        && (!target.isQuorate()
+            || "false".equals(table.row().map("compaction").get(ONLY_REPAIRED)));
   }
 
   /** Returns the statements that hold tables of the target, unless they are held already. */
   public static List<PlannedStatement> hold(List<TableDefinition> tables, ClusterFacts target) {
     return tables.stream()
-        .filter(table -> !isHeld(table))
+        .filter(table -> !isHeld(table, target))
         .map(table -> alter(table, held(released(table.row()), target)))
         .toList();
   }
@@ -53,7 +61,7 @@ public final class PurgeHold {
   /** Returns the statements that give held tables their own options again. */
   public static List<PlannedStatement> release(List<TableDefinition> tables) {
     return tables.stream()
-        .filter(PurgeHold::isHeld)
+        .filter(PurgeHold::isMarked)
         .map(table -> alter(table, released(table.row())))
         .toList();
   }

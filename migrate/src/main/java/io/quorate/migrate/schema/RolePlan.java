@@ -190,13 +190,10 @@ public final class RolePlan {
       Set<String> missing = new TreeSet<>(permissions);
       missing.removeAll(has.getOrDefault(path, Set.of()));
       if (!missing.isEmpty()) {
+        String list = String.join(", ", missing);
         resource(name, path)
-            .ifPresent(resource ->
-                missing.forEach(permission ->
-                    add(
-                        name,
-                        "GRANT %s ON %s TO %s"
-                            .formatted(permission, resource, CqlWords.literal(name)))));
+            .ifPresent(
+                on -> add(name, "GRANT " + list + " ON " + on + " TO " + CqlWords.literal(name)));
       }
     });
     has.forEach((path, permissions) -> {

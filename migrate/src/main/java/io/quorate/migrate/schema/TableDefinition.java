@@ -95,7 +95,7 @@ public final class TableDefinition {
     return row;
   }
 
-  String quoted() {
+  public String quoted() {
     return CqlWords.name(keyspace(), name());
   }
 

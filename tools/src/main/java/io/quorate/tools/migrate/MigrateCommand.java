@@ -24,7 +24,11 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "migrate",
     description = "Move schema, roles and rows from Cassandra or ScyllaDB, or back.",
-    subcommands = {MigrateVerifyCommand.class, MigrateReleaseCommand.class},
+    subcommands = {
+      MigrateCheckCommand.class,
+      MigrateVerifyCommand.class,
+      MigrateReleaseCommand.class
+    },
     exitCodeListHeading = "Exit codes:%n",
     exitCodeList = {
       "0:the target is equal to the source",

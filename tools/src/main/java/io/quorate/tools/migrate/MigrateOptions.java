@@ -129,6 +129,10 @@ final class MigrateOptions {
     }
   }
 
+  long bytesPerSecond() {
+    return (long) (rateMebibytes * (1 << 20));
+  }
+
   ChosenTables chosen() {
     return new ChosenTables(only);
   }

@@ -80,7 +80,7 @@ final class Migration implements AutoCloseable {
     this.options = options;
     this.out = line.getOut();
     this.err = line.getErr();
-    this.rate = new ReadRate((long) (options.rateMebibytes * (1 << 20)));
+    this.rate = new ReadRate(options.bytesPerSecond());
     ClusterLink from = options.connectToSource();
     ClusterLink to;
     try {
