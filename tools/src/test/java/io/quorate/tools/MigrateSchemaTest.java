@@ -205,7 +205,7 @@ class MigrateSchemaTest {
         .contains(
             "IncrementalCompactionStrategy becomes",
             "the option tombstone_gc is left out",
-            "log_scylla_cdc_log: an internal table",
+            "log_scylla_cdc_log: internal tables",
             "by_v: a local index becomes a plain index",
             "CANNOT_MOVE sam: the role moves without its password, whose hash is sha512-crypt")
         .doesNotContain("madeUpHash", "by_v_index", "the target answers");

@@ -197,7 +197,7 @@ public final class SchemaPlan {
     String name = table.toString();
     if (source.facts().product() == ClusterFacts.Product.SCYLLADB
         && name.matches(".*(_scylla_cdc_log|\\$paxos)")) {
-      remarks.add(Remark.converted(name, "an internal table of ScyllaDB is left out"));
+      remarks.add(Remark.cannotMove(name, "internal tables of ScyllaDB do not move"));
       return;
     }
     if (table.hasFlag("super")) {

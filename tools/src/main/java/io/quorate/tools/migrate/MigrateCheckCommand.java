@@ -143,12 +143,9 @@ final class MigrateCheckCommand implements Callable<Integer> {
             table.toString(), ScanSample.take(new CqlRows(cluster, layout, rate), ONE_SAMPLE));
       } catch (RequestError refused) {
         if (refused.code() != ErrorCode.UNAUTHORIZED) { // the plan has named the permission
-          String text = "the source cannot read it at %s: %s";
-          remarks.add(
-              new Remark(
-                  Kind.CONFLICT,
-                  table.toString(),
-                  text.formatted(options.sourceLevel, refused.getMessage())));
+          String text =
+              "the source cannot read it at " + options.sourceLevel + ": " + refused.getMessage();
+          remarks.add(new Remark(Kind.CONFLICT, table.toString(), text));
         }
       }
     }
@@ -168,13 +165,13 @@ final class MigrateCheckCommand implements Callable<Integer> {
   /** The largest sample gives the speed, since the time of a small one is all round trips. */
   private static @Nullable Long readSeconds(
       MigrateOptions options, long bytes, Collection<ScanSample> samples) {
+    double limit =
+        options.bytesPerSecond() == 0 ? Double.MAX_VALUE : (double) options.bytesPerSecond();
     return samples.stream()
         .filter(sample -> sample.bytes() > 0)
         .max(Comparator.comparingLong(ScanSample::bytes))
         .map(sample -> options.parallelism * sample.bytes() / sample.seconds())
-        .map(speed ->
-            options.bytesPerSecond() == 0 ? speed : Math.min(speed, options.bytesPerSecond()))
-        .map(speed -> (long) Math.ceil(bytes / speed))
+        .map(speed -> (long) Math.ceil((double) bytes / Math.min(speed, limit)))
         .orElse(null);
   }
 

@@ -34,7 +34,7 @@ final class PassProgress {
     this.findings = findings;
     this.firstShare = share;
 
-    if (share > 0) {
+    if (share > 0 && share < 1) {
       out.println(title + " continues at " + Amounts.percent(share));
       out.flush();
     }
