@@ -9,6 +9,7 @@ nav:
   - User guide:
       - docs/guide/README.md
       - docs/guide/from-cassandra.md
+      - docs/guide/migrate.md
       - docs/guide/install.md
       - docs/guide/first-table.md
       - docs/guide/data-modelling.md

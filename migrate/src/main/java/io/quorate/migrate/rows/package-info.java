@@ -11,6 +11,7 @@
  *   <li>{@code RowDifference} compares two rows, and {@code TargetWriter} turns that into
  *       statements.
  *   <li>{@code CqlCluster} limits and repeats requests, and {@code ReadRate} limits the reads.
+ *   <li>{@code ScanSample}: a short scan, for an estimate of the size and the time.
  * </ul>
  *
  * <p>The source is only read. Only differences are written, so a repeated pass changes nothing.

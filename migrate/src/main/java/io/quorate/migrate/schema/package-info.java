@@ -6,6 +6,8 @@
  *   <li>{@link io.quorate.migrate.schema.Catalog}: the system tables of a cluster. {@code
  *       ClusterFacts}, {@code ClusterSchema} and {@code ClusterRoles} are read from it, and so are
  *       {@code OwnPermissions} and {@code SizeEstimates}.
+ *   <li>{@link io.quorate.migrate.schema.MigrationPlan}: all that follows for two {@code
+ *       MigratedCluster}s and the {@code ChosenTables}.
  *   <li>{@link io.quorate.migrate.schema.SchemaPlan} and {@link
  *       io.quorate.migrate.schema.RolePlan}: compare both clusters, and compute the {@code
  *       PlannedStatement}s that the target needs. They change nothing, so {@code migrate check}

@@ -4,6 +4,10 @@
  * <ul>
  *   <li>{@link io.quorate.tools.migrate.MigrateCommand}: the copy, in passes. {@code
  *       MigrateVerifyCommand}: one pass that compares.
+ *   <li>{@code MigrateCheckCommand}: the plan, with its size and time. {@code
+ *       MigrateReleaseCommand}: the end of a migration that was given up.
+ *   <li>{@code SchemaMove}: the schema, the roles and the hold on tombstones. {@code RemarkText}
+ *       prints what is converted or left behind, and {@code ClusterLink} is a connection.
  *   <li>{@code MigrateOptions} and {@code SourceLogin}: the two clusters and the tables.
  *   <li>{@code Migration}: the open connections, the state directory, and a pass with its progress.
  * </ul>
