@@ -108,7 +108,7 @@ public final class Pass {
           weight * ((double) range.position - range.start) / ((double) range.last - range.start);
       all += weight;
     }
-    return all == 0 ? 1 : done / all;
+    return all == 0 ? 0 : done / all;
   }
 
   /** The copy of a table. It is kept only while the ranges of the table need its statements. */
