@@ -25,6 +25,7 @@
     <module>cql</module>
     <module>client</module>
     <module>migrate</module>
+    <module>cassandra-reader</module>
     <module>node</module>
     <module>simulation</module>
     <module>testing</module>
