@@ -83,7 +83,11 @@ public final class CqlRows implements TableRows {
   }
 
   @Override
-  public @Nullable MovedRow read(RowAddress address) {
+  public @Nullable MovedRow readAgain(RowAddress address, @Nullable MovedRow before) {
+    return read(address);
+  }
+
+  @Nullable MovedRow read(RowAddress address) {
     PreparedStatement query = address.isStatic() ? staticRow : regularRow;
     Pages pages = new Pages(query.bindEncoded(address.values()));
     while (!pages.hasEnded) {

@@ -30,7 +30,7 @@ public final class Pass {
    * @param weight its size in any unit, from which the remaining time is estimated
    * @param copy prepares the statements. It is called when the table's turn comes
    */
-  public record Table(String name, long weight, Supplier<TableCopy> copy) {}
+  public record Table(String name, long weight, Supplier<TableWork> copy) {}
 
   /** Continues the pass of a checkpoint. */
   public Pass(List<Table> tables, Checkpoint checkpoint) {
@@ -113,15 +113,15 @@ public final class Pass {
 
   /** The copy of a table. It is kept only while the ranges of the table need its statements. */
   private static final class SharedCopy {
-    private final Supplier<TableCopy> maker;
-    private @Nullable TableCopy copy;
+    private final Supplier<TableWork> maker;
+    private @Nullable TableWork copy;
     private int rangesLeft = RANGES;
 
-    SharedCopy(Supplier<TableCopy> maker) {
+    SharedCopy(Supplier<TableWork> maker) {
       this.maker = maker;
     }
 
-    synchronized TableCopy get() {
+    synchronized TableWork get() {
       if (copy == null) {
         copy = maker.get();
       }

@@ -1,5 +1,6 @@
 package io.quorate.migrate.rows;
 
+import io.quorate.migrate.rows.StoredItem.StoredRow;
 import io.quorate.migrate.rows.TableLayout.Column;
 import io.quorate.protocol.types.ByteComparable;
 import io.quorate.protocol.types.CqlType;
@@ -26,6 +27,7 @@ final class RowDifference {
   private final RowAddress address;
   private final @Nullable MovedRow source;
   private final @Nullable MovedRow target;
+  private final @Nullable StoredRow stored;
   private final List<Pair> pairs = new ArrayList<>();
 
   /** A cell whose only difference is a later write time in the target. No write can undo that. */
@@ -37,6 +39,7 @@ final class RowDifference {
     this.address = address;
     this.source = source;
     this.target = target;
+    this.stored = null;
     for (int i = 0; i < columns.size(); i++) {
       List<MovedCell> wanted = source == null ? List.of() : source.columns().get(i);
       List<MovedCell> found = target == null ? List.of() : target.columns().get(i);
@@ -46,6 +49,20 @@ final class RowDifference {
         compareByPath(i, wanted, found);
       }
     }
+  }
+
+  /**
+   * Takes a row of files, and the cells of it that are to be written.
+   *
+   * @param pairs each has a cell to write as its source, or one to delete as its target
+   */
+  RowDifference(TableLayout table, StoredRow stored, List<Pair> pairs) {
+    this.columns = table.cellColumns(stored.address().isStatic());
+    this.address = stored.address();
+    this.source = stored.cells();
+    this.target = null;
+    this.stored = stored;
+    this.pairs.addAll(pairs);
   }
 
   /** CQL cannot insert into a list. So the target's list is continued, or replaced as a whole. */
@@ -164,6 +181,11 @@ final class RowDifference {
 
   @Nullable MovedRow target() {
     return target;
+  }
+
+  /** Returns the row marker and the deletions, if the source is files. */
+  @Nullable StoredRow stored() {
+    return stored;
   }
 
   /** Returns the cells that a write can make equal. */

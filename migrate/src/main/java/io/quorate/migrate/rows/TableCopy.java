@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Safe for concurrent use.
  */
-public final class TableCopy {
+public final class TableCopy extends TableWork {
   /** The time within which a client's write reaches both clusters. A later pass fixes the rest. */
   static final Duration SETTLE_TIME = Duration.ofSeconds(1);
 
@@ -55,7 +55,7 @@ public final class TableCopy {
 
   private final TableLayout table;
   private final TableRows source;
-  private final TableRows target;
+  private final CqlRows target;
   private final TargetWriter writer;
   private final Mode mode;
   private final Findings findings;
@@ -70,12 +70,7 @@ public final class TableCopy {
     this.findings = findings;
   }
 
-  /**
-   * Goes through the rows whose tokens are above {@code after}, up to {@code last}.
-   *
-   * @param rows runs the work for each row that differs
-   * @param begins is told a token when the work for all rows before it has been started
-   */
+  @Override
   void run(long after, long last, RowTasks.Group rows, LongConsumer begins) {
     new Walk(rows, begins).readAroundFailures(after, last);
   }
@@ -192,7 +187,7 @@ public final class TableCopy {
         if (attempt == 1) {
           act(seen);
         } else {
-          confirm(read(address));
+          confirm(read(seen));
           findings.report(Count.CHANGING, table, address, "a write that failed may still arrive");
         }
         return;
@@ -222,7 +217,7 @@ public final class TableCopy {
   /** Reads a row again, and acts only on a difference that lasts. */
   private void confirm(RowDifference seen) {
     long seenMicros = nowMicros();
-    RowDifference now = settle(seen.address());
+    RowDifference now = settle(seen);
     if (now.isEqual()) {
       return;
     }
@@ -245,7 +240,7 @@ public final class TableCopy {
     RowDifference written = writeAndRead(difference, seenMicros, false);
     if (written.needsWrite()) {
       long writtenMicros = nowMicros();
-      RowDifference now = settle(address);
+      RowDifference now = settle(written);
       if (now.needsWrite()
           && !(isSame(written.source(), now.source(), address)
               && isSame(written.target(), now.target(), address))) {
@@ -271,15 +266,16 @@ public final class TableCopy {
     return new RowDifference(table, address, difference.source(), target.read(address));
   }
 
-  private RowDifference settle(RowAddress address) {
+  private RowDifference settle(RowDifference seen) {
     ReadRate.sleep(SETTLE_TIME);
-    return read(address);
+    return read(seen);
   }
 
   /** Reads the target first. The other order would find rows that seem deleted in the source. */
-  private RowDifference read(RowAddress address) {
+  private RowDifference read(RowDifference seen) {
+    RowAddress address = seen.address();
     MovedRow found = target.read(address);
-    return new RowDifference(table, address, source.read(address), found);
+    return new RowDifference(table, address, source.readAgain(address, seen.source()), found);
   }
 
   private static long nowMicros() {

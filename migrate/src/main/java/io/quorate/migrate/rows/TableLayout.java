@@ -101,7 +101,7 @@ public record TableLayout(
     return isStatic ? statics : regular;
   }
 
-  boolean hasCounters() {
+  public boolean hasCounters() {
     return Stream.concat(statics.stream(), regular.stream()).anyMatch(Column::isCounter);
   }
 

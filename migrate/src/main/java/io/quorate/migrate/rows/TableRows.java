@@ -16,6 +16,10 @@ public interface TableRows {
   /** Begins to read the rows whose tokens are above {@code after}, up to {@code last}. */
   Scan scan(long after, long last);
 
-  /** Reads a row again. Returns null if there is none. */
-  @Nullable MovedRow read(RowAddress address);
+  /**
+   * Reads a row again. Returns null if there is none.
+   *
+   * @param before the row as it was read last
+   */
+  @Nullable MovedRow readAgain(RowAddress address, @Nullable MovedRow before);
 }

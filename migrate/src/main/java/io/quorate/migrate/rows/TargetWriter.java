@@ -3,6 +3,7 @@ package io.quorate.migrate.rows;
 import io.quorate.client.PreparedStatement;
 import io.quorate.client.Statement;
 import io.quorate.migrate.rows.RowDifference.Pair;
+import io.quorate.migrate.rows.StoredItem.StoredRow;
 import io.quorate.migrate.rows.TableLayout.Column;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.types.CqlType;
@@ -64,6 +65,9 @@ final class TargetWriter {
   void writeTogether(List<RowDifference> differences, long nowMicros) {
     List<Plan> plans = differences.stream().map(row -> new Plan(row, nowMicros, false)).toList();
     plans.forEach(Plan::prepare);
+    if (plans.stream().allMatch(plan -> plan.writes.isEmpty())) {
+      return;
+    }
     target.execute(() -> {
       List<Statement> bound = new ArrayList<>();
       plans.forEach(plan -> plan.writes.forEach(write -> bound.add(plan.bind(write))));
@@ -73,9 +77,16 @@ final class TargetWriter {
 
   private enum Verb {
     DELETE,
+    /** Deletes all elements of collections. */
+    CLEAR,
     REMOVE,
     INSERT,
-    UPDATE
+    UPDATE,
+    PREPEND;
+
+    boolean hasTtl() {
+      return this == INSERT || this == UPDATE || this == PREPEND;
+    }
   }
 
   /** The statements for one kind of rows. They have markers for all columns; most stay unset. */
@@ -100,10 +111,10 @@ final class TargetWriter {
       String using =
           table.hasCounters()
               ? ""
-              : verb == Verb.UPDATE ? " USING TIMESTAMP ? AND TTL ?" : " USING TIMESTAMP ?";
+              : verb.hasTtl() ? " USING TIMESTAMP ? AND TTL ?" : " USING TIMESTAMP ?";
       return switch (verb) {
         case DELETE -> "DELETE FROM " + table.name() + using + where;
-        case REMOVE, UPDATE ->
+        case CLEAR, REMOVE, UPDATE, PREPEND ->
             "UPDATE " + table.name() + using + " SET " + String.join(", ", parts) + where;
         case INSERT -> {
           List<String> names = new ArrayList<>(parts);
@@ -122,6 +133,10 @@ final class TargetWriter {
         return List.of();
       } else if (verb == Verb.INSERT) {
         return List.of(name);
+      } else if (verb == Verb.CLEAR) {
+        return List.of(name + " = ?");
+      } else if (verb == Verb.PREPEND) {
+        return List.of(name + " = ? + " + name);
       } else if (type.isMultiCell() && type instanceof CqlType.UserType user) {
         return user.fieldNames().stream()
             .map(field -> name + "." + Identifiers.quoteIfNeeded(field) + " = ?")
@@ -136,6 +151,8 @@ final class TargetWriter {
       CqlType type = column.type();
       return switch (verb) {
         case DELETE -> 0;
+        case CLEAR -> type.isMultiCell() ? 1 : 0;
+        case PREPEND -> column.isList() ? 1 : 0;
         case REMOVE -> type.isMultiCell() && type.isCollection() ? 1 : 0;
         case INSERT -> type.isMultiCell() ? 0 : 1;
         case UPDATE -> type.isMultiCell() && !type.isCollection() ? type.parts().size() : 1;
@@ -179,14 +196,39 @@ final class TargetWriter {
         return;
       }
       difference.pairs().stream().filter(pair -> pair.source() == null).forEach(this::remove);
-      Times marker =
-          source == null || statements.isStatic || table.hasCounters() ? null : marker(source);
+      Times marker = null;
+      StoredRow stored = difference.stored();
+      if (stored != null) {
+        addDeletions(stored);
+        MovedCell cell = stored.marker();
+        if (cell != null) {
+          marker = new Times(Verb.INSERT, cell.writeMicros(), cell.expirySeconds());
+        }
+      } else if (source != null && !statements.isStatic && !table.hasCounters()) {
+        marker = marker(source);
+      }
       if (marker != null) {
         add(marker);
       }
       for (Pair pair : difference.pairs()) {
         if (pair.source() != null) {
           write(pair, pair.source(), marker);
+        }
+      }
+    }
+
+    private void addDeletions(StoredRow stored) {
+      if (stored.deletedMicros() != StoredItem.NOT_DELETED) {
+        add(new Times(Verb.DELETE, stored.deletedMicros(), MovedCell.NEVER));
+      }
+      for (int column = 0; column < statements.columns.size(); column++) {
+        long micros = stored.clearedMicros()[column];
+        if (micros != StoredItem.NOT_DELETED) {
+          // An assignment deletes the elements up to one microsecond before its own time.
+          Times times = new Times(Verb.CLEAR, micros + 1, MovedCell.NEVER);
+          Objects.requireNonNullElseGet(open.get(times), () -> add(times))
+              .columns
+              .put(column, List.of());
         }
       }
     }
@@ -262,7 +304,10 @@ final class TargetWriter {
       Times times =
           insert.equals(marker) && !column.type().isMultiCell()
               ? insert
-              : new Times(Verb.UPDATE, micros, cell.expirySeconds());
+              : new Times(
+                  column.isList() && difference.stored() != null ? Verb.PREPEND : Verb.UPDATE,
+                  micros,
+                  cell.expirySeconds());
       if (!column.isList()) {
         put(times, pair, cell);
         return;
@@ -323,11 +368,19 @@ final class TargetWriter {
         int first = values.size();
         values.addAll(
             Collections.nCopies(Statements.markers(verb, column), BoundValues.UNSET_VALUE));
+        if (verb == Verb.CLEAR) {
+          if (write.columns.containsKey(i)) {
+            values.set(first, null);
+          }
+          continue;
+        }
         List<Pair> pairs = write.columns.getOrDefault(i, List.of());
         if (column.type().isMultiCell() && column.type().isCollection()) {
           // Cassandra 5.0 fails to append an unset list, so a collection is empty instead.
           if (values.size() > first) {
-            values.set(first, elements(column.type(), verb, pairs));
+            values.set(
+                first,
+                elements(column.type(), verb, verb == Verb.PREPEND ? pairs.reversed() : pairs));
           }
           continue;
         }
@@ -351,7 +404,7 @@ final class TargetWriter {
     /** The TTL is counted at each attempt. An unset TTL is the default of the table. */
     private static List<byte[]> using(Times times) {
       byte[] timestamp = ByteBuffer.allocate(Long.BYTES).putLong(times.writeMicros()).array();
-      if (times.verb() == Verb.DELETE || times.verb() == Verb.REMOVE) {
+      if (!times.verb().hasTtl()) {
         return List.of(timestamp);
       }
       if (times.expirySeconds() == MovedCell.UNKNOWN) {

@@ -10,6 +10,9 @@
  *       {@code TableRows} gives them; {@code CqlRows} is the one for a cluster.
  *   <li>{@code RowDifference} compares two rows, and {@code TargetWriter} turns that into
  *       statements.
+ *   <li>{@link io.quorate.migrate.rows.TableMerge} is the other {@code TableWork}. It merges the
+ *       {@code StoredItem}s of files ({@code StoredRows}) into the target. {@code DeletionWriter}
+ *       writes their range tombstones.
  *   <li>{@code CqlCluster} limits and repeats requests, and {@code ReadRate} limits the reads.
  *   <li>{@code ScanSample}: a short scan, for an estimate of the size and the time.
  * </ul>

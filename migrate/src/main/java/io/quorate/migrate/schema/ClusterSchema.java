@@ -67,7 +67,7 @@ public final class ClusterSchema {
     }
   }
 
-  static boolean isSystem(String keyspace) {
+  public static boolean isSystem(String keyspace) {
     return SYSTEM.matcher(keyspace).matches();
   }
 
@@ -84,7 +84,7 @@ public final class ClusterSchema {
     return rows(kind).stream().collect(Collectors.groupingBy(row -> row.qualified("table_name")));
   }
 
-  boolean hasKeyspace(String name) {
+  public boolean hasKeyspace(String name) {
     return rows("keyspaces").stream().anyMatch(row -> row.keyspace().equals(name));
   }
 

@@ -1,0 +1,142 @@
+package io.quorate.migrate.files;
+
+import io.quorate.migrate.schema.PlannedStatement;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The file {@code schema.cql} that Cassandra writes into the snapshot of a table. It creates the
+ * table with all columns that it ever had, drops some with their times, and creates the indexes.
+ * Immutable.
+ */
+public final class SnapshotSchema {
+  private static final String QUOTED = "'[^']*+'|\"[^\"]*+\"";
+  private static final String NAME = "((?:\"[^\"]*+\")++|\\w++)";
+  private static final Pattern DROP =
+      Pattern.compile("ALTER TABLE \\S+ DROP " + NAME + " USING TIMESTAMP (\\d{1,18})");
+  private static final Pattern TYPE =
+      Pattern.compile("CREATE TYPE (?:IF NOT EXISTS )?[^.]+\\." + NAME);
+
+  /** Cassandra 4.0 and later put a compact table into a comment. */
+  private static final Pattern COMMENT_AROUND =
+      Pattern.compile("(?s)/\\*\\s*Warning:.*?(CREATE .*)\\*/");
+
+  /** The options that the target has no use for. */
+  private static final Pattern LEFT_OUT =
+      Pattern.compile(
+          "(?s)COMPACT STORAGE|(ID|cdc|extensions|memtable|(dclocal_)?read_repair_chance) =.*");
+
+  private final List<String> statements;
+
+  public SnapshotSchema(Path file) throws IOException {
+    String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+    this.statements = split(COMMENT_AROUND.matcher(text).replaceFirst("$1"), ";");
+  }
+
+  /** Splits a text at the separators that are not in quotes. */
+  private static List<String> split(String text, String separator) {
+    List<String> parts = new ArrayList<>();
+    int start = 0;
+    for (Matcher next = Pattern.compile(QUOTED + "|(" + separator + ")").matcher(text);
+        next.find(); ) {
+      if (next.group(1) != null) {
+        parts.add(text.substring(start, next.start()));
+        start = next.end();
+      }
+    }
+    parts.add(text.substring(start));
+    return parts.stream().map(String::strip).filter(part -> !part.isEmpty()).toList();
+  }
+
+  public boolean isOfView() {
+    return statements.stream().anyMatch(each -> each.startsWith("CREATE MATERIALIZED VIEW"));
+  }
+
+  /** Returns the time at which each dropped column was dropped. */
+  public Map<String, Long> dropMicros() {
+    Map<String, Long> times = new HashMap<>();
+    for (String statement : statements) {
+      Matcher drop = DROP.matcher(statement);
+      if (drop.matches()) {
+        times.put(FileRows.unquoted(drop.group(1)), Long.parseLong(drop.group(2)));
+      }
+    }
+    return times;
+  }
+
+  /**
+   * Returns the statements that create the table in a keyspace that exists.
+   *
+   * @param typesOfFiles statements for the user types in the SSTables. Cassandra leaves a type out
+   *     of {@code schema.cql} if only collections use it
+   */
+  public List<PlannedStatement> statements(String table, List<String> typesOfFiles) {
+    Map<String, String> types = new HashMap<>();
+    List<String> others = new ArrayList<>();
+    for (String statement : Stream.concat(typesOfFiles.stream(), statements.stream()).toList()) {
+      Matcher type = TYPE.matcher(statement);
+      if (type.lookingAt()) {
+        types.put(type.group(1), statement);
+      } else {
+        others.add(statement);
+      }
+    }
+    List<PlannedStatement> planned = new ArrayList<>();
+    for (String statement : others) {
+      addTypesOf(statement, types, table, planned);
+      planned.add(
+          statement.startsWith("CREATE TABLE")
+              ? createTable(table, statement)
+              : new PlannedStatement(table, statement, statement.startsWith("ALTER"), List.of()));
+    }
+    return planned;
+  }
+
+  /** Adds the types that a statement names, each after those that it names itself. */
+  private static void addTypesOf(
+      String statement, Map<String, String> types, String table, List<PlannedStatement> planned) {
+    for (String word :
+        Pattern.compile(NAME).matcher(statement).results().map(MatchResult::group).toList()) {
+      String type = types.remove(word);
+      if (type != null) {
+        addTypesOf(type, types, table, planned);
+        planned.add(new PlannedStatement(table, type, true, List.of()));
+      }
+    }
+  }
+
+  private static PlannedStatement createTable(String table, String statement) {
+    List<String> parts = split(statement, "\\s(?:WITH|AND)\\s");
+    String columns = parts.getFirst();
+    List<String> options = new ArrayList<>(parts.subList(1, parts.size()));
+    options.removeIf(LEFT_OUT.asMatchPredicate());
+    // A compact table without clustering columns shows the order of a hidden one.
+    options.removeIf(option -> option.contains("BY (column1 ") && !columns.contains("column1"));
+
+    List<String> order = options.stream().filter(each -> each.startsWith("CLUSTERING")).toList();
+    List<PlannedStatement> inParts = new ArrayList<>();
+    inParts.add(new PlannedStatement(table, with(columns, order), true, List.of()));
+    String name = columns.replaceFirst("(?s)CREATE TABLE (?:IF NOT EXISTS )?([^ (]+).*", "$1");
+    for (String option : options) {
+      if (!order.contains(option)) {
+        String alter = with("ALTER TABLE " + name, List.of(option));
+        inParts.add(new PlannedStatement(option.split(" ")[0], alter, false, List.of()));
+      }
+    }
+    return new PlannedStatement(table, with(columns, options), true, inParts);
+  }
+
+  private static String with(String statement, List<String> options) {
+    return options.isEmpty() ? statement : statement + " WITH " + String.join(" AND ", options);
+  }
+}
