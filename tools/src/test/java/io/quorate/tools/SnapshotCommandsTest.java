@@ -56,6 +56,12 @@ class SnapshotCommandsTest {
         assertThat(first.tool(0, "export", "one", backup.toString())).startsWith("exported one: ");
         assertThat(first.tool(0, "export", "one", backup.toString())).contains("; copied 0, 0 B");
 
+        Path ofCassandra = Files.createDirectories(backup.resolve("old/app/t-1/snapshots/one"));
+        Files.createFile(ofCassandra.resolve("nb-1-big-Data.db"));
+        assertThat(first.tool(1, "import", "old", "one")).contains("quorate migrate --files");
+        assertThat(first.tool(1, "restore", "one", "--from", "old"))
+            .contains("quorate migrate --files");
+
         session.execute("TRUNCATE app.t");
         assertThat(rows(session)).isEmpty();
         assertThat(first.tool(0, "import", backup.toString(), "one", "app.t"))

@@ -100,7 +100,7 @@ public final class RestoreSource {
       throws IOException {
     List<SnapshotManifest> snapshots = folder.named(backup);
     if (snapshots.isEmpty()) {
-      throw new IOException("there is no whole export of snapshot " + backup + " in " + folder);
+      throw folder.missing(backup);
     }
     return new RestoreSource(folder, backup, snapshots, time, scope);
   }

@@ -126,6 +126,18 @@ public record Exports(ObjectStore store, String folder, Catalog catalog) {
     return found;
   }
 
+  /** Returns the failure for a snapshot that {@link #named} has not found. */
+  public IOException missing(String snapshot) throws IOException {
+    boolean isOfCassandra =
+        hosts().isEmpty()
+            && store.unencrypted().list(folder).stream()
+                .anyMatch(object -> object.key().endsWith("-Data.db"));
+    return new IOException(
+        isOfCassandra
+            ? this + " has SSTables of Cassandra. Load them with: quorate migrate --files DIR"
+            : "there is no whole export of snapshot " + snapshot + " in " + this);
+  }
+
   @Override
   public String toString() {
     return store.describe(folder);

@@ -232,8 +232,7 @@ public final class SnapshotImport {
   private List<SnapshotManifest> sources() throws IOException {
     List<SnapshotManifest> sources = request.exports().named(request.name());
     if (sources.isEmpty()) {
-      throw new IOException(
-          "there is no whole export of snapshot " + request.name() + " in " + request.exports());
+      throw request.exports().missing(request.name());
     }
     return sources;
   }
