@@ -2,6 +2,7 @@ package io.quorate.tools;
 
 import io.quorate.client.ConnectionError;
 import io.quorate.client.RequestError;
+import io.quorate.migrate.files.BadFiles;
 import io.quorate.migrate.schema.MigrationRefused;
 import io.quorate.protocol.types.InvalidValueException;
 import io.quorate.tools.bench.BenchCommand;
@@ -119,6 +120,7 @@ public final class Quorate implements Callable<Integer> {
           case RequestError refused -> ErrorText.of(refused);
           case CommandFailed failed -> String.valueOf(failed.getMessage());
           case MigrationRefused refused -> String.valueOf(refused.getMessage());
+          case BadFiles bad -> String.valueOf(bad.getMessage());
           case ConnectionError unreached -> String.valueOf(unreached.getMessage());
           case InvalidValueException invalid -> String.valueOf(invalid.getMessage());
           default -> "internal error: " + failure + " (set QUORATE_DEBUG=1 for a stack trace)";

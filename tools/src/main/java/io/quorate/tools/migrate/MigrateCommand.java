@@ -70,6 +70,9 @@ public final class MigrateCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     try (Migration migration = new Migration(options, spec.commandLine());
         FileChannel _ = Migration.lock(options)) {
+      if (options.files.areGiven()) {
+        return copyFiles(migration);
+      }
       Checkpoint checkpoint = Checkpoint.read(options.state.resolve("checkpoint"));
       if (skipsRows) {
         prepare(migration, checkpoint);
@@ -80,6 +83,18 @@ public final class MigrateCommand implements Callable<Integer> {
     } catch (IOException e) {
       throw new CommandFailed(FileFailure.describe(e), e);
     }
+  }
+
+  private int copyFiles(Migration migration) throws IOException, InterruptedException {
+    try (FileMigration files = new FileMigration(migration, options, true)) {
+      if (skipsRows) {
+        files.hold();
+        migration.say(STILL_HELD);
+      } else {
+        files.copy(overwrites);
+      }
+    }
+    return migration.sourceLink() == null ? 0 : migration.schema().exitCode();
   }
 
   /** Brings the schema up to date, and returns the tables that the next pass may write to. */
@@ -99,7 +114,7 @@ public final class MigrateCommand implements Callable<Integer> {
       inUse.forEach(table -> equalTables.add(table.identity()));
       tables.removeAll(inUse);
     }
-    migration.schema().hold(tables);
+    SchemaMove.hold(migration.targetLink(), tables);
     checkpoint.begin(tables.stream().map(MovedTable::identity).toList());
     return tables;
   }

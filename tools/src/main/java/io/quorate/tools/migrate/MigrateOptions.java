@@ -46,6 +46,7 @@ final class MigrateOptions {
       description = "nodes of the target (default: " + Contact.DEFAULT + ")")
   List<String> to = new ArrayList<>();
 
+  @Mixin FileOptions files = new FileOptions();
   @Mixin private SourceLogin sourceLogin = new SourceLogin();
   @Mixin private CredentialOptions targetLogin = new CredentialOptions();
 
@@ -121,6 +122,7 @@ final class MigrateOptions {
   boolean isJson;
 
   void check() {
+    files.check();
     if (parallelism < 1 || parallelism > 256) {
       throw new CommandFailed("--parallel takes a number from 1 to 256");
     }
@@ -151,7 +153,7 @@ final class MigrateOptions {
 
   ClusterLink connectToSource() {
     if (from.isEmpty()) {
-      throw new CommandFailed("name the source: --from HOST");
+      throw new CommandFailed("name the source: --from HOST, or --files DIRECTORY");
     }
     return connect(
         "the source", sourceLogin.resolve(), sourceLogin.hasCertificate(), addresses(from));

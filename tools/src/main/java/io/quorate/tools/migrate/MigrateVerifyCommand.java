@@ -38,8 +38,10 @@ final class MigrateVerifyCommand implements Callable<Integer> {
         FileChannel _ = Migration.lock(parent.options)) {
       Mode mode = fixes ? Mode.FIX : Mode.COMPARE;
       PassResult result =
-          migration.pass(
-              "verify", migration.schema().tables(), mode, Checkpoint.inMemory(), _ -> false);
+          parent.options.files.areGiven()
+              ? verifyFiles(migration)
+              : migration.pass(
+                  "verify", migration.schema().tables(), mode, Checkpoint.inMemory(), _ -> false);
       if (result.different()
               + result.changing()
               + result.failed()
@@ -53,6 +55,16 @@ final class MigrateVerifyCommand implements Callable<Integer> {
       return 0;
     } catch (IOException e) {
       throw new CommandFailed(FileFailure.describe(e), e);
+    }
+  }
+
+  /** Files are older than the target, so a fix only adds what the target lacks. */
+  private PassResult verifyFiles(Migration migration) throws IOException, InterruptedException {
+    try (FileMigration files = new FileMigration(migration, parent.options, false)) {
+      if (fixes) {
+        files.copyAgain();
+      }
+      return files.compare();
     }
   }
 }

@@ -25,11 +25,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.StringJoiner;
+import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
 /** The two clusters of a command, and the passes through their tables. Used by one thread. */
@@ -42,10 +44,14 @@ final class Migration implements AutoCloseable {
   private final MigrateOptions options;
   private final PrintWriter out;
   private final PrintWriter err;
-  private final CqlCluster source;
+  private final ClusterLink targetLink;
   private final CqlCluster target;
   private final ReadRate rate;
-  private final SchemaMove schema;
+
+  /** Null if only files are given. */
+  private final @Nullable LiveSource source;
+
+  private record LiveSource(ClusterLink link, CqlCluster cluster, SchemaMove schema) {}
 
   /**
    * A table of both clusters.
@@ -81,22 +87,47 @@ final class Migration implements AutoCloseable {
     this.out = line.getOut();
     this.err = line.getErr();
     this.rate = new ReadRate(options.bytesPerSecond());
-    ClusterLink from = options.connectToSource();
-    ClusterLink to;
+    ClusterLink from =
+        options.files.areGiven() && options.from.isEmpty() ? null : options.connectToSource();
     try {
-      to = options.connectToTarget();
+      this.targetLink = options.connectToTarget();
     } catch (RuntimeException e) {
-      from.close();
+      if (from != null) {
+        from.close();
+      }
       throw e;
     }
+    this.target = new CqlCluster(targetLink.session(), options.targetLevel, TARGET_REQUESTS);
     this.source =
-        new CqlCluster(from.session(), options.sourceLevel, SOURCE_REQUESTS + options.parallelism);
-    this.target = new CqlCluster(to.session(), options.targetLevel, TARGET_REQUESTS);
-    this.schema = new SchemaMove(options, from, to, out, this::say);
+        from == null
+            ? null
+            : new LiveSource(
+                from,
+                new CqlCluster(
+                    from.session(), options.sourceLevel, SOURCE_REQUESTS + options.parallelism),
+                new SchemaMove(options, from, targetLink, out, this::say));
   }
 
+  /** Returns null if only files are given. */
+  @Nullable ClusterLink sourceLink() {
+    return source == null ? null : source.link();
+  }
+
+  /** Needs a live source. */
   SchemaMove schema() {
-    return schema;
+    return Objects.requireNonNull(source).schema();
+  }
+
+  ClusterLink targetLink() {
+    return targetLink;
+  }
+
+  CqlCluster target() {
+    return target;
+  }
+
+  ReadRate rate() {
+    return rate;
   }
 
   boolean hasRowsInTarget(MovedTable table) {
@@ -142,18 +173,32 @@ final class Migration implements AutoCloseable {
       Checkpoint checkpoint,
       Predicate<Findings> stops)
       throws IOException, InterruptedException {
-    Files.createDirectories(options.state);
+    return pass(
+        title,
+        findings ->
+            tables.stream()
+                .map(table ->
+                    new Pass.Table(
+                        table.identity(),
+                        table.estimatedBytes(),
+                        () -> copy(table, mode, findings)))
+                .toList(),
+        checkpoint,
+        stops);
+  }
 
+  /** Runs a pass with any work in its tables. */
+  PassResult pass(
+      String title,
+      Function<Findings, List<Pass.Table>> tables,
+      Checkpoint checkpoint,
+      Predicate<Findings> stops)
+      throws IOException, InterruptedException {
+    Files.createDirectories(options.state);
     try (PrintStream report =
         new PrintStream(new FileOutputStream(report().toFile()), true, StandardCharsets.UTF_8)) {
       Findings findings = new Findings(report::println);
-      List<Pass.Table> work = new ArrayList<>();
-      for (MovedTable table : tables) {
-        work.add(
-            new Pass.Table(
-                table.identity(), table.estimatedBytes(), () -> copy(table, mode, findings)));
-      }
-      Pass pass = new Pass(work, checkpoint);
+      Pass pass = new Pass(tables.apply(findings), checkpoint);
       PassProgress progress = new PassProgress(err, title, findings, pass.share());
       try {
         pass.run(
@@ -181,7 +226,8 @@ final class Migration implements AutoCloseable {
 
   private TableCopy copy(MovedTable table, Mode mode, Findings findings) {
     TableLayout layout = TableLayout.read(target.session(), table.keyspace(), table.schema());
-    return new TableCopy(layout, new CqlRows(source, layout, rate), target, mode, findings);
+    CqlRows rows = new CqlRows(Objects.requireNonNull(source).cluster(), layout, rate);
+    return new TableCopy(layout, rows, target, mode, findings);
   }
 
   private static PassResult result(String title, double seconds, Findings findings) {
@@ -221,7 +267,9 @@ final class Migration implements AutoCloseable {
 
   @Override
   public void close() {
-    source.session().close();
+    if (source != null) {
+      source.link().close();
+    }
     target.session().close();
   }
 }

@@ -148,8 +148,8 @@ final class SchemaMove {
   }
 
   /** Makes the target keep the tombstones of tables. This must precede the first read of rows. */
-  void hold(List<MovedTable> tables) throws InterruptedException {
-    ClusterSchema schema = targetSchema();
+  static void hold(ClusterLink target, List<MovedTable> tables) throws InterruptedException {
+    ClusterSchema schema = ClusterSchema.read(target.catalog());
     Set<String> names =
         tables.stream()
             .map(table -> table.keyspace() + "." + table.name())

@@ -10,6 +10,8 @@
  *       prints what is converted or left behind, and {@code ClusterLink} is a connection.
  *   <li>{@code MigrateOptions} and {@code SourceLogin}: the two clusters and the tables.
  *   <li>{@code Migration}: the open connections, the state directory, and a pass with its progress.
+ *   <li>{@code FileMigration}: a run with {@code --files}. {@code FileOptions} says where they are,
+ *       and {@code FileTables} finds their tables in the target.
  * </ul>
  */
 @NullMarked

@@ -1,0 +1,301 @@
+package io.quorate.tools.migrate;
+
+import io.quorate.migrate.files.CassandraFile;
+import io.quorate.migrate.files.CopiedFiles;
+import io.quorate.migrate.files.FileRows;
+import io.quorate.migrate.files.ReaderProcess;
+import io.quorate.migrate.files.SourceFiles;
+import io.quorate.migrate.rows.Checkpoint;
+import io.quorate.migrate.rows.Findings;
+import io.quorate.migrate.rows.Pass;
+import io.quorate.migrate.rows.TableCopy;
+import io.quorate.migrate.rows.TableCopy.Mode;
+import io.quorate.migrate.rows.TableLayout;
+import io.quorate.migrate.rows.TableMerge;
+import io.quorate.migrate.rows.TableWork;
+import io.quorate.migrate.schema.ClusterSchema;
+import io.quorate.tools.Amounts;
+import io.quorate.tools.CommandFailed;
+import io.quorate.tools.migrate.FileTables.FileTable;
+import io.quorate.tools.migrate.Migration.MovedTable;
+import io.quorate.tools.migrate.Migration.PassResult;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A migration whose rows come from SSTables of Cassandra. Files do not change, so a run has one
+ * pass. Used by one thread.
+ */
+final class FileMigration implements AutoCloseable {
+  private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  private final Migration migration;
+  private final MigrateOptions options;
+  private final List<FileTable> tables;
+  private final CopiedFiles copied;
+  private final ReaderProcess reader;
+
+  /** The files whose checksums this run has checked. */
+  private final Set<CassandraFile> intact = new HashSet<>();
+
+  /**
+   * The work of a pass in one table.
+   *
+   * @param files those that are read
+   * @param newFiles those whose partitions are wanted
+   */
+  private record Job(
+      FileTable of, TableLayout layout, List<CassandraFile> files, Set<CassandraFile> newFiles) {
+    /** A pass continues only with the same files. */
+    String identity() {
+      return of.table().identity() + "." + SourceFiles.identity(List.copyOf(newFiles));
+    }
+  }
+
+  /**
+   * Finds the files, and starts the reader.
+   *
+   * @param creates whether the target gets the tables that it lacks
+   */
+  FileMigration(Migration migration, MigrateOptions options, boolean creates)
+      throws IOException, InterruptedException {
+    Path home = options.files.reader();
+    List<SourceFiles> sources = options.files.find(options.only);
+    this.migration = migration;
+    this.options = options;
+    this.copied = new CopiedFiles(options.state.resolve("copied-files"));
+    this.reader = new ReaderProcess(home, options.state.resolve("reader.log"));
+    try {
+      this.tables = new FileTables(migration, reader).match(sources, creates);
+    } catch (IOException | InterruptedException | RuntimeException e) {
+      reader.close();
+      throw e;
+    }
+  }
+
+  /** Makes the target keep its tombstones. */
+  void hold() throws InterruptedException {
+    SchemaMove.hold(migration.targetLink(), tables.stream().map(FileTable::table).toList());
+  }
+
+  private void release() throws InterruptedException {
+    Set<String> ids =
+        tables.stream().map(each -> each.table().identity()).collect(Collectors.toSet());
+    ClusterLink target = migration.targetLink();
+    SchemaMove.release(
+        target, ClusterSchema.read(target.catalog()), table -> ids.contains(table.id()));
+  }
+
+  /**
+   * Merges the files that no earlier run has copied.
+   *
+   * @param overwrites whether counters that the target has already may be changed
+   */
+  void copy(boolean overwrites) throws IOException, InterruptedException {
+    Checkpoint checkpoint = Checkpoint.read(options.state.resolve("files-checkpoint"));
+    List<Job> jobs = jobs(tables, true);
+    List<CassandraFile> all =
+        tables.stream().flatMap(each -> each.source().files().stream()).toList();
+    migration.say(
+        "SSTables: %s, %s; new: %s"
+            .formatted(
+                Amounts.count(all.size()),
+                Amounts.bytes(sizeBytes(all)),
+                Amounts.count(jobs.stream().mapToInt(job -> job.newFiles().size()).sum())));
+    if (!overwrites) {
+      requireNoOtherCounters(jobs, checkpoint);
+    }
+    if (!jobs.isEmpty()) {
+      merge(jobs, checkpoint);
+    }
+    release();
+    migration.say(
+        jobs.isEmpty()
+            ? "earlier runs with the state in " + options.state + " have copied these files"
+            : "the files are copied");
+  }
+
+  /** Merges all files, also those that were copied before. */
+  void copyAgain() throws IOException, InterruptedException {
+    merge(jobs(tables, false), Checkpoint.inMemory());
+    release();
+  }
+
+  PassResult compare() throws IOException, InterruptedException {
+    return compare("verify", tables);
+  }
+
+  private PassResult compare(String title, List<FileTable> tables)
+      throws IOException, InterruptedException {
+    Checkpoint checkpoint = Checkpoint.inMemory();
+    return migration.pass(
+        title,
+        open(
+            jobs(tables, false),
+            checkpoint,
+            (job, rows) ->
+                findings ->
+                    new TableCopy(job.layout(), rows, migration.target(), Mode.COMPARE, findings)),
+        checkpoint,
+        _ -> false);
+  }
+
+  private List<Job> jobs(List<FileTable> tables, boolean onlyNew) {
+    List<Job> jobs = new ArrayList<>();
+    for (FileTable each : tables) {
+      MovedTable table = each.table();
+      List<CassandraFile> files = each.source().files();
+      List<CassandraFile> newFiles =
+          files.stream()
+              .filter(file -> !onlyNew || !copied.contains(table.identity(), file))
+              .toList();
+      if (newFiles.isEmpty()) {
+        continue;
+      }
+      TableLayout layout =
+          TableLayout.read(migration.target().session(), table.keyspace(), table.schema());
+      boolean needsAll = TableMerge.needsAllFiles(layout);
+      if (needsAll && each.source().hasOnlyBackups()) {
+        throw new CommandFailed(
+            "%s has lists or counters, so its incremental backups are not enough. Name the directories with its snapshot too, and add --snapshot TAG --backups"
+                .formatted(each.source()));
+      }
+      jobs.add(new Job(each, layout, needsAll ? files : newFiles, Set.copyOf(newFiles)));
+    }
+    return jobs;
+  }
+
+  /** Counters have no write times that could protect the increments of clients. */
+  private void requireNoOtherCounters(List<Job> jobs, Checkpoint checkpoint)
+      throws IOException, InterruptedException {
+    List<FileTable> inUse =
+        jobs.stream()
+            .filter(job -> job.layout().hasCounters())
+            .map(Job::of)
+            .filter(each ->
+                !checkpoint.hasBegun(each.table().identity())
+                    && !copied.hasAnyOf(each.table().identity())
+                    && migration.hasRowsInTarget(each.table()))
+            .toList();
+    if (!inUse.isEmpty()) {
+      PassResult result = compare("counters that the target has already", inUse);
+      if (result.different() + result.changing() + result.failed() > 0) {
+        throw new CommandFailed(
+            "no rows were copied, because the target has counters that differ from those in the files (see %s). Add --overwrite to set them to the values in the files"
+                .formatted(migration.report()));
+      }
+    }
+  }
+
+  private void merge(List<Job> jobs, Checkpoint checkpoint)
+      throws IOException, InterruptedException {
+    if (Files.exists(migration.report()) && Files.size(migration.report()) > 0) {
+      checkpoint.endPass(); // rows before the checkpoint may have failed
+    }
+    Function<Findings, List<Pass.Table>> work =
+        open(
+            jobs,
+            checkpoint,
+            (job, rows) ->
+                findings -> new TableMerge(job.layout(), rows, migration.target(), findings));
+    hold();
+    checkpoint.begin(
+        jobs.stream()
+            .flatMap(job -> Stream.of(job.identity(), job.of().table().identity()))
+            .toList());
+    PassResult result = migration.pass("files", work, checkpoint, _ -> false);
+    if (result.failed() + result.changing() > 0) {
+      checkpoint.endPass();
+      throw new CommandFailed(
+          "some rows may not have been moved. They are named in %s. A run with the same files tries them again"
+              .formatted(migration.report()));
+    }
+    for (Job job : jobs) {
+      copied.add(job.of().table().identity(), job.files());
+    }
+    checkpoint.finish();
+  }
+
+  /** Checks the files of all tables before a pass writes its first row. */
+  private Function<Findings, List<Pass.Table>> open(
+      List<Job> jobs,
+      Checkpoint checkpoint,
+      BiFunction<Job, FileRows, Function<Findings, TableWork>> work)
+      throws IOException {
+    verify(jobs, checkpoint);
+    List<Function<Findings, Pass.Table>> tables = new ArrayList<>();
+    for (Job job : jobs) {
+      FileRows rows =
+          new FileRows(
+              reader,
+              job.layout(),
+              job.files(),
+              job.newFiles()::contains,
+              job.of().dropMicros(),
+              migration.rate());
+      for (String column : rows.skippedColumns()) {
+        migration.say(
+            "the target has no column %s in %s, so its values are skipped"
+                .formatted(column, job.of().source()));
+      }
+      Function<Findings, TableWork> maker = work.apply(job, rows);
+      tables.add(findings ->
+          new Pass.Table(job.identity(), sizeBytes(job.newFiles()), () -> maker.apply(findings)));
+    }
+    return findings -> tables.stream().map(table -> table.apply(findings)).toList();
+  }
+
+  /**
+   * Compressed data has a checksum for each chunk, which the reader checks. So such a file is not
+   * checked again if an earlier run has done that.
+   */
+  private void verify(List<Job> jobs, Checkpoint checkpoint) throws IOException {
+    List<CassandraFile> unchecked = new ArrayList<>();
+    for (Job job : jobs) {
+      boolean isContinued = checkpoint.hasBegun(job.identity());
+      job.files().stream()
+          .filter(file -> !file.isCompressed() || (job.newFiles().contains(file) && !isContinued))
+          .filter(intact::add)
+          .forEach(unchecked::add);
+    }
+    double allBytes = (double) sizeBytes(unchecked);
+    LongConsumer progress =
+        new LongConsumer() {
+          long doneBytes;
+          long shownNanos = System.nanoTime();
+
+          @Override
+          public void accept(long bytes) {
+            doneBytes += bytes;
+            if (System.nanoTime() - shownNanos > PROGRESS_NANOS) {
+              shownNanos = System.nanoTime();
+              migration.say("checksums: " + Amounts.percent(doneBytes / allBytes));
+            }
+          }
+        };
+    for (CassandraFile file : unchecked) {
+      file.verify(progress);
+    }
+  }
+
+  private static long sizeBytes(Collection<CassandraFile> files) {
+    return files.stream().mapToLong(CassandraFile::sizeBytes).sum();
+  }
+
+  @Override
+  public void close() throws IOException {
+    reader.close();
+  }
+}

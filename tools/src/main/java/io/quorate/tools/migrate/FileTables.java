@@ -1,0 +1,151 @@
+package io.quorate.tools.migrate;
+
+import io.quorate.client.Row;
+import io.quorate.migrate.files.ReaderProcess;
+import io.quorate.migrate.files.SnapshotSchema;
+import io.quorate.migrate.files.SourceFiles;
+import io.quorate.migrate.schema.ClusterSchema;
+import io.quorate.migrate.schema.PlannedStatement;
+import io.quorate.migrate.schema.Remark;
+import io.quorate.migrate.schema.TableDefinition;
+import io.quorate.migrate.schema.TargetChanges;
+import io.quorate.tools.CommandFailed;
+import io.quorate.tools.migrate.Migration.MovedTable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Finds the table of the target for the files of each table. The schema comes from the live source
+ * if there is one. Otherwise the target's tables are used, and those that it lacks are created from
+ * the snapshots. Used by one thread.
+ */
+final class FileTables {
+  private final Migration migration;
+  private final ClusterLink target;
+  private final ReaderProcess reader;
+
+  /**
+   * @param table its identity is the id of the target's table
+   * @param dropMicros the time at which each dropped column was dropped in the source
+   */
+  record FileTable(SourceFiles source, MovedTable table, Map<String, Long> dropMicros) {}
+
+  FileTables(Migration migration, ReaderProcess reader) {
+    this.migration = migration;
+    this.target = migration.targetLink();
+    this.reader = reader;
+  }
+
+  /**
+   * @param creates whether the schema of the target may be changed
+   */
+  List<FileTable> match(List<SourceFiles> sources, boolean creates)
+      throws IOException, InterruptedException {
+    List<SourceFiles> wanted = new ArrayList<>();
+    Set<String> views = new HashSet<>();
+    target
+        .session()
+        .execute("SELECT keyspace_name, view_name FROM system_schema.views")
+        .forEach(row -> views.add(row.value(0) + "." + row.value(1)));
+    Set<String> live = migration.sourceLink() == null ? null : liveTables(creates);
+    for (SourceFiles source : sources) {
+      if (views.contains(source.toString())
+          || schemas(source).stream().anyMatch(SnapshotSchema::isOfView)) {
+        migration.say(source + " is a view, so its files are skipped");
+      } else if (live != null && !live.contains(source.toString())) {
+        migration.say(source + " is not a table of both clusters, so its files are skipped");
+      } else {
+        wanted.add(source);
+      }
+    }
+    if (creates) {
+      createMissing(wanted);
+    }
+    Map<String, TableDefinition> present = byName(ClusterSchema.read(target.catalog()));
+    List<FileTable> tables = new ArrayList<>();
+    for (SourceFiles source : wanted) {
+      TableDefinition table = present.get(source.toString());
+      if (table == null) {
+        throw new CommandFailed("the target has no table " + source);
+      }
+      tables.add(
+          new FileTable(
+              source,
+              new MovedTable(table.keyspace(), table.schema(), table.id(), 1),
+              dropMicros(source)));
+    }
+    return tables;
+  }
+
+  private Set<String> liveTables(boolean creates) throws InterruptedException {
+    return (creates ? migration.schema().move() : migration.schema().tables())
+        .stream().map(table -> table.keyspace() + "." + table.name()).collect(Collectors.toSet());
+  }
+
+  private static Map<String, TableDefinition> byName(ClusterSchema schema) {
+    return schema.tables().stream().collect(Collectors.toMap(String::valueOf, table -> table));
+  }
+
+  private void createMissing(List<SourceFiles> sources) throws IOException, InterruptedException {
+    ClusterSchema schema = ClusterSchema.read(target.catalog());
+    Set<String> present = byName(schema).keySet();
+    for (SourceFiles source : sources) {
+      if (present.contains(source.toString())) {
+        continue;
+      }
+      if (source.schemas().isEmpty()) {
+        throw new CommandFailed(
+            "the target has no table %s, and its files have no schema.cql. Create the table, or add --from HOST"
+                .formatted(source));
+      }
+      if (!schema.hasKeyspace(source.keyspace())) {
+        throw new CommandFailed(
+            "the target has no keyspace %s, and snapshots do not show its replication. Create the keyspace, or add --from HOST"
+                .formatted(source.keyspace()));
+      }
+      List<PlannedStatement> statements =
+          new SnapshotSchema(source.schemas().getLast())
+              .statements(source.toString(), reader.userTypes(source.files()));
+      List<Remark> remarks = new TargetChanges(target.session(), schema.facts()).run(statements);
+      migration.say(source + " is created from its schema.cql");
+      RemarkText.lines(remarks, 1).forEach(migration::say);
+    }
+  }
+
+  private static List<SnapshotSchema> schemas(SourceFiles source) throws IOException {
+    List<SnapshotSchema> schemas = new ArrayList<>();
+    for (Path file : source.schemas()) {
+      schemas.add(new SnapshotSchema(file));
+    }
+    return schemas;
+  }
+
+  private Map<String, Long> dropMicros(SourceFiles source) throws IOException {
+    Map<String, Long> times = new HashMap<>();
+    for (SnapshotSchema schema : schemas(source)) {
+      schema.dropMicros().forEach((column, micros) -> times.merge(column, micros, Math::max));
+    }
+    ClusterLink live = migration.sourceLink();
+    if (live != null) {
+      String query =
+          "SELECT column_name, dropped_time FROM system_schema.dropped_columns WHERE keyspace_name = ? AND table_name = ?";
+      for (Row row : live.session().execute(query, source.keyspace(), source.table())) {
+        Instant time = (Instant) Objects.requireNonNull(row.value(1));
+        times.merge(
+            Objects.requireNonNull(row.getString("column_name")),
+            time.toEpochMilli() * 1000,
+            Math::max);
+      }
+    }
+    return times;
+  }
+}
