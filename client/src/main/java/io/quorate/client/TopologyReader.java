@@ -3,6 +3,7 @@ package io.quorate.client;
 import io.quorate.client.TokenMap.Node;
 import io.quorate.client.TokenMap.Replication;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Request;
 import io.quorate.protocol.Response;
@@ -21,6 +22,11 @@ final class TopologyReader {
   private static final String LOCAL = "SELECT data_center, rack, tokens FROM system.local";
   private static final String PEERS =
       "SELECT native_address, native_port, data_center, rack, tokens FROM system.peers_v2";
+
+  /** For Cassandra 3 and ScyllaDB, whose nodes all have the same port. */
+  private static final String OLD_PEERS =
+      "SELECT rpc_address AS native_address, data_center, rack, tokens FROM system.peers";
+
   private static final String KEYSPACES =
       "SELECT keyspace_name, replication FROM system_schema.keyspaces";
 
@@ -34,12 +40,20 @@ final class TopologyReader {
   static CompletableFuture<Read> read(Connection connection, @Nullable String localDatacenter) {
     return query(connection, LOCAL)
         .thenCompose(local ->
-            query(connection, PEERS)
+            peers(connection)
                 .thenCompose(peers ->
                     query(connection, KEYSPACES)
                         .thenApply(keyspaces ->
                             combine(
                                 connection.address(), localDatacenter, local, peers, keyspaces))));
+  }
+
+  private static CompletableFuture<ResultPage> peers(Connection connection) {
+    return query(connection, PEERS)
+        .exceptionallyCompose(failure ->
+            failure instanceof RequestError refused && refused.code() == ErrorCode.INVALID
+                ? query(connection, OLD_PEERS)
+                : CompletableFuture.failedFuture(failure));
   }
 
   /** The topology and the local data centre. */
@@ -57,12 +71,15 @@ final class TopologyReader {
       datacenter = String.valueOf(row.getString("data_center"));
       nodes.add(new Node(address, datacenter, String.valueOf(row.getString("rack")), tokens(row)));
     }
+    boolean hasPorts =
+        peers.columns().stream().anyMatch(column -> column.name().equals("native_port"));
     for (Row row : peers) {
       if (row.value("native_address") instanceof InetAddress peer
           && row.getString("data_center") != null) {
         nodes.add(
             new Node(
-                new InetSocketAddress(peer, row.getInt("native_port")),
+                new InetSocketAddress(
+                    peer, hasPorts ? row.getInt("native_port") : address.getPort()),
                 String.valueOf(row.getString("data_center")),
                 String.valueOf(row.getString("rack")),
                 tokens(row)));
@@ -96,11 +113,13 @@ final class TopologyReader {
   }
 
   private static List<Long> tokens(Row row) {
-    List<Long> tokens = new ArrayList<>();
-    if (row.value("tokens") instanceof Collection<?> texts) {
-      texts.forEach(text -> tokens.add(Long.valueOf(String.valueOf(text))));
+    try {
+      return row.value("tokens") instanceof Collection<?> texts
+          ? texts.stream().map(text -> Long.valueOf(String.valueOf(text))).toList()
+          : List.of();
+    } catch (NumberFormatException e) {
+      return List.of(); // another partitioner than Murmur3; requests go to any node
     }
-    return tokens;
   }
 
   static CompletableFuture<ResultPage> query(Connection connection, String text) {

@@ -99,6 +99,8 @@ final class ScriptedCluster implements AutoCloseable {
     /** How many requests of the test have come to each shard. */
     private final Map<Integer, Integer> askedByShard = new ConcurrentHashMap<>();
 
+    private volatile boolean isCassandra3;
+
     /** Open while the node is not paused. */
     private volatile CountDownLatch running = new CountDownLatch(0);
 
@@ -163,6 +165,11 @@ final class ScriptedCluster implements AutoCloseable {
     /** Demands this token of SASL PLAIN on new connections. */
     void demandsLogin(String token) {
       login = token;
+    }
+
+    /** Has the system tables of Cassandra 3.11, with the long tokens of RandomPartitioner. */
+    void actsAsCassandra3() {
+      isCassandra3 = true;
     }
 
     /** The requests that this node's script has answered. */
@@ -275,7 +282,10 @@ final class ScriptedCluster implements AutoCloseable {
     }
 
     private Response systemRows(String query) {
-      List<String> tokens = List.of(Long.toString(token));
+      List<String> tokens = List.of(isCassandra3 ? "9".repeat(38) : Long.toString(token));
+      if (isCassandra3 && query.contains("peers_v2")) {
+        return new Response.Failure(ErrorCode.INVALID, "unconfigured table peers_v2");
+      }
       if (query.contains("system.local")) {
         return rows(
             List.of(
