@@ -300,6 +300,55 @@ class MigrateSchemaTest {
   }
 
   @Test
+  void rolesThatOnlyLookAlikeDoNotShareTheirRights() {
+    run(
+        source,
+        """
+        CREATE KEYSPACE alike%s
+        CREATE ROLE staff
+        CREATE ROLE juniors
+        CREATE ROLE auditors
+        CREATE ROLE robot WITH LOGIN = true
+        CREATE ROLE intern
+        GRANT staff TO juniors
+        GRANT juniors TO intern
+        GRANT SELECT ON KEYSPACE alike TO auditors
+        GRANT SELECT ON KEYSPACE alike TO robot
+        """
+            .formatted(ONE_REPLICA));
+    run(
+        target,
+        """
+        CREATE KEYSPACE salaries%s
+        CREATE ROLE staff
+        CREATE ROLE juniors
+        CREATE ROLE auditors
+        CREATE ROLE robot WITH LOGIN = true AND PASSWORD = 'of somebody else'
+        CREATE ROLE stranger
+        GRANT SELECT ON KEYSPACE salaries TO staff
+        GRANT staff TO juniors
+        GRANT auditors TO stranger
+        """
+            .formatted(ONE_REPLICA.replace("east", "north")));
+
+    String output = migrate(0, "--only alike --accept all");
+    for (String role : List.of("intern", "stranger", "robot")) {
+      assertThat(target.execute("LIST ALL PERMISSIONS OF " + role).rows()).as(role).isEmpty();
+    }
+    assertThat(output)
+        .contains(
+            "intern: the role does not become a member of juniors, which has more rights",
+            "auditors, robot: the role gets no new rights");
+
+    run(
+        target,
+        "REVOKE SELECT ON KEYSPACE salaries FROM staff\nDROP ROLE stranger\nDROP ROLE robot");
+    migrate(0, "--only alike --accept all");
+    assertThat(target.execute("LIST ROLES OF intern").rows()).hasSize(3);
+    assertThat(target.execute("LIST ALL PERMISSIONS OF auditors").rows()).hasSize(1);
+  }
+
+  @Test
   void aLateWriteOfTheCopyDoesNotUndoADeletion() throws Exception {
     String table =
         "CREATE TABLE late.%s (k int PRIMARY KEY) WITH gc_grace_seconds = 0 AND compaction = {'class': 'UnifiedCompactionStrategy', 'only_purge_repaired_tombstones': 'false'}";

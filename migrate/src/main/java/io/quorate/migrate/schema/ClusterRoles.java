@@ -4,6 +4,7 @@ import io.quorate.client.RequestError;
 import io.quorate.migrate.schema.Catalog.Entry;
 import io.quorate.protocol.ErrorCode;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,6 +19,7 @@ public final class ClusterRoles {
   public static final ClusterRoles NONE = new ClusterRoles(_ -> List.of(), "system_auth");
 
   private final SortedMap<String, Entry> roles = new TreeMap<>();
+  private final Map<String, Set<String>> members = new HashMap<>();
   private final Map<String, List<Entry>> permissions;
   private final Map<String, List<Entry>> datacenters;
   private final Map<String, List<Entry>> networks;
@@ -48,6 +50,9 @@ public final class ClusterRoles {
 
   private ClusterRoles(Catalog catalog, String keyspace) {
     catalog.table(keyspace + ".roles").forEach(row -> roles.put(row.text("role"), row));
+    roles.forEach((name, row) ->
+        row.texts("member_of")
+            .forEach(group -> members.computeIfAbsent(group, _ -> new TreeSet<>()).add(name)));
     this.permissions = byRole(catalog.table(keyspace + ".role_permissions"));
     this.datacenters = byRole(catalog.table(keyspace + ".network_permissions"));
     this.networks = byRole(catalog.table(keyspace + ".cidr_permissions"));
@@ -61,6 +66,17 @@ public final class ClusterRoles {
   /** Returns the rows of the table {@code roles}, by name. */
   SortedMap<String, Entry> roles() {
     return Collections.unmodifiableSortedMap(roles);
+  }
+
+  /** Returns the hash of a password; empty if there is no such role, or it has no password. */
+  String hash(String role) {
+    Entry row = roles.get(role);
+    return row == null ? "" : row.text("salted_hash");
+  }
+
+  /** Returns the roles to which a role was granted directly. */
+  Set<String> members(String role) {
+    return members.getOrDefault(role, Set.of());
   }
 
   /** Returns the permissions that were granted to a role itself, by the path of their resource. */

@@ -18,7 +18,8 @@ import java.util.regex.Pattern;
  *
  * <p>A role of the target is never altered. If it differs from the source's role of the same name,
  * it may belong to somebody else. Then it gets no permissions and no members, which could give one
- * person the rights of another. Immutable.
+ * person the rights of another. Only an equal hash shows that two roles are the same. Other roles,
+ * such as groups, are compared by their rights and members. Immutable.
  */
 public final class RolePlan {
   private static final String DEFAULT_ROLE = "cassandra";
@@ -170,12 +171,13 @@ public final class RolePlan {
       if (has.contains(group)) {
         continue;
       }
-      if (moved.contains(group)) {
-        add(name, "GRANT " + CqlWords.literal(group) + " TO " + CqlWords.literal(name));
+      String refusal = "the role does not become a member of " + group;
+      if (!moved.contains(group)) {
+        remarks.add(Remark.cannotMove(name, refusal + ", which is not moved"));
+      } else if (hasOtherRights(group)) {
+        remarks.add(Remark.cannotMove(name, refusal + ", which has more rights in the target"));
       } else {
-        remarks.add(
-            Remark.cannotMove(
-                name, "the role does not become a member of " + group + ", which is not moved"));
+        grant(name, CqlWords.literal(group));
       }
     }
     if (!role.texts("member_of").containsAll(has)) {
@@ -191,9 +193,7 @@ public final class RolePlan {
       missing.removeAll(has.getOrDefault(path, Set.of()));
       if (!missing.isEmpty()) {
         String list = String.join(", ", missing);
-        resource(name, path)
-            .ifPresent(
-                on -> add(name, "GRANT " + list + " ON " + on + " TO " + CqlWords.literal(name)));
+        resource(name, path).ifPresent(on -> grant(name, list + " ON " + on));
       }
     });
     has.forEach((path, permissions) -> {
@@ -202,6 +202,52 @@ public final class RolePlan {
         hasMore(name);
       }
     });
+  }
+
+  private void grant(String name, String right) {
+    if (hasOtherUsers(name)) {
+      remarks.add(
+          Remark.cannotMove(
+              name,
+              "the role gets no new rights, because it has another password or other members in the target. Grant them by hand"));
+    } else {
+      add(name, "GRANT " + right + " TO " + CqlWords.literal(name));
+    }
+  }
+
+  /** Returns whether the users of a role would get rights that it has only in the target. */
+  private boolean hasOtherRights(String name) {
+    Entry role = source.roles().roles().get(name);
+    Entry old = target.roles().roles().get(name);
+    if (old == null || hasSameHash(name)) {
+      return false;
+    }
+    Map<String, Set<String>> wanted = source.roles().permissions(name);
+    return role == null
+        || (old.isTrue("is_superuser") && !role.isTrue("is_superuser"))
+        || target.roles().permissions(name).entrySet().stream()
+            .anyMatch(
+                has -> !wanted.getOrDefault(has.getKey(), Set.of()).containsAll(has.getValue()))
+        || old.texts("member_of").stream()
+            .anyMatch(group -> !role.texts("member_of").contains(group) || hasOtherRights(group));
+  }
+
+  /** Returns whether somebody can use a role of the target who cannot use it in the source. */
+  private boolean hasOtherUsers(String name) {
+    Entry old = target.roles().roles().get(name);
+    if (old == null || hasSameHash(name)) {
+      return false;
+    }
+    return !target.roles().hash(name).isEmpty()
+        || !source.roles().identities(name).containsAll(target.roles().identities(name))
+        || target.roles().members(name).stream()
+            .anyMatch(
+                member -> !source.roles().members(name).contains(member) || hasOtherUsers(member));
+  }
+
+  private boolean hasSameHash(String name) {
+    String hash = source.roles().hash(name);
+    return !hash.isEmpty() && hash.equals(target.roles().hash(name));
   }
 
   private void hasMore(String name) {
@@ -250,7 +296,14 @@ public final class RolePlan {
 
   private void identities(String name) {
     for (String identity : source.roles().identities(name)) {
-      if (!target.roles().identities(name).contains(identity)) {
+      if (target.roles().identities(name).contains(identity)) {
+        continue;
+      }
+      if (hasOtherRights(name)) {
+        remarks.add(
+            Remark.cannotMove(
+                name, "the role gets no identity, because it has more rights in the target"));
+      } else {
         add(
             name,
             "ADD IDENTITY " + CqlWords.literal(identity) + " TO ROLE " + CqlWords.literal(name));
