@@ -29,6 +29,7 @@ public final class CqlCluster {
   private static final long FIRST_PAUSE_MILLIS = 100;
   private static final long LONGEST_PAUSE_MILLIS = 20_000;
 
+  private final String name;
   private final Session session;
   private final ConsistencyLevel level;
   private final Semaphore requests;
@@ -49,15 +50,17 @@ public final class CqlCluster {
   public static final class Unreachable extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    Unreachable(RuntimeException cause) {
-      super(cause.getMessage(), cause);
+    Unreachable(String cluster, RuntimeException cause) {
+      super(cluster + " does not answer (" + cause.getMessage() + ")", cause);
     }
   }
 
   /**
+   * @param name "the source" or "the target"
    * @param concurrency the largest number of requests in progress
    */
-  public CqlCluster(Session session, ConsistencyLevel level, int concurrency) {
+  public CqlCluster(String name, Session session, ConsistencyLevel level, int concurrency) {
+    this.name = name;
     this.session = session;
     this.level = level;
     this.requests = new Semaphore(concurrency);
@@ -118,7 +121,7 @@ public final class CqlCluster {
         requests.release();
       }
       if (attempt == ATTEMPTS) {
-        throw new Unreachable(failure);
+        throw new Unreachable(name, failure);
       }
       ReadRate.sleep(
           Duration.ofMillis(Math.min(FIRST_PAUSE_MILLIS << (attempt - 1), LONGEST_PAUSE_MILLIS)));

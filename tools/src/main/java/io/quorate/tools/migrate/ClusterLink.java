@@ -1,9 +1,11 @@
 package io.quorate.tools.migrate;
 
 import io.quorate.client.Session;
+import io.quorate.migrate.rows.CqlCluster;
 import io.quorate.migrate.schema.Catalog;
 import io.quorate.migrate.schema.MigratedCluster;
 import io.quorate.migrate.schema.OwnPermissions;
+import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.tools.ClientCredentials;
 
 /**
@@ -15,6 +17,13 @@ record ClusterLink(String side, Session session, ClientCredentials login, boolea
     implements AutoCloseable {
   Catalog catalog() {
     return Catalog.of(session);
+  }
+
+  /**
+   * @param concurrency the largest number of requests in progress
+   */
+  CqlCluster cluster(ConsistencyLevel level, int concurrency) {
+    return new CqlCluster(side, session, level, concurrency);
   }
 
   MigratedCluster read(boolean withRoles) {

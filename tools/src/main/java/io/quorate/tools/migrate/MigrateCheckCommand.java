@@ -125,7 +125,7 @@ final class MigrateCheckCommand implements Callable<Integer> {
       List<TableDefinition> tables,
       SizeEstimates sizes,
       List<Remark> remarks) {
-    CqlCluster cluster = new CqlCluster(source.session(), options.sourceLevel, 1);
+    CqlCluster cluster = source.cluster(options.sourceLevel, 1);
     ReadRate rate = new ReadRate(options.bytesPerSecond());
     Map<String, ScanSample> samples = new HashMap<>();
     long deadlineNanos = System.nanoTime() + ALL_SAMPLES.toNanos();

@@ -30,6 +30,9 @@ final class MigrateOptions {
   private static final int CQL_PORT = 9042;
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(60);
 
+  /** A login checks a bcrypt hash, which can take many seconds in a busy cluster. */
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(30);
+
   @Option(
       names = "--from",
       split = ",",
@@ -176,7 +179,8 @@ final class MigrateOptions {
 
   private static ClusterLink connect(
       String side, ClientCredentials login, boolean hasCertificate, List<InetSocketAddress> nodes) {
-    SessionBuilder builder = login.session().requestTimeout(REQUEST_TIMEOUT);
+    SessionBuilder builder =
+        login.session().requestTimeout(REQUEST_TIMEOUT).connectTimeout(CONNECT_TIMEOUT);
     nodes.forEach(builder::contactPoint);
     try {
       return new ClusterLink(side, builder.build(), login, hasCertificate);

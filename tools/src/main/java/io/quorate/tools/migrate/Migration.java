@@ -97,14 +97,13 @@ final class Migration implements AutoCloseable {
       }
       throw e;
     }
-    this.target = new CqlCluster(targetLink.session(), options.targetLevel, TARGET_REQUESTS);
+    this.target = targetLink.cluster(options.targetLevel, TARGET_REQUESTS);
     this.source =
         from == null
             ? null
             : new LiveSource(
                 from,
-                new CqlCluster(
-                    from.session(), options.sourceLevel, SOURCE_REQUESTS + options.parallelism),
+                from.cluster(options.sourceLevel, SOURCE_REQUESTS + options.parallelism),
                 new SchemaMove(options, from, targetLink, out, this::say));
   }
 
@@ -208,9 +207,7 @@ final class Migration implements AutoCloseable {
               return !stops.test(findings);
             });
       } catch (CqlCluster.Unreachable e) {
-        throw new CommandFailed(
-            "a cluster does not answer (" + e.getMessage() + "); run the command again to continue",
-            e);
+        throw new CommandFailed(e.getMessage() + "; run the command again to continue", e);
       } finally {
         progress.clear();
       }
