@@ -5,8 +5,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
 /** A node in a process of its own, which a test can kill and suspend. */
@@ -37,9 +39,10 @@ final class TestProcess implements AutoCloseable {
     start();
   }
 
-  void start() throws IOException {
-    ProcessBuilder builder =
-        new ProcessBuilder(
+  /** Returns the command that runs a class in a small JVM. */
+  static List<String> java(String classPath, Class<?> main, String... arguments) {
+    Stream<String> java =
+        Stream.of(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "--enable-native-access=ALL-UNNAMED",
             "--sun-misc-unsafe-memory-access=allow",
@@ -48,8 +51,14 @@ final class TestProcess implements AutoCloseable {
             "-XX:TieredStopAtLevel=1",
             "-cp",
             classPath,
-            NodeProcess.class.getName(),
-            directory.resolve("quorate.yaml").toString());
+            main.getName());
+    return Stream.concat(java, Stream.of(arguments)).toList();
+  }
+
+  void start() throws IOException {
+    ProcessBuilder builder =
+        new ProcessBuilder(
+            java(classPath, NodeProcess.class, directory.resolve("quorate.yaml").toString()));
     process =
         builder
             .redirectErrorStream(true)
