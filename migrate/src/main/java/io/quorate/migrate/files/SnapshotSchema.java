@@ -1,6 +1,6 @@
 package io.quorate.migrate.files;
 
-import io.quorate.migrate.schema.PlannedStatement;
+import io.quorate.migrate.schema.TargetStatement;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -80,7 +80,7 @@ public final class SnapshotSchema {
    * @param typesOfFiles statements for the user types in the SSTables. Cassandra leaves a type out
    *     of {@code schema.cql} if only collections use it
    */
-  public List<PlannedStatement> statements(String table, List<String> typesOfFiles) {
+  public List<TargetStatement> statements(String table, List<String> typesOfFiles) {
     Map<String, String> types = new HashMap<>();
     List<String> others = new ArrayList<>();
     for (String statement : Stream.concat(typesOfFiles.stream(), statements.stream()).toList()) {
@@ -91,31 +91,31 @@ public final class SnapshotSchema {
         others.add(statement);
       }
     }
-    List<PlannedStatement> planned = new ArrayList<>();
+    List<TargetStatement> planned = new ArrayList<>();
     for (String statement : others) {
       addTypesOf(statement, types, table, planned);
       planned.add(
           statement.startsWith("CREATE TABLE")
               ? createTable(table, statement)
-              : new PlannedStatement(table, statement, statement.startsWith("ALTER"), List.of()));
+              : new TargetStatement(table, statement, statement.startsWith("ALTER"), List.of()));
     }
     return planned;
   }
 
   /** Adds the types that a statement names, each after those that it names itself. */
   private static void addTypesOf(
-      String statement, Map<String, String> types, String table, List<PlannedStatement> planned) {
+      String statement, Map<String, String> types, String table, List<TargetStatement> planned) {
     for (String word :
         Pattern.compile(NAME).matcher(statement).results().map(MatchResult::group).toList()) {
       String type = types.remove(word);
       if (type != null) {
         addTypesOf(type, types, table, planned);
-        planned.add(new PlannedStatement(table, type, true, List.of()));
+        planned.add(new TargetStatement(table, type, true, List.of()));
       }
     }
   }
 
-  private static PlannedStatement createTable(String table, String statement) {
+  private static TargetStatement createTable(String table, String statement) {
     List<String> parts = split(statement, "\\s(?:WITH|AND)\\s");
     String columns = parts.getFirst();
     List<String> options = new ArrayList<>(parts.subList(1, parts.size()));
@@ -124,16 +124,16 @@ public final class SnapshotSchema {
     options.removeIf(option -> option.contains("BY (column1 ") && !columns.contains("column1"));
 
     List<String> order = options.stream().filter(each -> each.startsWith("CLUSTERING")).toList();
-    List<PlannedStatement> inParts = new ArrayList<>();
-    inParts.add(new PlannedStatement(table, with(columns, order), true, List.of()));
+    List<TargetStatement> inParts = new ArrayList<>();
+    inParts.add(new TargetStatement(table, with(columns, order), true, List.of()));
     String name = columns.replaceFirst("(?s)CREATE TABLE (?:IF NOT EXISTS )?([^ (]+).*", "$1");
     for (String option : options) {
       if (!order.contains(option)) {
         String alter = with("ALTER TABLE " + name, List.of(option));
-        inParts.add(new PlannedStatement(option.split(" ")[0], alter, false, List.of()));
+        inParts.add(new TargetStatement(option.split(" ")[0], alter, false, List.of()));
       }
     }
-    return new PlannedStatement(table, with(columns, options), true, inParts);
+    return new TargetStatement(table, with(columns, options), true, inParts);
   }
 
   private static String with(String statement, List<String> options) {

@@ -11,7 +11,7 @@ import java.util.Set;
 /** The plans for the schema and the roles together, with the checks of permissions. Immutable. */
 public final class MigrationPlan {
   private final SchemaPlan schema;
-  private final List<PlannedStatement> statements = new ArrayList<>();
+  private final List<TargetStatement> statements = new ArrayList<>();
   private final Set<Remark> remarks = new LinkedHashSet<>();
   private final Map<String, Integer> counts = new LinkedHashMap<>();
 
@@ -52,7 +52,7 @@ public final class MigrationPlan {
   }
 
   /** Returns the statements that the target needs; none if it has everything. */
-  public List<PlannedStatement> statements() {
+  public List<TargetStatement> statements() {
     return List.copyOf(statements);
   }
 

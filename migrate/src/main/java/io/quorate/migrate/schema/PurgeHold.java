@@ -51,7 +51,7 @@ public final class PurgeHold {
   }
 
   /** Returns the statements that hold tables of the target, unless they are held already. */
-  public static List<PlannedStatement> hold(List<TableDefinition> tables, ClusterFacts target) {
+  public static List<TargetStatement> hold(List<TableDefinition> tables, ClusterFacts target) {
     return tables.stream()
         .filter(table -> !isHeld(table, target))
         .map(table -> alter(table, held(released(table.row()), target)))
@@ -59,15 +59,15 @@ public final class PurgeHold {
   }
 
   /** Returns the statements that give held tables their own options again. */
-  public static List<PlannedStatement> release(List<TableDefinition> tables) {
+  public static List<TargetStatement> release(List<TableDefinition> tables) {
     return tables.stream()
         .filter(PurgeHold::isMarked)
         .map(table -> alter(table, released(table.row())))
         .toList();
   }
 
-  private static PlannedStatement alter(TableDefinition table, Map<String, Object> options) {
-    return PlannedStatement.required(
+  private static TargetStatement alter(TableDefinition table, Map<String, Object> options) {
+    return TargetStatement.required(
         table.toString(), "ALTER TABLE " + table.quoted() + " WITH " + CqlWords.options(options));
   }
 

@@ -36,7 +36,7 @@ public final class RolePlan {
   private final Set<String> resources = new HashSet<>();
 
   private final Set<String> moved = new TreeSet<>();
-  private final List<PlannedStatement> statements = new ArrayList<>();
+  private final List<TargetStatement> statements = new ArrayList<>();
   private final List<Remark> remarks = new ArrayList<>();
 
   /**
@@ -68,7 +68,7 @@ public final class RolePlan {
     checkLogins();
   }
 
-  public List<PlannedStatement> statements() {
+  public List<TargetStatement> statements() {
     return List.copyOf(statements);
   }
 
@@ -334,6 +334,6 @@ public final class RolePlan {
   }
 
   private void add(String subject, String cql) {
-    statements.add(PlannedStatement.of(subject, cql));
+    statements.add(TargetStatement.of(subject, cql));
   }
 }

@@ -38,7 +38,7 @@ public final class SchemaPlan {
   private final ClusterSchema source;
   private final ClusterSchema target;
   private final ChosenTables chosen;
-  private final List<PlannedStatement> statements = new ArrayList<>();
+  private final List<TargetStatement> statements = new ArrayList<>();
   private final List<Remark> remarks = new ArrayList<>();
   private final List<TableDefinition> tables = new ArrayList<>();
   private final Map<String, Integer> counts = new LinkedHashMap<>();
@@ -65,7 +65,7 @@ public final class SchemaPlan {
     leaveBehind("triggers", "trigger_name", "triggers do not move");
   }
 
-  public List<PlannedStatement> statements() {
+  public List<TargetStatement> statements() {
     return List.copyOf(statements);
   }
 
@@ -119,7 +119,7 @@ public final class SchemaPlan {
       }
     }
     statements.add(
-        PlannedStatement.required(
+        TargetStatement.required(
             name,
             "CREATE KEYSPACE "
                 + Identifiers.quoteIfNeeded(name)
@@ -233,18 +233,18 @@ public final class SchemaPlan {
 
     // Without its default TTL, a table would keep the rows of its clients for ever.
     String ttl = "default_time_to_live";
-    List<PlannedStatement> parts = new ArrayList<>();
-    parts.add(PlannedStatement.of(name, head + ttl + " = " + table.row().number(ttl)));
+    List<TargetStatement> parts = new ArrayList<>();
+    parts.add(TargetStatement.of(name, head + ttl + " = " + table.row().number(ttl)));
     options.forEach((option, value) ->
         parts.add(
-            PlannedStatement.of(
+            TargetStatement.of(
                 option,
                 "ALTER TABLE "
                     + table.quoted()
                     + " WITH "
                     + CqlWords.options(Map.of(option, value)))));
     String whole = head + CqlWords.options(PurgeHold.held(options, target.facts()));
-    statements.add(new PlannedStatement(name, whole, false, parts));
+    statements.add(new TargetStatement(name, whole, false, parts));
   }
 
   private static String clusteringOrder(TableDefinition table) {
@@ -427,11 +427,11 @@ public final class SchemaPlan {
   }
 
   private void add(String subject, String cql) {
-    statements.add(PlannedStatement.of(subject, cql));
+    statements.add(TargetStatement.of(subject, cql));
   }
 
   private void require(String subject, String cql) {
-    statements.add(PlannedStatement.required(subject, cql));
+    statements.add(TargetStatement.required(subject, cql));
   }
 
   /** Returns the limits of a copy by CQL that these tables meet. A copy of files has none. */

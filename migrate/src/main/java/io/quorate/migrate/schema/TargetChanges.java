@@ -23,11 +23,11 @@ public final class TargetChanges {
   }
 
   /** Returns a remark for each object or option that the target has refused. */
-  public List<Remark> run(List<PlannedStatement> statements) throws InterruptedException {
+  public List<Remark> run(List<TargetStatement> statements) throws InterruptedException {
     List<Remark> remarks = new ArrayList<>();
-    for (PlannedStatement statement : statements) {
+    for (TargetStatement statement : statements) {
       Optional<String> refusal = attempt(statement);
-      List<PlannedStatement> parts = statement.inParts();
+      List<TargetStatement> parts = statement.inParts();
       if (refusal.isPresent() && !parts.isEmpty()) {
         refusal = attempt(parts.getFirst());
         for (int i = 1; refusal.isEmpty() && i < parts.size(); i++) {
@@ -45,11 +45,11 @@ public final class TargetChanges {
   }
 
   /** Returns the reason if the target refuses the statement for what it says. */
-  private Optional<String> attempt(PlannedStatement statement) throws InterruptedException {
+  private Optional<String> attempt(TargetStatement statement) throws InterruptedException {
     try {
       session.execute(statement.cql());
     } catch (RequestError refused) {
-      String why = PlannedStatement.withoutHashes(String.valueOf(refused.getMessage()));
+      String why = TargetStatement.withoutHashes(String.valueOf(refused.getMessage()));
       return switch (refused.code()) {
         case INVALID, CONFIG_ERROR, SYNTAX_ERROR, SERVER_ERROR ->
             Optional.of("the target answers: " + why);

@@ -10,7 +10,7 @@
  *       MigratedCluster}s and the {@code ChosenTables}.
  *   <li>{@link io.quorate.migrate.schema.SchemaPlan} and {@link
  *       io.quorate.migrate.schema.RolePlan}: compare both clusters, and compute the {@code
- *       PlannedStatement}s that the target needs. They change nothing, so {@code migrate check}
+ *       TargetStatement}s that the target needs. They change nothing, so {@code migrate check}
  *       shows exactly their {@code Remark}s.
  *   <li>{@code TableDefinition}, {@code MovedOptions}, {@code DatacenterMap} and {@code CqlWords}:
  *       the parts of these statements.

@@ -5,10 +5,10 @@ import io.quorate.migrate.files.ReaderProcess;
 import io.quorate.migrate.files.SnapshotSchema;
 import io.quorate.migrate.files.SourceFiles;
 import io.quorate.migrate.schema.ClusterSchema;
-import io.quorate.migrate.schema.PlannedStatement;
 import io.quorate.migrate.schema.Remark;
 import io.quorate.migrate.schema.TableDefinition;
 import io.quorate.migrate.schema.TargetChanges;
+import io.quorate.migrate.schema.TargetStatement;
 import io.quorate.tools.CommandFailed;
 import io.quorate.tools.migrate.Migration.MovedTable;
 import java.io.IOException;
@@ -112,7 +112,7 @@ final class FileTables {
             "the target has no keyspace %s, and snapshots do not show its replication. Create the keyspace, or add --from HOST"
                 .formatted(source.keyspace()));
       }
-      List<PlannedStatement> statements =
+      List<TargetStatement> statements =
           new SnapshotSchema(source.schemas().getLast())
               .statements(source.toString(), reader.userTypes(source.files()));
       List<Remark> remarks = new TargetChanges(target.session(), schema.facts()).run(statements);

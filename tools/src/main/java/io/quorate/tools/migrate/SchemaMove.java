@@ -3,13 +3,13 @@ package io.quorate.tools.migrate;
 import io.quorate.migrate.schema.ClusterSchema;
 import io.quorate.migrate.schema.MigratedCluster;
 import io.quorate.migrate.schema.MigrationPlan;
-import io.quorate.migrate.schema.PlannedStatement;
 import io.quorate.migrate.schema.PurgeHold;
 import io.quorate.migrate.schema.Remark;
 import io.quorate.migrate.schema.Remark.Kind;
 import io.quorate.migrate.schema.SizeEstimates;
 import io.quorate.migrate.schema.TableDefinition;
 import io.quorate.migrate.schema.TargetChanges;
+import io.quorate.migrate.schema.TargetStatement;
 import io.quorate.node.api.Json;
 import io.quorate.tools.Amounts;
 import io.quorate.tools.CommandFailed;
@@ -70,7 +70,7 @@ final class SchemaMove {
     refuseConflicts(plan.remarks());
 
     List<Remark> found = new ArrayList<>(plan.remarks());
-    List<PlannedStatement> statements = plan.statements();
+    List<TargetStatement> statements = plan.statements();
     if (!hasMoved) {
       String changes = statements.size() == 1 ? " change" : " changes";
       say.accept(
@@ -172,7 +172,7 @@ final class SchemaMove {
   /** Ends the hold of some tables, and returns their number. */
   static int release(ClusterLink target, ClusterSchema schema, Predicate<TableDefinition> tables)
       throws InterruptedException {
-    List<PlannedStatement> statements =
+    List<TargetStatement> statements =
         PurgeHold.release(schema.tables().stream().filter(tables).toList());
     new TargetChanges(target.session(), schema.facts()).run(statements);
     return statements.size();

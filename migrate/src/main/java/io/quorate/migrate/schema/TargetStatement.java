@@ -11,14 +11,14 @@ import java.util.List;
  * @param inParts for a table that the target refuses: a statement that creates it with few options,
  *     and one for each other option
  */
-public record PlannedStatement(
-    String subject, String cql, boolean isRequired, List<PlannedStatement> inParts) {
-  static PlannedStatement of(String subject, String cql) {
-    return new PlannedStatement(subject, cql, false, List.of());
+public record TargetStatement(
+    String subject, String cql, boolean isRequired, List<TargetStatement> inParts) {
+  static TargetStatement of(String subject, String cql) {
+    return new TargetStatement(subject, cql, false, List.of());
   }
 
-  static PlannedStatement required(String subject, String cql) {
-    return new PlannedStatement(subject, cql, true, List.of());
+  static TargetStatement required(String subject, String cql) {
+    return new TargetStatement(subject, cql, true, List.of());
   }
 
   boolean changesSchema() {
