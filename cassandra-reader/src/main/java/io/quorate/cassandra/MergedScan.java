@@ -1,5 +1,6 @@
 package io.quorate.cassandra;
 
+import java.io.IOError;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -154,7 +155,7 @@ final class MergedScan implements AutoCloseable {
         key = found;
         afterKeyPosition = data().getFilePointer();
         queue.add(this);
-      } catch (IOException | RuntimeException | AssertionError e) {
+      } catch (IOException | RuntimeException | IOError | AssertionError e) {
         throw Unreadable.damaged(file, e);
       }
     }

@@ -59,6 +59,7 @@ public final class ReaderMain {
     Path socket = Path.of(arguments[0]);
     PrintStream parent = System.out;
     System.setOut(System.err);
+    Thread.setDefaultUncaughtExceptionHandler((_, failure) -> halt(failure));
     DatabaseDescriptor.clientInitialization(true, ReaderMain::configuration);
     DatabaseDescriptor.setPartitionerUnsafe(Murmur3Partitioner.instance);
     ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
@@ -94,7 +95,15 @@ public final class ReaderMain {
         Thread.ofPlatform().daemon().start(() -> serve(connection));
       }
     } catch (IOException e) {
-      System.err.println(e);
+      halt(e);
+    }
+  }
+
+  /** Ends the process, so that the parent does not wait for an answer. */
+  private static void halt(Throwable failure) {
+    try {
+      failure.printStackTrace(System.err);
+    } finally {
       Runtime.getRuntime().halt(1);
     }
   }
@@ -107,7 +116,7 @@ public final class ReaderMain {
       try {
         answer(in, out);
         out.writeByte(RowEncoder.END);
-      } catch (RuntimeException | IOError | AssertionError | LinkageError e) {
+      } catch (RuntimeException | IOError | AssertionError | LinkageError | OutOfMemoryError e) {
         out.writeByte(RowEncoder.FAILED);
         out.writeUTF(Unreadable.describe(e));
       }
@@ -128,7 +137,7 @@ public final class ReaderMain {
       }
       case SCAN -> {
         MatchedFiles table = Objects.requireNonNull(tables.get(number));
-        RowEncoder encoder = new RowEncoder(table, out);
+        RowEncoder encoder = new RowEncoder(table.wanted(), out);
         try (MergedScan scan = new MergedScan(openFiles, in.readLong(), in.readLong())) {
           scan.run(table.files(), in.readBoolean(), encoder);
         }

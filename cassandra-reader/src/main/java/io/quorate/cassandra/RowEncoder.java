@@ -55,8 +55,8 @@ final class RowEncoder {
   private final DataOutputPlus out;
   private final Map<ByteBuffer, Integer> positions = new HashMap<>();
 
-  RowEncoder(MatchedFiles files, DataOutputPlus out) {
-    this.table = files.wanted();
+  RowEncoder(WantedTable table, DataOutputPlus out) {
+    this.table = table;
     this.out = out;
     for (List<Wanted> columns : List.of(table.statics(), table.regular())) {
       for (int i = 0; i < columns.size(); i++) {

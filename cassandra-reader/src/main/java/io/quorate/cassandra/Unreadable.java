@@ -1,5 +1,6 @@
 package io.quorate.cassandra;
 
+import java.nio.file.FileSystemException;
 import org.apache.cassandra.io.FSError;
 import org.apache.cassandra.io.sstable.CorruptSSTableException;
 
@@ -14,11 +15,16 @@ final class Unreadable extends RuntimeException {
 
   /** Blames a file for a failure of Cassandra's code. */
   static Unreadable damaged(Object file, Throwable failure) {
-    return failure instanceof Unreadable known
-        ? known
-        : new Unreadable(
-            "%s is damaged, or was not written by Cassandra 3.0 to 5.0 (%s). Copy it again, or leave out this node if others have its rows"
-                .formatted(file, reason(failure)));
+    if (failure instanceof Unreadable known) {
+      return known;
+    }
+    // For example, the process may not open the file, or has too many open files.
+    if (root(failure) instanceof FileSystemException) {
+      return new Unreadable("cannot read " + file + ": " + reason(failure));
+    }
+    return new Unreadable(
+        "%s is damaged, or was not written by Cassandra 3.0 to 5.0 (%s). Copy it again, or leave out this node if others have its rows"
+            .formatted(file, reason(failure)));
   }
 
   static String describe(Throwable failure) {
@@ -30,11 +36,13 @@ final class Unreadable extends RuntimeException {
     };
   }
 
+  private static Throwable root(Throwable failure) {
+    Throwable cause = failure.getCause();
+    return cause == null ? failure : root(cause);
+  }
+
   private static String reason(Throwable failure) {
-    Throwable root = failure;
-    while (root.getCause() != null) {
-      root = root.getCause();
-    }
+    Throwable root = root(failure);
     String text =
         root.getClass().getSimpleName()
             + (root.getMessage() == null ? "" : ": " + root.getMessage().replaceAll("\\s+", " "));

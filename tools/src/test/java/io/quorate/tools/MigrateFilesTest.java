@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
@@ -192,13 +194,11 @@ class MigrateFilesTest {
         "old.scalars,old.nested,old.ranges,old.visits");
     run(target, "newer.cql");
 
-    // Partitions without changes are not written again, so these deletions would stay.
     assertThat(migrate(0, "--files", node, "--snapshot", "second"))
-        .contains("SSTables: 17,", "new: 13");
+        .contains("SSTables: 17,", "new: 13", "keeps its tombstones");
     run(target, "older.cql");
     assertTargetHas(withOtherWrites, "");
 
-    assertThat(migrate(0, "--files", node, "--snapshot", "second")).contains("new: 0");
     // This merges all files again. Then it finds the writes of the clients.
     migrate(1, "verify", "--fix", "--files", node, "--snapshot", "second");
     assertTargetHas(withOtherWrites, "");
@@ -208,13 +208,52 @@ class MigrateFilesTest {
             "old.scalars WHERE k = 3 AND c = 1: the target lacks the row",
             "old.nested WHERE k = 2: l has other elements")
         .doesNotContain("visits", "compact", "History", "k = 5");
+
+    // More files could have rows that the tombstones hide, until the user says that none follow.
+    assertThat(heldTables()).isEqualTo(9);
+    assertThat(migrate(0, "--files", node, "--snapshot", "second", "--last")).contains("new: 0");
+    assertThat(heldTables()).isZero();
+  }
+
+  private static long heldTables() {
+    return target
+        .execute("SELECT comment FROM system_schema.tables WHERE keyspace_name = 'old'")
+        .all()
+        .stream()
+        .filter(row -> !"".equals(row.value(0)))
+        .count();
+  }
+
+  @Test
+  void aRunWhoseReaderIsKilledFailsAndTheNextOneFinishes() throws IOException {
+    Object[] words = {"--files", unpack("da"), "--snapshot", "second"};
+    Object[] slowly = Stream.concat(Stream.of(words), Stream.of("--parallel", 1)).toArray();
+    CompletableFuture<String> first =
+        CompletableFuture.supplyAsync(() -> migrate(1, slowly), Thread::startVirtualThread);
+    await()
+        .atMost(Duration.ofMinutes(2))
+        .pollInterval(Duration.ofMillis(5))
+        .until(() -> first.isDone() || Files.exists(scratch.resolve("state/files-checkpoint")));
+    readers().forEach(ProcessHandle::destroyForcibly);
+    assertThat(first.join()).contains("the reader of Cassandra's files has ended");
+
+    migrate(0, words);
+    assertTargetHas(ofFiles, "");
+    assertThat(readers()).isEmpty();
+  }
+
+  private static Stream<ProcessHandle> readers() {
+    return ProcessHandle.current()
+        .children()
+        .filter(child -> child.info().commandLine().orElse("").contains("ReaderMain"));
   }
 
   @Test
   void theFilesOfAllNodesAreMerged() throws IOException {
     List<Object> words =
         new ArrayList<>(
-            List.of("--only", "old.visits,old.scalars", "--snapshot", "second", "--files"));
+            List.of(
+                "--only", "old.visits,old.scalars", "--snapshot", "second", "--last", "--files"));
     for (String format : List.of("me", "nb", "oa", "da")) {
       words.add(unpack(format));
     }
@@ -283,6 +322,13 @@ class MigrateFilesTest {
     assertThat(migrate(1, "--files", node, "--snapshot", "third")).contains("no snapshot third");
     assertThat(migrate(1, "--files", FIXTURES)).contains("has no SSTables of Cassandra");
 
+    assertThat(migrate(1, "--files", node, "--snapshot", "first", "--only", "old.visits,old.vists"))
+        .contains("there are no files of old.vists");
+    assertThat(migrate(1, "check", "--files", node)).contains("use --from HOST, without --files");
+    assertThat(
+            TestServer.run(1, "migrate", "--files", "" + node, "--to", TO, "--state", "" + scratch))
+        .contains("Unpack quorate-VERSION-cassandra-reader.tar.gz");
+
     Path files = snapshot(node, "scalars", "second");
     Files.delete(files.resolve("nb-2-big-CompressionInfo.db"));
     assertThat(migrate(1, "--files", files)).contains("nb-2-big-CompressionInfo.db is missing");
@@ -290,6 +336,14 @@ class MigrateFilesTest {
       Files.delete(files.resolve("nb-2-big-" + part + ".db"));
     }
     assertThat(migrate(1, "--files", files))
+        .contains("nb-2-big-Data.db is missing, although manifest");
+    // Another node has a file with that name.
+    Files.move(node, scratch.resolve("first node"));
+    Files.writeString(
+        unpack("nb").resolve(node.relativize(files)).resolve("manifest.json"),
+        "\n",
+        StandardOpenOption.APPEND);
+    assertThat(migrate(1, "--files", scratch.resolve("first node"), node, "--snapshot", "second"))
         .contains("nb-2-big-Data.db is missing, although manifest");
     Files.createFile(files.resolve("la-9-big-Data.db"));
     assertThat(migrate(1, "--files", files)).contains("la-9-big-Data.db has an unknown format");

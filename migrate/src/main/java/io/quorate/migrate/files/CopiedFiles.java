@@ -30,10 +30,6 @@ public final class CopiedFiles {
     return lines.contains(tableId + " " + sstable.identity());
   }
 
-  public boolean hasAnyOf(String tableId) {
-    return lines.stream().anyMatch(line -> line.startsWith(tableId + " "));
-  }
-
   public void add(String tableId, List<CassandraFile> sstables) throws IOException {
     List<String> added =
         sstables.stream().map(each -> tableId + " " + each.identity()).filter(lines::add).toList();

@@ -1,5 +1,6 @@
 package io.quorate.migrate.files;
 
+import io.quorate.migrate.schema.ChosenTables;
 import io.quorate.migrate.schema.ClusterSchema;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -9,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,7 +19,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BiPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -49,7 +50,7 @@ public final class FileSearch {
 
   private final @Nullable String snapshot;
   private final boolean wantsBackups;
-  private final BiPredicate<String, String> selects;
+  private final ChosenTables only;
 
   private enum Kind {
     LIVE,
@@ -63,6 +64,10 @@ public final class FileSearch {
    * @param id empty if the path does not show it
    */
   private record Place(Path directory, Kind kind, String keyspace, String table, String id) {
+    String fullName() {
+      return keyspace + "." + table;
+    }
+
     String tag() {
       return name(directory);
     }
@@ -70,29 +75,29 @@ public final class FileSearch {
 
   /**
    * @param snapshot the tag of the snapshots to read
-   * @param selects is asked for each keyspace and table
    */
-  public FileSearch(
-      @Nullable String snapshot, boolean wantsBackups, BiPredicate<String, String> selects) {
+  public FileSearch(@Nullable String snapshot, boolean wantsBackups, ChosenTables only) {
     this.snapshot = snapshot;
     this.wantsBackups = wantsBackups;
-    this.selects = selects;
+    this.only = only;
   }
 
   /** Returns the tables below the directories, except those of the system. */
   public List<SourceFiles> find(List<Path> roots) throws IOException {
     Map<String, List<Place>> tables = new TreeMap<>();
+    Set<String> unmatched = new TreeSet<>(only.names());
     for (Path root : roots) {
       for (Place place : choose(root, places(root))) {
-        if (selects.test(place.keyspace(), place.table())) {
-          tables
-              .computeIfAbsent(place.keyspace() + "." + place.table(), _ -> new ArrayList<>())
-              .add(place);
+        if (only.has(place.keyspace(), place.table())) {
+          tables.computeIfAbsent(place.fullName(), _ -> new ArrayList<>()).add(place);
+          unmatched.removeAll(Set.of(place.keyspace(), place.fullName()));
         }
       }
     }
-    if (tables.isEmpty()) {
-      throw new BadFiles("--only selects none of the tables that have files");
+    if (!unmatched.isEmpty()) {
+      throw new BadFiles(
+          "--only: there are no files of %s. Names have no quotes, and their case counts"
+              .formatted(String.join(", ", unmatched)));
     }
     List<SourceFiles> found = new ArrayList<>();
     for (List<Place> places : tables.values()) {
@@ -181,21 +186,23 @@ public final class FileSearch {
   private static SourceFiles table(List<Place> places) throws IOException {
     Place first = places.stream().max(Comparator.comparing(Place::id)).orElseThrow();
     Map<String, CassandraFile> files = new LinkedHashMap<>();
-    Set<String> names = new HashSet<>();
+    // The names of the data files, by the manifest of their directory.
+    Map<String, Set<String>> names = new HashMap<>();
     for (Place place : places) {
       if (!place.id().isEmpty() && !place.id().equals(first.id())) {
         throw new BadFiles(
             "%s and %s belong to two tables with the same name. Leave out the one that was dropped"
                 .formatted(first.directory(), place.directory()));
       }
+      Set<String> ofNode = names.computeIfAbsent(manifest(place), _ -> new HashSet<>());
       for (Path data : dataFiles(place.directory())) {
         CassandraFile file = CassandraFile.at(data);
         files.putIfAbsent(file.identity(), file);
-        names.add(name(data));
+        ofNode.add(name(data));
       }
     }
     for (Place place : places) {
-      requireListedFiles(place.directory(), names);
+      requireListedFiles(place, names);
     }
     return new SourceFiles(
         first.keyspace(),
@@ -223,11 +230,17 @@ public final class FileSearch {
     }
   }
 
-  /** A manifest lists the files in all data directories of its node. */
-  private static void requireListedFiles(Path directory, Set<String> names) throws IOException {
-    String manifest = text(directory.resolve(MANIFEST));
+  /**
+   * A manifest lists the files in all data directories of its node. The other directories of that
+   * node have the same manifest, or none. Other nodes have other files with the same names.
+   */
+  private static void requireListedFiles(Place place, Map<String, Set<String>> names)
+      throws IOException {
+    Path directory = place.directory();
+    String manifest = manifest(place);
     for (Matcher listed = IN_MANIFEST.matcher(manifest); listed.find(); ) {
-      if (!names.contains(listed.group(1))
+      if (!names.getOrDefault(manifest, Set.of()).contains(listed.group(1))
+          && !names.getOrDefault("", Set.of()).contains(listed.group(1))
           && (manifest.contains("/") || !isInIndex(directory, listed.group(1)))) {
         throw new BadFiles(
             "%s is missing, although %s lists it. Copy all files of a snapshot, from all data directories of its node"
@@ -241,6 +254,10 @@ public final class FileSearch {
     try (Stream<Path> entries = Files.list(directory)) {
       return entries.anyMatch(index -> Files.exists(index.resolve(file)));
     }
+  }
+
+  private static String manifest(Place place) throws IOException {
+    return text(place.directory().resolve(MANIFEST));
   }
 
   private static String text(Path file) throws IOException {

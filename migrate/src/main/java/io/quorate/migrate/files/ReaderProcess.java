@@ -10,6 +10,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The child process that has Cassandra's libraries. Each request is a connection to a socket in a
@@ -21,12 +23,15 @@ public final class ReaderProcess implements AutoCloseable {
   private static final Duration EXIT_TIME = Duration.ofSeconds(5);
   private static final List<String> JVM_OPTIONS =
       List.of(
+          "-Xmx2g",
           "-XX:+UseSerialGC",
           "-XX:MaxNewSize=64m",
-          "-XX:+ExitOnOutOfMemoryError",
           "-Dorg.apache.cassandra.disable_mbean_registration=true",
           "-Dslf4j.internal.verbosity=ERROR",
+          // The standard output is for the greeting.
           "-XX:+DisplayVMOutputToStderr",
+          "-Xlog:disable",
+          "-Xlog:all=warning:stderr",
           "--enable-native-access=ALL-UNNAMED",
           "--sun-misc-unsafe-memory-access=allow",
           "--add-opens=java.base/java.io=ALL-UNNAMED",
@@ -42,7 +47,8 @@ public final class ReaderProcess implements AutoCloseable {
   /**
    * Starts the reader, and waits until it is ready.
    *
-   * @param home has its jars in {@code lib}. In a source tree its own code is in {@code classes}
+   * @param home has its jar, and its libraries in {@code lib}. Tests run before the jar is built,
+   *     and use {@code classes}
    * @param log gets what it prints
    */
   public ReaderProcess(Path home, Path log) throws IOException {
@@ -52,7 +58,10 @@ public final class ReaderProcess implements AutoCloseable {
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(JVM_OPTIONS);
     command.add("-cp");
-    command.add(home.resolve("classes") + File.pathSeparator + home.resolve("lib") + "/*");
+    command.add(
+        Stream.of("classes", "cassandra-reader.jar", "lib/*")
+            .map(entry -> home + "/" + entry)
+            .collect(Collectors.joining(File.pathSeparator)));
     command.add("io.quorate.cassandra.ReaderMain");
     command.add(socket.toString());
     this.process = new ProcessBuilder(command).redirectError(log.toFile()).start();

@@ -12,6 +12,10 @@ public record ChosenTables(List<String> names) {
     return hasAllOf(table.keyspace()) || names.contains(table.toString());
   }
 
+  public boolean has(String keyspace, String table) {
+    return hasAllOf(keyspace) || names.contains(keyspace + "." + table);
+  }
+
   boolean hasAllOf(String keyspace) {
     return names.isEmpty() || names.contains(keyspace);
   }

@@ -72,7 +72,7 @@ final class FileMigration implements AutoCloseable {
   FileMigration(Migration migration, MigrateOptions options, boolean creates)
       throws IOException, InterruptedException {
     Path home = options.files.reader();
-    List<SourceFiles> sources = options.files.find(options.only);
+    List<SourceFiles> sources = options.files.find(options.chosen());
     this.migration = migration;
     this.options = options;
     this.copied = new CopiedFiles(options.state.resolve("copied-files"));
@@ -102,8 +102,10 @@ final class FileMigration implements AutoCloseable {
    * Merges the files that no earlier run has copied.
    *
    * @param overwrites whether counters that the target has already may be changed
+   * @param isLast whether no more files follow. Until then the target keeps its tombstones, because
+   *     the next files may have rows that they hide
    */
-  void copy(boolean overwrites) throws IOException, InterruptedException {
+  void copy(boolean overwrites, boolean isLast) throws IOException, InterruptedException {
     Checkpoint checkpoint = Checkpoint.read(options.state.resolve("files-checkpoint"));
     List<Job> jobs = jobs(tables, true);
     List<CassandraFile> all =
@@ -117,20 +119,24 @@ final class FileMigration implements AutoCloseable {
     if (!overwrites) {
       requireNoOtherCounters(jobs, checkpoint);
     }
-    if (!jobs.isEmpty()) {
+    if (jobs.isEmpty()) {
+      migration.say("earlier runs with the state in " + options.state + " have copied these files");
+    } else {
+      hold();
       merge(jobs, checkpoint);
+      migration.say("the files are copied");
     }
-    release();
-    migration.say(
-        jobs.isEmpty()
-            ? "earlier runs with the state in " + options.state + " have copied these files"
-            : "the files are copied");
+    if (isLast) {
+      release();
+      checkpoint.finish();
+    } else if (!jobs.isEmpty()) {
+      migration.say("the target keeps its tombstones until a run with --last");
+    }
   }
 
   /** Merges all files, also those that were copied before. */
   void copyAgain() throws IOException, InterruptedException {
     merge(jobs(tables, false), Checkpoint.inMemory());
-    release();
   }
 
   PassResult compare() throws IOException, InterruptedException {
@@ -186,7 +192,6 @@ final class FileMigration implements AutoCloseable {
             .map(Job::of)
             .filter(each ->
                 !checkpoint.hasBegun(each.table().identity())
-                    && !copied.hasAnyOf(each.table().identity())
                     && migration.hasRowsInTarget(each.table()))
             .toList();
     if (!inUse.isEmpty()) {
@@ -210,14 +215,13 @@ final class FileMigration implements AutoCloseable {
             checkpoint,
             (job, rows) ->
                 findings -> new TableMerge(job.layout(), rows, migration.target(), findings));
-    hold();
     checkpoint.begin(
         jobs.stream()
             .flatMap(job -> Stream.of(job.identity(), job.of().table().identity()))
             .toList());
     PassResult result = migration.pass("files", work, checkpoint, _ -> false);
+    checkpoint.endPass();
     if (result.failed() + result.changing() > 0) {
-      checkpoint.endPass();
       throw new CommandFailed(
           "some rows may not have been moved. They are named in %s. A run with the same files tries them again"
               .formatted(migration.report()));
@@ -225,7 +229,6 @@ final class FileMigration implements AutoCloseable {
     for (Job job : jobs) {
       copied.add(job.of().table().identity(), job.files());
     }
-    checkpoint.finish();
   }
 
   /** Checks the files of all tables before a pass writes its first row. */

@@ -2,6 +2,7 @@ package io.quorate.tools.migrate;
 
 import io.quorate.migrate.files.FileSearch;
 import io.quorate.migrate.files.SourceFiles;
+import io.quorate.migrate.schema.ChosenTables;
 import io.quorate.tools.CommandFailed;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -57,16 +58,8 @@ final class FileOptions {
     }
   }
 
-  /**
-   * @param only the names of {@code --only}
-   */
-  List<SourceFiles> find(List<String> only) throws IOException {
-    return new FileSearch(
-            snapshot,
-            wantsBackups,
-            (keyspace, table) ->
-                only.isEmpty() || only.contains(keyspace) || only.contains(keyspace + "." + table))
-        .find(directories);
+  List<SourceFiles> find(ChosenTables chosen) throws IOException {
+    return new FileSearch(snapshot, wantsBackups, chosen).find(directories);
   }
 
   /** Returns the directory of the reader, in a release or in a source tree. */
@@ -78,7 +71,7 @@ final class FileOptions {
         .findFirst()
         .orElseThrow(() ->
             new CommandFailed(
-                "--files needs the reader, which is not in %s. Unpack quorate-VERSION-%s.tar.gz of this release, and name its directory %2$s with --reader"
-                    .formatted(directory, READER)));
+                "--files needs the reader of Cassandra's files, which is not in %s. Unpack quorate-VERSION-%s.tar.gz of this release into %s, or elsewhere and add --reader DIRECTORY/%2$s"
+                    .formatted(directory, READER, home)));
   }
 }

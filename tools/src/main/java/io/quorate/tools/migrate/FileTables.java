@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
@@ -66,6 +67,11 @@ final class FileTables {
       } else {
         wanted.add(source);
       }
+    }
+    if (live != null) {
+      Set<String> withoutFiles = new TreeSet<>(live);
+      sources.forEach(source -> withoutFiles.remove(source.toString()));
+      withoutFiles.forEach(table -> migration.say(table + " has no files, so it gets no rows"));
     }
     if (creates) {
       createMissing(wanted);

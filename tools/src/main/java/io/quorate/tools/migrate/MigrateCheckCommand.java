@@ -72,6 +72,9 @@ final class MigrateCheckCommand implements Callable<Integer> {
   public Integer call() {
     MigrateOptions options = parent.options;
     options.check();
+    if (options.files.areGiven()) {
+      throw new CommandFailed("the check reads a live cluster: use --from HOST, without --files");
+    }
     CheckReport report;
     try (ClusterLink source = options.connectToSource()) {
       report = check(options, source);

@@ -50,7 +50,7 @@ public final class MigrateCommand implements Callable<Integer> {
   @Option(
       names = "--last",
       description =
-          "nobody writes to the source any more, so a pass that checks its writes is the last one")
+          "nobody writes to the source any more, so a pass that checks its writes is the last one; with --files: no more files follow")
   private boolean isLast;
 
   @Option(
@@ -91,7 +91,7 @@ public final class MigrateCommand implements Callable<Integer> {
         files.hold();
         migration.say(STILL_HELD);
       } else {
-        files.copy(overwrites);
+        files.copy(overwrites, isLast);
       }
     }
     return migration.sourceLink() == null ? 0 : migration.schema().exitCode();
