@@ -9,7 +9,7 @@ ARG IS_BUILT
 WORKDIR /source
 COPY . .
 RUN [ -n "$IS_BUILT" ] || { rm -rf tools/target docker/target \
-    && mvn -B -ntp -Dquick package && release/runtime docker/target/jre; }
+    && mvn -B -ntp -Dquick -pl tools -am package && release/runtime docker/target/jre; }
 
 FROM ${BASE}
 COPY --from=build /source/docker/target/jre /opt/jre

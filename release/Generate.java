@@ -9,7 +9,7 @@ import picocli.codegen.docgen.manpage.ManPageGenerator;
  * release/assemble runs it in the root of the source tree.
  *
  * @param arguments the unpacked archive, a directory for the sources of the manual, the SBOM, a
- *     directory for the licences of quorate-testing
+ *     directory for the licences of quorate-testing, the unpacked reader of Cassandra's files
  */
 void main(String[] arguments) throws IOException {
   Path home = Path.of(arguments[0]);
@@ -20,7 +20,17 @@ void main(String[] arguments) throws IOException {
   Map<String, String> entries = entries(objects(sbom.get("components")), home.resolve("lib"));
   licences(entries, home, Path.of(arguments[3]));
   addRuntime(sbom);
-  write(Path.of(arguments[2]), JSON.std.with(JSON.Feature.PRETTY_PRINT_OUTPUT).asString(sbom));
+  write(Path.of(arguments[2]), sbom);
+  reader(Path.of(arguments[4]));
+  Set<String> unused = new TreeSet<>(copyrights().keySet());
+  unused.removeAll(groupsWithCopyright);
+  if (!unused.isEmpty()) {
+    throw new IllegalStateException("no library needs " + unused + " in " + copyrightFile);
+  }
+}
+
+void write(Path file, Map<String, Object> json) throws IOException {
+  write(file, JSON.std.with(JSON.Feature.PRETTY_PRINT_OUTPUT).asString(json));
 }
 
 void write(Path file, String text) throws IOException {
@@ -107,6 +117,9 @@ final Map<String, String> texts = new TreeMap<>();
 
 final Path copyrightFile = Path.of("release/copyrights.txt");
 
+/** The groups whose entries in {@link #copyrightFile} were used. */
+final Set<String> groupsWithCopyright = new TreeSet<>();
+
 /** Returns the lines of {@link #copyrightFile} for each Maven group. */
 Map<String, String> copyrights() throws IOException {
   Map<String, String> byGroup = new TreeMap<>();
@@ -126,7 +139,6 @@ Map<String, String> copyrights() throws IOException {
  */
 Map<String, String> entries(List<Map<String, Object>> components, Path lib) throws IOException {
   Map<String, String> copyrights = copyrights();
-  Set<String> unused = new TreeSet<>(copyrights.keySet());
   Map<String, String> entries = new TreeMap<>();
   for (Map<String, Object> component : components) {
     Matcher classifier = Pattern.compile("classifier=([^&]+)").matcher("" + component.get("purl"));
@@ -152,15 +164,12 @@ Map<String, String> entries(List<Map<String, Object>> components, Path lib) thro
       entry.append("  Its notices are in the directory ").append(jar).append(".\n");
     } else if (copyrights.containsKey(group)) {
       entry.append(copyrights.get(group));
-      unused.remove(group);
+      groupsWithCopyright.add(group);
     } else if (!group.equals("io.quorate")) {
       throw new IllegalStateException(
           jar + " has no licence file: add the group " + group + " to " + copyrightFile);
     }
     entries.put(jar + ".jar", entry.toString());
-  }
-  if (!unused.isEmpty()) {
-    throw new IllegalStateException("no library needs " + unused + " in " + copyrightFile);
   }
   return entries;
 }
@@ -185,6 +194,19 @@ void licences(Map<String, String> entries, Path home, Path ofTesting) throws IOE
         ofTesting,
         "The file io/quorate/testing/server.zip contains the libraries below, unchanged.\n");
   }
+}
+
+/** Writes the licences and the SBOM of the reader, which has an archive of its own. */
+void reader(Path home) throws IOException {
+  Map<String, Object> sbom = JSON.std.mapFrom(new File("cassandra-reader/target/bom.json"));
+  try (Stream<Path> jars = Files.list(home.resolve("lib"))) {
+    licences(
+        entries(objects(sbom.get("components")), home.resolve("lib")),
+        jars.toList(),
+        home.resolve("licenses"),
+        "The reader of Cassandra's files contains the libraries below, unchanged.\n");
+  }
+  write(home.resolve("cassandra-reader.cdx.json"), sbom);
 }
 
 void licences(Map<String, String> entries, List<Path> jars, Path directory, String heading)
