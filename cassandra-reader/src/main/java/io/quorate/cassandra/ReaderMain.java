@@ -117,6 +117,7 @@ public final class ReaderMain {
         answer(in, out);
         out.writeByte(RowEncoder.END);
       } catch (RuntimeException | IOError | AssertionError | LinkageError | OutOfMemoryError e) {
+        e.printStackTrace(System.err);
         out.writeByte(RowEncoder.FAILED);
         out.writeUTF(Unreadable.describe(e));
       }

@@ -218,7 +218,7 @@ class MigrateFilesTest {
   private static long heldTables() {
     return target
         .execute("SELECT comment FROM system_schema.tables WHERE keyspace_name = 'old'")
-        .all()
+        .rows()
         .stream()
         .filter(row -> !"".equals(row.value(0)))
         .count();
@@ -265,6 +265,16 @@ class MigrateFilesTest {
     target.execute("UPDATE old.visits SET n = n + 1 WHERE k = 0 AND c = 0");
     Files.delete(scratch.resolve("state/copied-files"));
     assertThat(migrate(1, words.toArray())).contains("counters that differ", "--overwrite");
+  }
+
+  /** Cassandra reads these with other classes, which need other libraries. */
+  @Test
+  void partitionsWithARowIndexAreMoved() throws IOException {
+    target.execute("CREATE TABLE old.wide (k int, c int, v text, PRIMARY KEY (k, c))");
+    migrate(0, "--files", unpack("wide"));
+    assertThat(target.execute("SELECT v FROM old.wide").rows())
+        .hasSize(3 * 200)
+        .allMatch(row -> "a".repeat(2000).equals(row.value(0)));
   }
 
   @Test
