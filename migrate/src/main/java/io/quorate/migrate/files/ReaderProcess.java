@@ -26,6 +26,8 @@ public final class ReaderProcess implements AutoCloseable {
           "-Xmx2g",
           "-XX:+UseSerialGC",
           "-XX:MaxNewSize=64m",
+          // This halves the start, and the reader is still much faster than the writes.
+          "-XX:TieredStopAtLevel=1",
           "-Dorg.apache.cassandra.disable_mbean_registration=true",
           "-Dslf4j.internal.verbosity=ERROR",
           // The standard output is for the greeting.
