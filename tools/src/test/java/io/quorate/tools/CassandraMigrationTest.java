@@ -190,7 +190,7 @@ class CassandraMigrationTest {
   @EnumSource
   void everythingMovesAndVerifyFindsPlantedDifferences(Way way) throws Exception {
     String files = way == Way.FILES ? snapshot() : "";
-    migrate(files).ends(0);
+    migrate(way == Way.FILES ? "--last" + files : "").ends(0);
     assertIsCopy(source, QUORATE);
     migrate("verify" + files).ends(0);
 
