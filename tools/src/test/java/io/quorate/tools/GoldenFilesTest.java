@@ -66,7 +66,8 @@ class GoldenFilesTest {
           .hasToString(golden.secondPage());
       assertThat(cluster.tool(0, "settings", "list")).containsPattern("slow_query_log_timeout +7s");
       assertThat(cluster.tool(0, "listsnapshots")).contains("kept");
-      assertThat(cluster.tool(0, "events")).contains("type shop.address is created");
+      assertThat(cluster.tool(0, "events", "shop.address"))
+          .contains("type shop.address is created");
       assertThat(cluster.tool(0, "backup", "status")).contains("every 30d", "3 backups");
       cluster.tool(0, "backup", "verify", "encrypted");
 
