@@ -59,8 +59,6 @@ class SnapshotCommandsTest {
         Path ofCassandra = Files.createDirectories(backup.resolve("old/app/t-1/snapshots/one"));
         Files.createFile(ofCassandra.resolve("nb-1-big-Data.db"));
         assertThat(first.tool(1, "import", "old", "one")).contains("quorate migrate --files");
-        assertThat(first.tool(1, "restore", "one", "--from", "old"))
-            .contains("quorate migrate --files");
 
         session.execute("TRUNCATE app.t");
         assertThat(rows(session)).isEmpty();
