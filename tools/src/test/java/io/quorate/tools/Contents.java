@@ -176,14 +176,23 @@ record Contents(
 
   /** Checks values, write times and TTLs. */
   void assertSameRowsAs(Contents expected) {
+    assertSameRowsAs(expected, 0);
+  }
+
+  /** Like {@link #assertSameRowsAs}, for a copy by CQL. The guide allows its TTLs three seconds. */
+  void assertIsMigrated(Contents source) {
+    assertSameRowsAs(source, 3);
+  }
+
+  private void assertSameRowsAs(Contents expected, int driftSeconds) {
     assertSameValuesAs(expected);
     assertThat(differences(expected.writeTimes, writeTimes)).as("write times").isEmpty();
     assertThat(expiries.keySet()).as("cells with a TTL").isEqualTo(expected.expiries.keySet());
     expiries.forEach((cell, expiry) -> {
       Expiry other = Objects.requireNonNull(expected.expiries.get(cell));
       // One second more, since the clock of the cluster can be slightly ahead.
-      assertThat(expiry.earliest).as(cell).isLessThanOrEqualTo(other.latest + 1);
-      assertThat(expiry.latest).as(cell).isGreaterThanOrEqualTo(other.earliest - 1);
+      assertThat(expiry.earliest).as(cell).isLessThanOrEqualTo(other.latest + driftSeconds + 1);
+      assertThat(expiry.latest).as(cell).isGreaterThanOrEqualTo(other.earliest - driftSeconds - 1);
     });
   }
 

@@ -90,7 +90,7 @@ class MigrateFaultsTest {
   }
 
   private static void assertEqualClusters() {
-    contents(target).assertSameRowsAs(contents(source));
+    contents(target).assertIsMigrated(contents(source));
   }
 
   /** {@code -Dquorate.migrate.seeds=50} runs more. */

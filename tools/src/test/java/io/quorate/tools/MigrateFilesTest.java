@@ -138,6 +138,8 @@ class MigrateFilesTest {
    * @param leftOut the table that the files lack
    */
   private static void assertTargetHas(Contents expected, String leftOut) {
+    // If the target had this row, its expired marker was written with one second to live.
+    await().until(() -> target.execute("SELECT k FROM old.scalars WHERE k = 4").first() == null);
     Contents found = Contents.withoutSearches(target, ONE);
     assertThat(found.values()).containsExactlyEntriesOf(without(expected.values(), leftOut));
     // The write time of a counter is that of its last increment, which no statement can set.

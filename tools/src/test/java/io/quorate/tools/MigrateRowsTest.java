@@ -85,11 +85,11 @@ class MigrateRowsTest {
   @Test
   void aCopyKeepsAllTimesAndARepeatedOneChangesNothing() {
     assertThat(migrate(0)).containsPattern("pass 2: .* no difference");
-    contents(target).assertSameRowsAs(contents(source));
+    contents(target).assertIsMigrated(contents(source));
 
     assertThat(migrate(0)).doesNotContain("copied");
     assertThat(migrate(0, "--overwrite")).doesNotContain("copied");
-    contents(target).assertSameRowsAs(contents(source));
+    contents(target).assertIsMigrated(contents(source));
   }
 
   @Test
@@ -114,12 +114,12 @@ class MigrateRowsTest {
         """);
     assertThat(migrate(1)).contains("no rows were copied", "--overwrite");
     migrate(0, "--overwrite", "--last");
-    contents(target).assertSameRowsAs(contents(source));
+    contents(target).assertIsMigrated(contents(source));
 
     // A row that was deleted can come back.
     EveryFeature.run(source, List.of("INSERT INTO shop.only_keys (k, c) VALUES (0, '')"), ONE);
     migrate(0, "--overwrite");
-    contents(target).assertSameRowsAs(contents(source));
+    contents(target).assertIsMigrated(contents(source));
   }
 
   @Test
