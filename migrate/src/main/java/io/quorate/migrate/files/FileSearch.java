@@ -85,25 +85,30 @@ public final class FileSearch {
   /** Returns the tables below the directories, except those of the system. */
   public List<SourceFiles> find(List<Path> roots) throws IOException {
     Map<String, List<Place>> tables = new TreeMap<>();
-    Set<String> unmatched = new TreeSet<>(only.names());
+
     for (Path root : roots) {
       for (Place place : choose(root, places(root))) {
         if (only.has(place.keyspace(), place.table())) {
           tables.computeIfAbsent(place.fullName(), _ -> new ArrayList<>()).add(place);
-          unmatched.removeAll(Set.of(place.keyspace(), place.fullName()));
         }
       }
-    }
-    if (!unmatched.isEmpty()) {
-      throw new BadFiles(
-          "--only: there are no files of %s. Names have no quotes, and their case counts"
-              .formatted(String.join(", ", unmatched)));
     }
     List<SourceFiles> found = new ArrayList<>();
     for (List<Place> places : tables.values()) {
       found.add(table(places));
     }
     return found;
+  }
+
+  /** Refuses a chosen name without files. It may be misspelled, unless a live source has it. */
+  public static void requireFiles(ChosenTables only, List<SourceFiles> found) {
+    Set<String> unmatched = new TreeSet<>(only.names());
+    found.forEach(table -> unmatched.removeAll(Set.of(table.keyspace(), table.toString())));
+    if (!unmatched.isEmpty()) {
+      throw new BadFiles(
+          "--only: there are no files of %s. Names have no quotes, and their case counts"
+              .formatted(String.join(", ", unmatched)));
+    }
   }
 
   private static List<Place> places(Path root) throws IOException {

@@ -3,6 +3,7 @@ package io.quorate.tools.migrate;
 import io.quorate.migrate.files.CassandraFile;
 import io.quorate.migrate.files.CopiedFiles;
 import io.quorate.migrate.files.FileRows;
+import io.quorate.migrate.files.FileSearch;
 import io.quorate.migrate.files.ReaderProcess;
 import io.quorate.migrate.files.SourceFiles;
 import io.quorate.migrate.rows.Checkpoint;
@@ -73,6 +74,9 @@ final class FileMigration implements AutoCloseable {
       throws IOException, InterruptedException {
     Path home = options.files.reader();
     List<SourceFiles> sources = options.files.find(options.chosen());
+    if (migration.sourceLink() == null) {
+      FileSearch.requireFiles(options.chosen(), sources);
+    }
     this.migration = migration;
     this.options = options;
     this.copied = new CopiedFiles(options.state.resolve("copied-files"));
