@@ -22,6 +22,7 @@ nav:
       - docs/guide/read-your-writes.md
       - docs/guide/conditional-updates.md
       - docs/guide/sizing.md
+      - docs/guide/benchmark.md
       - docs/guide/production.md
       - docs/guide/configure.md
       - docs/guide/secure.md

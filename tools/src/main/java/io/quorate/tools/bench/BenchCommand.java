@@ -40,7 +40,7 @@ import picocli.CommandLine.Spec;
 /** {@code quorate bench}. */
 @Command(
     name = "bench",
-    subcommands = SchemaBenchCommand.class,
+    subcommands = {SuiteCommand.class, SchemaBenchCommand.class},
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
@@ -48,7 +48,7 @@ import picocli.CommandLine.Spec;
       "Keys are 16-byte blobs, statements are prepared. Reads need data: --prepare writes it."
     })
 public final class BenchCommand implements Callable<Integer> {
-  private static final int DEFAULT_PORT = 9042;
+  static final int DEFAULT_PORT = 9042;
   private static final int LOAD_CONCURRENCY = 128;
 
   private enum Distribution {
@@ -284,6 +284,10 @@ public final class BenchCommand implements Callable<Integer> {
           spec.commandLine(),
           "counts, sizes, times and process IDs must be positive numbers, percents up to 100");
     }
+    checkKeyspace(keyspace, spec);
+  }
+
+  static void checkKeyspace(String keyspace, CommandSpec spec) {
     if (!keyspace.matches("[a-z][a-z0-9_]{0,47}")) {
       throw new ParameterException(
           spec.commandLine(), "--keyspace takes lower-case letters, digits and '_'");
@@ -311,18 +315,19 @@ public final class BenchCommand implements Callable<Integer> {
     if (prepare) {
       load(session, workload);
     }
+    LoadGenerator.Source source = (number, random) -> session.executeAsync(workload.next(random));
     if (warmupSeconds > 0) {
-      LoadGenerator warmup = new LoadGenerator(session);
-      drive(warmup, null, "warming up", warmupSeconds, Long.MAX_VALUE, seed, workload);
+      LoadGenerator warmup = new LoadGenerator();
+      drive(warmup, null, "warming up", warmupSeconds, Long.MAX_VALUE, seed, source);
     }
-    LoadGenerator generator = new LoadGenerator(session);
+    LoadGenerator generator = new LoadGenerator();
     try (RepeatedPause _ =
         pausePid == null ? null : RepeatedPause.start(pausePid, generator::stop)) {
-      return measure(generator, workload);
+      return measure(generator, source);
     }
   }
 
-  private Measurements measure(LoadGenerator generator, Workload workload) {
+  private Measurements measure(LoadGenerator generator, LoadGenerator.Source source) {
     IntervalSeries series =
         everySeconds == null
             ? null
@@ -338,7 +343,7 @@ public final class BenchCommand implements Callable<Integer> {
         seconds != null ? seconds : requests != null ? Integer.MAX_VALUE : 10,
         requests != null ? requests : Long.MAX_VALUE,
         seed + 1,
-        workload);
+        source);
     double took = (System.nanoTime() - begin) / 1e9;
     long cpu = ownCpuMicros() - cpuBefore;
     ProcessUsage used = ProcessUsage.of(serverPids).since(before);
@@ -359,11 +364,15 @@ public final class BenchCommand implements Callable<Integer> {
   }
 
   private void load(Session session, Workload workload) {
-    LoadGenerator loader = new LoadGenerator(session);
+    LoadGenerator loader = new LoadGenerator();
     long count = Workload.loadCount(kind, keys, sliceRows);
     try (Progress progress = new Progress(loader)) {
       progress.begin("writing " + Amounts.count(count) + " rows");
-      loader.closedLoop(LOAD_CONCURRENCY, count, seed, (number, random) -> workload.load(number));
+      loader.closedLoop(
+          LOAD_CONCURRENCY,
+          count,
+          seed,
+          (number, random) -> session.executeAsync(workload.load(number)));
     }
     if (loader.failed() > 0) {
       throw new CommandFailed("writing the data failed: " + loader.errors());
@@ -377,8 +386,7 @@ public final class BenchCommand implements Callable<Integer> {
       int forSeconds,
       long limit,
       long drawnFrom,
-      Workload workload) {
-    LoadGenerator.Source source = LoadGenerator.Source.of(workload::next);
+      LoadGenerator.Source source) {
     try (Progress progress = new Progress(generator)) {
       progress.begin(what);
       progress.stopAfter(forSeconds);

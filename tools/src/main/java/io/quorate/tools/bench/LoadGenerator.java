@@ -2,12 +2,11 @@ package io.quorate.tools.bench;
 
 import io.quorate.client.ConnectionError;
 import io.quorate.client.RequestError;
-import io.quorate.client.Session;
-import io.quorate.client.Statement;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
@@ -15,7 +14,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Function;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +31,6 @@ final class LoadGenerator {
   /** The longest latency that is distinguished. */
   static final long HIGHEST_MICROS = TimeUnit.MINUTES.toMicros(5);
 
-  private final Session session;
   private final Recorder recorder = new Recorder(1, HIGHEST_MICROS, 3);
   private final Histogram latencyMicros = new Histogram(1, HIGHEST_MICROS, 3);
   private @Nullable Histogram lastTaken;
@@ -41,10 +38,7 @@ final class LoadGenerator {
   private final Map<String, LongAdder> errors = new ConcurrentSkipListMap<>();
   private final AtomicLong started = new AtomicLong();
   private volatile boolean stopped;
-
-  LoadGenerator(Session session) {
-    this.session = session;
-  }
+  private volatile @Nullable Throwable lastFailure;
 
   /** Returns the latencies of all successful requests, after the last one has ended. */
   synchronized Histogram latencyMicros() {
@@ -76,6 +70,10 @@ final class LoadGenerator {
     return errors;
   }
 
+  @Nullable Throwable lastFailure() {
+    return lastFailure;
+  }
+
   /** Stops sending new requests. */
   void stop() {
     stopped = true;
@@ -90,24 +88,19 @@ final class LoadGenerator {
    * one has ended.
    *
    * @param limit number of requests of all chains together
-   * @param statement builds the statement of each request
    */
-  void closedLoop(int concurrency, long limit, long seed, Source statement) {
+  void closedLoop(int concurrency, long limit, long seed, Source source) {
     CountDownLatch ended = new CountDownLatch(concurrency);
     SplittableRandom seeds = new SplittableRandom(seed);
     for (int i = 0; i < concurrency; i++) {
-      new Chain(limit, seeds.split(), statement, ended).next();
+      new Chain(limit, seeds.split(), source, ended).next();
     }
     await(ended);
   }
 
-  /** Builds the statement of a request. */
+  /** Sends one request, with any driver. */
   interface Source {
-    Statement statement(long number, SplittableRandom random);
-
-    static Source of(Function<SplittableRandom, Statement> drawn) {
-      return (number, random) -> drawn.apply(random);
-    }
+    CompletionStage<?> send(long number, SplittableRandom random);
   }
 
   private final class Chain {
@@ -130,8 +123,8 @@ final class LoadGenerator {
         return;
       }
       long begin = System.nanoTime();
-      session
-          .executeAsync(source.statement(number, random))
+      source
+          .send(number, random)
           .whenComplete((page, failure) -> {
             record(begin, failure);
             if (failure == null) {
@@ -157,8 +150,8 @@ final class LoadGenerator {
         LockSupport.parkNanos(early);
       }
       free.acquireUninterruptibly();
-      session
-          .executeAsync(source.statement(number, random))
+      source
+          .send(number, random)
           .whenComplete((page, failure) -> {
             record(due, failure);
             free.release();
@@ -173,15 +166,16 @@ final class LoadGenerator {
       recorder.recordValue(Math.clamp(micros, 1, HIGHEST_MICROS));
       completed.increment();
     } else {
-      errors.computeIfAbsent(kind(failure), k -> new LongAdder()).increment();
+      Throwable cause =
+          failure instanceof CompletionException && failure.getCause() != null
+              ? failure.getCause()
+              : failure;
+      lastFailure = cause;
+      errors.computeIfAbsent(kind(cause), k -> new LongAdder()).increment();
     }
   }
 
-  private static String kind(Throwable failure) {
-    Throwable cause =
-        failure instanceof CompletionException && failure.getCause() != null
-            ? failure.getCause()
-            : failure;
+  private static String kind(Throwable cause) {
     return switch (cause) {
       case RequestError refused -> refused.code().name();
       case ConnectionError unreached -> "CONNECTION";

@@ -41,7 +41,6 @@ import picocli.CommandLine.Spec;
       "and how long until all given nodes show the new schema version."
     })
 final class SchemaBenchCommand implements Callable<Integer> {
-  private static final int DEFAULT_PORT = 9042;
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @Option(
@@ -90,20 +89,17 @@ final class SchemaBenchCommand implements Callable<Integer> {
     if (tables < 0 || changes < 1 || replication < 1) {
       throw new ParameterException(spec.commandLine(), "counts must be positive numbers");
     }
-    if (!keyspace.matches("[a-z][a-z0-9_]{0,47}")) {
-      throw new ParameterException(
-          spec.commandLine(), "--keyspace takes lower-case letters, digits and '_'");
-    }
+    BenchCommand.checkKeyspace(keyspace, spec);
     List<Session> nodes = new ArrayList<>();
     try {
       List<String> contacts = BenchCommand.contacts(hosts);
       ClientCredentials credentials =
-          bench.credentials(HostPort.parse(contacts.getFirst(), DEFAULT_PORT));
+          bench.credentials(HostPort.parse(contacts.getFirst(), BenchCommand.DEFAULT_PORT));
       for (String host : contacts) {
         nodes.add(
             credentials
                 .session()
-                .contactPoint(HostPort.parse(host, DEFAULT_PORT))
+                .contactPoint(HostPort.parse(host, BenchCommand.DEFAULT_PORT))
                 .onlyContactPoints()
                 .requestTimeout(TIMEOUT)
                 .build());

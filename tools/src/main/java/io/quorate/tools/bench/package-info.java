@@ -16,6 +16,22 @@
  *   <li>{@link io.quorate.tools.bench.MachineTime}: CPU time that the hypervisor withheld.
  * </ul>
  *
+ * <p>{@code bench suite} measures many shapes of statements, on one server or on two in turns:
+ *
+ * <ul>
+ *   <li>{@link io.quorate.tools.bench.SuiteCommand}: the options and the files.
+ *   <li>{@link io.quorate.tools.bench.SuiteShape}: the statements and their expected answers.
+ *   <li>{@link io.quorate.tools.bench.YcsbMixes}: the operations of the YCSB workloads.
+ *   <li>{@link io.quorate.tools.bench.SuiteTable}: the tables and their rows.
+ *   <li>{@link io.quorate.tools.bench.SuiteServer}: loads one server, and measures its turns.
+ *   <li>{@link io.quorate.tools.bench.ApacheClient}: sends statements and checks their answers.
+ *   <li>{@link io.quorate.tools.bench.SuiteResult}, {@link io.quorate.tools.bench.SuiteReport},
+ *       {@link io.quorate.tools.bench.SuiteChart}: the figures, their table and their chart.
+ * </ul>
+ *
+ * <p>Only {@code ApacheClient} uses Apache's Java driver. The launcher puts that driver on the
+ * class path of {@code bench} alone, and a release does not contain it.
+ *
  * <p>Requests are asynchronous: completions run on the driver's event loops and send the next
  * request.
  */

@@ -1,0 +1,107 @@
+package io.quorate.tools;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.jr.ob.JSON;
+import io.quorate.client.Session;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import javax.xml.parsers.DocumentBuilderFactory;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/** If this breaks, {@code quorate bench suite} cannot run a shape, or measures wrong answers. */
+class SuiteCommandTest {
+  private static final String ADDRESS = "127.0.68.2";
+
+  @TempDir static Path directory;
+  private static TestServer server;
+  private static Session session;
+
+  @BeforeAll
+  static void start() throws Exception {
+    server = new TestServer(directory, ADDRESS, "").awaitReady();
+    session = Session.builder().contactPoint(new InetSocketAddress(ADDRESS, 9042)).build();
+  }
+
+  @AfterAll
+  static void stop() {
+    session.close();
+    server.close();
+  }
+
+  @Test
+  void everyShapeGetsTheExpectedAnswers(@TempDir Path out) throws Exception {
+    String printed = suite(0, "--out " + out);
+
+    assertThat(printed).contains("\nrow-read ", "\nycsb-f ").doesNotContain("error");
+    assertThat(out.resolve("suite.txt")).hasContent(printed);
+    assertThat(out.resolve("suite.md")).content().contains("| scan-filter | ");
+    assertThat((List<?>) JSON.std.mapFrom(Files.readString(out.resolve("suite.json"))).get("lines"))
+        .hasSize(30);
+    assertThat(
+            DocumentBuilderFactory.newInstance()
+                .newDocumentBuilder()
+                .parse(out.resolve("suite.svg").toFile())
+                .getElementsByTagName("circle")
+                .getLength())
+        .as("the legend, and the throughput and p99 of each shape")
+        .isEqualTo(1 + 2 * 30);
+  }
+
+  @Test
+  void twoServersAreComparedIn80Columns() {
+    long pid = ProcessHandle.current().pid();
+    String printed =
+        suite(
+            0,
+            "read --series --inserts 500 --names one,two"
+                + " --against %s --server-pid %s --against-pid %2$s".formatted(ADDRESS, pid));
+
+    assertThat(printed)
+        .contains("A is one, B is two", "A/B")
+        .containsPattern("\n0.02 s( +\\S+){11}\n");
+    assertThat(printed.lines()).allMatch(line -> line.length() <= 80);
+  }
+
+  /** The negative control. It also shows that a second run does not load the data again. */
+  @Test
+  void missingRowsAreErrors() {
+    String shapes = "read count conditional --keyspace emptied";
+    suite(0, shapes);
+    List.of("pairs", "events", "locks").forEach(t -> session.execute("TRUNCATE emptied." + t));
+
+    assertThat(suite(1, shapes))
+        .containsPattern("\nread( +error){4}\n")
+        .contains("0 rows instead of 1\n", "0 rows instead of 1000\n", "the condition was false");
+    suite(0, shapes + " --reload");
+  }
+
+  @Test
+  void theKeyspaceOfAnApplicationIsRefused() {
+    session.execute(
+        "CREATE KEYSPACE shop WITH replication ="
+            + " {'class': 'SimpleStrategy', 'replication_factor': 1}");
+
+    assertThat(suite(1, "row-read --keyspace shop")).contains("was not made by the suite");
+  }
+
+  private static String suite(int exitCode, String words) {
+    StringWriter printed = new StringWriter();
+    CommandLine line = Quorate.commandLine();
+    line.setOut(new PrintWriter(printed));
+    line.setErr(new PrintWriter(printed));
+    String all =
+        "bench suite %s --host %s --rows 1000 --warmup 0 --turns 1 --seconds 0.02"
+            .formatted(words, ADDRESS);
+    assertThat(line.execute(all.split(" "))).as(printed::toString).isEqualTo(exitCode);
+    return printed.toString();
+  }
+}
