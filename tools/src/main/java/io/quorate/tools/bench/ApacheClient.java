@@ -84,6 +84,10 @@ final class ApacheClient implements AutoCloseable {
             DefaultDriverOption.LOAD_BALANCING_POLICY_CLASS, "DcInferringLoadBalancingPolicy")
         .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, TIMEOUT)
         .withDuration(DefaultDriverOption.CONNECTION_INIT_QUERY_TIMEOUT, TIMEOUT)
+        .withDuration(DefaultDriverOption.CONTROL_CONNECTION_TIMEOUT, TIMEOUT)
+        .withDuration(DefaultDriverOption.CONTROL_CONNECTION_AGREEMENT_TIMEOUT, TIMEOUT)
+        .withDuration(DefaultDriverOption.METADATA_SCHEMA_REQUEST_TIMEOUT, TIMEOUT)
+        .withDuration(DefaultDriverOption.CONNECTION_SET_KEYSPACE_TIMEOUT, TIMEOUT)
         .withBoolean(DefaultDriverOption.REQUEST_LOG_WARNINGS, false)
         .withBoolean(DefaultDriverOption.REQUEST_WARN_IF_SET_KEYSPACE, false)
         // The following settings only shorten the start and the end of a run.
@@ -117,6 +121,15 @@ final class ApacheClient implements AutoCloseable {
           .all();
     } catch (DriverException e) {
       throw new CommandFailed(cql + " failed: " + e.getMessage(), e);
+    }
+  }
+
+  /** Changes the schema, and waits until all nodes have the change. */
+  void changeSchema(String cql) {
+    run(cql);
+    // The driver waits by itself only if it keeps the schema.
+    if (!session.checkSchemaAgreement()) {
+      throw new CommandFailed("the nodes do not agree on the schema after " + cql);
     }
   }
 

@@ -88,8 +88,8 @@ final class SuiteServer implements AutoCloseable {
     for (SuiteTable table : tables) {
       if (isForced || !loaded.contains(table.toString())) {
         forget(table);
-        client.run("DROP TABLE IF EXISTS " + table);
-        table.schema().forEach(client::run);
+        client.changeSchema("DROP TABLE IF EXISTS " + table);
+        table.schema().forEach(client::changeSchema);
         fill(table, progress);
         allReplicas.run(
             "INSERT INTO suite_loaded (name, size) VALUES ('%s', %s)"
@@ -105,11 +105,12 @@ final class SuiteServer implements AutoCloseable {
     ApacheClient anyNode = client.at(ConsistencyLevel.ONE);
     List<Object> found = anyNode.run("SELECT replication FROM system_schema.keyspaces" + where);
     if (found.isEmpty()) {
-      client.run(
+      client.changeSchema(
           ("CREATE KEYSPACE %s WITH replication ="
                   + " {'class': 'NetworkTopologyStrategy', 'replication_factor': %s}")
               .formatted(keyspace, plan.replication()));
-      client.run("CREATE TABLE " + keyspace + ".suite_loaded (name text PRIMARY KEY, size bigint)");
+      client.changeSchema(
+          "CREATE TABLE " + keyspace + ".suite_loaded (name text PRIMARY KEY, size bigint)");
     } else if (!anyNode
         .run("SELECT table_name FROM system_schema.tables" + where)
         .contains("suite_loaded")) {
