@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
 /**
@@ -35,6 +36,7 @@ import java.util.function.Function;
  */
 final class ApacheClient implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration AGREEMENT_POLL = Duration.ofMillis(50);
 
   /** An answer that does not agree with the loaded data. */
   static final class WrongAnswer extends RuntimeException {
@@ -85,7 +87,6 @@ final class ApacheClient implements AutoCloseable {
         .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, TIMEOUT)
         .withDuration(DefaultDriverOption.CONNECTION_INIT_QUERY_TIMEOUT, TIMEOUT)
         .withDuration(DefaultDriverOption.CONTROL_CONNECTION_TIMEOUT, TIMEOUT)
-        .withDuration(DefaultDriverOption.CONTROL_CONNECTION_AGREEMENT_TIMEOUT, TIMEOUT)
         .withDuration(DefaultDriverOption.METADATA_SCHEMA_REQUEST_TIMEOUT, TIMEOUT)
         .withDuration(DefaultDriverOption.CONNECTION_SET_KEYSPACE_TIMEOUT, TIMEOUT)
         .withBoolean(DefaultDriverOption.REQUEST_LOG_WARNINGS, false)
@@ -127,9 +128,30 @@ final class ApacheClient implements AutoCloseable {
   /** Changes the schema, and waits until all nodes have the change. */
   void changeSchema(String cql) {
     run(cql);
-    // The driver waits by itself only if it keeps the schema.
-    if (!session.checkSchemaAgreement()) {
-      throw new CommandFailed("the nodes do not agree on the schema after " + cql);
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    while (schemaVersions() > 1) {
+      if (System.nanoTime() - deadline > 0) {
+        throw new CommandFailed("the nodes do not agree on the schema after " + cql);
+      }
+      LockSupport.parkNanos(AGREEMENT_POLL.toNanos());
+    }
+  }
+
+  /**
+   * Asks each connected node. The driver's own check asks only one node, which reports agreement
+   * while it has not heard of the change.
+   */
+  private long schemaVersions() {
+    SimpleStatement query = SimpleStatement.newInstance("SELECT schema_version FROM system.local");
+    try {
+      return session.getMetadata().getNodes().values().stream()
+          .filter(node -> node.getOpenConnections() > 0)
+          .flatMap(node -> session.execute(query.setNode(node)).all().stream())
+          .map(row -> row.getUuid(0))
+          .distinct()
+          .count();
+    } catch (DriverException e) {
+      throw new CommandFailed("cannot read the schema version: " + e.getMessage(), e);
     }
   }
 
