@@ -4,8 +4,10 @@ import io.quorate.cql.parser.Fingerprint;
 import io.quorate.cql.parser.ParsedStatement;
 import io.quorate.cql.request.ExecutedStatement;
 import io.quorate.cql.system.SystemTables;
+import io.quorate.cql.write.ModificationPlan;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.TableMetadata;
+import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.Md5;
 import io.quorate.protocol.ResultMetadata;
 import io.quorate.protocol.types.CqlType.UserType;
@@ -24,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param keyspace the default keyspace when it was prepared; null if the text needs none
  * @param userTypes the types of the keyspaces of its tables. A hint can name one that no column has
  * @param termBytes the estimated size of the terms in the plan
+ * @param literals the values for the markers of a plan that is shared with other statements; null
+ *     if the client binds the values
  */
 record PlannedStatement(
     UUID schemaVersion,
@@ -36,7 +40,8 @@ record PlannedStatement(
     List<Map<String, UserType>> userTypes,
     ResultMetadata markers,
     List<Integer> partitionKeyIndexes,
-    int termBytes)
+    int termBytes,
+    @Nullable BoundValues literals)
     implements ExecutedStatement {
 
   /** The estimated size of a plan without its text and its terms. */
@@ -120,7 +125,34 @@ record PlannedStatement(
         userTypes,
         markers,
         partitionKeyIndexes,
-        termBytes);
+        termBytes,
+        literals);
+  }
+
+  /** Returns a statement with this plan whose text has literals in place of all markers. */
+  PlannedStatement withLiterals(String text, BoundValues values) {
+    return new PlannedStatement(
+        schemaVersion,
+        id,
+        text,
+        keyspace,
+        fingerprint,
+        plan,
+        timeouts,
+        userTypes,
+        ResultMetadata.EMPTY,
+        List.of(),
+        termBytes,
+        values);
+  }
+
+  boolean isConditional() {
+    return switch (plan) {
+      case Plan.Write write -> write.modification().isConditional();
+      case Plan.WriteBatch batch ->
+          batch.modifications().stream().anyMatch(ModificationPlan::isConditional);
+      default -> false;
+    };
   }
 
   static List<Map<String, UserType>> userTypesOf(Plan plan, ClusterMetadata metadata) {

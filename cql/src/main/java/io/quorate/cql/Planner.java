@@ -64,7 +64,8 @@ final class Planner {
         PlannedStatement.userTypesOf(plan, schema.metadata()),
         specs.isEmpty() ? ResultMetadata.EMPTY : new ResultMetadata(specs),
         partitionKeyIndexes(plan, markers),
-        size.bytes() - bytesBefore);
+        size.bytes() - bytesBefore,
+        null);
   }
 
   /** Returns whether a statement is about rows, and names the keyspace of each of its tables. */

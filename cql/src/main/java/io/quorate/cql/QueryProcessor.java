@@ -46,6 +46,7 @@ import io.quorate.protocol.Request;
 import io.quorate.protocol.Response;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -56,9 +57,9 @@ import org.jspecify.annotations.Nullable;
  * Executes CQL requests. Each node has one query processor. It converts requests of the native
  * protocol to reads and writes of the coordinator, and the results to responses.
  *
- * <p>Safe for concurrent use by all shards, which share the coordinator and the cache of prepared
- * statements with its immutable entries. A request is answered on the shard that received it,
- * possibly before the call returns.
+ * <p>Safe for concurrent use by all shards, which share the coordinator and the caches of plans
+ * with * their immutable entries. A request is answered on the shard that received it, possibly
+ * before the call returns.
  */
 public final class QueryProcessor {
   /** Longer statements are planned on another thread, because they would block a shard too long. */
@@ -79,6 +80,7 @@ public final class QueryProcessor {
   private final SchemaChanges schemaChanges;
   private final RoleChanges roleChanges;
   private final PreparedStatements prepared;
+  private final UnpreparedStatements unprepared = new UnpreparedStatements();
   private final ConditionalUpdates conditionalUpdates;
 
   /** For statements of other nodes, whose answers are small. */
@@ -160,7 +162,7 @@ public final class QueryProcessor {
     plan(
         request.query().length(),
         answer,
-        size -> Planner.prepare(request.query(), schema(keyspace), size),
+        size -> unprepared.plan(request.query(), schema(keyspace), size),
         statement -> run(statement, request.parameters(), null, client, answer));
   }
 
@@ -178,7 +180,7 @@ public final class QueryProcessor {
                     statement.markers(),
                     statement.partitionKeyIndexes(),
                     statement.plan().result(),
-                    isConditional(statement))));
+                    statement.isConditional())));
   }
 
   /** Answers an EXECUTE request exactly once. */
@@ -344,7 +346,8 @@ public final class QueryProcessor {
       ClientState client,
       ResponseReceiver answer) {
     answer.executes(statement);
-    BoundValues values = checked(statement, given.values());
+    BoundValues ofClient = checked(statement, given.values());
+    BoundValues values = Objects.requireNonNullElse(statement.literals(), ofClient);
     QueryParameters parameters = values == given.values() ? given : given.withValues(values);
     ExecutionContext context = context(parameters, client, answer);
     Authorization.check(statement.plan(), context.access());
@@ -353,7 +356,7 @@ public final class QueryProcessor {
           statement.plan() instanceof Plan.Write || statement.plan() instanceof Plan.WriteBatch;
       TimeoutClauses.apply(statement.timeouts().nanos(context), isWrite, context);
     }
-    if (isConditional(statement)) {
+    if (statement.isConditional()) {
       boolean isBatch = statement.plan() instanceof Plan.WriteBatch;
       decide(List.of(statement), List.of(values), isBatch, context, answer);
       return;
@@ -376,15 +379,6 @@ public final class QueryProcessor {
   }
 
   // ---- conditional updates
-
-  private static boolean isConditional(PlannedStatement statement) {
-    return switch (statement.plan()) {
-      case Plan.Write write -> write.modification().isConditional();
-      case Plan.WriteBatch batch ->
-          batch.modifications().stream().anyMatch(ModificationPlan::isConditional);
-      default -> false;
-    };
-  }
 
   private void decide(
       List<PlannedStatement> statements,

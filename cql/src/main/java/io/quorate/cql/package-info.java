@@ -7,6 +7,8 @@
  *   <li>{@code Planner}: checks a statement against the schema and creates a {@code Plan}. {@code
  *       PreparedStatements} caches it in a {@code PlannedStatement}, under its {@code StatementId}.
  *       {@code PlanText} and {@code BatchText} describe statements for traces and logs.
+ *   <li>{@code UnpreparedStatements}: lets statements share a plan if they differ only in their
+ *       literals. {@code PlainMarkers} finds the places where a marker can stand for a literal.
  *   <li>{@link io.quorate.cql.Rehearsal}: loads the parser and the planner while the node starts.
  *   <li>{@code TimeoutClauses}: {@code USING TIMEOUT}.
  *   <li>{@code Authorization}: the permissions that a plan needs.
@@ -35,7 +37,7 @@
  *
  * <p>Threading: a request runs on the shard that received it. A read that this node answers alone
  * runs on the shard that owns the partition. The answer is given on the shard that received the
- * request. The shards share the prepared statements and the generator of version 1 UUIDs.
+ * request. The shards share the caches of plans and the generator of version 1 UUIDs.
  */
 @NullMarked
 package io.quorate.cql;

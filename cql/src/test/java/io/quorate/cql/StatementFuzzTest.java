@@ -178,7 +178,7 @@ class StatementFuzzTest {
   }
 
   /** Swaps, removes and repeats words of a statement, or inserts words of other statements. */
-  private static String mutated(Random random) {
+  static String mutated(Random random) {
     String[] words = split(SEEDS.get(random.nextInt(SEEDS.size())));
     int changes = random.nextInt(3);
     for (int i = 0; i < changes; i++) {

@@ -5,7 +5,8 @@
  * io.quorate.cql.parser.Selector}s. A selection and all other values share the terms, but not the
  * rules of the grammar. The parser does not know the schema: names and types are text. All values
  * are immutable. {@link io.quorate.cql.parser.ExpectedTokens} lists what can follow an incomplete
- * statement. A {@link io.quorate.cql.parser.Fingerprint} is a statement without its values.
+ * statement. A {@link io.quorate.cql.parser.Fingerprint} is a statement without its values. A
+ * {@link io.quorate.cql.parser.StatementTemplate} has markers in place of its literals.
  *
  * <p>A statement may have several megabytes. {@code Characters} and {@code Tokens} read it without
  * a copy, and {@code TreePruning} converts its parts as soon as they are parsed. {@link
