@@ -19,9 +19,6 @@ import org.jspecify.annotations.Nullable;
  * hardly any cost in the usual cases: a single mutation, or different partitions.
  */
 public final class BatchMerge {
-  /** A merge looks at each source for each row, so more mutations are merged in several rounds. */
-  private static final int MAX_SOURCES = 16;
-
   private BatchMerge() {}
 
   @SuppressWarnings("ArrayRecordComponent") // compared by content below
@@ -62,7 +59,7 @@ public final class BatchMerge {
     }
     List<TableMutation> merged = new ArrayList<>(byPartition.size());
     byPartition.forEach((partition, parts) ->
-        merged.add(new TableMutation(partition.table(), merge(partition, parts).bytes())));
+        merged.add(new TableMutation(partition.table(), Mutation.merge(parts).bytes())));
     return merged;
   }
 
@@ -109,19 +106,5 @@ public final class BatchMerge {
         .begin()
         .add(mutation.bytes(), mutation.fragmentOffset(), mutation.fragmentLength())
         .merge();
-  }
-
-  private static Mutation merge(Partition partition, List<Mutation> parts) {
-    if (parts.size() == 1) {
-      return parts.getFirst();
-    }
-    FragmentMerger merger = new FragmentMerger().begin();
-    int groupSize = Math.ceilDiv(parts.size(), MAX_SOURCES);
-    for (int i = 0; i < parts.size(); i += groupSize) {
-      Mutation part = merge(partition, parts.subList(i, Math.min(i + groupSize, parts.size())));
-      merger.add(part.bytes(), part.fragmentOffset(), part.fragmentLength());
-    }
-    return Mutation.of(
-        partition.table().id(), parts.get(0).token(), partition.key(), merger.merge());
   }
 }

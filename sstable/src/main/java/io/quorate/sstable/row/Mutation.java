@@ -65,6 +65,11 @@ public final class Mutation {
     return new Mutation(out.toBytes());
   }
 
+  /** Returns one mutation that has the effect of several mutations of the same partition. */
+  public static Mutation merge(List<Mutation> parts) {
+    return parts.size() == 1 ? parts.getFirst() : MutationMerger.merge(parts);
+  }
+
   static void writeHead(ByteWriter out, UUID tableId, long token, byte[] key) {
     Invariant.check(
         key.length > 0 && key.length <= 0xFFFF, "a partition key's length", key.length, 0xFFFF);

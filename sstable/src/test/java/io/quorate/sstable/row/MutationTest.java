@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.environment.Invariant;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Random;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -63,6 +65,24 @@ class MutationTest {
     assertThat(mutation.token()).isEqualTo(-2);
     assertThat(mutation.keyLength()).isEqualTo(3);
     assertThat(mutation.fragmentLength()).isEqualTo(bytes.length - 30);
+  }
+
+  /** Few keys make rows and ranges collide. With many keys, most rows are only sorted. */
+  @Test
+  void mergedMutationsEqualTheMergeOfTheirFragments() {
+    for (int seed = 0; seed < 3_000; seed++) {
+      RandomFragments fragments = new RandomFragments(seed, seed % 2 == 0 ? 4 : 200);
+      FragmentMerger expected = new FragmentMerger().begin();
+      List<Mutation> parts = new ArrayList<>();
+      while (parts.size() < 2 + seed % 7) {
+        byte[] fragment = fragments.next();
+        expected.add(fragment);
+        parts.add(Mutation.of(TABLE, seed, KEY, fragment));
+      }
+      assertThat(Mutation.merge(parts).bytes())
+          .as("seed %d", seed)
+          .isEqualTo(Mutation.of(TABLE, seed, KEY, expected.merge()).bytes());
+    }
   }
 
   @Test
