@@ -264,7 +264,7 @@ public final class QueryProcessor {
     for (int i = 0; i < statements.size(); i++) {
       parts.add(new BoundModification(modifications.get(i), context.withValues(values.get(i))));
     }
-    writes.writeBatch(parts, request.kind() == Request.Batch.Kind.LOGGED, context, client);
+    writes.writeBatch(parts, request.kind() == Request.Batch.Kind.LOGGED, context);
   }
 
   /**
@@ -365,13 +365,13 @@ public final class QueryProcessor {
       case Plan.Read read -> reads.read(read.select(), context, knownMetadata, client);
       case Plan.ReadVirtual virtual -> reads.read(virtual.select(), virtual.table(), context);
       case Plan.Explained explained -> answer.accept(Explanation.of(explained.select(), context));
-      case Plan.Write write -> writes.write(write.modification(), context, client);
+      case Plan.Write write -> writes.write(write.modification(), context);
       case Plan.WriteBatch batch -> {
         List<BoundModification> parts =
             batch.modifications().stream()
                 .map(modification -> new BoundModification(modification, context))
                 .toList();
-        writes.writeBatch(parts, batch.logged(), context, client);
+        writes.writeBatch(parts, batch.logged(), context);
       }
       case Plan.Direct direct ->
           direct(direct.statement(), schema(statement.keyspace()), context, client, answer);

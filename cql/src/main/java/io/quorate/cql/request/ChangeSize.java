@@ -9,11 +9,6 @@ public final class ChangeSize {
 
   private long finishedBytes;
 
-  /** The size of the complete mutations. */
-  long bytes() {
-    return finishedBytes;
-  }
-
   /** Adds a complete mutation. */
   public void add(int bytes) {
     finishedBytes += bytes;

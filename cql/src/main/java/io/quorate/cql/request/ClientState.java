@@ -7,18 +7,14 @@ import io.quorate.metadata.roles.Login;
 import io.quorate.metadata.roles.RoleUsage;
 import io.quorate.metadata.roles.Roles;
 import io.quorate.protocol.Response;
-import io.quorate.sstable.row.FragmentWriter;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The CQL state of a client connection. Owned by the connection's shard; not thread-safe. */
 public final class ClientState {
-  /** No budget includes the buffer of the writer, so only a small one is kept. */
-  private static final int KEPT_WRITER_BYTES = 8 << 10;
-
   private @Nullable String keyspace;
   private long executions;
-  private FragmentWriter writer = new FragmentWriter();
+
   private final MemoryBudget.Account memory;
   private final @Nullable Login login;
 
@@ -104,18 +100,6 @@ public final class ClientState {
 
   public void use(String newKeyspace) {
     keyspace = newKeyspace;
-  }
-
-  /** A reusable writer for encoding mutations. */
-  public FragmentWriter writer() {
-    return writer;
-  }
-
-  /** Frees the buffer of the writer if the changes of a request may have made it large. */
-  public void wrote(ChangeSize changes) {
-    if (changes.bytes() + writer.sizeBytes() > KEPT_WRITER_BYTES) {
-      writer = new FragmentWriter();
-    }
   }
 
   /** Counts an execution of a prepared statement. Returns the number of earlier ones. */

@@ -2,7 +2,6 @@ package io.quorate.cql.write;
 
 import io.quorate.coordinator.request.Coordinator.TableMutation;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.cql.request.ClientState;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.RequestKind;
@@ -13,6 +12,7 @@ import io.quorate.environment.Done;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Response;
+import io.quorate.sstable.row.FragmentWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -24,6 +24,10 @@ import org.jspecify.annotations.Nullable;
  * Each method answers through the receiver of its context. Immutable.
  */
 public final class Writes {
+  /** Each shard reuses one buffer, so that a large value does not need a new one. */
+  private static final ThreadLocal<FragmentWriter> WRITER =
+      ThreadLocal.withInitial(FragmentWriter::new);
+
   private final Supplier<Timeouts> timeouts;
 
   public Writes(Supplier<Timeouts> timeouts) {
@@ -31,7 +35,7 @@ public final class Writes {
   }
 
   /** Executes a single statement. */
-  public void write(ModificationPlan plan, ExecutionContext context, ClientState client) {
+  public void write(ModificationPlan plan, ExecutionContext context) {
     if (plan.readsLists()) {
       ReadBeforeWrite.start(
           List.of(new BoundModification(plan, context)),
@@ -40,13 +44,12 @@ public final class Writes {
           mutations -> send(mutations, false, context));
     } else {
       checkLevel(plan.table(), context);
-      send(mutations(plan, context, client), false, context);
+      send(mutations(plan, context), false, context);
     }
   }
 
   /** Executes the statements of a batch. */
-  public void writeBatch(
-      List<BoundModification> parts, boolean logged, ExecutionContext context, ClientState client) {
+  public void writeBatch(List<BoundModification> parts, boolean logged, ExecutionContext context) {
     Consumer<List<TableMutation>> write =
         mutations -> {
           context.guardrails().checkBatch(mutations, logged, context);
@@ -66,7 +69,7 @@ public final class Writes {
     for (boolean isIncrement : new boolean[] {true, false}) {
       for (BoundModification part : parts) {
         if (part.plan().isIncrement() == isIncrement) {
-          mutations.addAll(mutations(part.plan(), part.context(), client));
+          mutations.addAll(mutations(part.plan(), part.context()));
         }
       }
     }
@@ -87,12 +90,12 @@ public final class Writes {
     }
   }
 
-  private static List<TableMutation> mutations(
-      ModificationPlan plan, ExecutionContext context, ClientState client) {
+  private static List<TableMutation> mutations(ModificationPlan plan, ExecutionContext context) {
+    FragmentWriter writer = WRITER.get();
     try {
-      return plan.mutations(context, client.writer());
+      return plan.mutations(context, writer);
     } finally {
-      client.wrote(context.changeSize());
+      writer.release();
     }
   }
 

@@ -290,4 +290,9 @@ public final class FragmentWriter {
     Invariant.check(fragmentStart >= 0 && bodyStart < 0, "every row has ended");
     return out.toBytes();
   }
+
+  /** Gives up the buffer if one large mutation has made it long. */
+  public void release() {
+    out.clearAndShrink();
+  }
 }
