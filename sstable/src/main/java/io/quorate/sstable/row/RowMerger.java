@@ -137,14 +137,36 @@ public final class RowMerger {
    */
   public boolean merge(Deletion cover, long nowSeconds, Purge purge) throws IOException {
     boolean isSmall = sourceBytes <= smallBytes;
-    if (isSmall && cells.sourceCount() == 1 && cover.isNone() && purge.isNone()) {
+    if (cells.sourceCount() == 1 && cover.isNone() && purge.isNone()) {
       RowReader only = cells.source(0);
-      if ((only.flags() & RowReader.HAS_EXPIRING) == 0 || nowSeconds == NEVER_SECONDS) {
+      if ((isSmall || isWantedWhole(only)) && !hasExpiredCell(only, nowSeconds)) {
         live = only.isLive(nowSeconds);
-        return true;
+        return true; // the only version is the result, and is not copied
       }
     }
     return mergeSources(cover, nowSeconds, purge, isSmall);
+  }
+
+  /** Returns whether the only version of a large row is one body, and all its cells are wanted. */
+  private boolean isWantedWhole(RowReader only) {
+    boolean isWanted = sourceBytes == length && length < mostBytes && !selection.isInParts();
+    while (isWanted && only.nextCell()) {
+      isWanted = selection.wants(only);
+    }
+    only.rewind();
+    return isWanted;
+  }
+
+  private static boolean hasExpiredCell(RowReader row, long nowSeconds) {
+    if ((row.flags() & RowReader.HAS_EXPIRING) == 0 || nowSeconds == NEVER_SECONDS) {
+      return false;
+    }
+    boolean hasExpired = false;
+    while (!hasExpired && row.nextCell()) {
+      hasExpired = row.isExpiring() && row.expiresAtSeconds() <= nowSeconds;
+    }
+    row.rewind();
+    return hasExpired;
   }
 
   private boolean mergeSources(Deletion cover, long nowSeconds, Purge purge, boolean isSmall)
