@@ -24,6 +24,7 @@ public final class SSTableWriter {
   private final BlockOutput out;
   private final KeyStep step = new KeyStep();
   private final BlockPacker block;
+  private final CompressionBackoff backoff = new CompressionBackoff();
   private final IndexWriter index;
   private final TokenSamples.Collector tokens = new TokenSamples.Collector();
   private final StatisticsCollector statistics = new StatisticsCollector();
@@ -111,7 +112,7 @@ public final class SSTableWriter {
   }
 
   private void endBlock() throws IOException {
-    lastBlock = out.append(block.finish(), settings.compression());
+    lastBlock = backoff.append(block.finish(), settings.compression(), out);
     block.clear();
   }
 

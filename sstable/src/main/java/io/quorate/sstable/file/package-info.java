@@ -4,9 +4,9 @@
  * <ul>
  *   <li>{@link io.quorate.sstable.file.SSTableWriter}: writes one SSTable from entries in order.
  *       {@code BlockPacker} packs the entries into data blocks, {@code StoredBlock} compresses a
- *       block and adds its checksum. {@code StatisticsCollector} gathers the {@link
- *       io.quorate.sstable.file.SSTableStatistics}; {@code OutlierCollector} finds the largest
- *       partitions, rows and collections for them.
+ *       block and adds its checksum. {@code CompressionBackoff} skips data that does not compress.
+ *       {@code StatisticsCollector} gathers the {@link io.quorate.sstable.file.SSTableStatistics};
+ *       {@code OutlierCollector} finds the largest partitions, rows and collections for them.
  *   <li>{@link io.quorate.sstable.file.SSTable}: an open SSTable. Only its named {@code Sections}
  *       are in memory: the statistics, the {@code TokenSamples}, and the top levels of its indexes
  *       and its filter.
