@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** Collects the rows of a result in their encoded form. Owned by its execution. */
 public class ResultRows {
   /** The largest size that is allocated for expected rows. */
-  private static final int MAX_RESERVED_BYTES = 1 << 16;
+  private static final int MAX_RESERVED_BYTES = 256 << 10;
 
   private final ByteSink rows = new ByteSink(0);
   private int count;

@@ -32,7 +32,7 @@ final class CachedReads {
   private static final int O_RDONLY_O_CLOEXEC = 0x80000;
 
   private static final int RWF_NOWAIT = 8;
-  private static final int MAX_BYTES = 64 << 10;
+  private static final int MAX_BYTES = 256 << 10;
   private static final @Nullable Calls CALLS = calls();
   private static final ThreadLocal<Target> TARGET = ThreadLocal.withInitial(Target::new);
 

@@ -50,7 +50,7 @@ class NioFileSystemTest {
   void bytesInThePageCacheAreReadWithoutWaiting(@TempDir Path directory) throws IOException {
     NioFileSystem files = new NioFileSystem();
     Path path = directory.resolve("table");
-    byte[] content = new byte[100_000];
+    byte[] content = new byte[300_000];
     new Random(1).nextBytes(content);
     try (StoredFile file = files.open(path, Mode.CREATE)) {
       file.write(ByteBuffer.wrap(content), 0);
@@ -63,8 +63,8 @@ class NioFileSystemTest {
       }
       assertThat(isRead).isTrue();
       assertThat(target).isEqualTo(Arrays.copyOfRange(content, 70_000, 75_000));
-      assertThat(file.readCached(target, 5_000, 96_000)).as("the file ends within").isFalse();
-      assertThat(file.readCached(new byte[90_000], 90_000, 0)).as("too large").isFalse();
+      assertThat(file.readCached(target, 5_000, 296_000)).as("the file ends within").isFalse();
+      assertThat(file.readCached(new byte[290_000], 290_000, 0)).as("too large").isFalse();
     }
   }
 

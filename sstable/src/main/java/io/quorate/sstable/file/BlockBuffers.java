@@ -10,12 +10,15 @@ import java.util.List;
  */
 public final class BlockBuffers {
   /** Longer arrays, for large rows, are not kept. */
-  private static final int KEPT_BYTES = 64 << 10;
+  private static final int KEPT_BYTES = 256 << 10;
 
   /** A read that needs more blocks from files is left to another thread. */
   private static final int MAX_UNPACKED = 32;
 
-  /** So is a read that needs more blocks from the cache. */
+  /** A larger block counts once more for each such number of bytes. */
+  private static final int ORDINARY_BLOCK_BYTES = 64 << 10;
+
+  /** A read that needs more blocks from the cache is left to another thread, too. */
   private static final int MAX_READ = 2_048;
 
   private final List<ByteWriter> buffers = new ArrayList<>();
@@ -38,7 +41,12 @@ public final class BlockBuffers {
 
   /** Returns whether a shard may unpack another block for this read. */
   boolean mayUnpack() {
-    return unpacked++ < MAX_UNPACKED;
+    return unpacked < MAX_UNPACKED;
+  }
+
+  /** Counts a block that a shard has unpacked. */
+  void unpacked(int blockBytes) {
+    unpacked += 1 + blockBytes / ORDINARY_BLOCK_BYTES;
   }
 
   ByteWriter next() {

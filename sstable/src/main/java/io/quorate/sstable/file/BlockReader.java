@@ -17,7 +17,7 @@ final class BlockReader {
   private static final int KEPT_BYTES = 256 << 10;
 
   /** To unpack a larger block would take too long on a shard. */
-  private static final int MOST_SHARD_BYTES = 64 << 10;
+  private static final int MOST_SHARD_BYTES = 256 << 10;
 
   private static final ThreadLocal<BlockReader> OF_THREAD =
       ThreadLocal.withInitial(BlockReader::new);

@@ -84,9 +84,11 @@ final class CachedBlocks implements IndexCursor.Pages {
     if (waits) {
       BlockReader.read(
           file.path(), file.file(), position, length, file.partitioner(), buffer, unpacks);
-    } else if (!buffers.mayUnpack()
-        || !BlockReader.readFromPageCache(
+    } else if (buffers.mayUnpack()
+        && BlockReader.readFromPageCache(
             file.path(), file.file(), position, length, file.partitioner(), buffer, unpacks)) {
+      buffers.unpacked(buffer.length());
+    } else {
       throw new BlockNotResident();
     }
   }
