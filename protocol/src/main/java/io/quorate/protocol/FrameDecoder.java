@@ -171,7 +171,7 @@ public final class FrameDecoder {
     if (size >= needed) {
       return size;
     }
-    return (int) Math.min(whole, Math.max(needed, Math.max(2L * size, LEAST_STEP_BYTES)));
+    return (int) Math.min(whole, Math.max(2L * needed, LEAST_STEP_BYTES));
   }
 
   /** The memory that the received part of an incomplete message uses. */
