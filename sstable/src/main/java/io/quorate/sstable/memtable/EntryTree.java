@@ -123,6 +123,9 @@ final class EntryTree {
 
   private int[] pathChildren = new int[8];
 
+  /** Position in that leaf of the entry that was added last; -1 if the path does not lead to it. */
+  private int addedPosition = -1;
+
   /** True if the last {@link #findOrAdd} has added an entry. */
   boolean added;
 
@@ -185,10 +188,58 @@ final class EntryTree {
     int position = lastAtOrBelow(leaf, key, length);
     if (isAt(leaf, position, key, length)) {
       added = false;
+      addedPosition = -1;
       return entry(leaf, position);
     }
-    int entry = entries.add(key, length, value, valueOffset, valueLength);
-    addToLeaf(leaf, position + 1, prefix(key, length) << 32 | (entry & 0xFFFF_FFFFL));
+    return add(
+        leaf, position + 1, key, length, entries.add(key, length, value, valueOffset, valueLength));
+  }
+
+  /**
+   * Like {@link #findOrAdd}, but without a search if the key belongs directly after the entry that
+   * was added last. That is usual for the rows of a batch.
+   */
+  int findOrAddNext(byte[] key, int length, byte[] value, int valueOffset, int valueLength) {
+    long[] leaf = leafIfNext(key, length);
+    return leaf == null
+        ? findOrAdd(key, length, value, valueOffset, valueLength)
+        : add(
+            leaf,
+            addedPosition + 1,
+            key,
+            length,
+            entries.add(key, length, value, valueOffset, valueLength));
+  }
+
+  /** Returns the leaf of the last added entry if a key is between that entry and the next one. */
+  private long @Nullable [] leafIfNext(byte[] key, int length) {
+    if (addedPosition < 0) {
+      return null;
+    }
+    long next = BEYOND;
+    Inner inner = root;
+    for (int level = 0; level < height; level++) {
+      int child = pathChildren[level];
+      next = child < inner.lastChild() ? inner.node[1 + child] : next;
+      inner = level + 1 < height ? inner.inner(child) : inner;
+    }
+    long[] leaf = inner.leaf(pathChildren[height - 1]);
+    next = addedPosition + 1 < count(leaf) ? leaf[2 + addedPosition] : next;
+    boolean isBetween =
+        compareWord(leaf[1 + addedPosition], key, length) < 0
+            && (next == BEYOND || compareWord(next, key, length) > 0);
+    return isBetween ? leaf : null;
+  }
+
+  private int compareWord(long word, byte[] key, int length) {
+    int order = Long.compare(word >>> 32, prefix(key, length));
+    return order != 0 ? order : compare((int) word, key, length);
+  }
+
+  /** Puts a new entry into the last searched leaf, and returns it. */
+  private int add(long[] leaf, int position, byte[] key, int length, int entry) {
+    addedPosition = count(leaf) < FANOUT ? position : -1; // a full leaf is split
+    addToLeaf(leaf, position, prefix(key, length) << 32 | (entry & 0xFFFF_FFFFL));
     entryCount++;
     added = true;
     return entry;

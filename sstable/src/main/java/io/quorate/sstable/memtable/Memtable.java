@@ -111,14 +111,16 @@ public final class Memtable {
       putDeletion(fragment.partitionDeletion());
     }
     List<RangeTombstone> deleted = null;
+    boolean isFirstRow = true;
     for (Entry entry = fragment.next(); entry != Entry.END; entry = fragment.next()) {
       if (entry == Entry.RANGE_TOMBSTONE) {
         deleted = deleted == null ? new ArrayList<>() : deleted;
         deleted.add(fragment.rangeTombstone());
       } else if (!fragment.isEmptyRow()) {
         key.put(bytes, fragment.keyOffset(), fragment.keyLength());
-        putRow(bytes, fragment.bodyOffset(), fragment.bodyLength());
+        putRow(bytes, fragment.bodyOffset(), fragment.bodyLength(), isFirstRow);
         key.setLength(partitionLength);
+        isFirstRow = false;
       }
     }
     if (deleted != null) {
@@ -126,7 +128,7 @@ public final class Memtable {
     }
   }
 
-  private void putRow(byte[] body, int offset, int length) {
+  private void putRow(byte[] body, int offset, int length, boolean isFirstRow) {
     noteTimestamps(body, offset, length);
     for (Postings ofIndex : postings) {
       ofIndex.addRow(key.bytes(), 0, key.length(), body, offset, length);
@@ -135,7 +137,10 @@ public final class Memtable {
       putSplit(tree.findOrAdd(key.bytes(), key.length(), NO_CELLS, 0, 1), body, offset, length);
       return;
     }
-    int entry = tree.findOrAdd(key.bytes(), key.length(), body, offset, length);
+    int entry =
+        isFirstRow
+            ? tree.findOrAdd(key.bytes(), key.length(), body, offset, length)
+            : tree.findOrAddNext(key.bytes(), key.length(), body, offset, length);
     if (tree.added) {
       return;
     }

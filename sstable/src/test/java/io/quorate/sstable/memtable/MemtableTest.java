@@ -65,6 +65,27 @@ class MemtableTest {
     }
   }
 
+  /** Runs of ascending keys pass stored keys, the ends of leaves and the ends of partitions. */
+  @Test
+  void keysThatFollowEachOtherAreAddedInTheirPlaces() throws IOException {
+    Random random = new Random(1);
+    EntryTree tree = new EntryTree(new Entries());
+    TreeMap<byte[], byte[]> expected = new TreeMap<>(Arrays::compareUnsigned);
+    for (int run = 0; run < 1_000; run++) {
+      int place = random.nextInt(100_000);
+      int step = 1 + random.nextInt(5);
+      for (int i = random.nextInt(100); i > 0; i--, place += step) {
+        byte[] key = Arrays.copyOf(StoreKey.partition((place / 500L) << 31, new byte[] {1}), 15);
+        ByteBuffer.wrap(key).putInt(11, place);
+        int entry = tree.findOrAddNext(key, key.length, key, 11, 4);
+        assertThat(tree.added)
+            .isEqualTo(expected.put(key, Arrays.copyOfRange(key, 11, 15)) == null);
+        assertThat(tree.find(key, key.length)).isEqualTo(entry);
+      }
+    }
+    EntryCursorChecks.checkWalks(1, tree.cursor(), expected, random);
+  }
+
   /** Splits leaves and inner nodes at their end, at their start and in the middle. */
   @Test
   void keysCanBeInsertedInAnyOrder() throws IOException {
