@@ -133,10 +133,10 @@ public record Guardrails(
         && (isLogged || unloggedBatchPartitions.reaction(mutations.size()) == Reaction.ALLOW)) {
       return;
     }
-    int keys = distinctKeys(mutations);
-    if (keys == 1) {
+    if (haveOneKey(mutations)) {
       return;
     }
+    int keys = distinctKeys(mutations);
     List<String> tables =
         mutations.stream().map(each -> each.table().toString()).distinct().limit(10).toList();
     switch (toSize) {
@@ -155,6 +155,16 @@ public record Guardrails(
           "unlogged_batch_fail_partitions",
           context);
     }
+  }
+
+  private static boolean haveOneKey(List<TableMutation> mutations) {
+    Mutation first = Mutation.of(mutations.getFirst().mutation());
+    for (TableMutation each : mutations) {
+      if (!first.hasKeyOf(Mutation.of(each.mutation()))) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private static int distinctKeys(List<TableMutation> mutations) {

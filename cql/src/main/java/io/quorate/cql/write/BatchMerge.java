@@ -7,7 +7,6 @@ import io.quorate.sstable.row.FragmentDiff;
 import io.quorate.sstable.row.FragmentMerger;
 import io.quorate.sstable.row.Mutation;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,26 +20,22 @@ import org.jspecify.annotations.Nullable;
 public final class BatchMerge {
   private BatchMerge() {}
 
-  @SuppressWarnings("ArrayRecordComponent") // compared by content below
-  private record Partition(TableMetadata table, byte[] key) {
+  /** The partition that a mutation changes. */
+  private record Partition(TableMetadata table, Mutation mutation) {
     static Partition of(TableMutation change) {
-      Mutation mutation = Mutation.of(change.mutation());
-      return new Partition(
-          change.table(),
-          Arrays.copyOfRange(
-              mutation.bytes(), mutation.keyOffset(), mutation.keyOffset() + mutation.keyLength()));
+      return new Partition(change.table(), Mutation.of(change.mutation()));
     }
 
     @Override
     public boolean equals(@Nullable Object other) {
       return other instanceof Partition that
           && table.id().equals(that.table.id())
-          && Arrays.equals(key, that.key);
+          && mutation.hasKeyOf(that.mutation);
     }
 
     @Override
     public int hashCode() {
-      return 31 * table.id().hashCode() + Arrays.hashCode(key);
+      return 31 * table.id().hashCode() + Long.hashCode(mutation.token());
     }
   }
 
@@ -50,9 +45,8 @@ public final class BatchMerge {
     }
     Map<Partition, List<Mutation>> byPartition = new LinkedHashMap<>();
     for (TableMutation each : mutations) {
-      byPartition
-          .computeIfAbsent(Partition.of(each), partition -> new ArrayList<>())
-          .add(Mutation.of(each.mutation()));
+      Partition partition = Partition.of(each);
+      byPartition.computeIfAbsent(partition, first -> new ArrayList<>()).add(partition.mutation());
     }
     if (byPartition.size() == mutations.size()) {
       return mutations;
@@ -88,12 +82,8 @@ public final class BatchMerge {
           FragmentDiff.missing(
               new FragmentMerger().begin().add(deleted).add(fragment(increment)).merge(), deleted);
       if (rest != null) {
-        long token = Mutation.of(increment.mutation()).token();
         kept.add(
-            new TableMutation(
-                increment.table(),
-                Mutation.of(increment.table().id(), token, partition.key(), rest).bytes(),
-                true));
+            new TableMutation(increment.table(), partition.mutation().with(rest).bytes(), true));
       }
     }
     return kept;

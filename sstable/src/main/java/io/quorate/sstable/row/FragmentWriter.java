@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 public final class FragmentWriter {
-  private final ByteWriter out = new ByteWriter(512);
-  private final RowWriter row = new RowWriter(out);
+  private final ByteWriter out;
+  private final RowWriter row;
   private int fragmentStart = -1;
   private int entryStart;
   private int bodyStart = -1;
@@ -31,6 +31,15 @@ public final class FragmentWriter {
   private int lastKeyLength;
   private boolean lastWasRow;
   private boolean first;
+
+  public FragmentWriter() {
+    this(512);
+  }
+
+  FragmentWriter(int expectedBytes) {
+    out = new ByteWriter(expectedBytes);
+    row = new RowWriter(out);
+  }
 
   /** Begins a fragment. */
   public FragmentWriter begin() {

@@ -1,6 +1,7 @@
 package io.quorate.sstable.row;
 
 import io.quorate.environment.Invariant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.LongBinaryOperator;
@@ -65,6 +66,13 @@ public final class Mutation {
     return new Mutation(out.toBytes());
   }
 
+  /** Returns a mutation of the same partition with another fragment. */
+  public Mutation with(byte[] fragment) {
+    byte[] other = Arrays.copyOf(bytes, fragmentOffset() + fragment.length);
+    System.arraycopy(fragment, 0, other, fragmentOffset(), fragment.length);
+    return new Mutation(other);
+  }
+
   /** Returns one mutation that has the effect of several mutations of the same partition. */
   public static Mutation merge(List<Mutation> parts) {
     return parts.size() == 1 ? parts.getFirst() : MutationMerger.merge(parts);
@@ -104,6 +112,12 @@ public final class Mutation {
 
   public int keyLength() {
     return keyLength;
+  }
+
+  /** Returns whether another mutation has the same partition key. Its table may differ. */
+  public boolean hasKeyOf(Mutation other) {
+    return Arrays.equals(
+        bytes, KEY_OFFSET, fragmentOffset(), other.bytes, KEY_OFFSET, other.fragmentOffset());
   }
 
   public int fragmentOffset() {

@@ -14,6 +14,7 @@ final class MutationMerger {
   private final List<Row> rows = new ArrayList<>();
   private final List<RangeTombstone> ranges = new ArrayList<>();
   private Deletion partitionDeletion = Deletion.NONE;
+  private int fragmentBytes;
 
   /** A row within the bytes of a mutation. */
   @SuppressWarnings("ArrayRecordComponent") // compared by its key
@@ -39,17 +40,16 @@ final class MutationMerger {
   static Mutation merge(List<Mutation> parts) {
     MutationMerger merger = new MutationMerger();
     parts.forEach(merger::add);
-    Mutation first = parts.getFirst();
-    byte[] key = Arrays.copyOfRange(first.bytes(), first.keyOffset(), first.fragmentOffset());
     byte[] fragment = merger.sortedFragment();
     if (!merger.partitionDeletion.isNone() || !merger.ranges.isEmpty()) {
       fragment = new FragmentMerger().begin().add(fragment).merge(); // applies the deletions
     }
-    return Mutation.of(first.tableId(), first.token(), key, fragment);
+    return parts.getFirst().with(fragment);
   }
 
   private void add(Mutation part) {
     byte[] bytes = part.bytes();
+    fragmentBytes += part.fragmentLength();
     FragmentReader in =
         new FragmentReader().reset(bytes, part.fragmentOffset(), part.fragmentLength());
     partitionDeletion = partitionDeletion.or(in.partitionDeletion());
@@ -66,7 +66,7 @@ final class MutationMerger {
   private byte[] sortedFragment() {
     rows.sort(Row::compareKey);
     ranges.sort(Comparator.comparing(RangeTombstone::start, Arrays::compareUnsigned));
-    FragmentWriter out = new FragmentWriter().begin();
+    FragmentWriter out = new FragmentWriter(fragmentBytes).begin();
     if (!partitionDeletion.isNone()) {
       out.partitionDeletion(partitionDeletion.timestampMicros(), partitionDeletion.localSeconds());
     }
