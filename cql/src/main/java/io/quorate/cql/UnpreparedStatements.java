@@ -12,6 +12,7 @@ import io.quorate.cql.request.Schema;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.types.CqlType.Scalar;
+import io.quorate.protocol.types.InvalidTypeException;
 import io.quorate.protocol.types.InvalidValueException;
 import io.quorate.protocol.types.Literals;
 import io.quorate.protocol.types.ValueCheck;
@@ -107,7 +108,10 @@ final class UnpreparedStatements {
       PlannedStatement shared = Planner.prepare(template.text(), schema, new PlanSize());
       List<ColumnSpec> markers = shared.markers().columns();
       return markers.stream().allMatch(marker -> marker.type() instanceof Scalar) ? shared : null;
-    } catch (SyntaxException | RequestException markerIsNotAllowed) {
+    } catch (SyntaxException
+        | RequestException
+        | InvalidValueException
+        | InvalidTypeException markerIsNotAllowed) {
       return null;
     }
   }
