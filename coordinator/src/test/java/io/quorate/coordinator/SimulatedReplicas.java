@@ -230,6 +230,7 @@ public final class SimulatedReplicas {
               engine,
               new MaybeWaiting(barrier),
               new NothingGained(),
+              (table, reduction, nowSeconds) -> null,
               memory.open());
       hintDelivery =
           new HintDelivery(

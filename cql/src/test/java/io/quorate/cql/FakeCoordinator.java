@@ -7,12 +7,15 @@ import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RangeRead;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.coordinator.request.ScanReducer;
 import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.coordinator.request.Traces;
 import io.quorate.coordinator.tracing.TraceRecord;
+import io.quorate.cql.read.ReplicaReducer;
 import io.quorate.cql.where.ClusteringSlices;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
+import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
@@ -47,6 +50,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A cluster of one node in memory. Requests are answered before the call returns. */
 final class FakeCoordinator implements Coordinator, Traces {
+  private static final ScanReducer.Factory REDUCERS =
+      ReplicaReducer.factory(new SimulatedWorld(1).addHost("replica", 1).boot().clock());
+
   static final UUID HOST = new UUID(7, 7);
 
   @SuppressWarnings("ArrayRecordComponent") // compared by its own comparator
@@ -372,7 +378,8 @@ final class FakeCoordinator implements Coordinator, Traces {
       if (remaining <= 0) {
         byte[] rowKey = limit < limits.liveRows() ? result.reached() : null;
         answer.succeeded(
-            new RangeRows(
+            reduced(
+                read,
                 partitions,
                 rowKey == null
                     ? RangePosition.afterPartition(key.token(), key.key())
@@ -380,7 +387,27 @@ final class FakeCoordinator implements Coordinator, Traces {
         return;
       }
     }
-    answer.succeeded(new RangeRows(partitions, null));
+    answer.succeeded(reduced(read, partitions, null));
+  }
+
+  /** Does the work of a replica, so that each test of a scan covers it. */
+  private static RangeRows reduced(
+      RangeRead read, List<PartitionRows> partitions, RangePosition next) {
+    if (read.reduction() == null) {
+      return new RangeRows(partitions, next);
+    }
+    ScanReducer reducer = REDUCERS.open(read.table(), read.reduction(), read.limits().nowSeconds());
+    List<PartitionRows> reduced = new ArrayList<>();
+    for (PartitionRows partition : partitions) {
+      byte[] fragment = reducer.reduce(partition.token(), partition.key(), partition.fragment());
+      if (fragment != null && fragment.length > 1) {
+        reduced.add(new PartitionRows(partition.token(), partition.key(), fragment));
+      }
+    }
+    byte[] summary = reducer.summary();
+    return summary == null
+        ? new RangeRows(partitions, next, partitions.size(), List.of())
+        : new RangeRows(reduced, next, partitions.size(), List.of(summary));
   }
 
   private static ReadLimits behind(ReadLimits limits, byte[] rowKey) {

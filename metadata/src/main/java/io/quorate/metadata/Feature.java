@@ -1,7 +1,9 @@
 package io.quorate.metadata;
 
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedSet;
+import java.util.TreeSet;
 
 /**
  * The names of features that the previous release does not have. Code uses such a feature only when
@@ -9,8 +11,12 @@ import java.util.SortedSet;
  * upgrade. A name is never reused or removed.
  */
 public final class Feature {
-  /** The features that this build supports. The first release needs none. */
-  public static final SortedSet<String> KNOWN = Collections.emptySortedSet();
+  /** Replicas filter, project and aggregate the rows of a scan, and confirm them by digests. */
+  public static final String REPLICA_SCANS = "replica-scans";
+
+  /** The features that this build supports. */
+  public static final SortedSet<String> KNOWN =
+      Collections.unmodifiableSortedSet(new TreeSet<>(List.of(REPLICA_SCANS)));
 
   private Feature() {}
 }

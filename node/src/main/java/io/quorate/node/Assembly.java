@@ -23,6 +23,7 @@ import io.quorate.coordinator.tracing.Tracing;
 import io.quorate.coordinator.write.BatchLog;
 import io.quorate.coordinator.write.HintDelivery;
 import io.quorate.cql.QueryProcessor;
+import io.quorate.cql.read.ReplicaReducer;
 import io.quorate.cql.request.Guardrails;
 import io.quorate.cql.request.LargeData;
 import io.quorate.cql.request.Timeouts;
@@ -239,7 +240,13 @@ final class Assembly {
     PaxosBarrier barrier = new PaxosBarrier(environment.clock(), environment.shards());
     OutdatedRows outdatedRows = new OutdatedRows(environment, shard, self.hostId(), ring, engine);
     LocalReplica local =
-        new LocalReplica(environment.shards(), engine, barrier, outdatedRows, requestMemory.open());
+        new LocalReplica(
+            environment.shards(),
+            engine,
+            barrier,
+            outdatedRows,
+            ReplicaReducer.factory(environment.clock()),
+            requestMemory.open());
     ReplicaService requests = new ReplicaService(self.hostId(), ring, internode, local);
 
     ClusterClock clock =

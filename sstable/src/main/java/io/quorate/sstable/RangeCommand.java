@@ -17,6 +17,7 @@ import java.util.UUID;
  * @param pageBytes the page ends with the row that reaches this size, or soon after
  * @param purge data that is left out after it has been applied
  * @param evenDamaged whether tokens are read although some of their data is damaged
+ * @param mapper gives the content of the page for each partition
  */
 public record RangeCommand(
     UUID tableId,
@@ -26,7 +27,8 @@ public record RangeCommand(
     int rowsPerPartition,
     int pageBytes,
     Purge purge,
-    boolean evenDamaged) {
+    boolean evenDamaged,
+    PartitionMapper mapper) {
 
   public RangeCommand {
     Invariant.check(!limits.reversed(), "a range is read forwards");
@@ -43,13 +45,22 @@ public record RangeCommand(
       int rowsPerPartition,
       int pageBytes,
       Purge purge) {
-    this(tableId, from, endToken, limits, rowsPerPartition, pageBytes, purge, false);
+    this(
+        tableId,
+        from,
+        endToken,
+        limits,
+        rowsPerPartition,
+        pageBytes,
+        purge,
+        false,
+        PartitionMapper.WHOLE);
   }
 
   /** Returns the same read, which returns what is readable although some of the data is damaged. */
   public RangeCommand acceptingDamage() {
     return new RangeCommand(
-        tableId, from, endToken, limits, rowsPerPartition, pageBytes, purge, true);
+        tableId, from, endToken, limits, rowsPerPartition, pageBytes, purge, true, mapper);
   }
 
   /** A read of all tombstones. */
@@ -66,6 +77,19 @@ public record RangeCommand(
   /** Returns a read of another part of the range, with another limit of rows. */
   public RangeCommand within(RangePosition start, long lastToken, ReadLimits otherLimits) {
     return new RangeCommand(
-        tableId, start, lastToken, otherLimits, rowsPerPartition, pageBytes, purge, evenDamaged);
+        tableId,
+        start,
+        lastToken,
+        otherLimits,
+        rowsPerPartition,
+        pageBytes,
+        purge,
+        evenDamaged,
+        mapper);
+  }
+
+  public RangeCommand mappedBy(PartitionMapper other) {
+    return new RangeCommand(
+        tableId, from, endToken, limits, rowsPerPartition, pageBytes, purge, evenDamaged, other);
   }
 }

@@ -39,6 +39,9 @@ final class RangeReader {
   /** More rows of the active memtable are collected only if more rows are wanted. */
   private static final int LEAST_COLLECTED_ROWS = 128;
 
+  /** The token and the two lengths in a {@link RangePage}. */
+  private static final int PARTITION_HEAD_BYTES = Long.BYTES + Short.BYTES + Integer.BYTES;
+
   private static final RangePage NOTHING_COLLECTED = new RangePage(new byte[0], 0, null);
 
   private final EngineShard owner;
@@ -164,6 +167,10 @@ final class RangeReader {
     private final PartitionMerger merger = new PartitionMerger();
     private final FragmentAssembler assembler = new FragmentAssembler();
     private final ByteWriter out = new ByteWriter(4 << 10);
+
+    /** The size that the page would have without its mapper. */
+    private long readBytes;
+
     private int liveRows;
     private int deletedRows;
     private int rowsLeftToVisit = owner.readEffort().rows();
@@ -239,7 +246,7 @@ final class RangeReader {
       // Each further slice takes about as long as a row, even if it is empty.
       rowsLeftToVisit -= merger.visits() + Math.max(0, command.limits().slices().size() - 1);
       deletedRows += merger.deletedRows();
-      append(start, result.fragment());
+      append(start, result);
       liveRows += result.liveRows();
       resume = resumeAfter(from, end, result);
     }
@@ -274,14 +281,19 @@ final class RangeReader {
       if (end != null && reached == null) {
         return end;
       }
-      boolean isFull = out.length() >= command.pageBytes() || rowsLeftToVisit <= 1;
+      boolean isFull = readBytes >= command.pageBytes() || rowsLeftToVisit <= 1;
       return end != null || liveRows == command.limits().liveRows() || isFull
           ? RangePosition.afterPartition(from.token(), from.key())
           : null;
     }
 
-    private void append(RangePosition partition, byte[] fragment) {
-      if (fragment.length > 1) {
+    private void append(RangePosition partition, ReadResult rows) {
+      if (rows.fragment().length == 1) {
+        return;
+      }
+      readBytes += PARTITION_HEAD_BYTES + partition.key().length + rows.fragment().length;
+      byte[] fragment = command.mapper().map(partition.token(), partition.key(), rows);
+      if (fragment != null && fragment.length > 1) {
         out.putLong(partition.token());
         out.putShort(partition.key().length);
         out.put(partition.key());

@@ -24,7 +24,8 @@
  *       each table.
  *   <li>{@code PartitionReader}, {@code RangeReader}: a read of one partition, and of a range of
  *       tokens. {@code PartitionSources} leaves out the SSTables that cannot change the answer.
- *       {@link io.quorate.sstable.ReadObserver} receives the work of a read that is traced.
+ *       {@link io.quorate.sstable.ReadObserver} receives the work of a read that is traced. {@link
+ *       io.quorate.sstable.PartitionMapper} reduces the partitions of a range.
  *   <li>{@code IndexReader}: a search in a secondary index.
  *   <li>{@code MemtableFlush}: writes frozen memtables to SSTables, with {@code MemtableCopy}.
  *   <li>{@code GuardedFlush} and {@code GuardedIndex}: keep a bug on one partition from failing a

@@ -25,6 +25,7 @@ public enum Verb {
   CLOCK(21),
   CANARY(23),
   SEARCH_INDEX(25),
+  SCAN(26),
   OFFER_FILES(32),
   READ_FILES(33),
   RELEASE_FILES(34),

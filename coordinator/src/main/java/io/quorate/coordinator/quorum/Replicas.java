@@ -5,6 +5,8 @@ import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.replica.AwaitedUpdates;
 import io.quorate.coordinator.replica.LocalReplica;
+import io.quorate.coordinator.replica.ScanAnswer;
+import io.quorate.coordinator.replica.ScanRequest;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.coordinator.request.PartitionRead;
@@ -17,6 +19,7 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.InternalTable;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.TableMetadata;
+import io.quorate.sstable.RangeCommand;
 import io.quorate.sstable.ReadCommand;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.ReadResult;
@@ -180,16 +183,28 @@ public final class Replicas {
 
   public void readRangeLocally(
       RangeRead read, AwaitedUpdates updates, Answer<RangeRows, ReplicaRefusal> answer) {
-    local.readRange(
-        LocalReplica.rangeCommand(
-            read.table().id(),
-            read.from(),
-            read.lastToken(),
-            read.limits(),
-            read.rowLimit(),
-            read.sinceMicros()),
-        updates,
+    local.readRange(command(read), updates, answer);
+  }
+
+  public void scanLocally(
+      RangeRead read,
+      AwaitedUpdates updates,
+      boolean wantsDigest,
+      Answer<ScanAnswer, ReplicaRefusal> answer) {
+    local.scan(
+        read.table(),
+        new ScanRequest(command(read), updates, wantsDigest, read.reduction()),
         answer);
+  }
+
+  private static RangeCommand command(RangeRead read) {
+    return LocalReplica.rangeCommand(
+        read.table().id(),
+        read.from(),
+        read.lastToken(),
+        read.limits(),
+        read.rowLimit(),
+        read.sinceMicros());
   }
 
   /**

@@ -15,6 +15,8 @@ import io.quorate.coordinator.replica.AwaitedUpdates;
 import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.coordinator.replica.Reconciliation;
+import io.quorate.coordinator.replica.ScanAnswer;
+import io.quorate.coordinator.replica.ScanRequest;
 import io.quorate.coordinator.request.Coordinator.PartitionRows;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.PartitionRead;
@@ -23,6 +25,7 @@ import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Answer;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.Feature;
 import io.quorate.metadata.MissedRanges;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.protocol.ConsistencyLevel;
@@ -37,13 +40,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One read of partitions in token order. The range is split into pieces that have the same
- * replicas. For each piece, as many replicas as the level needs return their rows. These are
- * reconciled partition by partition, and replicas that lack rows are repaired before the client
- * gets the answer.
+ * replicas. For each piece, as many replicas as the level needs are asked, in one of two ways:
+ *
+ * <ul>
+ *   <li>One replica filters, projects and aggregates its rows, and all send a digest of their whole
+ *       rows. If the digests are equal, the reduced rows are the answer.
+ *   <li>Otherwise all return their whole rows. These are reconciled partition by partition, and
+ *       replicas that lack rows are repaired before the client gets the answer.
+ * </ul>
  *
  * <p>As in {@link Reconciliation}, answers are used only up to the end of the shortest truncated
  * one. The next piece starts there.
@@ -82,9 +91,14 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
   private final long deadlineNanos;
   private final Answer<RangeRows, RequestFailure> answer;
   private final List<PartitionRows> rows = new ArrayList<>();
+  private final List<byte[]> summaries = new ArrayList<>();
+
+  /** True until replicas have differed. Then the next pieces are likely to differ too. */
+  private boolean reduces;
+
   private int rowsLeft;
   private int truncatedPieces;
-  private @Nullable Piece current;
+  private @Nullable Piece<?> current;
   private boolean done;
 
   /** Size of the replicas' rows that this read holds in memory. */
@@ -108,6 +122,7 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
     this.trace = CoordinationTrace.of(context);
     this.answer = answer;
     this.rowsLeft = read.rowLimit();
+    this.reduces = read.reduction() != null && metadata.features().contains(Feature.REPLICA_SCANS);
   }
 
   /** Reads rows at the level of the context. */
@@ -170,9 +185,8 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
     }
     long last =
         lastWithSameReplicas(metadata, read.table().keyspace(), from.token(), read.lastToken());
-    RangeRead piece =
-        new RangeRead(read.table(), from, last, read.limits(), rowsLeft, read.sinceMicros());
-    current = new Piece(piece, quorum);
+    RangeRead piece = read.within(from, last, rowsLeft);
+    current = reduces ? new ReducedPiece(piece, quorum) : new MergedPiece(piece, quorum);
     current.begin();
   }
 
@@ -209,11 +223,10 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
         metadata, read.table().keyspace(), token, level, replicas.localDatacenter());
   }
 
-  private void pieceRead(RangeRead piece, List<PartitionRows> found, @Nullable RangePosition next) {
+  private void pieceRead(
+      RangeRead piece, List<PartitionRows> found, int countedRows, @Nullable RangePosition next) {
     rows.addAll(found);
-    for (PartitionRows partition : found) {
-      rowsLeft -= Reconciliation.countedRows(partition.fragment(), read.limits());
-    }
+    rowsLeft -= countedRows;
     RangePosition following = next;
     if (following == null) {
       following =
@@ -231,7 +244,7 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
   private void succeed(@Nullable RangePosition next) {
     if (!done) {
       finish();
-      answer.succeeded(new RangeRows(rows, next));
+      answer.succeeded(new RangeRows(rows, next, read.rowLimit() - rowsLeft, summaries));
     }
   }
 
@@ -250,16 +263,16 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
 
   @Override
   public void timedOut() {
-    Piece piece = Objects.requireNonNull(current);
+    Piece<?> piece = Objects.requireNonNull(current);
     int received = piece.answered.size();
     fail(RequestFailure.readTimeout(level, received, piece.quorum.required(), received > 0));
   }
 
-  /** A range of tokens that have the same replicas. */
-  private final class Piece {
-    private final RangeRead piece;
-    private final RequestQuorum quorum;
-    private final AwaitedUpdates updates;
+  /** A range of tokens that have the same replicas, and the answers of these. */
+  private abstract class Piece<T> {
+    final RangeRead piece;
+    final RequestQuorum quorum;
+    final AwaitedUpdates updates;
 
     /** Live replicas that have not been asked, by preference. */
     private final List<NodeInfo> spare;
@@ -268,9 +281,9 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
     private final List<NodeInfo> asked = new ArrayList<>();
 
     /** Replicas whose answers have arrived, in the order of {@link #answers}. */
-    private final List<NodeInfo> answered = new ArrayList<>();
+    final List<NodeInfo> answered = new ArrayList<>();
 
-    private final List<RangeRows> answers = new ArrayList<>();
+    final List<T> answers = new ArrayList<>();
     private final TimeoutWheel.Entry speculation =
         new TimeoutWheel.Entry() {
           @Override
@@ -282,7 +295,7 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
         };
     private boolean areSlow;
     private int refusals;
-    private boolean merged;
+    boolean merged;
 
     Piece(RangeRead piece, RequestQuorum quorum) {
       this.piece = piece;
@@ -290,6 +303,14 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
       this.updates = quorum.awaitedUpdates(deadlineNanos - replicas.nowNanos());
       this.spare = ReplicaOrder.forRead(replicas, quorum);
     }
+
+    /** Sends the request to a replica, which may be this node. */
+    abstract void request(NodeInfo replica, Answer<T, ReplicaRefusal> taker);
+
+    abstract RangeRows rowsOf(T answer);
+
+    /** Called when the level is reached. */
+    abstract void merge();
 
     void begin() {
       ask();
@@ -319,34 +340,43 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
       }
     }
 
+    final boolean isReplacing() {
+      return areSlow || refusals > 0;
+    }
+
     private void contact(NodeInfo replica) {
       trace.asksForRange(replica, piece);
-      Answer<RangeRows, ReplicaRefusal> taker =
+      Answer<T, ReplicaRefusal> taker =
           Answer.of(
               value -> addAnswer(replica, value), refusal -> handleRefusal(replica, refusal.why()));
-      if (replicas.isLocal(replica)) {
-        if (replicas.isStale(metadata.epoch())) {
-          taker.failed(Replicas.STALE);
-        } else {
-          replicas.readRangeLocally(piece, updates, taker);
-        }
-        return;
+      if (replicas.isLocal(replica) && replicas.isStale(metadata.epoch())) {
+        taker.failed(Replicas.STALE);
+      } else {
+        request(replica, taker);
       }
+    }
+
+    final void send(
+        NodeInfo replica,
+        Verb verb,
+        Consumer<ByteBuf> encoder,
+        Internode.Decoder<T> decoder,
+        Answer<T, ReplicaRefusal> taker) {
       Internode internode = replicas.internode();
       ByteBuf request =
           internode.request(
               replica.internode(),
-              Verb.READ_RANGE,
+              verb,
               128,
-              new ReplicaResponse<>(replica, trace, ReadCodec::readRows, taker),
+              new ReplicaResponse<>(replica, trace, decoder, taker),
               deadlineNanos,
               metadata.epoch());
-      ReadCodec.writeRange(request, piece, updates);
+      encoder.accept(request);
       internode.send(replica.internode(), request);
     }
 
     /** Handles the refusal of a replica. */
-    private void handleRefusal(NodeInfo replica, String why) {
+    final void handleRefusal(NodeInfo replica, String why) {
       trace.refused(replica, why);
       refusals++;
       asked.remove(replica);
@@ -359,12 +389,12 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
       }
     }
 
-    private void addAnswer(NodeInfo replica, RangeRows value) {
-      trace.sentRange(replica, value);
+    private void addAnswer(NodeInfo replica, T value) {
+      trace.sentRange(replica, rowsOf(value));
       if (done) {
         return;
       }
-      long bytes = value.sizeBytes();
+      long bytes = rowsOf(value).sizeBytes();
       if (heldBytes > 0 || bytes < LocalReplica.LARGE_BYTES) {
         replicas.memory().change(bytes); // as in ReadCoordination.hold
       } else if (!replicas.memory().take(bytes)) {
@@ -377,7 +407,7 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
       mergeIfEnough();
     }
 
-    private void mergeIfEnough() {
+    final void mergeIfEnough() {
       if (!merged && quorum.isReachedBy(answered)) {
         merged = true;
         speculation.leaveWheel();
@@ -385,8 +415,85 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
         merge();
       }
     }
+  }
 
-    private void merge() {
+  /** A piece that one replica reduces, and the others confirm. */
+  private final class ReducedPiece extends Piece<ScanAnswer> {
+    private boolean hasAsked;
+
+    ReducedPiece(RangeRead piece, RequestQuorum quorum) {
+      super(piece, quorum);
+    }
+
+    @Override
+    void request(NodeInfo replica, Answer<ScanAnswer, ReplicaRefusal> taker) {
+      // A replacement is asked for rows too, because it may replace the first replica.
+      RangeRead wanted = hasAsked && !isReplacing() ? piece.reducedBy(null) : piece;
+      hasAsked = true;
+      boolean wantsDigest = !quorum.isReachedBy(List.of(replica));
+      if (replicas.isLocal(replica)) {
+        replicas.scanLocally(wanted, updates, wantsDigest, taker);
+      } else {
+        send(
+            replica,
+            Verb.SCAN,
+            out -> ScanRequest.write(out, wanted, updates, wantsDigest),
+            ScanAnswer::read,
+            taker);
+      }
+    }
+
+    @Override
+    RangeRows rowsOf(ScanAnswer answer) {
+      return answer.rows();
+    }
+
+    @Override
+    void merge() {
+      if (answers.stream().allMatch(answers.getFirst()::agreesWith)) {
+        for (ScanAnswer answer : answers) {
+          if (answer.summary() != null) {
+            summaries.add(answer.summary());
+            pieceRead(
+                piece, answer.rows().partitions(), answer.countedRows(), answer.rows().next());
+            return;
+          }
+        }
+      } else {
+        trace.foundMismatch();
+      }
+      reduces = false;
+      readPiece(piece.from());
+    }
+  }
+
+  /** A piece of which all replicas return their whole rows. */
+  private final class MergedPiece extends Piece<RangeRows> {
+    MergedPiece(RangeRead piece, RequestQuorum quorum) {
+      super(piece, quorum);
+    }
+
+    @Override
+    void request(NodeInfo replica, Answer<RangeRows, ReplicaRefusal> taker) {
+      if (replicas.isLocal(replica)) {
+        replicas.readRangeLocally(piece, updates, taker);
+      } else {
+        send(
+            replica,
+            Verb.READ_RANGE,
+            out -> ReadCodec.writeRange(out, piece, updates),
+            ReadCodec::readRows,
+            taker);
+      }
+    }
+
+    @Override
+    RangeRows rowsOf(RangeRows answer) {
+      return answer;
+    }
+
+    @Override
+    void merge() {
       RangePosition end = earliestNext();
       TreeMap<Position, List<@Nullable PartitionRows>> byPosition = new TreeMap<>();
       for (int i = 0; i < answers.size(); i++) {
@@ -411,7 +518,7 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
 
     private void repaired(Merged merged) {
       if (!done) {
-        pieceRead(piece, merged.found, merged.next);
+        pieceRead(piece, merged.found, merged.countedRows, merged.next);
       }
     }
 
@@ -461,6 +568,7 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
       boolean hasEnough = wanted.liveRows() >= read.limits().liveRows();
       merged.add(
           new PartitionRows(position.token, position.key, wanted.fragment()),
+          Reconciliation.countedRows(wanted, read.limits()),
           cut == null || hasEnough ? null : new RangePosition(position.token, position.key, cut));
     }
 
@@ -503,6 +611,7 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
     /** The start of the next piece. */
     @Nullable RangePosition next;
 
+    int countedRows;
     private boolean isCut;
 
     Merged(@Nullable RangePosition end) {
@@ -515,11 +624,12 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
      *
      * @param cut the position in this partition at which the piece ends; null if it goes on
      */
-    void add(PartitionRows partition, @Nullable RangePosition cut) {
+    void add(PartitionRows partition, int rows, @Nullable RangePosition cut) {
       if (isCut) {
         return;
       }
       found.add(partition);
+      countedRows += rows;
       if (cut != null) {
         isCut = true;
         next = cut;

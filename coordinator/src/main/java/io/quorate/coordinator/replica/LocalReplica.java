@@ -3,11 +3,13 @@ package io.quorate.coordinator.replica;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.request.Coordinator.PartitionRows;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
+import io.quorate.coordinator.request.ScanReducer;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Done;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
+import io.quorate.metadata.TableMetadata;
 import io.quorate.sstable.IndexCommand;
 import io.quorate.sstable.RangeCommand;
 import io.quorate.sstable.RangePage;
@@ -42,6 +44,8 @@ public final class LocalReplica {
 
   private static final int PAGE_BYTES = 1 << 20;
   private static final long RETRY_NANOS = 1_000_000;
+  private static final ReplicaRefusal OUTDATED =
+      new ReplicaRefusal("it gains these rows, and has not yet removed their outdated copies");
 
   private final Shards shards;
   private final StorageEngine engine;
@@ -49,6 +53,7 @@ public final class LocalReplica {
 
   private final ReadBarrier barrier;
   private final GainGuard guard;
+  private final ScanReducer.Factory reducers;
 
   /**
    * @param memory accounts for rows that are in transit from the owning shard to the calling one
@@ -58,7 +63,9 @@ public final class LocalReplica {
       StorageEngine engine,
       ReadBarrier barrier,
       GainGuard guard,
+      ScanReducer.Factory reducers,
       MemoryBudget.Account memory) {
+    this.reducers = reducers;
     this.barrier = barrier;
     this.guard = guard;
     this.shards = shards;
@@ -196,9 +203,7 @@ public final class LocalReplica {
     return Answer.of(
         rows -> {
           if (isOutdated.test(rows)) {
-            answer.failed(
-                new ReplicaRefusal(
-                    "it gains these rows, and has not yet removed their outdated copies"));
+            answer.failed(OUTDATED);
           } else {
             answer.succeeded(rows);
           }
@@ -318,6 +323,25 @@ public final class LocalReplica {
     new RangeWalk(command, updates, back).read();
   }
 
+  /** Like {@link #readRange}, but the rows are reduced and digested while they are read. */
+  public void scan(
+      TableMetadata table, ScanRequest request, Answer<ScanAnswer, ReplicaRefusal> answer) {
+    RangeCommand command = request.command();
+    byte[] reduction = request.reduction();
+    ScanReducer reducer =
+        reduction == null ? null : reducers.open(table, reduction, command.limits().nowSeconds());
+    ReplicaScan scan = new ReplicaScan(request, reducer, guard.outdatedIn(table.id()));
+    Answer<ScanAnswer, ReplicaRefusal> back =
+        refusingIf(
+            rows -> scan.hasOutdatedRows(),
+            new Back<>(shards.currentOrFirst(), answer, ScanAnswer::sizeBytes));
+    new RangeWalk(
+            command.mappedBy(scan),
+            request.updates(),
+            Answer.of(rows -> back.succeeded(scan.answer(rows)), back::failed))
+        .read();
+  }
+
   /**
    * Searches a secondary index in any part of the ring, shard by shard, once the rows have the
    * conditional updates that this node has accepted.
@@ -434,7 +458,7 @@ public final class LocalReplica {
       long end = engine.lastToken(shards.owner(from.token()).index());
       if (end >= whole.endToken()) {
         answer.succeeded(new RangeRows(found, null));
-      } else if (rowsLeft <= 0 || found.size() >= whole.rowsPerPartition()) {
+      } else if (rowsLeft <= 0) {
         answer.succeeded(new RangeRows(found, RangePosition.startOf(end + 1)));
       } else {
         from = RangePosition.startOf(end + 1);

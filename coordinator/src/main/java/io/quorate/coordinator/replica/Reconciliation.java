@@ -78,9 +78,9 @@ public record Reconciliation(byte[] everything, ReadResult result) {
    * Returns the number of rows that a partition counts towards a row limit: its live rows, or one
    * for a static row alone.
    */
-  public static int countedRows(byte[] fragment, ReadLimits limits) {
-    int live = limited(fragment, limits).liveRows();
-    return live > 0 ? live : fragment.length > 1 && limits.includeStatic() ? 1 : 0;
+  public static int countedRows(ReadResult rows, ReadLimits limits) {
+    int live = rows.liveRows();
+    return live > 0 ? live : rows.fragment().length > 1 && limits.includeStatic() ? 1 : 0;
   }
 
   static ReadLimits withLiveRows(ReadLimits limits, int liveRows) {

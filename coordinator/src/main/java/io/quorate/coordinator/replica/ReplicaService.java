@@ -125,6 +125,11 @@ public final class ReplicaService {
         ReadCodec::readRange,
         read -> Target.of(read.command().tableId(), read.command()),
         (from, epoch, deadline, read, reply) -> readRange(read, reply));
+    onOwned(
+        Verb.SCAN,
+        ScanRequest::read,
+        scan -> Target.of(scan.command().tableId(), scan.command()),
+        (from, epoch, deadline, scan, reply) -> scan(scan, reply));
     internode.onRequest(
         Verb.SEARCH_INDEX,
         IndexRequest::read,
@@ -140,6 +145,15 @@ public final class ReplicaService {
   /** Answers a read of a range whose ownership was checked. */
   public void readRange(Received<RangeCommand> read, Reply reply) {
     local.readRange(read.command(), read.updates(), new Encoded<>(reply, ReadCodec::writeRows));
+  }
+
+  private void scan(ScanRequest request, Reply reply) {
+    TableMetadata table = ring.metadata().table(request.command().tableId());
+    if (table == null) {
+      reply.failed("table " + request.command().tableId() + " is unknown");
+    } else {
+      local.scan(table, request, new Encoded<>(reply, ScanAnswer::write));
+    }
   }
 
   private void search(long epoch, long deadline, IndexRequest request, Reply reply) {

@@ -128,8 +128,27 @@ public interface Coordinator extends ClusterView {
    *
    * @param next position to continue at; null at the end of the range. There may be fewer rows than
    *     requested although {@code next} is set, for example where many rows were deleted
+   * @param countedRows the rows that a scan has passed, as {@link RangeRead#rowLimit} counts them
+   * @param summaries one {@link ScanReducer#summary} for each part that a replica has reduced
    */
-  record RangeRows(List<PartitionRows> partitions, @Nullable RangePosition next) {
+  record RangeRows(
+      List<PartitionRows> partitions,
+      @Nullable RangePosition next,
+      int countedRows,
+      List<byte[]> summaries) {
+    /** Rows that are neither counted nor reduced. */
+    public RangeRows(List<PartitionRows> partitions, @Nullable RangePosition next) {
+      this(partitions, next, 0, List.of());
+    }
+
+    public RangeRows withPartitions(List<PartitionRows> other) {
+      return new RangeRows(other, next, countedRows, summaries);
+    }
+
+    public RangeRows withNext(RangePosition other) {
+      return new RangeRows(partitions, other, countedRows, summaries);
+    }
+
     public long sizeBytes() {
       long bytes = 0;
       for (PartitionRows partition : partitions) {

@@ -8,6 +8,7 @@
  *       {@code CausalSession}: the causal context of its client.
  *   <li>{@code PartitionRead}, {@code RangeRead}, {@code SerialStatement}: the rows that a request
  *       reads, and a conditional update.
+ *   <li>{@code ScanReducer}: the part of a scan that runs on a replica.
  *   <li>{@code RequestFailure}: the reason why a request failed, and whether it may have had an
  *       effect.
  *   <li>{@code MetadataRing}: the metadata ring, as requests use it. The module {@code node}

@@ -1,6 +1,7 @@
 package io.quorate.cql.expression;
 
 import io.quorate.cql.functions.Accumulator;
+import io.quorate.cql.functions.MergeableAccumulator;
 import io.quorate.cql.request.ExecutionContext;
 import java.util.List;
 import java.util.function.Supplier;
@@ -9,16 +10,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * An aggregate of a selection. Immutable; {@link #begin} returns the state for one execution.
  *
+ * @param name of the function
  * @param argument null for {@code count(*)}
  */
-public record Aggregate(Supplier<Accumulator> accumulator, @Nullable ColumnValue argument) {
+public record Aggregate(
+    String name, Supplier<Accumulator> accumulator, @Nullable ColumnValue argument) {
 
   /** The estimated size of a state without the value that it keeps. */
   private static final int STATE_BYTES = 64;
 
   /** Returns the value of the first row. A column that is selected beside aggregates uses this. */
   static Aggregate first(ColumnValue value) {
-    return new Aggregate(First::new, value);
+    return new Aggregate("first", First::new, value);
   }
 
   /** Adds a row to the aggregates. Returns the estimated size of all their states. */
@@ -29,6 +32,22 @@ public record Aggregate(Supplier<Accumulator> accumulator, @Nullable ColumnValue
       bytes += STATE_BYTES + state.largestBytes;
     }
     row.context().work().examined(states.size());
+    return bytes;
+  }
+
+  /**
+   * Adds the rows that a replica has aggregated. Returns the estimated size of all states.
+   *
+   * @param others the {@link MergeableAccumulator#state} of each aggregate
+   */
+  public static long merge(List<State> states, List<byte[]> others) {
+    long bytes = 0;
+    for (int i = 0; i < states.size(); i++) {
+      State state = states.get(i);
+      ((MergeableAccumulator) state.accumulator).merge(others.get(i));
+      state.largestBytes = Math.max(state.largestBytes, others.get(i).length);
+      bytes += STATE_BYTES + state.largestBytes;
+    }
     return bytes;
   }
 

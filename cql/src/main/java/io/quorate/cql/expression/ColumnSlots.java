@@ -87,7 +87,7 @@ public record ColumnSlots(
   }
 
   /** Returns whether a cell is hidden because its column was dropped after it was written. */
-  boolean hides(int columnId, long timestampMicros) {
+  public boolean hides(int columnId, long timestampMicros) {
     return hiddenUpToMicros != null
         && columnId < hiddenUpToMicros.length
         && timestampMicros <= hiddenUpToMicros[columnId];

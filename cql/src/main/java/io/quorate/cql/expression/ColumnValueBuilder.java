@@ -209,7 +209,8 @@ public final class ColumnValueBuilder {
         List<ColumnValue> arguments = arguments(call, function);
         readsRows = false;
         ColumnValue argument = arguments.isEmpty() ? null : arguments.getFirst();
-        yield result(new Aggregate(function.accumulator(), argument), function.result());
+        yield result(
+            new Aggregate(function.name(), function.accumulator(), argument), function.result());
       }
       case ScalarFunction function when isTokenOfRow(call) -> {
         selected.addAll(table.partitionKey());

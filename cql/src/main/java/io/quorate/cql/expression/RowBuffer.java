@@ -1,6 +1,7 @@
 package io.quorate.cql.expression;
 
 import io.quorate.cql.request.ExecutionContext;
+import io.quorate.cql.request.Work;
 import io.quorate.metadata.ColumnMetadata;
 import io.quorate.protocol.types.ByteSink;
 import java.util.ArrayList;
@@ -32,11 +33,22 @@ public final class RowBuffer {
 
   public long token;
   final long nowSeconds;
-  private final ExecutionContext context;
+  private final Work work;
+  private final @Nullable ExecutionContext context;
 
   public RowBuffer(int slots, ExecutionContext context) {
+    this(slots, context.nowSeconds(), context.work(), context);
+  }
+
+  /** Creates a row on a replica. It can be read, but no terms can be computed from it. */
+  public RowBuffer(int slots, long nowSeconds, Work work) {
+    this(slots, nowSeconds, work, null);
+  }
+
+  private RowBuffer(int slots, long nowSeconds, Work work, @Nullable ExecutionContext context) {
     this.context = context;
-    this.nowSeconds = context.nowSeconds();
+    this.work = work;
+    this.nowSeconds = nowSeconds;
     this.bytes = new byte[slots][];
     Arrays.fill(bytes, NOTHING);
     this.offsets = new int[slots];
@@ -47,7 +59,7 @@ public final class RowBuffer {
 
   /** The context of the execution. */
   ExecutionContext context() {
-    return context;
+    return Objects.requireNonNull(context);
   }
 
   void set(int slot, byte[] source, int offset, int length) {
@@ -94,7 +106,7 @@ public final class RowBuffer {
   }
 
   public byte @Nullable [] copy(int slot) {
-    context.work().computed(Math.max(0, lengths[slot]));
+    work.computed(Math.max(0, lengths[slot]));
     return lengths[slot] < 0
         ? null
         : Arrays.copyOfRange(bytes[slot], offsets[slot], offsets[slot] + lengths[slot]);

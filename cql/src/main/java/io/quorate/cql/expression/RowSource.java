@@ -222,6 +222,11 @@ public final class RowSource {
     }
   }
 
+  /** The number of the current row among the regular rows of its fragment, visible or not. */
+  public int rowNumber() {
+    return current;
+  }
+
   /** The key of the current row. */
   public byte[] rowKey() {
     return rowKey(current);

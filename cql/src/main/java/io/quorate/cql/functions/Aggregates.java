@@ -7,16 +7,23 @@ import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.ExactNumbers;
 import io.quorate.protocol.types.JavaValues;
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.math.RoundingMode;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The aggregate functions. All but {@code count(*)} skip null values. */
-final class Aggregates {
+public final class Aggregates {
+  /** Their sums are exact and short. A sum of floating-point numbers depends on their order. */
+  private static final Set<CqlType> INTEGERS =
+      Set.of(Scalar.TINYINT, Scalar.SMALLINT, Scalar.INT, Scalar.BIGINT, Scalar.COUNTER);
+
   private Aggregates() {}
 
   static List<AggregateFunction> all() {
@@ -54,7 +61,25 @@ final class Aggregates {
     return new AggregateFunction(name, List.of(type), type, accumulator);
   }
 
-  private static final class Count implements Accumulator {
+  /**
+   * Begins an aggregate that several nodes can compute together; returns null for any other.
+   *
+   * @param type of the argument; null if there is none
+   */
+  public static @Nullable MergeableAccumulator mergeable(String name, @Nullable CqlType type) {
+    if (type == null) {
+      return name.equals(Functions.COUNT_ROWS) ? new Count(true) : null;
+    }
+    return switch (name) {
+      case "count" -> new Count(false);
+      case "min", "max" -> new Extreme(type, name.equals("min") ? -1 : 1);
+      case "sum", "avg" ->
+          INTEGERS.contains(type) ? new Sum((Scalar) type, name.equals("avg")) : null;
+      default -> null;
+    };
+  }
+
+  private static final class Count implements MergeableAccumulator {
     private final boolean countsNull;
     private long count;
 
@@ -71,9 +96,19 @@ final class Aggregates {
     public byte[] result() {
       return BigEndian.ofLong(count);
     }
+
+    @Override
+    public byte[] state() {
+      return result();
+    }
+
+    @Override
+    public void merge(byte[] state) {
+      count += BigEndian.readLong(state, 0);
+    }
   }
 
-  private static final class Extreme implements Accumulator {
+  private static final class Extreme implements MergeableAccumulator {
     private final CqlType type;
 
     /** 1 for the greatest value, -1 for the smallest. */
@@ -103,9 +138,20 @@ final class Aggregates {
     public byte @Nullable [] result() {
       return extreme;
     }
+
+    /** Empty without a value. Otherwise the value and one more byte. */
+    @Override
+    public byte[] state() {
+      return extreme == null ? new byte[0] : Arrays.copyOf(extreme, extreme.length + 1);
+    }
+
+    @Override
+    public void merge(byte[] state) {
+      add(state.length == 0 ? null : Arrays.copyOf(state, state.length - 1));
+    }
   }
 
-  private static final class Sum implements Accumulator {
+  private static final class Sum implements MergeableAccumulator {
     private final Scalar type;
     private final boolean isAverage;
     private final boolean isInexact;
@@ -135,6 +181,20 @@ final class Aggregates {
     public byte[] result() {
       return JavaValues.encode(
           type, Casts.number(isAverage && count > 0 ? average() : sum(), type));
+    }
+
+    /** The count and the sum, for {@link #INTEGERS} only. */
+    @Override
+    public byte[] state() {
+      byte[] sum = exact.toBigIntegerExact().toByteArray();
+      return ByteBuffer.allocate(Long.BYTES + sum.length).putLong(count).put(sum).array();
+    }
+
+    @Override
+    public void merge(byte[] state) {
+      count += BigEndian.readLong(state, 0);
+      BigInteger sum = new BigInteger(state, Long.BYTES, state.length - Long.BYTES);
+      exact = ExactNumbers.sum(exact, new BigDecimal(sum));
     }
 
     private Number sum() {

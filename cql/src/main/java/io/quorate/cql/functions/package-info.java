@@ -9,7 +9,8 @@
  *       its parameters.
  *   <li>{@link io.quorate.cql.functions.ScalarFunction}: computes a value from its arguments.
  *       {@link io.quorate.cql.functions.AggregateFunction}: computes a value from many rows, with
- *       an {@link io.quorate.cql.functions.Accumulator}.
+ *       an {@link io.quorate.cql.functions.Accumulator}. Replicas can share the work of a {@code
+ *       MergeableAccumulator}.
  *   <li>{@code Template}: creates a function for the types of its arguments, such as {@code max}.
  *       All other functions exist once for each list of types.
  *   <li>The definitions: {@link io.quorate.cql.functions.Arithmetic}, {@code MathFunctions}, {@code

@@ -22,6 +22,11 @@ final class RangeCursor extends SelectCursor implements Answer<RangeRows, Reques
 
   private final long lastToken;
 
+  /** The work for the replicas; null if the rows are found through an index. */
+  private final byte @Nullable [] reduction;
+
+  private final ReadAhead readAhead;
+
   /** True if the replicas apply the limit per partition to the current read. */
   private boolean isLimited;
 
@@ -38,6 +43,8 @@ final class RangeCursor extends SelectCursor implements Answer<RangeRows, Reques
         last);
     this.lastToken = lastToken(plan.restrictions().upperToken(), context);
     this.from = start(plan.restrictions().lowerToken(), context, lastToken, last);
+    this.reduction = searches.isEmpty() ? Reduction.encode(plan, filter) : null;
+    this.readAhead = new ReadAhead(execution);
   }
 
   private static long lastToken(Restrictions.@Nullable TokenBound upper, ExecutionContext context) {
@@ -101,12 +108,18 @@ final class RangeCursor extends SelectCursor implements Answer<RangeRows, Reques
         everyRowCounts() && !skipsHiddenRows
             ? Math.min(budget.wanted(), CHUNK_ROWS * 10L)
             : CHUNK_ROWS;
-    context
-        .coordinator()
-        .readRange(
-            new RangeRead(plan.table(), start, lastToken, limits, (int) wanted),
-            context.request(context.parameters().consistency(), execution.deadlineNanos),
-            this);
+    RangeRead read =
+        new RangeRead(plan.table(), start, lastToken, limits, (int) wanted).reducedBy(reduction);
+    if (everyRowCounts() || budget.perPartition() != SelectPlan.NO_LIMIT) {
+      context
+          .coordinator()
+          .readRange(
+              read,
+              context.request(context.parameters().consistency(), execution.deadlineNanos),
+              this);
+    } else {
+      readAhead.read(read, this);
+    }
   }
 
   /** Most candidates match, so the first read asks for just enough. Further reads ask for more. */
@@ -124,7 +137,7 @@ final class RangeCursor extends SelectCursor implements Answer<RangeRows, Reques
   @Override
   public void succeeded(RangeRows result) {
     LargeRows.complete(
-        this, result.partitions(), rows -> continueWith(new RangeRows(rows, result.next()), 0));
+        this, result.partitions(), rows -> continueWith(result.withPartitions(rows), 0));
   }
 
   private void continueWith(RangeRows result, int firstPartition) {
@@ -170,6 +183,7 @@ final class RangeCursor extends SelectCursor implements Answer<RangeRows, Reques
         return true;
       }
     }
+    result.summaries().forEach(summary -> addSummary(Reduction.Summary.decode(summary)));
     from = result.next();
     if (from != null && endsAfterShortRead()) {
       boolean isPartitionDone = Arrays.equals(from.afterRow(), RowKeys.highest());

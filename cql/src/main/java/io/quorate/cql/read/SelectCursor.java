@@ -69,6 +69,9 @@ abstract class SelectCursor {
 
   long filteredRows;
 
+  /** The deleted rows that replicas have left out. */
+  private int reducedDeletedRows;
+
   /** True if the last partition was left before its last row. */
   boolean stoppedInside;
 
@@ -170,8 +173,24 @@ abstract class SelectCursor {
       }
       addRows(reached, isLimited);
     }
-    context.guardrails().limitTombstones(source.deletedRows(), plan.table(), context);
+    context.guardrails().limitTombstones(deletedRows(), plan.table(), context);
     return !isPaused;
+  }
+
+  /** Adds what a replica reports about the rows that it has left out. */
+  final void addSummary(Reduction.Summary summary) {
+    examinedRows += (long) summary.rejectedRows() + summary.aggregatedRows();
+    filteredRows += summary.rejectedRows();
+    reducedDeletedRows += summary.deletedRows();
+    if (!summary.states().isEmpty()) {
+      rows.merge(summary.states());
+    }
+    context.guardrails().limitTombstones(deletedRows(), plan.table(), context);
+  }
+
+  /** Returns the number of rows that were read, but had no visible value. */
+  final int deletedRows() {
+    return source.deletedRows() + reducedDeletedRows;
   }
 
   private boolean pauses() {
@@ -266,7 +285,7 @@ abstract class SelectCursor {
     if (lateNanos == null) {
       lateNanos = nowNanos + (execution.deadlineNanos - nowNanos) / 4;
     }
-    return source.deletedRows() >= CHUNK_ROWS || nowNanos - lateNanos >= 0;
+    return deletedRows() >= CHUNK_ROWS || nowNanos - lateNanos >= 0;
   }
 
   private void addToPage(RowBuffer result, byte @Nullable [] sortKey) {

@@ -147,6 +147,10 @@ final class SelectExecution {
     answer(rows.response(knownMetadata, nextPage));
   }
 
+  boolean isDone() {
+    return done;
+  }
+
   void failed(RequestFailure failure) {
     answer(failure.response());
   }
@@ -161,7 +165,7 @@ final class SelectExecution {
     }
     done = true;
     rows.release();
-    int deletedRows = cursor.source.deletedRows();
+    int deletedRows = cursor.deletedRows();
     context.receiver().examined(cursor.examinedRows, cursor.filteredRows, deletedRows);
     if (deletedRows > 0) {
       context.guardrails().reportTombstones(deletedRows, plan.table(), context);

@@ -161,4 +161,9 @@ final class SelectedRows extends ResultRows {
     long limit = SelectPlan.limit(plan.limit(), context);
     toSort.stream().limit(limit).forEach(sorted -> add(sorted.values()));
   }
+
+  /** Adds the rows that a replica has aggregated. */
+  void merge(List<byte[]> states) {
+    holdAggregates(Aggregate.merge(aggregates, states));
+  }
 }

@@ -8,6 +8,8 @@
  *       {@code ScanQueue}.
  *   <li>{@code SelectExecution}: executes one page. Its {@code SelectCursor} is a {@code KeyCursor}
  *       for certain {@code PartitionKey}s, or a {@code RangeCursor} for a token range.
+ *   <li>{@code Reduction}: the part of a scan that is left to replicas. {@code ReplicaReducer} does
+ *       it there. {@code ReadAhead}: reads several segments of a scan at once.
  *   <li>{@code LargeRows}: reads more of a large row, if its first cells are not enough.
  *   <li>{@code SelectedRows}: collects, aggregates or sorts the rows. With GROUP BY, it gets one
  *       row for each {@code Group}.

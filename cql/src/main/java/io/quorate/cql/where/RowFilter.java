@@ -10,6 +10,7 @@ import io.quorate.cql.parser.Relation.Operator;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.ValueSlot;
+import io.quorate.cql.request.Work;
 import io.quorate.metadata.ColumnMetadata;
 import io.quorate.protocol.types.ByteComparable;
 import io.quorate.protocol.types.ByteSink;
@@ -18,6 +19,9 @@ import io.quorate.protocol.types.CqlType.MapType;
 import io.quorate.protocol.types.ElementCell;
 import io.quorate.protocol.types.ElementCursor;
 import io.quorate.sstable.index.TermRange;
+import io.quorate.sstable.row.ByteReader;
+import io.quorate.sstable.row.ByteWriter;
+import io.quorate.sstable.row.MalformedException;
 import io.quorate.sstable.row.RowReader;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -27,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +44,28 @@ public final class RowFilter {
 
   /** The estimated size of a value and its sort key without their bytes. */
   private static final int VALUE_BYTES = 80;
+
+  /** Limits the work for each row on a replica, which does not pause within an answer. */
+  private static final int MAX_SENT_CONDITIONS = 8;
+
+  /** The values of a condition are sent with each request, so they have to be small. */
+  private static final int MAX_SENT_BYTES = 8 << 10;
+
+  /** The operators by their code in messages. Only append to this list. */
+  private static final List<Operator> SENT_OPERATORS =
+      List.of(
+          Operator.EQUAL,
+          Operator.LESS,
+          Operator.LESS_OR_EQUAL,
+          Operator.GREATER,
+          Operator.GREATER_OR_EQUAL,
+          Operator.NOT_EQUAL,
+          Operator.IN,
+          Operator.NOT_IN,
+          Operator.CONTAINS,
+          Operator.NOT_CONTAINS,
+          Operator.CONTAINS_KEY,
+          Operator.NOT_CONTAINS_KEY);
 
   private final List<Condition> conditions;
 
@@ -63,7 +90,11 @@ public final class RowFilter {
       @Nullable TextPattern pattern) {}
 
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  private record Key(byte[] bytes, byte[] sortKey) {}
+  private record Key(byte[] bytes, byte[] sortKey) {
+    static Key of(ColumnMetadata map, byte[] key) {
+      return new Key(key, ByteComparable.sortKey(map.type().parts().getFirst(), key));
+    }
+  }
 
   private RowFilter(List<Condition> conditions) {
     this.conditions = conditions;
@@ -94,14 +125,103 @@ public final class RowFilter {
               filter.column(),
               filter.comparedType(),
               filter.operator(),
-              key == null
-                  ? null
-                  : new Key(
-                      key, ByteComparable.sortKey(filter.column().type().parts().getFirst(), key)),
+              key == null ? null : Key.of(filter.column(), key),
               values,
-              sortKeys(filter.comparedType(), values, context),
+              sortKeys(filter.comparedType(), values, context.work()),
               filter.index(),
               pattern(filter, values)));
+    }
+    return new RowFilter(conditions);
+  }
+
+  /**
+   * Encodes the conditions that a replica can check. Returns whether these are all.
+   *
+   * <pre>
+   *   filter    := count uvarint | condition*
+   *   condition := column ID uvarint | operator u8 | has key u8 | [key] | count uvarint | value*
+   *   key, value := length uvarint | bytes
+   * </pre>
+   */
+  public boolean writeTo(ByteWriter out) {
+    List<Condition> sent =
+        conditions.stream().filter(RowFilter::canBeSent).limit(MAX_SENT_CONDITIONS).toList();
+    out.putUvarint(sent.size());
+    for (Condition condition : sent) {
+      out.putUvarint(condition.column().id());
+      out.putByte(SENT_OPERATORS.indexOf(condition.operator()));
+      Key key = condition.key();
+      out.putByte(key == null ? 0 : 1);
+      if (key != null) {
+        out.putLengthPrefixed(key.bytes(), 0, key.bytes().length);
+      }
+      out.putUvarint(condition.values().size());
+      condition.values().forEach(value -> out.putLengthPrefixed(value, 0, value.length));
+    }
+    return sent.size() == conditions.size();
+  }
+
+  private static boolean canBeSent(Condition condition) {
+    Key key = condition.key();
+    long bytes = condition.values().stream().mapToLong(value -> 1 + value.length).sum();
+    return condition.pattern() == null
+        && SENT_OPERATORS.contains(condition.operator())
+        && bytes + (key == null ? 0 : key.bytes().length) <= MAX_SENT_BYTES
+        && condition
+            .type()
+            .equals(comparedType(condition.column(), condition.operator(), key != null));
+  }
+
+  /** Returns the type of the values of a condition; null if it does not fit its column. */
+  private static @Nullable CqlType comparedType(
+      ColumnMetadata column, Operator operator, boolean hasKey) {
+    CqlType type = column.type();
+    if (hasKey || operator.isAboutKeys()) {
+      return type instanceof MapType map ? (hasKey ? map.value() : map.key()) : null;
+    }
+    if (operator.isAboutElements()) {
+      return type.isCollection() ? type.parts().getLast() : null;
+    }
+    return type;
+  }
+
+  /**
+   * Decodes the output of {@link #writeTo}.
+   *
+   * @param columns finds a column by its ID
+   * @param layout gets the columns of the conditions
+   * @throws MalformedException if the bytes are not a filter of these columns
+   */
+  public static RowFilter read(
+      ByteReader in, IntFunction<ColumnMetadata> columns, RowBuffer.Layout layout, Work work) {
+    List<Condition> conditions = new ArrayList<>();
+    for (int left = in.readUvarint(); left > 0; left--) {
+      ColumnMetadata column = columns.apply(in.readUvarint());
+      int code = in.readByte();
+      byte[] key = in.readByte() == 0 ? null : in.readBytes(in.readLength());
+      List<byte[]> values = new ArrayList<>();
+      for (int count = Math.min(in.readUvarint(), MAX_SENT_BYTES); count > 0; count--) {
+        values.add(in.readBytes(in.readLength()));
+      }
+      if (code >= SENT_OPERATORS.size() || conditions.size() == MAX_SENT_CONDITIONS) {
+        throw new MalformedException("an unknown operator, or too many conditions");
+      }
+      Operator operator = SENT_OPERATORS.get(code);
+      CqlType type = comparedType(column, operator, key != null);
+      if (type == null || (values.size() != 1 && (key != null || !operator.takesList()))) {
+        throw new MalformedException("a condition does not fit column " + column.name());
+      }
+      conditions.add(
+          new Condition(
+              layout.slot(column),
+              column,
+              type,
+              operator,
+              key == null ? null : Key.of(column, key),
+              values,
+              sortKeys(type, values, work),
+              null,
+              null));
     }
     return new RowFilter(conditions);
   }
@@ -172,12 +292,11 @@ public final class RowFilter {
     return value;
   }
 
-  private static SortedSet<byte[]> sortKeys(
-      CqlType type, List<byte[]> values, ExecutionContext context) {
+  private static SortedSet<byte[]> sortKeys(CqlType type, List<byte[]> values, Work work) {
     SortedSet<byte[]> sortKeys = new TreeSet<>(Arrays::compareUnsigned);
     for (byte[] value : values) {
       byte[] sortKey = ByteComparable.sortKey(type, value);
-      context.work().computed(sortKey.length + VALUE_BYTES);
+      work.computed(sortKey.length + VALUE_BYTES);
       sortKeys.add(sortKey);
     }
     return sortKeys;

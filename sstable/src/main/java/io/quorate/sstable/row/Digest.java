@@ -17,6 +17,9 @@ public record Digest(long high, long low) {
 
   public static final int SIZE_BYTES = 16;
 
+  /** The digest of a sequence that has no parts yet. */
+  public static final Digest START = new Digest(HIGH_SEED, LOW_SEED);
+
   /** The digest of an answer: of its rows, and of the key at which it ended. */
   public static Digest of(ReadResult result) {
     Digest rows = of(result.fragment());
@@ -36,5 +39,10 @@ public record Digest(long high, long low) {
   public static Digest of(byte[] bytes, int offset, int length) {
     return new Digest(
         HASH.hash(bytes, offset, length, HIGH_SEED), HASH.hash(bytes, offset, length, LOW_SEED));
+  }
+
+  /** Returns the digest of this sequence with one more part. */
+  public Digest followedBy(byte[] part) {
+    return new Digest(HASH.hash(part, 0, part.length, high), HASH.hash(part, 0, part.length, low));
   }
 }

@@ -55,6 +55,7 @@
  *       {@link io.quorate.sstable.row.FragmentDiff}: the part of the merged rows that one replica
  *       lacks. {@link io.quorate.sstable.row.Digest}: a hash by which replicas are compared.
  *   <li>{@code MutationMerger}: merges the mutations of a batch that change one partition.
+ *   <li>{@link io.quorate.sstable.row.Projection}: some rows and columns of a merged fragment.
  *   <li>{@link io.quorate.sstable.row.FragmentOverlap}: the stored data that a change replaces.
  * </ul>
  *
