@@ -46,6 +46,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** A cluster of one node in memory. Requests are answered before the call returns. */
@@ -83,6 +84,14 @@ final class FakeCoordinator implements Coordinator, Traces {
 
   /** The number of rows of a partition, deleted ones included, that a read examines. */
   int rowsPerRead = Integer.MAX_VALUE;
+
+  /** False if scans get whole rows, as from replicas that differ. */
+  boolean reduces = true;
+
+  /** Change the messages of a scan on their way. */
+  UnaryOperator<byte[]> changesReduction = UnaryOperator.identity();
+
+  UnaryOperator<byte[]> changesSummary = UnaryOperator.identity();
 
   int reads;
   Runnable onRead = () -> {};
@@ -391,12 +400,16 @@ final class FakeCoordinator implements Coordinator, Traces {
   }
 
   /** Does the work of a replica, so that each test of a scan covers it. */
-  private static RangeRows reduced(
-      RangeRead read, List<PartitionRows> partitions, RangePosition next) {
-    if (read.reduction() == null) {
-      return new RangeRows(partitions, next);
+  private RangeRows reduced(RangeRead read, List<PartitionRows> partitions, RangePosition next) {
+    RangeRows whole = new RangeRows(partitions, next, partitions.size(), List.of());
+    if (read.reduction() == null || !reduces) {
+      return whole;
     }
-    ScanReducer reducer = REDUCERS.open(read.table(), read.reduction(), read.limits().nowSeconds());
+    byte[] reduction = changesReduction.apply(read.reduction());
+    ScanReducer reducer = REDUCERS.open(read.table(), reduction, read.limits().nowSeconds());
+    if (reducer == null) {
+      return whole;
+    }
     List<PartitionRows> reduced = new ArrayList<>();
     for (PartitionRows partition : partitions) {
       byte[] fragment = reducer.reduce(partition.token(), partition.key(), partition.fragment());
@@ -406,8 +419,8 @@ final class FakeCoordinator implements Coordinator, Traces {
     }
     byte[] summary = reducer.summary();
     return summary == null
-        ? new RangeRows(partitions, next, partitions.size(), List.of())
-        : new RangeRows(reduced, next, partitions.size(), List.of(summary));
+        ? whole
+        : new RangeRows(reduced, next, partitions.size(), List.of(changesSummary.apply(summary)));
   }
 
   private static ReadLimits behind(ReadLimits limits, byte[] rowKey) {

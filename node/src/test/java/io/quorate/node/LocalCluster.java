@@ -152,6 +152,10 @@ public final class LocalCluster {
     return node;
   }
 
+  Environment environment(int number) {
+    return running.get(number).world.environment();
+  }
+
   /** Waits until each running node sees all running nodes as up. */
   void awaitAllAlive() throws InterruptedException {
     long limit = System.nanoTime() + Patience.LIMIT.toNanos();

@@ -8,7 +8,13 @@ import com.datastax.oss.driver.api.core.cql.BatchStatement;
 import com.datastax.oss.driver.api.core.cql.BatchType;
 import com.datastax.oss.driver.api.core.cql.ResultSet;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
+import io.quorate.coordinator.RingCoordinator;
+import io.quorate.coordinator.request.RangeRead;
+import io.quorate.coordinator.request.RequestContext;
 import io.quorate.environment.Answer;
+import io.quorate.environment.Environment;
+import io.quorate.sstable.row.RangePosition;
+import io.quorate.sstable.row.ReadLimits;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -94,12 +100,38 @@ class PeerMessagesTest {
     }
     run("SELECT * FROM app.t LIMIT 50");
     run("SELECT count(*) FROM app.t");
+    run("SELECT c, v FROM app.t WHERE m['a'] = 1 AND c IN (3, 4) ALLOW FILTERING");
+    run("SELECT count(*), avg(v), max(k) FROM app.kept WHERE v > 5 ALLOW FILTERING");
+    readWholeRows();
     BatchStatement batch =
         BatchStatement.newInstance(
             BatchType.LOGGED,
             SimpleStatement.newInstance("INSERT INTO app.kept (k, v) VALUES (1, 1)"),
             SimpleStatement.newInstance("INSERT INTO app.kept (k, v) VALUES (2, 2)"));
     session.execute(batch);
+  }
+
+  /** A SELECT reads a range in this way only if the replicas differ. */
+  private void readWholeRows() throws InterruptedException {
+    RingCoordinator coordinator = cluster.node(1).coordinator();
+    Environment environment = cluster.environment(1);
+    RangeRead read =
+        new RangeRead(
+            coordinator.metadata().table("app", "t"),
+            RangePosition.startOf(Long.MIN_VALUE),
+            Long.MAX_VALUE,
+            ReadLimits.all(environment.clock().wallSeconds()),
+            50);
+    RequestContext request =
+        new RequestContext(
+            io.quorate.protocol.ConsistencyLevel.ALL,
+            environment.clock().nanos() + Patience.LIMIT.toNanos());
+    CountDownLatch ended = new CountDownLatch(1);
+    environment
+        .shards()
+        .get(0)
+        .execute(() -> coordinator.readRange(read, request, Answer.ended(ended::countDown)));
+    ended.await();
   }
 
   @AfterAll
@@ -120,8 +152,9 @@ class PeerMessagesTest {
   @Test
   @Order(2)
   void mutatedMessagesDoNotStopANode() throws Exception {
-    // Mutations, reads, digests, ranges, their answers, gossip, Raft and clocks.
-    assertThat(messages.kinds()).contains(0x101, 0x102, 0x103, 0x104, 0x200, 0x310, 0x311, 0x315);
+    // Mutations, reads, digests, ranges, scans, their answers, gossip, Raft and clocks.
+    assertThat(messages.kinds())
+        .contains(0x101, 0x102, 0x103, 0x104, 0x11A, 0x200, 0x310, 0x311, 0x315);
     Random random = new Random(SEED);
     attack(random, false, MESSAGES);
     theClusterServes();

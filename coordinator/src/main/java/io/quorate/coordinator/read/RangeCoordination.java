@@ -307,7 +307,9 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
     /** Sends the request to a replica, which may be this node. */
     abstract void request(NodeInfo replica, Answer<T, ReplicaRefusal> taker);
 
-    abstract RangeRows rowsOf(T answer);
+    abstract long sizeBytes(T answer);
+
+    abstract void traceAnswer(NodeInfo replica, T answer);
 
     /** Called when the level is reached. */
     abstract void merge();
@@ -345,7 +347,6 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
     }
 
     private void contact(NodeInfo replica) {
-      trace.asksForRange(replica, piece);
       Answer<T, ReplicaRefusal> taker =
           Answer.of(
               value -> addAnswer(replica, value), refusal -> handleRefusal(replica, refusal.why()));
@@ -390,11 +391,11 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
     }
 
     private void addAnswer(NodeInfo replica, T value) {
-      trace.sentRange(replica, rowsOf(value));
+      traceAnswer(replica, value);
       if (done) {
         return;
       }
-      long bytes = rowsOf(value).sizeBytes();
+      long bytes = sizeBytes(value);
       if (heldBytes > 0 || bytes < LocalReplica.LARGE_BYTES) {
         replicas.memory().change(bytes); // as in ReadCoordination.hold
       } else if (!replicas.memory().take(bytes)) {
@@ -428,8 +429,14 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
     @Override
     void request(NodeInfo replica, Answer<ScanAnswer, ReplicaRefusal> taker) {
       // A replacement is asked for rows too, because it may replace the first replica.
-      RangeRead wanted = hasAsked && !isReplacing() ? piece.reducedBy(null) : piece;
+      boolean wantsRows = !hasAsked || isReplacing();
       hasAsked = true;
+      if (wantsRows) {
+        trace.asksForRange(replica, piece);
+      } else {
+        trace.asksForDigest(replica);
+      }
+      RangeRead wanted = wantsRows ? piece : piece.reducedBy(null);
       boolean wantsDigest = !quorum.isReachedBy(List.of(replica));
       if (replicas.isLocal(replica)) {
         replicas.scanLocally(wanted, updates, wantsDigest, taker);
@@ -444,18 +451,27 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
     }
 
     @Override
-    RangeRows rowsOf(ScanAnswer answer) {
-      return answer.rows();
+    long sizeBytes(ScanAnswer answer) {
+      return answer.sizeBytes();
+    }
+
+    @Override
+    void traceAnswer(NodeInfo replica, ScanAnswer answer) {
+      if (answer.hasRows()) {
+        trace.sentRange(replica, answer.rows());
+      } else {
+        trace.sentDigest(replica);
+      }
     }
 
     @Override
     void merge() {
       if (answers.stream().allMatch(answers.getFirst()::agreesWith)) {
         for (ScanAnswer answer : answers) {
-          if (answer.summary() != null) {
-            summaries.add(answer.summary());
-            pieceRead(
-                piece, answer.rows().partitions(), answer.countedRows(), answer.rows().next());
+          if (answer.hasRows()) {
+            RangeRows reduced = answer.rows();
+            summaries.addAll(reduced.summaries());
+            pieceRead(piece, reduced.partitions(), reduced.countedRows(), reduced.next());
             return;
           }
         }
@@ -475,6 +491,7 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
 
     @Override
     void request(NodeInfo replica, Answer<RangeRows, ReplicaRefusal> taker) {
+      trace.asksForRange(replica, piece);
       if (replicas.isLocal(replica)) {
         replicas.readRangeLocally(piece, updates, taker);
       } else {
@@ -488,8 +505,13 @@ public final class RangeCoordination extends TimeoutWheel.Entry {
     }
 
     @Override
-    RangeRows rowsOf(RangeRows answer) {
-      return answer;
+    long sizeBytes(RangeRows answer) {
+      return answer.sizeBytes();
+    }
+
+    @Override
+    void traceAnswer(NodeInfo replica, RangeRows answer) {
+      trace.sentRange(replica, answer);
     }
 
     @Override

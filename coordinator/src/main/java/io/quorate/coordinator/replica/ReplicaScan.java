@@ -6,6 +6,7 @@ import io.quorate.coordinator.request.ScanReducer;
 import io.quorate.sstable.PartitionMapper;
 import io.quorate.sstable.row.Digest;
 import io.quorate.sstable.row.ReadResult;
+import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +50,11 @@ final class ReplicaScan implements PartitionMapper {
   }
 
   ScanAnswer answer(RangeRows reduced) {
-    return new ScanAnswer(digest, countedRows, reduced, reducer == null ? null : reducer.summary());
+    byte[] summary = reducer == null ? null : reducer.summary();
+    return new ScanAnswer(
+        digest,
+        summary == null
+            ? new RangeRows(List.of(), reduced.next())
+            : new RangeRows(reduced.partitions(), reduced.next(), countedRows, List.of(summary)));
   }
 }

@@ -5,7 +5,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.sstable.row.Digest;
 import io.quorate.sstable.row.RangePosition;
-import org.jspecify.annotations.Nullable;
+import java.util.List;
 
 /**
  * The answer to a {@link ScanRequest}.
@@ -15,13 +15,14 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * @param digest of the partitions before they were reduced
- * @param countedRows their number of rows, as {@link RangeRead#rowLimit} counts them
- * @param rows the reduced rows, and the position at which the answer ends
- * @param summary as in {@link ScanReducer#summary}; null if the answer has no usable rows
+ * @param rows the reduced rows with one summary. Without a summary, only the position at which the
+ *     answer ends is usable
  */
-@SuppressWarnings("ArrayRecordComponent") // never compared
-public record ScanAnswer(
-    Digest digest, int countedRows, RangeRows rows, byte @Nullable [] summary) {
+public record ScanAnswer(Digest digest, RangeRows rows) {
+
+  public boolean hasRows() {
+    return !rows.summaries().isEmpty();
+  }
 
   /** Returns whether two replicas have read the same partitions, up to the same position. */
   public boolean agreesWith(ScanAnswer other) {
@@ -32,24 +33,29 @@ public record ScanAnswer(
   }
 
   public long sizeBytes() {
-    return rows.sizeBytes() + (summary == null ? 0 : summary.length);
+    return rows.sizeBytes();
   }
 
   static void write(ByteBuf out, ScanAnswer answer) {
     out.writeLong(answer.digest.high()).writeLong(answer.digest.low());
-    out.writeInt(answer.countedRows);
+    out.writeInt(answer.rows.countedRows());
     ReadCodec.writeRows(out, answer.rows);
-    out.writeBoolean(answer.summary != null);
-    if (answer.summary != null) {
-      out.writeBytes(answer.summary);
-    }
+    out.writeBoolean(answer.hasRows());
+    answer.rows.summaries().forEach(out::writeBytes);
   }
 
   public static ScanAnswer read(ByteBuf in) {
+    Digest digest = ReadCodec.readDigest(in);
+    int countedRows = in.readInt();
+    if (countedRows < 0) {
+      throw new IllegalArgumentException(countedRows + " rows");
+    }
+    RangeRows rows = ReadCodec.readRows(in);
+    List<byte[]> summaries =
+        in.readBoolean()
+            ? List.of(ByteBufUtil.getBytes(in.readSlice(in.readableBytes())))
+            : List.of();
     return new ScanAnswer(
-        ReadCodec.readDigest(in),
-        in.readInt(),
-        ReadCodec.readRows(in),
-        in.readBoolean() ? ByteBufUtil.getBytes(in.readSlice(in.readableBytes())) : null);
+        digest, new RangeRows(rows.partitions(), rows.next(), countedRows, summaries));
   }
 }

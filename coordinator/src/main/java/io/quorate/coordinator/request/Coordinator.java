@@ -154,6 +154,9 @@ public interface Coordinator extends ClusterView {
       for (PartitionRows partition : partitions) {
         bytes += partition.key().length + partition.fragment().length;
       }
+      for (byte[] summary : summaries) {
+        bytes += summary.length;
+      }
       return bytes;
     }
   }

@@ -3,6 +3,7 @@ package io.quorate.cql.expression;
 import io.quorate.cql.functions.Accumulator;
 import io.quorate.cql.functions.MergeableAccumulator;
 import io.quorate.cql.request.ExecutionContext;
+import io.quorate.sstable.row.MalformedException;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -39,12 +40,19 @@ public record Aggregate(
    * Adds the rows that a replica has aggregated. Returns the estimated size of all states.
    *
    * @param others the {@link MergeableAccumulator#state} of each aggregate
+   * @throws MalformedException if these do not fit the aggregates
    */
   public static long merge(List<State> states, List<byte[]> others) {
+    if (others.size() != states.size()) {
+      throw new MalformedException(others.size() + " aggregates instead of " + states.size());
+    }
     long bytes = 0;
     for (int i = 0; i < states.size(); i++) {
       State state = states.get(i);
-      ((MergeableAccumulator) state.accumulator).merge(others.get(i));
+      if (!(state.accumulator instanceof MergeableAccumulator accumulator)) {
+        throw new MalformedException("an aggregate that replicas do not compute");
+      }
+      accumulator.merge(others.get(i));
       state.largestBytes = Math.max(state.largestBytes, others.get(i).length);
       bytes += STATE_BYTES + state.largestBytes;
     }

@@ -93,6 +93,11 @@ public record ColumnSlots(
         && timestampMicros <= hiddenUpToMicros[columnId];
   }
 
+  /** Returns whether neither this column nor one with a greater ID has a slot. */
+  boolean endsBefore(int columnId) {
+    return columnId >= slotByColumnId.length;
+  }
+
   int slot(int columnId) {
     return columnId < slotByColumnId.length ? slotByColumnId[columnId] : NO_SLOT;
   }

@@ -222,6 +222,11 @@ public final class RowSource {
     }
   }
 
+  /** The number of regular rows in the fragment, visible or not. */
+  public int rowCount() {
+    return rowCount;
+  }
+
   /** The number of the current row among the regular rows of its fragment, visible or not. */
   public int rowNumber() {
     return current;
@@ -294,6 +299,9 @@ public final class RowSource {
     CollectionBuilder collection = null;
     while (body.nextCell()) {
       int id = body.columnId();
+      if (visible && slots.endsBefore(id)) {
+        break;
+      }
       if (body.isComplexDeletion() || !body.isLiveCell(nowSeconds)) {
         continue;
       }

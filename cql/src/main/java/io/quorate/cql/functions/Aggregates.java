@@ -6,6 +6,8 @@ import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.ExactNumbers;
 import io.quorate.protocol.types.JavaValues;
+import io.quorate.sstable.row.ByteReader;
+import io.quorate.sstable.row.MalformedException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
@@ -104,7 +106,7 @@ public final class Aggregates {
 
     @Override
     public void merge(byte[] state) {
-      count += BigEndian.readLong(state, 0);
+      count += ByteReader.of(ByteBuffer.wrap(state)).readLong();
     }
   }
 
@@ -152,6 +154,9 @@ public final class Aggregates {
   }
 
   private static final class Sum implements MergeableAccumulator {
+    /** The count, and a sum of 128 bits. */
+    private static final int MAX_STATE_BYTES = 3 * Long.BYTES;
+
     private final Scalar type;
     private final boolean isAverage;
     private final boolean isInexact;
@@ -192,6 +197,9 @@ public final class Aggregates {
 
     @Override
     public void merge(byte[] state) {
+      if (state.length <= Long.BYTES || state.length > MAX_STATE_BYTES) {
+        throw new MalformedException("a sum of " + state.length + " bytes");
+      }
       count += BigEndian.readLong(state, 0);
       BigInteger sum = new BigInteger(state, Long.BYTES, state.length - Long.BYTES);
       exact = ExactNumbers.sum(exact, new BigDecimal(sum));

@@ -136,6 +136,12 @@ final class RangeCursor extends SelectCursor implements Answer<RangeRows, Reques
 
   @Override
   public void succeeded(RangeRows result) {
+    try {
+      result.summaries().forEach(this::addSummary);
+    } catch (RuntimeException e) {
+      execution.failed(e);
+      return;
+    }
     LargeRows.complete(
         this, result.partitions(), rows -> continueWith(result.withPartitions(rows), 0));
   }
@@ -158,9 +164,10 @@ final class RangeCursor extends SelectCursor implements Answer<RangeRows, Reques
     List<PartitionRows> partitions = result.partitions();
     for (int i = firstPartition; i < partitions.size(); i++) {
       PartitionRows partition = partitions.get(i);
-      if (!endGroupBefore(partition)) {
+      if (!endGroupBefore(partition.key())) {
         return false;
       }
+      previous = partition;
       byte[] reached = reached(result, i);
       if (!addPartition(
           partition.token(), partition.key(), partition.fragment(), reached, isLimited)) {
@@ -183,8 +190,10 @@ final class RangeCursor extends SelectCursor implements Answer<RangeRows, Reques
         return true;
       }
     }
-    result.summaries().forEach(summary -> addSummary(Reduction.Summary.decode(summary)));
     from = result.next();
+    if (from != null && !endGroupBefore(from.key())) {
+      return false;
+    }
     if (from != null && endsAfterShortRead()) {
       boolean isPartitionDone = Arrays.equals(from.afterRow(), RowKeys.highest());
       endPage(from.token(), from.key(), isPartitionDone ? null : from.afterRow());
@@ -194,13 +203,12 @@ final class RangeCursor extends SelectCursor implements Answer<RangeRows, Reques
   }
 
   /**
-   * Ends the group of the previous partition. It is still open if a read was cut off just at the
-   * end of that partition. Returns false if the page has ended.
+   * Ends the group of the previous partition. It is still open if a read was cut off within that
+   * partition, and the next read returned no more of it. Returns false if the page has ended.
    */
-  private boolean endGroupBefore(PartitionRows partition) {
+  private boolean endGroupBefore(byte[] nextKey) {
     PartitionRows last = previous;
-    previous = partition;
-    if (!isInGroup() || last == null || Arrays.equals(last.key(), partition.key())) {
+    if (!isInGroup() || last == null || Arrays.equals(last.key(), nextKey)) {
       return true;
     }
     endGroup();

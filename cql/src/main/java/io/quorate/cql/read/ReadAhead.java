@@ -4,7 +4,6 @@ import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.RangeRead;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.cql.request.ExecutionContext;
-import io.quorate.cql.request.RequestException;
 import io.quorate.environment.Answer;
 import io.quorate.sstable.row.RangePosition;
 import java.util.ArrayDeque;
@@ -133,13 +132,11 @@ final class ReadAhead {
       }
       if (taker != null) {
         taker.succeeded(result);
-        return;
-      }
-      rows = result;
-      try {
-        execution.rows.hold(result.sizeBytes());
-      } catch (RequestException noMemory) {
-        execution.failed(noMemory);
+      } else if (execution.rows.tryToHold(result.sizeBytes())) {
+        rows = result;
+      } else {
+        // The execution may be paused, so it cannot end now. It may not need these rows either.
+        failure = RequestFailure.noMemory();
       }
     }
 

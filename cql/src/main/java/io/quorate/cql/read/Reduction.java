@@ -7,6 +7,7 @@ import io.quorate.cql.where.RowFilter;
 import io.quorate.metadata.ColumnMetadata;
 import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.ByteWriter;
+import io.quorate.sstable.row.MalformedException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *              | filter                                      see {@link RowFilter#writeTo}
  *              | count uvarint | aggregate*                  none if the rows are returned
  *   aggregate := name | column ID + 1 uvarint                0 for count(*)
- *   summary   := rejected rows u32 | aggregated rows u32 | deleted rows u32 | state of aggregate*
+ *   summary   := rejected rows u32 | aggregated rows u32  | state of aggregate*
  *   name, state := length uvarint | bytes
  * </pre>
  *
@@ -39,19 +40,25 @@ final class Reduction {
    *
    * @param states of the aggregates in their order; empty if the replica has aggregated nothing
    */
-  record Summary(int rejectedRows, int aggregatedRows, int deletedRows, List<byte[]> states) {
+  record Summary(int rejectedRows, int aggregatedRows, List<byte[]> states) {
     byte[] encode() {
       ByteWriter out = new ByteWriter(32);
       out.putInt(rejectedRows);
       out.putInt(aggregatedRows);
-      out.putInt(deletedRows);
+
       states.forEach(state -> out.putLengthPrefixed(state, 0, state.length));
       return out.toBytes();
     }
 
+    /**
+     * @throws MalformedException if the bytes are not a summary
+     */
     static Summary decode(byte[] bytes) {
       ByteReader in = ByteReader.of(ByteBuffer.wrap(bytes));
-      Summary summary = new Summary(in.readInt(), in.readInt(), in.readInt(), new ArrayList<>());
+      Summary summary = new Summary(in.readInt(), in.readInt(), new ArrayList<>());
+      if (summary.rejectedRows < 0 || summary.aggregatedRows < 0) {
+        throw new MalformedException("a negative number of rows");
+      }
       while (in.hasRemaining()) {
         summary.states.add(in.readBytes(in.readLength()));
       }

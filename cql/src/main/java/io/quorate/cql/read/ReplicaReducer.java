@@ -27,19 +27,30 @@ import org.jspecify.annotations.Nullable;
 /**
  * Does a {@link Reduction} for one answer of a replica. It drops the rows that the filter rejects,
  * adds the others to the aggregates if there are any, and otherwise drops the columns that the
- * statement does not read. Partitions with a large row are returned as they are, because {@link
- * LargeRows} may have to read more of them.
+ * statement does not read. Two things are returned as they are:
+ *
+ * <ul>
+ *   <li>Partitions with a large row, because {@link LargeRows} may have to read more of them.
+ *   <li>Deleted rows. The guardrail for tombstones counts those before the end of the page, which
+ *       only the coordinator knows.
+ * </ul>
  */
 public final class ReplicaReducer implements ScanReducer {
+  /**
+   * Only {@code min} and {@code max} of large values exceed this. The coordinator computes them.
+   */
+  private static final int MAX_SUMMARY_BYTES = 1 << 20;
+
   private final Work work;
   private final RowFilter filter;
   private final List<Aggregated> aggregates = new ArrayList<>();
   private final RowBuffer row;
   private final RowSource source;
   private final Projection projection;
+  private final boolean wantsAllColumns;
 
-  /** The numbers of the rows to return of the current partition. */
-  private final BitSet accepted = new BitSet();
+  /** The numbers of the rows of the current partition that were rejected or aggregated. */
+  private final BitSet leftOut = new BitSet();
 
   private int rejectedRows;
   private int aggregatedRows;
@@ -71,6 +82,9 @@ public final class ReplicaReducer implements ScanReducer {
         columns.set(id);
       }
     }
+    wantsAllColumns =
+        table.columns().stream()
+            .allMatch(column -> column.isPrimaryKey() || columns.get(column.id()));
     RowBuffer.Layout layout = new RowBuffer.Layout();
     filter = RowFilter.read(in, id -> column(table, id), layout, work);
     for (int left = Math.min(in.readUvarint(), Reduction.MAX_AGGREGATES); left > 0; left--) {
@@ -113,10 +127,12 @@ public final class ReplicaReducer implements ScanReducer {
       return fragment;
     }
     if (filter.isEmpty() && aggregates.isEmpty()) {
-      return projection.apply(fragment, number -> true);
+      return wantsAllColumns ? fragment : projection.apply(fragment, number -> true);
     }
     try {
-      return examine(token, key, fragment) ? projection.apply(fragment, accepted::get) : null;
+      return examine(token, key, fragment)
+          ? projection.apply(fragment, number -> !leftOut.get(number))
+          : null;
     } catch (InvalidValueException | RequestException e) {
       hasFailed = true; // the coordinator meets the same error, and tells the client
       return null;
@@ -125,22 +141,20 @@ public final class ReplicaReducer implements ScanReducer {
 
   /** Filters and aggregates the rows of a partition. Returns whether some have to be returned. */
   private boolean examine(long token, byte[] key, byte[] fragment) {
-    accepted.clear();
+    leftOut.clear();
     work.resetTimeSlice();
     source.begin(token, key, fragment, false);
-    boolean hasRow = false;
     while (source.next()) {
-      hasRow = true;
       work.beginRow();
       if (!filter.accepts(row)) {
         rejectedRows++;
-      } else if (aggregates.isEmpty()) {
-        accepted.set(source.rowNumber());
-      } else {
+        leftOut.set(source.rowNumber());
+      } else if (!aggregates.isEmpty()) {
         aggregate();
+        leftOut.set(source.rowNumber());
       }
     }
-    return hasRow ? !accepted.isEmpty() : source.hasStatic();
+    return leftOut.isEmpty() || leftOut.cardinality() < source.rowCount();
   }
 
   private void aggregate() {
@@ -153,9 +167,8 @@ public final class ReplicaReducer implements ScanReducer {
   @Override
   public byte @Nullable [] summary() {
     List<byte[]> states = aggregates.stream().map(each -> each.accumulator.state()).toList();
-    return hasFailed
+    return hasFailed || states.stream().mapToLong(state -> state.length).sum() > MAX_SUMMARY_BYTES
         ? null
-        : new Reduction.Summary(rejectedRows, aggregatedRows, source.deletedRows(), states)
-            .encode();
+        : new Reduction.Summary(rejectedRows, aggregatedRows, states).encode();
   }
 }

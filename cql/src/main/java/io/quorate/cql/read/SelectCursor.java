@@ -6,9 +6,14 @@ import io.quorate.cql.expression.RowSource;
 import io.quorate.cql.expression.SelectedCells;
 import io.quorate.cql.expression.WantedCells;
 import io.quorate.cql.request.ExecutionContext;
+import io.quorate.cql.request.RequestException;
 import io.quorate.cql.where.ClusteringSlices;
 import io.quorate.cql.where.RowFilter;
+import io.quorate.protocol.ErrorCode;
+import io.quorate.protocol.ErrorDetails;
+import io.quorate.protocol.types.InvalidValueException;
 import io.quorate.sstable.row.CellSelection;
+import io.quorate.sstable.row.MalformedException;
 import io.quorate.sstable.row.Slice;
 import java.util.Arrays;
 import java.util.List;
@@ -68,9 +73,6 @@ abstract class SelectCursor {
   long examinedRows;
 
   long filteredRows;
-
-  /** The deleted rows that replicas have left out. */
-  private int reducedDeletedRows;
 
   /** True if the last partition was left before its last row. */
   boolean stoppedInside;
@@ -173,24 +175,25 @@ abstract class SelectCursor {
       }
       addRows(reached, isLimited);
     }
-    context.guardrails().limitTombstones(deletedRows(), plan.table(), context);
+    context.guardrails().limitTombstones(source.deletedRows(), plan.table(), context);
     return !isPaused;
   }
 
-  /** Adds what a replica reports about the rows that it has left out. */
-  final void addSummary(Reduction.Summary summary) {
-    examinedRows += (long) summary.rejectedRows() + summary.aggregatedRows();
-    filteredRows += summary.rejectedRows();
-    reducedDeletedRows += summary.deletedRows();
-    if (!summary.states().isEmpty()) {
-      rows.merge(summary.states());
+  /** Adds the {@link Reduction.Summary} of the rows that a replica has left out. */
+  final void addSummary(byte[] encoded) {
+    try {
+      Reduction.Summary summary = Reduction.Summary.decode(encoded);
+      examinedRows += (long) summary.rejectedRows() + summary.aggregatedRows();
+      filteredRows += summary.rejectedRows();
+      if (!summary.states().isEmpty()) {
+        rows.merge(summary.states());
+      }
+    } catch (MalformedException | InvalidValueException e) {
+      throw new RequestException(
+          ErrorCode.SERVER_ERROR,
+          "The answer of a replica is damaged: " + e.getMessage() + ". Try again",
+          new ErrorDetails.None());
     }
-    context.guardrails().limitTombstones(deletedRows(), plan.table(), context);
-  }
-
-  /** Returns the number of rows that were read, but had no visible value. */
-  final int deletedRows() {
-    return source.deletedRows() + reducedDeletedRows;
   }
 
   private boolean pauses() {
@@ -285,7 +288,7 @@ abstract class SelectCursor {
     if (lateNanos == null) {
       lateNanos = nowNanos + (execution.deadlineNanos - nowNanos) / 4;
     }
-    return deletedRows() >= CHUNK_ROWS || nowNanos - lateNanos >= 0;
+    return source.deletedRows() >= CHUNK_ROWS || nowNanos - lateNanos >= 0;
   }
 
   private void addToPage(RowBuffer result, byte @Nullable [] sortKey) {

@@ -165,7 +165,7 @@ final class SelectExecution {
     }
     done = true;
     rows.release();
-    int deletedRows = cursor.deletedRows();
+    int deletedRows = cursor.source.deletedRows();
     context.receiver().examined(cursor.examinedRows, cursor.filteredRows, deletedRows);
     if (deletedRows > 0) {
       context.guardrails().reportTombstones(deletedRows, plan.table(), context);

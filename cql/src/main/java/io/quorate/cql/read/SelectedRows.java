@@ -104,6 +104,16 @@ final class SelectedRows extends ResultRows {
     account();
   }
 
+  /** Like {@link #hold}, but returns false and counts nothing if there is not enough memory. */
+  boolean tryToHold(long bytes) {
+    heldBytes += bytes;
+    if (takeMemory()) {
+      return true;
+    }
+    heldBytes -= bytes;
+    return false;
+  }
+
   /** Counts the current size of the aggregates. */
   void holdAggregates(long bytes) {
     aggregateBytes = Math.max(aggregateBytes, bytes);
@@ -112,14 +122,21 @@ final class SelectedRows extends ResultRows {
 
   @Override
   protected void account() {
-    long bytes = sizeBytes() + heldBytes + aggregateBytes - accountedBytes;
-    if (bytes < ACCOUNT_STEP_BYTES) {
-      return;
-    }
-    if (!context.memory().take(bytes)) {
+    if (!takeMemory()) {
       throw RequestException.noMemory();
     }
+  }
+
+  private boolean takeMemory() {
+    long bytes = sizeBytes() + heldBytes + aggregateBytes - accountedBytes;
+    if (bytes < ACCOUNT_STEP_BYTES) {
+      return true;
+    }
+    if (!context.memory().take(bytes)) {
+      return false;
+    }
     accountedBytes += bytes;
+    return true;
   }
 
   /** Ends the accounting: the receiver of the result counts its size from now on. */
