@@ -87,9 +87,11 @@ public final class PartitionCursor extends RowCursor {
 
   @Override
   public boolean seekAtOrAfter(byte[] rowBound) throws IOException {
-    if (atFirstRow && rowBound.length == 0) {
+    if (atFirstRow) {
       atFirstRow = false;
-      return stand(true);
+      if (stand(true) && RowKeys.compare(rowBound, keyBytes, keyOffset, keyLength) <= 0) {
+        return true;
+      }
     }
     if (probed != null && Arrays.equals(probed, rowBound)) {
       probed = null;
@@ -115,6 +117,7 @@ public final class PartitionCursor extends RowCursor {
 
   @Override
   public boolean seekBefore(byte[] rowBound) throws IOException {
+    atFirstRow = false;
     bound.length = prefixLength;
     bound.put(rowBound);
     return standBackwards(entries.seekBefore(bound.bytes, bound.length));
