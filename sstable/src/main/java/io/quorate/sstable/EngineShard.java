@@ -68,6 +68,9 @@ final class EngineShard {
 
   private static final long LEAST_WAITING_BYTES = 4 << 20;
 
+  /** The pool begins no read for a shard while results of this size wait for it. */
+  private static final long MAX_UNDELIVERED_BYTES = 8 << 20;
+
   private static final ReadFailure TOO_MANY_READS =
       new ReadFailure(ReadFailure.Reason.OVERLOADED, "too many reads wait for the disk");
 
@@ -104,6 +107,9 @@ final class EngineShard {
 
   /** The memory of the reads that the pool has not completed. Also changed by the pool. */
   private final AtomicLong waitingReadBytes = new AtomicLong();
+
+  /** The size of the results that the pool has sent to this shard. Also changed by the pool. */
+  private final AtomicLong undeliveredBytes = new AtomicLong();
 
   EngineShard(
       Environment environment,
@@ -150,13 +156,33 @@ final class EngineShard {
     long bytes = WAITING_READ_BYTES + copiedBytes;
     waitingReadBytes.addAndGet(bytes);
     tables.forEach(SSTable::retain);
-    pool.execute(() -> {
+    executeOnPool(() -> {
       try {
         read.run();
       } finally {
         waitingReadBytes.addAndGet(-bytes);
         files.release(tables);
       }
+    });
+  }
+
+  /** A shard that gets no processor must not come back to a heap full of results. */
+  private void executeOnPool(Runnable read) {
+    pool.execute(() -> {
+      if (undeliveredBytes.get() < MAX_UNDELIVERED_BYTES) {
+        read.run();
+      } else {
+        shard.execute(() -> executeOnPool(read)); // behind the results in the queue
+      }
+    });
+  }
+
+  /** Passes the result of a read from the pool to this shard. */
+  void deliver(long resultBytes, Runnable take) {
+    undeliveredBytes.addAndGet(resultBytes);
+    shard.execute(() -> {
+      undeliveredBytes.addAndGet(-resultBytes);
+      take.run();
     });
   }
 

@@ -153,7 +153,7 @@ final class PartitionReader {
             byte[] reached = collected.reached();
             ReadLimits covered = reached == null ? wanted : wanted.upTo(reached);
             ReadResult result = merge(candidates, collected, covered);
-            shard.execute(() -> continueOnShard(collected, result));
+            owner.deliver(result.sizeBytes(), () -> continueOnShard(collected, result));
           } catch (IOException e) {
             shard.execute(() -> owner.readFailed(memtables.table, e, answer));
           } catch (RuntimeException bug) {

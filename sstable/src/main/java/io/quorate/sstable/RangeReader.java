@@ -115,7 +115,7 @@ final class RangeReader {
             tables.forEach(table -> sources.add(table.cursor(buffers)));
             Page page = new Page(command, sources, collected);
             RangePage result = page.read();
-            shard.execute(() -> complete(result, page));
+            owner.deliver(result.partitions().length, () -> complete(result, page));
           } catch (IOException e) {
             shard.execute(() -> owner.readFailed(memtables.table, e, answer));
           } catch (RuntimeException bug) {

@@ -36,6 +36,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -188,6 +190,64 @@ class StorageEngineThreadsTest {
     assertThat(events.failed).isEmpty();
     assertThat(events.quarantined).isEmpty();
     reopen(directory);
+  }
+
+  /** A shard may get no processor for a while. The results that wait for it are in no budget. */
+  @Test
+  void thePoolDoesNotRunAheadOfAStalledShard(@TempDir Path directory) throws Exception {
+    int reads = 200;
+    try (RealEnvironment real =
+        new RealEnvironment(1, failure -> wrong.add(String.valueOf(failure)))) {
+      Environment environment = real.environment();
+      Shard shard = environment.shards().get(0);
+      StorageEngine engine =
+          StorageEngine.open(
+              environment,
+              directory,
+              EngineFixture.PARTITIONER,
+              OPTIONS,
+              PurgeRule.AFTER_GRACE,
+              new CountedEvents());
+      await(done -> engine.createTable(TABLE, TableSettings.DEFAULT, done));
+      for (int key = 0; key < 2_000; key++) {
+        Mutation mutation = mutation(key, 1);
+        shard.execute(() -> engine.apply(mutation, shard, outcome -> {}));
+      }
+      await(flushed -> engine.flush(TABLE, flushed));
+
+      LongAdder readBytes = new LongAdder();
+      RangeCommand all =
+          new RangeCommand(
+                  TABLE,
+                  RangePosition.startOf(Long.MIN_VALUE),
+                  Long.MAX_VALUE,
+                  ReadLimits.all(1),
+                  Integer.MAX_VALUE,
+                  1 << 20)
+              .mappedBy((token, key, rows) -> {
+                readBytes.add(rows.sizeBytes());
+                return rows.fragment();
+              });
+      CountDownLatch answered = new CountDownLatch(reads);
+      CompletableFuture<Long> bytesDuringStall = new CompletableFuture<>();
+      shard.execute(() -> {
+        for (int i = 0; i < reads; i++) {
+          engine.readRange(
+              all, Answer.of(page -> answered.countDown(), failure -> wrong.add("" + failure)));
+        }
+        while (environment.background().load().stream()
+            .anyMatch(load -> load.name().equals("disk") && load.running() + load.waiting() > 0)) {
+          LockSupport.parkNanos(1_000_000);
+        }
+        bytesDuringStall.complete(readBytes.sum());
+      });
+
+      assertThat(answered.await(60, TimeUnit.SECONDS)).as("all reads are answered").isTrue();
+      assertThat(readBytes.sum()).isGreaterThan(50 << 20);
+      assertThat(bytesDuringStall.get()).isLessThan(readBytes.sum() / 2);
+      close(engine);
+    }
+    assertThat(wrong).isEmpty();
   }
 
   private static void close(StorageEngine engine) throws Exception {
