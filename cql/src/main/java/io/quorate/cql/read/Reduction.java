@@ -36,7 +36,7 @@ final class Reduction {
   private Reduction() {}
 
   /**
-   * What replicas report about the rows that they did not return.
+   * The counts and aggregates of the rows that a replica did not return.
    *
    * @param states of the aggregates in their order; empty if the replica has aggregated nothing
    */
