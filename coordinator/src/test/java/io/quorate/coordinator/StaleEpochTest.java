@@ -140,6 +140,25 @@ class StaleEpochTest {
     assertThat(all.value().partitions()).hasSize(2);
   }
 
+  /** The write cannot reach its quorum after the refusal, so it must not wait for its deadline. */
+  @Test
+  void aRefusedWriteIsPlannedAgainWhileAnotherReplicaIsDown() throws IOException {
+    SimulatedReplicas ring = new SimulatedReplicas(3, new Replication.Simple(3));
+    Peer coordinator = ring.peer(1);
+    Peer ahead = ring.peer(2);
+    ring.dead.add(ring.peer(3).info.hostId());
+    ring.replicate(new Replication.Simple(2));
+    ahead.ring.adopt(ring.replicate(new Replication.Simple(3)));
+    RecordedAnswer<Done, RequestFailure> write = coordinator.write(KEY, ConsistencyLevel.QUORUM);
+    ring.run(MOMENT_NANOS);
+    assertThat(ahead.has(KEY)).as("it refuses the old epoch").isFalse();
+    coordinator.ring.adopt(ring.metadata());
+    ring.run(MOMENT_NANOS);
+    write.value();
+    assertThat(ahead.has(KEY)).isTrue();
+    assertThat(coordinator.hinted).contains(ring.peer(3).info.hostId());
+  }
+
   /** Drivers repeat a write that was "unavailable", even if it must not take effect twice. */
   @Test
   void aWriteThatOneReplicaHasTakenIsNotUnavailable() throws IOException {

@@ -106,6 +106,9 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
         acknowledged(replica);
       } else if (!replicas.canAnswer(replica, quorum)) {
         keepHint(replica);
+        if (quorum.level() != ConsistencyLevel.ANY) {
+          countOut(replica, "a replica is down");
+        }
       } else if (replicas.isLocal(replica)) {
         trace.asksToStore(replica, mutation.sizeBytes());
         replicas.local().write(mutation, quorum.epoch(), new OwnCopy(replica));
@@ -169,6 +172,14 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
       }
       refusing.add(replica);
     }
+    countOut(replica, why);
+  }
+
+  /**
+   * Records that a replica will not acknowledge. If the others are too few, the write fails at
+   * once. So there is time to plan it again, if it was refused because of newer metadata.
+   */
+  private void countOut(NodeInfo replica, String why) {
     if (quorum.refused(replica)) {
       QuorumTracker tracker = quorum.unsatisfied();
       fail(
