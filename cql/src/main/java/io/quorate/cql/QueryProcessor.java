@@ -212,15 +212,20 @@ public final class QueryProcessor {
 
   private List<PlannedStatement> statements(
       Request.Batch request, @Nullable String keyspace, PlanSize size) {
-
     List<PlannedStatement> statements = new ArrayList<>(request.statements().size());
-
+    // Most batches repeat one prepared statement.
+    PlannedStatement last = null;
     for (Request.Batch.Statement part : request.statements()) {
-      statements.add(
-          switch (part) {
-            case Request.Batch.Prepared byId -> prepared.known(byId.statementId());
-            case Request.Batch.Text text -> Planner.prepare(text.query(), schema(keyspace), size);
-          });
+      switch (part) {
+        case Request.Batch.Prepared byId -> {
+          if (last == null || !last.id().equals(byId.statementId())) {
+            last = prepared.known(byId.statementId());
+          }
+          statements.add(last);
+        }
+        case Request.Batch.Text text ->
+            statements.add(Planner.prepare(text.query(), schema(keyspace), size));
+      }
     }
     return statements;
   }

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -434,6 +435,40 @@ class QueryProcessorTest {
     assertThat(answer).isEqualTo(Response.VoidResult.INSTANCE);
     assertThat(cql.coordinator.lastBatchLogged).isTrue();
     assertThat(cql.rows("SELECT k FROM u WHERE k IN (2, 3)")).hasSize(2);
+  }
+
+  /** Rows that follow each other share a mutation. All other orders must give the same rows. */
+  @Test
+  void aBatchHasTheEffectOfItsStatementsInAnyOrder() {
+    for (String table : List.of("together", "apart")) {
+      cql.run("CREATE TABLE " + table + " (k int, c int, s int static, v int, PRIMARY KEY (k, c))");
+    }
+    List<String> forms =
+        List.of(
+            "INSERT INTO @ (k, c, v) VALUES (%1$d, %2$d, %3$d) USING TIMESTAMP %3$d",
+            "INSERT INTO @ (k, c, v) VALUES (%1$d, %2$d, null) USING TIMESTAMP %3$d",
+            "UPDATE @ USING TIMESTAMP %3$d SET v = %3$d WHERE k = %1$d AND c = %2$d",
+            "UPDATE @ USING TIMESTAMP %3$d SET v = 1, s = %3$d WHERE k = %1$d AND c IN (%2$d, 3)",
+            "DELETE FROM @ USING TIMESTAMP %3$d WHERE k = %1$d AND c = %2$d",
+            "DELETE FROM @ USING TIMESTAMP %3$d WHERE k = %1$d AND c > %2$d",
+            "DELETE FROM @ USING TIMESTAMP %3$d WHERE k = %1$d");
+    Random random = new Random(1);
+    for (int round = 0; round < 100; round++) {
+      StringBuilder batch = new StringBuilder("BEGIN UNLOGGED BATCH ");
+      for (int i = 0; i < 8; i++) {
+        int key = 2 * round + (random.nextInt(5) == 0 ? 1 : 0);
+        String statement =
+            forms
+                .get(random.nextInt(random.nextBoolean() ? 3 : forms.size()))
+                .formatted(key, i + random.nextInt(3), 1 + random.nextInt(5));
+        cql.run(statement.replace("@", "apart"));
+        batch.append(statement.replace("@", "together")).append("; ");
+      }
+      cql.run(batch + "APPLY BATCH");
+    }
+    assertThat(cql.rows("SELECT * FROM together"))
+        .isNotEmpty()
+        .isEqualTo(cql.rows("SELECT * FROM apart"));
   }
 
   @Test

@@ -67,6 +67,10 @@ final class CellChanges {
     this.nowSeconds = nowSeconds;
   }
 
+  int ttlSeconds() {
+    return ttlSeconds;
+  }
+
   void changeLists(StoredLists lists) {
     stored = lists;
   }

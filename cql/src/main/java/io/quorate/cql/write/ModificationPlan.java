@@ -23,7 +23,6 @@ import io.quorate.sstable.row.Lifetime;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.Slice;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -180,8 +179,10 @@ public record ModificationPlan(
     if (stored != null) {
       changes.changeLists(stored);
     }
-    TableMutation change = mutation(key, context, writer, changes, timestampMicros);
-    return change == null ? new byte[0] : change.mutation();
+    MutationList out = new MutationList(writer, context);
+    write(key, context, out, changes, timestampMicros);
+    List<TableMutation> change = out.finish();
+    return change.isEmpty() ? new byte[0] : change.getFirst().mutation();
   }
 
   /** Adds the cells that the statement reads or changes. Of sets and maps, only the elements. */
@@ -226,35 +227,33 @@ public record ModificationPlan(
     return rows.isEmpty() ? null : rows.get(0).start();
   }
 
-  /** Returns one mutation per partition, or none if there is nothing to write. */
-  List<TableMutation> mutations(ExecutionContext context, FragmentWriter writer) {
+  /** Adds the changes of all partitions that the statement writes. */
+  void write(ExecutionContext context, MutationList out) {
     long timestampMicros = timestampMicros(context);
     List<byte[]> keys = restrictions.keys(table.partitionKey().size(), context);
-    int ttlSeconds = ttlSeconds(context);
-    long nowSeconds = context.nowSeconds();
-    CellChanges changes = new CellChanges(writer, timestampMicros, ttlSeconds, nowSeconds);
-    if (keys.size() == 1) {
-      TableMutation one = mutation(keys.get(0), context, writer, changes, timestampMicros);
-      return one == null ? List.of() : List.of(one);
+    CellChanges changes =
+        new CellChanges(out.writer(), timestampMicros, ttlSeconds(context), context.nowSeconds());
+    for (int i = 0; i < keys.size(); i++) {
+      write(keys.get(i), context, out, changes, timestampMicros);
     }
-    List<TableMutation> mutations = new ArrayList<>(keys.size());
-    for (byte[] key : keys) {
-      TableMutation mutation = mutation(key, context, writer, changes, timestampMicros);
-      if (mutation != null) {
-        mutations.add(mutation);
-      }
-    }
-    return mutations;
   }
 
-  private @Nullable TableMutation mutation(
+  private void write(
       byte[] key,
       ExecutionContext context,
-      FragmentWriter writer,
+      MutationList out,
       CellChanges changes,
       long timestampMicros) {
+    FragmentWriter writer = out.writer();
+    boolean onlyRows = target == Target.ROWS && staticOperations.isEmpty() && changesRows();
+    ByteSink single = onlyRows && !changes.changesLists() ? singleRowKey(context) : null;
+    if (single != null) {
+      out.beginRow(this, key, single);
+      writeRow(context, writer, changes, timestampMicros);
+      return;
+    }
     long nowSeconds = context.nowSeconds();
-    writer.begin(table.id(), context.coordinator().token(key), key);
+    out.begin(this, key);
     switch (target) {
       case DELETED_PARTITION -> writer.partitionDeletion(timestampMicros, nowSeconds);
       case DELETED_ROWS -> deleteRows(context, writer, timestampMicros);
@@ -266,12 +265,10 @@ public record ModificationPlan(
         writeRows(context, writer, changes, timestampMicros);
       }
     }
-    if (writer.isEmpty()) {
-      return null;
-    }
-    context.changeSize().check(writer.sizeBytes());
-    context.changeSize().add(writer.sizeBytes());
-    return new TableMutation(table, writer.finish(), isIncrement());
+  }
+
+  private boolean changesRows() {
+    return marksRow || !rowOperations.isEmpty();
   }
 
   /** Returns whether a clustering column has an {@code IN} without values. */
@@ -317,14 +314,7 @@ public record ModificationPlan(
 
   private void writeRows(
       ExecutionContext context, FragmentWriter writer, CellChanges changes, long timestampMicros) {
-    if (!marksRow && rowOperations.isEmpty()) {
-      return;
-    }
-    int ttlSeconds = marksRow ? ttlSeconds(context) : 0;
-    ByteSink single = changes.changesLists() ? null : singleRowKey(context);
-    if (single != null) {
-      writer.beginRow(single.array(), 0, single.length());
-      writeRow(context, writer, changes, timestampMicros, ttlSeconds);
+    if (!changesRows()) {
       return;
     }
     for (NamedRow row : NamedRow.all(restrictions.clustering(), context)) {
@@ -334,17 +324,14 @@ public record ModificationPlan(
         writer.originalKey(timestampMicros, originalKey);
       }
       changes.beginRow(row.key());
-      writeRow(context, writer, changes, timestampMicros, ttlSeconds);
+      writeRow(context, writer, changes, timestampMicros);
     }
   }
 
   private void writeRow(
-      ExecutionContext context,
-      FragmentWriter writer,
-      CellChanges changes,
-      long timestampMicros,
-      int ttlSeconds) {
+      ExecutionContext context, FragmentWriter writer, CellChanges changes, long timestampMicros) {
     if (marksRow) {
+      int ttlSeconds = changes.ttlSeconds();
       if (ttlSeconds > 0) {
         writer.rowLiveness(timestampMicros, ttlSeconds, context.nowSeconds() + ttlSeconds);
       } else {

@@ -121,7 +121,9 @@ final class ReadBeforeWrite implements Answer<ReadResult, RequestFailure> {
 
   private void begin(BoundModification next) {
     if (!next.plan().readsLists()) {
-      mutations.addAll(next.plan().mutations(next.context(), writer));
+      MutationList out = new MutationList(writer, next.context());
+      next.plan().write(next.context(), out);
+      mutations.addAll(out.finish());
       return;
     }
     ModificationPlan plan = next.plan().withEvaluatedRows(next.context());

@@ -13,7 +13,6 @@ import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Response;
 import io.quorate.sstable.row.FragmentWriter;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -36,15 +35,16 @@ public final class Writes {
 
   /** Executes a single statement. */
   public void write(ModificationPlan plan, ExecutionContext context) {
+    List<BoundModification> parts = List.of(new BoundModification(plan, context));
     if (plan.readsLists()) {
       ReadBeforeWrite.start(
-          List.of(new BoundModification(plan, context)),
+          parts,
           context.deadlineNanos(timeouts.get().writeMillis()),
           context.receiver(),
           mutations -> send(mutations, false, context));
     } else {
       checkLevel(plan.table(), context);
-      send(mutations(plan, context), false, context);
+      send(mutations(parts, context), false, context);
     }
   }
 
@@ -64,16 +64,26 @@ public final class Writes {
           parts, context.deadlineNanos(timeouts.get().writeMillis()), context.receiver(), write);
       return;
     }
-    List<TableMutation> mutations = new ArrayList<>();
-    // Deletions of counters come last, so that they have newer timestamps than the increments.
-    for (boolean isIncrement : new boolean[] {true, false}) {
-      for (BoundModification part : parts) {
-        if (part.plan().isIncrement() == isIncrement) {
-          mutations.addAll(mutations(part.plan(), part.context()));
+    write.accept(mutations(parts, context));
+  }
+
+  private static List<TableMutation> mutations(
+      List<BoundModification> parts, ExecutionContext context) {
+    FragmentWriter writer = WRITER.get();
+    try {
+      MutationList out = new MutationList(writer, context);
+      // Deletions of counters come last, so that they have newer timestamps than the increments.
+      for (boolean isIncrement : new boolean[] {true, false}) {
+        for (BoundModification part : parts) {
+          if (part.plan().isIncrement() == isIncrement) {
+            part.plan().write(part.context(), out);
+          }
         }
       }
+      return out.finish();
+    } finally {
+      writer.release();
     }
-    write.accept(mutations);
   }
 
   private static void checkLevel(@Nullable TableMetadata table, ExecutionContext context) {
@@ -87,15 +97,6 @@ public final class Writes {
     if (level == ConsistencyLevel.ANY && table != null && table.isCounter()) {
       throw RequestException.invalid(
           "Consistency level ANY is not yet supported for counter table " + table.name());
-    }
-  }
-
-  private static List<TableMutation> mutations(ModificationPlan plan, ExecutionContext context) {
-    FragmentWriter writer = WRITER.get();
-    try {
-      return plan.mutations(context, writer);
-    } finally {
-      writer.release();
     }
   }
 

@@ -7,7 +7,8 @@
  *   <li>{@code OperationBuilder}: converts each assignment to a {@code ColumnOperation}, which adds
  *       cells to the {@code CellChanges} of a row.
  *   <li>{@code Writes}: the entry point for executions. It sends the mutations to the coordinator.
- *       {@code BatchMerge} first merges those of the same partition.
+ *       A {@code MutationList} collects them, and {@code BatchMerge} merges those of the same
+ *       partition.
  *   <li>{@code ReadBeforeWrite}: reads the {@code StoredLists} for changes of a list by index or by
  *       value. A {@code BoundModification} is a plan with the values of its markers.
  * </ul>

@@ -252,6 +252,14 @@ public final class FragmentWriter {
     out.putLengthPrefixed(knownBelow, 0, knownBelow.length);
   }
 
+  /** Returns whether the last entry is a row, and a row with the given key may follow it. */
+  public boolean isAfterLastRow(byte[] rowKey, int length) {
+    return lastWasRow
+        && Arrays.compareUnsigned(
+                rowKey, 0, length, out.bytes, lastKeyOffset, lastKeyOffset + lastKeyLength)
+            > 0;
+  }
+
   private void putRowKey(byte[] keyBytes, int offset, int length) {
     Invariant.check(bodyStart < 0, "the row before has ended");
     Invariant.check(RowKeys.isValid(keyBytes, offset, length), "a row key in its form");
