@@ -1,6 +1,7 @@
 package io.quorate.cql.parser;
 
 import io.quorate.cql.parser.Term.LiteralKind;
+import io.quorate.protocol.types.Literals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -26,8 +27,6 @@ public record StatementTemplate(String text, List<Term.Literal> literals) {
       Pattern.compile("(?i)\\s*(?:select|insert|update|delete|begin)\\b");
   private static final Pattern FLOAT = Pattern.compile("(?i)-?\\d+(?:\\.\\d+)?(?:e[+-]?\\d+)?");
   private static final Pattern HEX = Pattern.compile("(?i)0x\\p{XDigit}*");
-  private static final Pattern UUID =
-      Pattern.compile("\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
   private static final int UUID_LENGTH = 36;
 
   /** Returns the template of a statement, or null if it neither reads nor writes rows. */
@@ -124,7 +123,7 @@ public record StatementTemplate(String text, List<Term.Literal> literals) {
     if (isInteger(word)) {
       return LiteralKind.INTEGER;
     }
-    if (word.length() == UUID_LENGTH && UUID.matcher(word).matches()) {
+    if (Literals.isUuid(word)) {
       return LiteralKind.UUID;
     }
     if (FLOAT.matcher(word).matches()) {

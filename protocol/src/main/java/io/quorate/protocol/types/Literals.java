@@ -29,8 +29,7 @@ public final class Literals {
   private static final String IPV4 = "(?:" + OCTET + "\\.){3}" + OCTET;
   private static final Pattern IP =
       Pattern.compile(IPV4 + "|[0-9a-fA-F:]*:(?:[0-9a-fA-F]*|" + IPV4 + ")");
-  private static final Pattern UUID_TEXT =
-      Pattern.compile("[0-9a-fA-F]{8}-(?:[0-9a-fA-F]{4}-){3}[0-9a-fA-F]{12}");
+  private static final int UUID_LENGTH = 36;
 
   /**
    * Parses and encodes a value.
@@ -211,8 +210,19 @@ public final class Literals {
     }
   }
 
+  /** Returns whether a text has groups of 8, 4, 4, 4 and 12 hex digits, with hyphens between. */
+  public static boolean isUuid(String text) {
+    boolean matches = text.length() == UUID_LENGTH;
+    for (int i = 0; matches && i < UUID_LENGTH; i++) {
+      char next = text.charAt(i);
+      boolean isBetweenGroups = i == 8 || i == 13 || i == 18 || i == 23;
+      matches = isBetweenGroups ? next == '-' : HexFormat.isHexDigit(next);
+    }
+    return matches;
+  }
+
   private static UUID timeUuid(String text) {
-    if (!UUID_TEXT.matcher(text).matches()) {
+    if (!isUuid(text)) {
       throw new InvalidValueException("Unknown timeuuid representation: " + text);
     }
     UUID uuid = UUID.fromString(text);
@@ -223,7 +233,7 @@ public final class Literals {
   }
 
   private static UUID uuid(String text) {
-    if (!UUID_TEXT.matcher(text).matches()) {
+    if (!isUuid(text)) {
       throw new InvalidValueException("Unable to make UUID from '" + text + "'");
     }
     return UUID.fromString(text);
