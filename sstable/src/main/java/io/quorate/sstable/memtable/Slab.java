@@ -6,13 +6,21 @@ import java.util.Arrays;
 /**
  * The memory of one memtable: bytes are allocated from large arrays and never freed one by one. An
  * address is an int with the number of the chunk and an offset in units of four bytes. Chunks grow
- * from small to large, so that a table with few rows needs little memory. Owned by its memtable;
- * not thread-safe.
+ * with the memtable, so that a table with few rows needs little memory.
+ *
+ * <p>The chunks of a large memtable fill whole regions of the G1 collector. G1 never copies such
+ * <i>humongous</i> arrays, whereas it would copy small ones at least once.
+ *
+ * <p>Owned by its memtable; not thread-safe.
  */
 final class Slab {
-  private static final int OFFSET_BITS = 16;
+  private static final int OFFSET_BITS = 20;
   private static final int LARGEST_CHUNK_BYTES = 4 << OFFSET_BITS;
   private static final int FIRST_CHUNK_BYTES = 4 << 10;
+
+  /** Chunks double up to this size. A larger chunk is at most an eighth of the memory before it. */
+  private static final int MEDIUM_CHUNK_BYTES = 256 << 10;
+
   private static final int MAX_CHUNKS = 1 << (32 - OFFSET_BITS);
   private static final int ARRAY_HEADER_BYTES = 16;
 
@@ -26,10 +34,10 @@ final class Slab {
   int allocate(int length) {
     int rounded = rounded(length);
     if (rounded > freeEnd - freeOffset) {
-      if (rounded > LARGEST_CHUNK_BYTES / 4) {
+      int size = nextChunkBytes();
+      if (rounded > Math.max(size, MEDIUM_CHUNK_BYTES) / 4) {
         return allocateAlone(rounded);
       }
-      int size = FIRST_CHUNK_BYTES << Math.min(chunkCount, 6);
       addChunk(Math.max(rounded, size));
       freeOffset = 0;
       freeEnd = chunks[chunkCount - 1].length;
@@ -38,6 +46,13 @@ final class Slab {
     int address = fillingChunk << OFFSET_BITS | freeOffset >>> 2;
     freeOffset += rounded;
     return address;
+  }
+
+  private int nextChunkBytes() {
+    long share = Long.highestOneBit(memoryBytes / 8);
+    return share > MEDIUM_CHUNK_BYTES
+        ? (int) Math.min(share, LARGEST_CHUNK_BYTES) - ARRAY_HEADER_BYTES
+        : FIRST_CHUNK_BYTES << Math.min(chunkCount, 6);
   }
 
   /** Allocates a chunk for one large record. The current chunk remains in use. */

@@ -65,6 +65,29 @@ class MemtableTest {
     }
   }
 
+  @Test
+  void theLargestChunksKeepTheirValuesAndWasteLittle() {
+    Random random = new Random(1);
+    Entries entries = new Entries();
+    byte[] source = new byte[2 << 20];
+    random.nextBytes(source);
+    List<int[]> added = new ArrayList<>();
+    long bytes = 0;
+    while (bytes < 60 << 20) {
+      int length = random.nextInt(1 << random.nextInt(22));
+      added.add(new int[] {entries.add(source, 4, source, added.size() % 7, length), length});
+      bytes += length;
+    }
+    for (int i = 0; i < added.size(); i++) {
+      int entry = added.get(i)[0];
+      ByteBuffer stored =
+          ByteBuffer.wrap(
+              entries.valueBytes(entry), entries.valueOffset(entry), entries.valueLength(entry));
+      assertThat(stored.mismatch(ByteBuffer.wrap(source, i % 7, added.get(i)[1]))).isNegative();
+    }
+    assertThat(entries.memoryBytes()).isBetween(bytes, bytes + bytes / 4);
+  }
+
   /** Runs of ascending keys pass stored keys, the ends of leaves and the ends of partitions. */
   @Test
   void keysThatFollowEachOtherAreAddedInTheirPlaces() throws IOException {
