@@ -250,16 +250,27 @@ final class NioFileSystem implements FileSystem {
     // which makes them several times as fast.
     @Override
     public void preallocate(long size) throws IOException {
-      ByteBuffer zeros = ByteBuffer.allocateDirect(ZEROS_BYTES);
-      try {
-        for (long at = channel.size(); at < size; ) {
-          zeros.clear().limit((int) Math.min(ZEROS_BYTES, size - at));
-          at += channel.write(zeros, at);
-          // In pieces, so that other writes do not wait long for the disk.
-          channel.force(false);
-        }
+      // Whole blocks bypass the page cache. Otherwise it would allocate memory for all the zeros.
+      try (FileChannel direct = openDirect(path)) {
+        long start = channel.size();
+        long blocksStart = Math.min(size, (start + BLOCK_BYTES - 1) & -BLOCK_BYTES);
+        long blocksEnd = Math.max(blocksStart, size & -BLOCK_BYTES);
+        ByteBuffer zeros =
+            ByteBuffer.allocateDirect(ZEROS_BYTES + BLOCK_BYTES).alignedSlice(BLOCK_BYTES);
+        fill(channel, zeros, start, blocksStart);
+        fill(direct, zeros, blocksStart, blocksEnd);
+        fill(channel, zeros, blocksEnd, size);
       } catch (IOException e) {
         throw named(path, e);
+      }
+    }
+
+    private static void fill(FileChannel file, ByteBuffer zeros, long start, long end)
+        throws IOException {
+      for (long at = start; at < end; ) {
+        at += file.write(zeros.clear().limit((int) Math.min(ZEROS_BYTES, end - at)), at);
+        // In pieces, so that other writes do not wait long for the disk.
+        file.force(false);
       }
     }
 

@@ -89,4 +89,18 @@ class NioFileSystemTest {
     byte[] bytes = files.readAll(path);
     assertThat(Arrays.copyOfRange(bytes, 2 * block, 2 * block + 5)).containsExactly(0, 1, 2, 3, 0);
   }
+
+  @Test
+  void spaceIsReservedBetweenAnyTwoSizes(@TempDir Path directory) throws IOException {
+    NioFileSystem files = new NioFileSystem();
+    byte[] head = {1, 2, 3};
+    for (int size : new int[] {3, 100, 4_096, 5_000, 8_192, (2 << 20) + 1}) {
+      Path path = directory.resolve("log" + size);
+      try (StoredFile file = files.createLog(path)) {
+        file.write(ByteBuffer.wrap(head), 0);
+        file.preallocate(size);
+      }
+      assertThat(files.readAll(path)).isEqualTo(Arrays.copyOf(head, size));
+    }
+  }
 }
