@@ -83,6 +83,7 @@ public final class BatchLog {
   private final Replicas replicas;
   private final long timeoutNanos;
   private final long replayAfterMicros;
+  private final ReplayNeed replayNeed;
   private final LogLimit logLimit;
   private final Backoff backoff;
   private final LongAdder resent = new LongAdder();
@@ -101,6 +102,11 @@ public final class BatchLog {
     this.local = replicas.local();
     this.timeoutNanos = timeoutNanos;
     this.replayAfterMicros = (2 * timeoutNanos + REPLAY_MARGIN_NANOS) / 1_000;
+    long replayAfterNanos = replayAfterMicros * 1_000;
+    // Twice the longest wait, because the age of an entry shrinks when the clock is set back.
+    this.replayNeed =
+        new ReplayNeed(
+            environment.clock(), replayAfterNanos / 2, 2 * COPY_PATIENCE * replayAfterNanos);
     this.logLimit = new LogLimit(environment.clock());
     this.backoff = Backoff.afterFailure(environment.random());
     internode.onRequest(
@@ -213,7 +219,17 @@ public final class BatchLog {
 
   /** Stores an entry on this node. */
   void store(BatchEntry entry, Answer<Done, ReplicaRefusal> answer) {
-    local.apply(entry.mutation(), answer);
+    local.apply(
+        entry.mutation(),
+        Answer.of(
+            done -> {
+              replayNeed.stored(entry.id());
+              answer.succeeded(done);
+            },
+            refusal -> {
+              replayNeed.stored(entry.id()); // it may have reached the memtable
+              answer.failed(refusal);
+            }));
   }
 
   /** Removes a completed batch from the logs of this node and of others. */
@@ -229,7 +245,7 @@ public final class BatchLog {
     local.apply(
         removal.mutation(environment.clock().wallSeconds()),
         Answer.of(
-            done -> {},
+            done -> replayNeed.removed(removal.id()),
             refusal -> {
               if (logLimit.permits()) {
                 log.warn(
@@ -240,13 +256,20 @@ public final class BatchLog {
             }));
   }
 
-  /** Replays old entries now and then periodically. */
+  /** Replays old entries now and then periodically, if there may be any. */
   public void startReplay(Shard shard) {
-    new Replay(
-            this::isDue,
-            Long.MAX_VALUE,
-            found -> shard.schedule(REPLAY_INTERVAL_NANOS, () -> startReplay(shard)))
-        .readPage();
+    IntConsumer planNext =
+        found -> {
+          if (found > 0) {
+            replayNeed.watch();
+          }
+          shard.schedule(REPLAY_INTERVAL_NANOS, () -> startReplay(shard));
+        };
+    if (replayNeed.beginsPass()) {
+      new Replay(this::isDue, Long.MAX_VALUE, planNext).readPage();
+    } else {
+      planNext.accept(0);
+    }
   }
 
   /**

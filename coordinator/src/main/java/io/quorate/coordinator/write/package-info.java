@@ -4,7 +4,8 @@
  * <ul>
  *   <li>{@code WriteCoordination}: sends one mutation to all replicas, and counts their answers.
  *   <li>{@code BatchLog}: completes logged batches after a crash. {@code LoggedBatch}: one batch at
- *       its coordinator. {@code BatchEntry}: its form on disk and in messages.
+ *       its coordinator. {@code BatchEntry}: its form on disk and in messages. {@code ReplayNeed}:
+ *       decides when the log is read.
  *   <li>{@code HintDelivery}: sends a stored hint to the present owners of its row.
  * </ul>
  *

@@ -101,6 +101,21 @@ public class BatchLogTest {
     assertThat(logged).singleElement().asString().contains("a logged batch cannot be replayed");
   }
 
+  /** The log is no longer read by then. */
+  @Test
+  void aBatchThatFailsLongAfterTheStartIsCompleted() {
+    BatchLog log = startReplay(nodes.peer(1));
+    nodes.run(TimeUnit.MINUTES.toNanos(3));
+    nodes.world.links().cutOneWay("n1", "n3");
+    write(nodes.peer(1));
+    nodes.run(2 * SimulatedReplicas.TIMEOUT_NANOS);
+    nodes.world.links().heal();
+    assertThat(nodes.peer(1).loggedBatches()).isEqualTo(1);
+    nodes.run(3 * SimulatedReplicas.BATCH_AGE_NANOS);
+    assertThat(log.resentMutations()).isPositive();
+    assertThat(nodes.peer(1).loggedBatches()).isZero();
+  }
+
   @Test
   void aCompletedBatchIsNotSentAgain() throws IOException {
     RecordedAnswer<Done, RequestFailure> batch = write(nodes.peer(1));
