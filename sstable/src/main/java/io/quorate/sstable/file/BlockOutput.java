@@ -2,11 +2,16 @@ package io.quorate.sstable.file;
 
 import io.quorate.sstable.row.ByteWriter;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** Appends stored blocks to a new SSTable, many at a time. Not thread-safe. */
 final class BlockOutput {
+  /**
+   * All writes but the last begin and end at a multiple of this size. Linux then keeps the file in
+   * large pages of its cache, which takes less CPU time.
+   */
   private static final int WRITE_BYTES = 256 << 10;
 
   private final SSTableSink sink;
@@ -39,7 +44,7 @@ final class BlockOutput {
   private Extent appended(long position) throws IOException {
     Extent block = new Extent(position, (int) (position() - position));
     if (waiting.length() >= WRITE_BYTES) {
-      writeWaiting();
+      write(waiting.length() - waiting.length() % WRITE_BYTES);
     }
     return block;
   }
@@ -60,12 +65,15 @@ final class BlockOutput {
     statistics.write(encoded);
     appendSection(Sections.STATISTICS, encoded);
     Sections.writeEnd(sections, position(), waiting);
-    writeWaiting();
+    write(waiting.length());
   }
 
-  private void writeWaiting() throws IOException {
-    sink.append(waiting.buffer());
-    writtenBytes += waiting.length();
-    waiting.clear();
+  /** Writes the first of the waiting bytes. */
+  private void write(int count) throws IOException {
+    sink.append(ByteBuffer.wrap(waiting.bytes(), 0, count));
+    writtenBytes += count;
+    int rest = waiting.length() - count;
+    System.arraycopy(waiting.bytes(), count, waiting.bytes(), 0, rest);
+    waiting.setLength(rest);
   }
 }
