@@ -23,8 +23,8 @@ final class StatisticsCollector {
   private final OutlierCollector outliers = new OutlierCollector();
   private final BitSet columnIds = new BitSet();
 
-  /** Bits of the column ids below 64 that {@link #addPlainRow} has found. */
-  private long plainColumnIds;
+  /** Bits of the column ids below 64. {@link #columnIds} gets them at the end. */
+  private long lowColumnIds;
 
   private final ByteWriter minRow = new ByteWriter(64);
   private final ByteWriter maxRow = new ByteWriter(64);
@@ -185,20 +185,14 @@ final class StatisticsCollector {
     if (at > end) {
       return false;
     }
-    plainColumnIds |= columns;
-    addTimestamp(ByteReader.longAt(body, offset + 1));
-    itemCount += count;
+    lowColumnIds |= columns;
     cellCount += count;
-    addLocal(Long.MAX_VALUE);
+    addValues(1 + count, ByteReader.longAt(body, offset + 1), 0, 0);
     return true;
   }
 
   private void addRow(KeyStep step, byte[] body, int offset, int length) {
     row.reset(body, offset, length);
-    if (row.hasLiveness()) {
-      addValue(
-          row.livenessTimestampMicros(), row.livenessTtlSeconds(), row.livenessExpiresAtSeconds());
-    }
     if (row.hasDeletion()) {
       hasRowDeletions = true;
       addTombstone(row.deletionTimestampMicros(), row.deletionLocalSeconds());
@@ -207,9 +201,15 @@ final class StatisticsCollector {
       minTimestampMicros = Math.min(minTimestampMicros, row.originalKeyMicros());
       maxTimestampMicros = Math.max(maxTimestampMicros, row.originalKeyMicros());
     }
+    // Most values were written with the liveness and have its times. They are added together.
+    int withLiveness = 0;
     while (row.nextCell()) {
       cellCount++;
-      columnIds.set(row.columnId());
+      if (row.columnId() < Long.SIZE) {
+        lowColumnIds |= 1L << row.columnId();
+      } else {
+        columnIds.set(row.columnId());
+      }
       if (row.hasPath() || row.isComplexDeletion()) {
         hasComplexColumns = true;
         outliers.addElement(step, row);
@@ -217,18 +217,29 @@ final class StatisticsCollector {
       if (row.isTombstone() || row.isComplexDeletion()) {
         addTombstone(row.timestampMicros(), row.localSeconds());
       } else {
-        addValue(row.timestampMicros(), row.ttlSeconds(), row.expiresAtSeconds());
+        if (row.hasTimesOfLiveness()) {
+          withLiveness++;
+        } else {
+          addValues(1, row.timestampMicros(), row.ttlSeconds(), row.expiresAtSeconds());
+        }
         expiringBytes += row.isExpiring() ? row.valueLength() : 0;
       }
+    }
+    if (row.hasLiveness()) {
+      addValues(
+          1 + withLiveness,
+          row.livenessTimestampMicros(),
+          row.livenessTtlSeconds(),
+          row.livenessExpiresAtSeconds());
     }
   }
 
   /**
-   * @param ttlSeconds 0 if the value does not expire
+   * @param ttlSeconds 0 if the values do not expire
    */
-  private void addValue(long timestampMicros, int ttlSeconds, long expiresAtSeconds) {
-    addTimestamp(timestampMicros);
-    addLocal(ttlSeconds == 0 ? Long.MAX_VALUE : expiresAtSeconds);
+  private void addValues(int count, long timestampMicros, int ttlSeconds, long expiresAtSeconds) {
+    addTimestamps(count, timestampMicros);
+    addLocal(count, ttlSeconds == 0 ? Long.MAX_VALUE : expiresAtSeconds);
     if (ttlSeconds > 0) {
       lastWriteSeconds = Math.max(lastWriteSeconds, expiresAtSeconds - ttlSeconds);
       longestLifetimeSeconds =
@@ -239,21 +250,21 @@ final class StatisticsCollector {
   private void addTombstone(long timestampMicros, long localSeconds) {
     tombstoneCount++;
     lastWriteSeconds = Math.max(lastWriteSeconds, localSeconds);
-    addTimestamp(timestampMicros);
-    addLocal(localSeconds);
+    addTimestamps(1, timestampMicros);
+    addLocal(1, localSeconds);
   }
 
-  private void addTimestamp(long timestampMicros) {
-    itemCount++;
+  private void addTimestamps(int count, long timestampMicros) {
+    itemCount += count;
     minTimestampMicros = Math.min(minTimestampMicros, timestampMicros);
     maxTimestampMicros = Math.max(maxTimestampMicros, timestampMicros);
   }
 
-  private void addLocal(long seconds) {
+  private void addLocal(int count, long seconds) {
     minLocalSeconds = Math.min(minLocalSeconds, seconds);
     maxLocalSeconds = Math.max(maxLocalSeconds, seconds);
     if (seconds != Long.MAX_VALUE) {
-      dropTimes.add(seconds);
+      dropTimes.add(seconds, count);
     }
   }
 
@@ -264,7 +275,7 @@ final class StatisticsCollector {
    * @param nowSeconds wall time
    */
   SSTableStatistics statistics(SSTableSettings settings, long nowSeconds) {
-    columnIds.or(BitSet.valueOf(new long[] {plainColumnIds}));
+    columnIds.or(BitSet.valueOf(new long[] {lowColumnIds}));
     endPartition();
     return new SSTableStatistics(
         entryCount,

@@ -322,6 +322,13 @@ public final class RowReader extends ByteReader {
     return (cellFlags & COMPLEX_DELETION) != 0;
   }
 
+  /** Returns whether the current cell has the timestamp and the expiry of the row's liveness. */
+  public boolean hasTimesOfLiveness() {
+    return timestampMicros == livenessTimestampMicros
+        && ttlSeconds == livenessTtlSeconds
+        && expiresAtSeconds == livenessExpiresAtSeconds;
+  }
+
   public boolean hasPath() {
     return (cellFlags & PATH) != 0;
   }

@@ -26,7 +26,7 @@ class DropTimesTest {
         long seconds = 1_700_000_000L + random.nextLong(span);
         for (int run = 1 + random.nextInt(3); run > 0; run--) {
           times.add(seconds);
-          collector.add(seconds);
+          collector.add(seconds, 1);
         }
       }
       ByteWriter written = new ByteWriter(64);
