@@ -167,7 +167,7 @@ final class RewriteJob extends CompactionJob {
           new PartitionCopy(
               sources,
               part.out,
-              purging ? compaction.nowSeconds() : RowMerger.NEVER_SECONDS,
+              expirySeconds(part),
               leftOut == null ? purge : leftOut,
               token -> true,
               leftOut != null);
@@ -185,6 +185,14 @@ final class RewriteJob extends CompactionJob {
       copy = null;
     }
     return parts.isEmpty();
+  }
+
+  /** Returns the time up to which values become tombstones; "never" if no value has expired. */
+  private long expirySeconds(Part part) {
+    long now = compaction.nowSeconds();
+    boolean mayHaveExpired =
+        part.inputs.stream().anyMatch(input -> input.statistics().minLocalSeconds() <= now);
+    return purging && mayHaveExpired ? now : RowMerger.NEVER_SECONDS;
   }
 
   @Override

@@ -100,7 +100,8 @@ public record Purge(long beforeSeconds, long belowTimestampMicros, long sinceMic
     return sinceMicros != Long.MIN_VALUE;
   }
 
-  boolean isNone() {
+  /** Returns whether nothing is left out. */
+  public boolean isNone() {
     return beforeSeconds == 0 && !hasValues();
   }
 }

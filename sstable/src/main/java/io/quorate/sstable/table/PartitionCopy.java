@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * any two entries. Runs on one background thread at a time.
  *
  * <p>In most compactions, most partitions are in one source only, and most rows neither delete nor
- * expire. Such rows are copied without decoding them.
+ * expire. Such rows are copied without decoding them. So are the others, if nothing has expired and
+ * nothing is purged.
  */
 public final class PartitionCopy {
   private final PartitionWalk walk;
@@ -178,6 +179,8 @@ public final class PartitionCopy {
     } else if (RowReader.isOfSplitRow(source.valueBytes(), source.valueOffset())) {
       beginMerging();
       return;
+    } else if (nowSeconds == RowMerger.NEVER_SECONDS && purgeHere().isNone()) {
+      add(source, source.valueBytes(), source.valueOffset(), source.valueLength(), out);
     } else {
       row.begin();
       row.add(source.valueBytes(), source.valueOffset(), source.valueLength());
