@@ -32,6 +32,14 @@ public interface Background {
   Executor pool();
 
   /**
+   * Lets threads that wait for the core of the calling thread run first. Returns at once if there
+   * are none. Without such calls, long work can keep a shard from its core for milliseconds.
+   */
+  default void yieldCore() {
+    // A simulation has no cores.
+  }
+
+  /**
    * The work of the threads with the same name.
    *
    * @param running number of threads that are not idle

@@ -23,4 +23,12 @@ public interface Shard extends Executor {
    * task may run after tasks that were submitted later.
    */
   void afterCurrentBatch(Runnable task);
+
+  /**
+   * Returns the time for which this shard has worked since its start, without the time in which it
+   * has waited. Always 0 if the system does not measure it. May be called from any thread.
+   */
+  default long busyNanos() {
+    return 0;
+  }
 }

@@ -75,6 +75,12 @@ final class ThreadedBackground implements Background {
     return this::executeInPool;
   }
 
+  @Override
+  @SuppressWarnings("ThreadPriorityCheck") // only latency depends on it
+  public void yieldCore() {
+    Thread.yield();
+  }
+
   private void executeInPool(Runnable task) {
     try {
       poolThreads.execute(() -> run(task));

@@ -18,6 +18,9 @@ class SimulatedExecutor implements Executor {
   private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
   private boolean scheduled;
 
+  /** The sum of the delays before tasks. They stand for the work, since a task takes no time. */
+  long dispatchedNanos;
+
   SimulatedExecutor(SimulatedHost host, int label, boolean touchesDisk) {
     this.host = host;
     this.incarnation = host.incarnation();
@@ -46,6 +49,7 @@ class SimulatedExecutor implements Executor {
   private void schedule() {
     scheduled = true;
     long delay = host.world().random().nextInt(DISPATCH_NANOS);
+    dispatchedNanos += delay;
     if (touchesDisk) {
       delay += host.diskDelayNanos();
     }

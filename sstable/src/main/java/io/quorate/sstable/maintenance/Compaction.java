@@ -6,7 +6,6 @@ import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Invariant;
-import io.quorate.environment.Shard;
 import io.quorate.sstable.compaction.CompactionCandidate;
 import io.quorate.sstable.compaction.CompactionPlan;
 import io.quorate.sstable.compaction.CompactionSettings;
@@ -48,11 +47,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>One thread decides, and others do the work. Each runs one job in steps of a few milliseconds.
  * Between two steps a job can be cancelled. It also waits when it has read faster than the {@link
- * Throughput} allows, and it passes through the queue of a shard, so that it slows down when the
- * shards are busy. A failed job changes nothing. Its table is then left alone for a time that
- * doubles with each failure. If a job meets a bug, or the process ends during it several times, its
- * files are set aside ({@link Attempts}). They are still read, and compactions of the other files
- * keep the tombstones that may cover their data.
+ * Throughput} allows, which is less while a shard is busy with requests. A failed job changes
+ * nothing. Its table is then left alone for a time that doubles with each failure. If a job meets a
+ * bug, or the process ends during it several times, its files are set aside ({@link Attempts}).
+ * They are still read, and compactions of the other files keep the tombstones that may cover their
+ * data.
  *
  * <p>All methods run on the deciding thread, except {@link #consider}, {@link #request} and {@link
  * #stop}, and those that say otherwise.
@@ -60,6 +59,9 @@ import org.jspecify.annotations.Nullable;
 public final class Compaction {
   /** The time for which a table is left alone after a cancellation, or while there is no space. */
   private static final long REST_NANOS = 60_000_000_000L;
+
+  /** A shorter pause is not worth a timer. The next pause includes it. */
+  private static final long SHORTEST_PAUSE_NANOS = 1_000_000;
 
   private final Environment environment;
   private final Clock clock;
@@ -69,6 +71,7 @@ public final class Compaction {
   private final StorageEvents events;
   private final Executor thread;
   private final Throughput throughput;
+  private final ShardLoad load;
   private volatile CompactionOptions options = CompactionOptions.DEFAULT;
   private final PurgeRule purgeRule;
   private volatile PurgeLimit purgeLimit = PurgeLimit.EVERYTHING;
@@ -92,6 +95,9 @@ public final class Compaction {
   private int pendingDue;
 
   private long pendingBytes;
+
+  /** Number of inputs of the due compactions, running or waiting. */
+  private int dueSSTables;
 
   private final List<Running> running = new ArrayList<>();
   private final List<Stop> stops = new ArrayList<>();
@@ -131,6 +137,7 @@ public final class Compaction {
     this.environment = environment;
     this.clock = environment.clock();
     this.throughput = new Throughput(clock, CompactionOptions.DEFAULT.bytesPerSecond());
+    this.load = new ShardLoad(clock, environment.shards());
     this.files = files;
     this.events = events;
     this.thread = environment.background().serial("compaction");
@@ -326,13 +333,20 @@ public final class Compaction {
     List<CompactionPlan> waiting = waiting(table);
     queue.counted(clock.nanos() - beginNanos);
     // Compactions that wait for disk space would not begin earlier with a higher throughput.
-    long bytes = queue.isOpen() ? waiting.stream().mapToLong(CompactionPlan::inputBytes).sum() : 0;
+    List<CompactionPlan> startable = queue.isOpen() ? waiting : List.of();
+    int sstables = startable.stream().mapToInt(plan -> plan.inputs().size()).sum();
+    for (Running each : running) {
+      sstables += each.request == null && each.job.table == table ? each.job.inputs.size() : 0;
+    }
+    long bytes = startable.stream().mapToLong(CompactionPlan::inputBytes).sum();
+    dueSSTables += sstables - queue.dueSSTables;
     pendingDue += waiting.size() - queue.due;
     pendingBytes += bytes - queue.dueBytes;
     queue.due = waiting.size();
+    queue.dueSSTables = sstables;
     queue.dueBytes = bytes;
     pendingCount = pendingDue + ready.size();
-    throughput.setWaiting(pendingBytes);
+    throughput.setBacklog(dueSSTables, pendingBytes);
   }
 
   /**
@@ -668,8 +682,10 @@ public final class Compaction {
 
   /** A step changes nothing but its job, so a bug in it need not end the node. */
   private boolean stepOrSetAside(CompactionJob job) throws IOException {
+    throughput.setLoad(load.busiest());
+    boolean yields = throughput.isYielding() && !job.isUrgent();
     try {
-      return job.step(options.stepEntries());
+      return job.step(options.stepEntries(), yields ? environment.background() : null);
     } catch (RuntimeException bug) {
       List<Long> suspects = job.currentFileNumbers();
       suspects.forEach(number -> files.attempts().fail(Attempts.ofFile(number)));
@@ -683,23 +699,14 @@ public final class Compaction {
     return "the files " + fileNumbers + " of " + job.table.directory();
   }
 
-  /** Waits so that requests go first and the throughput is kept. Runs on the job's thread. */
+  /** Waits so that the throughput is kept. Runs on the job's thread. */
   private void pauseBetweenSteps(long bytes, Runnable then) {
-    long sent = clock.nanos();
     long delay = throughput.pauseNanos(bytes);
-    Shard shard = environment.shards().currentOrFirst();
-    if (delay > Throughput.BUSY_NANOS) {
-      shard.schedule(delay, then);
-      return;
+    if (delay > SHORTEST_PAUSE_NANOS) {
+      environment.shards().get(0).schedule(delay, then);
+    } else {
+      then.run();
     }
-    shard.execute(() -> {
-      long pause = throughput.yieldNanos(clock.nanos() - sent);
-      if (pause > 0) {
-        shard.schedule(pause, then);
-      } else {
-        then.run();
-      }
-    });
   }
 
   /** Ends a job, on the job's thread. */

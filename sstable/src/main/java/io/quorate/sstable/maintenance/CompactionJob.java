@@ -1,5 +1,6 @@
 package io.quorate.sstable.maintenance;
 
+import io.quorate.environment.Background;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.table.StorageTask;
 import io.quorate.sstable.table.Table;
@@ -17,6 +18,9 @@ abstract class CompactionJob {
   /** A step ends after it has read this much, or after a number of entries. */
   private static final int STEP_BYTES = 256 << 10;
 
+  /** A step offers its core after this number of entries. They take about 0.1 ms. */
+  private static final int YIELD_ENTRIES = 256;
+
   /** The most jobs, and thus new manifests, for rewriting the small SSTables of a table. */
   private static final int MOST_SMALL_JOBS = 16;
 
@@ -29,6 +33,10 @@ abstract class CompactionJob {
   private final BooleanSupplier pause = this::isStepDone;
   private long unpaidBytes;
   private int entriesLeft;
+
+  /** The threads to which the present step offers its core; null if it keeps the core. */
+  private @Nullable Background yieldsTo;
+
   private @Nullable IOException failure;
 
   CompactionJob(Table table, List<SSTable> inputs, StorageTask task) {
@@ -121,7 +129,9 @@ abstract class CompactionJob {
   /** Size of the SSTables that have replaced the inputs. */
   abstract long writtenBytes();
 
-  final boolean step(int mostEntries) throws IOException {
+  /** Runs a step, which offers its core to other threads unless {@code threads} is null. */
+  final boolean step(int mostEntries, @Nullable Background threads) throws IOException {
+    yieldsTo = threads;
     entriesLeft = mostEntries;
     return step(pause);
   }
@@ -133,6 +143,9 @@ abstract class CompactionJob {
   }
 
   private boolean isStepDone() {
+    if (entriesLeft % YIELD_ENTRIES == 0 && yieldsTo != null) {
+      yieldsTo.yieldCore();
+    }
     return --entriesLeft <= 0 || unpaidBytes >= STEP_BYTES || task.isCancelled();
   }
 

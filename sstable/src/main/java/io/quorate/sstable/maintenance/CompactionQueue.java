@@ -48,6 +48,7 @@ final class CompactionQueue {
   /** Number of due compactions that waited at the last count, and the bytes that they read. */
   int due;
 
+  int dueSSTables;
   long dueBytes;
 
   /** The kinds of work that the node has requested by itself, until it may request them again. */

@@ -357,16 +357,19 @@ class MaintenanceTest {
   }
 
   @Test
-  void compactionDoesNotWaitForBusyShardsWhenItIsBehind() throws IOException {
+  void compactionDoesNotYieldWhenItIsBehind() throws IOException {
     Throughput throughput = new Throughput(quiet().environment.clock(), 1_000);
-    assertThat(throughput.yieldNanos(500_000)).isZero();
-    assertThat(throughput.yieldNanos(5_000_000)).isEqualTo(5_000_000);
-    throughput.setWaiting(1_000 * 120);
-    assertThat(throughput.yieldNanos(5_000_000)).as("two minutes behind").isEqualTo(5_000_000);
-    throughput.setWaiting(1_000 * 240);
-    assertThat(throughput.yieldNanos(5_000_000)).as("four minutes behind").isZero();
-    throughput.setWaiting(0);
-    assertThat(throughput.yieldNanos(5_000_000)).isEqualTo(5_000_000);
+    assertThat(throughput.isYielding()).as("idle").isFalse();
+    throughput.setLoad(1);
+    assertThat(throughput.isYielding()).isTrue();
+    throughput.setBacklog(4, 1_000 * 60);
+    assertThat(throughput.isYielding()).as("a minute behind").isTrue();
+    throughput.setBacklog(4, 1_000 * 120);
+    assertThat(throughput.isYielding()).as("two minutes behind").isFalse();
+    throughput.setBacklog(32, 1_000);
+    assertThat(throughput.isYielding()).as("many small SSTables behind").isFalse();
+    throughput.setBacklog(0, 0);
+    assertThat(throughput.isYielding()).isTrue();
   }
 
   @Test
