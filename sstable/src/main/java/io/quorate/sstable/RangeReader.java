@@ -3,14 +3,14 @@ package io.quorate.sstable;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Shard;
 import io.quorate.sstable.file.BlockBuffers;
+import io.quorate.sstable.file.BlockNotResident;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableStatistics;
-import io.quorate.sstable.row.ByteReader;
-import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.EntryCursor;
 import io.quorate.sstable.row.FragmentAssembler;
 import io.quorate.sstable.row.FragmentRows;
 import io.quorate.sstable.row.PartitionMerger;
+import io.quorate.sstable.row.PartitionRows;
 import io.quorate.sstable.row.PartitionWalk;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.ReadLimits;
@@ -24,14 +24,16 @@ import io.quorate.sstable.table.Version;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one page of a range of tokens. Without SSTables it runs on the shard. Otherwise the shard
- * reads a page of the active memtable alone, and a pool thread merges that with the other sources.
- * The page ends at the latest where that of the memtable ends.
+ * Reads one page of a range of tokens. It runs on the shard if there are no SSTables, or if few
+ * rows are wanted and their blocks are in memory. Otherwise the shard reads a page of the active
+ * memtable alone, and a pool thread merges that with the other sources. That page ends at the
+ * latest where the page of the memtable ends.
  */
 final class RangeReader {
   private static final byte[] HIGHEST = RowKeys.highest();
@@ -39,10 +41,16 @@ final class RangeReader {
   /** More rows of the active memtable are collected only if more rows are wanted. */
   private static final int LEAST_COLLECTED_ROWS = 128;
 
-  /** The token and the two lengths in a {@link RangePage}. */
+  /** A read of more rows is not tried on the shard: it would probably need too many blocks. */
+  private static final int MOST_SHARD_ROWS = 128;
+
+  /** Each SSTable needs a few blocks, and the shard keeps their buffers. */
+  private static final int MOST_SHARD_TABLES = 32;
+
+  /** The token and the two lengths, with which a partition is sent to another node. */
   private static final int PARTITION_HEAD_BYTES = Long.BYTES + Short.BYTES + Integer.BYTES;
 
-  private static final RangePage NOTHING_COLLECTED = new RangePage(new byte[0], 0, null);
+  private static final RangePage NOTHING_COLLECTED = new RangePage(List.of(), 0, null);
 
   private final EngineShard owner;
   private final TableShard memtables;
@@ -80,18 +88,15 @@ final class RangeReader {
         tables.add(table);
       }
     }
-    List<EntryCursor> sources = new ArrayList<>();
-    memtables.frozen.forEach(memtable -> sources.add(memtable.cursor()));
     Page page;
     RangePage result;
     try {
-      if (!tables.isEmpty()) {
-        readOnPool(tables, sources);
+      page = isForShard(tables) ? readOnShard(tables) : null;
+      if (page == null) {
+        readOnPool(tables);
         return;
       }
-      sources.add(memtables.active.cursor());
-      page = new Page(command, sources, NOTHING_COLLECTED);
-      result = page.read();
+      result = page.result();
     } catch (IOException e) {
       owner.readFailed(memtables.table, e, answer);
       return;
@@ -102,20 +107,45 @@ final class RangeReader {
     complete(result, page);
   }
 
-  private void readOnPool(List<SSTable> tables, List<EntryCursor> sources) throws IOException {
+  private boolean isForShard(List<SSTable> tables) {
+    return tables.isEmpty()
+        || (command.limits().liveRows() <= MOST_SHARD_ROWS && tables.size() <= MOST_SHARD_TABLES);
+  }
+
+  private List<EntryCursor> frozenMemtables() {
+    List<EntryCursor> sources = new ArrayList<>();
+    memtables.frozen.forEach(memtable -> sources.add(memtable.cursor()));
+    return sources;
+  }
+
+  /** Returns the page that was read; null if a block is not in memory. */
+  private @Nullable Page readOnShard(List<SSTable> tables) throws IOException {
+    List<EntryCursor> sources = frozenMemtables();
+    sources.add(memtables.active.cursor());
+    BlockBuffers buffers = owner.blockBuffers().reuse();
+    tables.forEach(table -> sources.add(table.residentCursor(buffers)));
+    try {
+      return new Page(command, sources, NOTHING_COLLECTED).read();
+    } catch (BlockNotResident e) {
+      return null;
+    }
+  }
+
+  private void readOnPool(List<SSTable> tables) throws IOException {
+    List<EntryCursor> sources = frozenMemtables();
     RangePage collected = collect();
     Shard shard = owner.shard();
     owner.readOnPool(
         tables,
-        collected.partitions().length,
+        collected.sizeBytes(),
         answer,
         () -> {
           try {
             BlockBuffers buffers = new BlockBuffers();
             tables.forEach(table -> sources.add(table.cursor(buffers)));
-            Page page = new Page(command, sources, collected);
-            RangePage result = page.read();
-            owner.deliver(result.partitions().length, () -> complete(result, page));
+            Page page = new Page(command, sources, collected).read();
+            RangePage result = page.result();
+            owner.deliver(result.sizeBytes(), () -> complete(result, page));
           } catch (IOException e) {
             shard.execute(() -> owner.readFailed(memtables.table, e, answer));
           } catch (RuntimeException bug) {
@@ -151,14 +181,16 @@ final class RangeReader {
             wanted.withLiveRows(rows).at(RowMerger.NEVER_SECONDS),
             Integer.MAX_VALUE,
             (int) Math.min(2L * command.pageBytes(), Integer.MAX_VALUE));
-    return new Page(alone, List.of(memtables.active.cursor()), NOTHING_COLLECTED).read();
+    return new Page(alone, List.of(memtables.active.cursor()), NOTHING_COLLECTED).read().result();
   }
+
+  private record Unmapped(RangePosition partition, ReadResult rows) {}
 
   /** The page while it is being read. */
   private final class Page {
     private final RangeCommand command;
     private final PartitionWalk walk;
-    private final ByteReader collected = new ByteReader();
+    private final Iterator<PartitionRows> collected;
 
     /** The position up to which the active memtable was collected; null for the end. */
     private final @Nullable RangePosition collectedEnd;
@@ -166,7 +198,9 @@ final class RangeReader {
     private final FragmentRows collectedRows = new FragmentRows();
     private final PartitionMerger merger = new PartitionMerger();
     private final FragmentAssembler assembler = new FragmentAssembler();
-    private final ByteWriter out = new ByteWriter(4 << 10);
+
+    /** The mapper sees these only at the end, because the read may be given up and repeated. */
+    private final List<Unmapped> unmapped = new ArrayList<>();
 
     /** The size that the page would have without its mapper. */
     private long readBytes;
@@ -180,10 +214,10 @@ final class RangeReader {
       this.command = command;
       this.walk = new PartitionWalk(sources);
       this.collectedEnd = ofMemtable.resume();
-      collected.over(ofMemtable.partitions(), 0, ofMemtable.partitions().length);
+      this.collected = ofMemtable.partitions().iterator();
     }
 
-    RangePage read() throws IOException {
+    Page read() throws IOException {
       walk.seek(startKey());
       RangePosition walked = nextWalked();
       RangePosition ofMemtable = nextCollected();
@@ -194,7 +228,20 @@ final class RangeReader {
         walked = order <= 0 && resume == null ? nextWalked() : walked;
         ofMemtable = order >= 0 ? nextCollected() : ofMemtable;
       }
-      return new RangePage(out.toBytes(), liveRows, resume == null ? collectedEnd : resume);
+      return this;
+    }
+
+    /** Passes the partitions to the mapper. To be called once, after {@link #read}. */
+    RangePage result() {
+      List<PartitionRows> partitions = new ArrayList<>();
+      for (Unmapped each : unmapped) {
+        RangePosition at = each.partition();
+        byte[] fragment = command.mapper().map(at.token(), at.key(), each.rows());
+        if (fragment != null && fragment.length > 1) {
+          partitions.add(new PartitionRows(at.token(), at.key(), fragment));
+        }
+      }
+      return new RangePage(partitions, liveRows, resume == null ? collectedEnd : resume);
     }
 
     private @Nullable RangePosition nextWalked() throws IOException {
@@ -204,15 +251,12 @@ final class RangeReader {
     }
 
     private @Nullable RangePosition nextCollected() {
-      if (!collected.hasRemaining()) {
+      if (!collected.hasNext()) {
         return null;
       }
-      long token = collected.readLong();
-      byte[] key = collected.readBytes(collected.readUnsignedShort());
-      int length = collected.readInt();
-      collectedRows.reset(collected.bytes(), collected.position(), length);
-      collected.skip(length);
-      return new RangePosition(token, key, RowKeys.LOWEST);
+      PartitionRows partition = collected.next();
+      collectedRows.reset(partition.fragment(), 0, partition.fragment().length);
+      return new RangePosition(partition.token(), partition.key(), RowKeys.LOWEST);
     }
 
     /**
@@ -292,14 +336,7 @@ final class RangeReader {
         return;
       }
       readBytes += PARTITION_HEAD_BYTES + partition.key().length + rows.fragment().length;
-      byte[] fragment = command.mapper().map(partition.token(), partition.key(), rows);
-      if (fragment != null && fragment.length > 1) {
-        out.putLong(partition.token());
-        out.putShort(partition.key().length);
-        out.put(partition.key());
-        out.putInt(fragment.length);
-        out.put(fragment);
-      }
+      unmapped.add(new Unmapped(partition, rows));
     }
   }
 }

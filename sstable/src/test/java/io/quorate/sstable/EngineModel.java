@@ -10,7 +10,6 @@ import io.quorate.sstable.maintenance.SnapshotExport;
 import io.quorate.sstable.maintenance.SnapshotImport;
 import io.quorate.sstable.maintenance.SnapshotManifest;
 import io.quorate.sstable.maintenance.Snapshots;
-import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.CellKeys;
 import io.quorate.sstable.row.CellSelection;
 import io.quorate.sstable.row.FragmentMerger;
@@ -18,6 +17,7 @@ import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.FragmentValidator;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.row.PartitionRows;
 import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.RandomFragments;
 import io.quorate.sstable.row.RangePosition;
@@ -554,10 +554,19 @@ final class EngineModel {
       while (from != null && from.token() <= Math.min(last, tested.engine.lastToken(shard))) {
         RangeCommand command =
             new RangeCommand(tableId, from, last, limits, partitionRows, pageBytes);
-        RangePage page = tested.readPage(shard, command);
+        List<byte[]> mappedKeys = new ArrayList<>();
+        PartitionMapper recording =
+            (token, key, rows) -> {
+              mappedKeys.add(key);
+              return rows.fragment();
+            };
+        RangePage page = tested.readPage(shard, command.mappedBy(recording));
         if (page == null) {
           return;
         }
+        assertThat(mappedKeys)
+            .as(name + ": a read that moves to the pool must not count a partition twice")
+            .hasSameSizeAs(page.partitions());
         collect(page, from, found, sums);
         continuedRows += from.isInsideRow() ? 1 : 0;
         RangePosition resume = page.resume();
@@ -592,12 +601,10 @@ final class EngineModel {
 
   private static void collect(
       RangePage page, RangePosition from, Map<RangePosition, List<byte[]>> found, RangeSums sums) {
-    ByteReader in = new ByteReader();
-    in.over(page.partitions(), 0, page.partitions().length);
-    while (in.hasRemaining()) {
-      long token = in.readLong();
-      byte[] key = in.readBytes(in.readUnsignedShort());
-      byte[] fragment = in.readBytes(in.readInt());
+    for (PartitionRows partition : page.partitions()) {
+      long token = partition.token();
+      byte[] key = partition.key();
+      byte[] fragment = partition.fragment();
       FragmentValidator.validate(fragment, 0, fragment.length);
       found
           .computeIfAbsent(new RangePosition(token, key, RowKeys.LOWEST), at -> new ArrayList<>())

@@ -1,7 +1,7 @@
 package io.quorate.coordinator.replica;
 
-import io.quorate.coordinator.request.Coordinator.PartitionRows;
 import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.row.PartitionRows;
 import java.util.UUID;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;

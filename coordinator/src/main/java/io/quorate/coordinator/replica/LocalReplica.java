@@ -1,7 +1,6 @@
 package io.quorate.coordinator.replica;
 
 import io.quorate.coordinator.internode.ReplicaRefusal;
-import io.quorate.coordinator.request.Coordinator.PartitionRows;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.ScanReducer;
 import io.quorate.environment.Answer;
@@ -20,12 +19,12 @@ import io.quorate.sstable.index.Candidates;
 import io.quorate.sstable.row.ApplyCallback;
 import io.quorate.sstable.row.ApplyOutcome;
 import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.row.PartitionRows;
 import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.table.ReadFailure;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -440,15 +439,7 @@ public final class LocalReplica {
 
     @Override
     public void succeeded(RangePage page) {
-      ByteBuffer in = ByteBuffer.wrap(page.partitions());
-      while (in.hasRemaining()) {
-        long token = in.getLong();
-        byte[] key = new byte[in.getShort() & 0xFFFF];
-        in.get(key);
-        byte[] fragment = new byte[in.getInt()];
-        in.get(fragment);
-        found.add(new PartitionRows(token, key, fragment));
-      }
+      found.addAll(page.partitions());
       rowsLeft -= page.liveRows();
       RangePosition resume = page.resume();
       if (resume != null) {

@@ -2,7 +2,6 @@ package io.quorate.coordinator.replica;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import io.quorate.coordinator.request.Coordinator.PartitionRows;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.RangeRead;
 import io.quorate.protocol.Murmur3;
@@ -12,6 +11,7 @@ import io.quorate.sstable.row.CellSelection;
 import io.quorate.sstable.row.Digest;
 import io.quorate.sstable.row.FragmentValidator;
 import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.row.PartitionRows;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;

@@ -1,10 +1,10 @@
 package io.quorate.coordinator.replica;
 
-import io.quorate.coordinator.request.Coordinator.PartitionRows;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.ScanReducer;
 import io.quorate.sstable.PartitionMapper;
 import io.quorate.sstable.row.Digest;
+import io.quorate.sstable.row.PartitionRows;
 import io.quorate.sstable.row.ReadResult;
 import java.util.List;
 import java.util.function.Predicate;

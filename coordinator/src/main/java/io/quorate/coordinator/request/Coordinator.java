@@ -6,6 +6,7 @@ import io.quorate.environment.Done;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Murmur3;
+import io.quorate.sstable.row.PartitionRows;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.row.RowSizes;
@@ -160,7 +161,4 @@ public interface Coordinator extends ClusterView {
       return bytes;
     }
   }
-
-  /** One partition's rows in a range. */
-  record PartitionRows(long token, byte[] key, byte[] fragment) {}
 }

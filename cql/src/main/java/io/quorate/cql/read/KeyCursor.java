@@ -1,6 +1,5 @@
 package io.quorate.cql.read;
 
-import io.quorate.coordinator.request.Coordinator.PartitionRows;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RangeRead;
@@ -12,6 +11,7 @@ import io.quorate.environment.Answer;
 import io.quorate.protocol.types.RowKey;
 import io.quorate.sstable.row.FragmentMerger;
 import io.quorate.sstable.row.FragmentReader;
+import io.quorate.sstable.row.PartitionRows;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;

@@ -1,6 +1,5 @@
 package io.quorate.cql.read;
 
-import io.quorate.coordinator.request.Coordinator.PartitionRows;
 import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.cql.expression.RowSource;
@@ -9,6 +8,7 @@ import io.quorate.environment.Answer;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.sstable.row.CellSelection;
 import io.quorate.sstable.row.FragmentReader;
+import io.quorate.sstable.row.PartitionRows;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.row.RowKeys;

@@ -1,6 +1,5 @@
 package io.quorate.cql.read;
 
-import io.quorate.coordinator.request.Coordinator.PartitionRows;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.RangeRead;
 import io.quorate.coordinator.request.RequestFailure;
@@ -8,6 +7,7 @@ import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.where.ClusteringSlices;
 import io.quorate.cql.where.Restrictions;
 import io.quorate.environment.Answer;
+import io.quorate.sstable.row.PartitionRows;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.RowKeys;

@@ -1,7 +1,6 @@
 package io.quorate.node.ownership;
 
 import io.quorate.coordinator.replica.GainGuard;
-import io.quorate.coordinator.request.Coordinator.PartitionRows;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.Clock;
@@ -16,6 +15,7 @@ import io.quorate.node.metadata.RaftMetadataRing;
 import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.compaction.CompactionSettings;
 import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.row.PartitionRows;
 import io.quorate.sstable.row.TokenRange;
 import java.io.IOException;
 import java.util.ArrayList;
