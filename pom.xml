@@ -249,7 +249,8 @@
         </executions>
         <configuration>
           <version>[25,26)</version>
-          <useJdk>IfSame</useJdk>
+          <!-- Also if Maven runs on JDK 25. Otherwise the formatter gets the "java" of the PATH. -->
+          <useJdk>Never</useJdk>
         </configuration>
       </plugin>
       <plugin>
