@@ -51,6 +51,7 @@ final class MutationList {
       begin(plan, key);
     }
     writer.beginRow(rowKey.array(), 0, rowKey.length());
+    context.changeSize().check(writer.sizeBytes());
   }
 
   /** Increments and deletions of counters must stay in separate mutations. */
