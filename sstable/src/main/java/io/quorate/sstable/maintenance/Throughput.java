@@ -20,7 +20,7 @@ import io.quorate.environment.Throttle;
  */
 final class Throughput {
   /** A shard has up to this load without requests, from timers and gossip. */
-  private static final double IDLE_LOAD = 0.02;
+  private static final double IDLE_LOAD = 0.05;
 
   /** From this load of a shard on, compaction yields as much as it can. */
   private static final double HIGH_LOAD = 0.5;
