@@ -451,9 +451,9 @@ final class EngineModel {
       assertThat(found).as(name + ": " + what).isEqualTo(expected);
     } else {
       long now = tested.nowSeconds();
-      assertThat(ModelTable.visible(found, now))
+      assertThat(ModelTable.visible(found, now, !exact))
           .as(name + ": " + what)
-          .isEqualTo(ModelTable.visible(expected, now));
+          .isEqualTo(ModelTable.visible(expected, now, !exact));
     }
   }
 

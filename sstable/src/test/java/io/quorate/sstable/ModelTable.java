@@ -116,8 +116,11 @@ final class ModelTable {
   }
 
   /** The visible data of a fragment. */
-  static String visible(byte[] fragment, long nowSeconds) {
+  static String visible(byte[] fragment, long nowSeconds, boolean mayBePurged) {
     ReferencePartition reference = new ReferencePartition();
+    if (mayBePurged) {
+      reference.allowPurges();
+    }
     reference.add(fragment);
     return reference.visible(nowSeconds);
   }

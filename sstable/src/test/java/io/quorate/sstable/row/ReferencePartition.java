@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,7 @@ public final class ReferencePartition {
   private final TreeMap<String, Long> rowDeletions = new TreeMap<>();
   private final TreeMap<String, Long> complexDeletions = new TreeMap<>();
   private final List<RangeTombstone> ranges = new ArrayList<>();
+  private boolean mayBePurged;
   private long partitionDeletion = Long.MIN_VALUE;
 
   public void add(byte[] fragment) {
@@ -117,6 +119,15 @@ public final class ReferencePartition {
     return visible(now, List.of(Slice.ALL), false, Integer.MAX_VALUE);
   }
 
+  /**
+   * Leaves out the original keys that a purge may have removed. It removes the key of a row that
+   * has nothing else, and the row may be written again later. So a key is certain only if some
+   * visible data is at least as old.
+   */
+  public void allowPurges() {
+    mayBePurged = true;
+  }
+
   /** The visible rows in ascending order, as text. */
   public String visible(long now, List<Slice> slices, boolean reversed, int limit) {
     List<String> seen = new ArrayList<>();
@@ -151,15 +162,25 @@ public final class ReferencePartition {
     }
     StringBuilder row = new StringBuilder();
     Version live = winner(liveness.getOrDefault(key, List.of()), covering);
+    long oldest = Long.MAX_VALUE;
     if (live != null && (live.ttl == 0 || live.expiresAt > now)) {
       row.append(" live@").append(live.timestamp).append('+').append(live.ttl);
+      oldest = live.timestamp;
     }
-    cells
-        .getOrDefault(key, new TreeMap<>())
-        .forEach((place, versions) -> row.append(visibleCell(key, place, versions, now)));
+    for (Map.Entry<String, List<Version>> place :
+        cells.getOrDefault(key, new TreeMap<>()).entrySet()) {
+      Version cell = visibleCell(key, place.getKey(), place.getValue(), now);
+      if (cell != null) {
+        row.append(' ').append(place.getKey()).append('=');
+        row.append(HexFormat.of().formatHex(cell.value)).append('@').append(cell.timestamp);
+        row.append('+').append(cell.ttl).append('/').append(cell.expiresAt);
+        oldest = Math.min(oldest, cell.timestamp);
+      }
+    }
     Version original = winner(originalKeys.getOrDefault(key, List.of()), covering);
     if (!row.isEmpty()
         && original != null
+        && (!mayBePurged || oldest <= original.timestamp)
         && (live == null || live.timestamp <= original.timestamp)) {
       row.append(" as ").append(HexFormat.of().formatHex(original.value));
     }
@@ -167,7 +188,8 @@ public final class ReferencePartition {
     return text.isEmpty() ? "" : key + ":" + text;
   }
 
-  private String visibleCell(String key, String place, List<Version> versions, long now) {
+  private @Nullable Version visibleCell(
+      String key, String place, List<Version> versions, long now) {
     byte[] bytes = HexFormat.of().parseHex(key);
     long covering = Math.max(partitionDeletion, rowDeletions.getOrDefault(key, Long.MIN_VALUE));
     int colon = place.indexOf(':');
@@ -183,18 +205,9 @@ public final class ReferencePartition {
     }
     Version winner = winner(versions, covering);
     if (winner == null || winner.tombstone || (winner.ttl > 0 && winner.expiresAt <= now)) {
-      return "";
+      return null;
     }
-    return " "
-        + place
-        + "="
-        + HexFormat.of().formatHex(winner.value)
-        + "@"
-        + winner.timestamp
-        + "+"
-        + winner.ttl
-        + "/"
-        + winner.expiresAt;
+    return winner;
   }
 
   private @Nullable Version winner(List<Version> versions, long covering) {
