@@ -37,8 +37,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Cassandra ran; see the README beside the files.
  */
 class MigrateFilesTest {
-  private static final String EXPECTED = "127.0.239.1";
-  private static final String TO = "127.0.239.2";
+  private static final String EXPECTED = "127.0.227.1";
+  private static final String TO = "127.0.227.2";
   private static final Path FIXTURES = Path.of("src/test/resources/cassandra-files");
   private static final String KEYSPACE =
       "CREATE KEYSPACE old WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}";
