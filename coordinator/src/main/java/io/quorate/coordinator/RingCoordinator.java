@@ -26,6 +26,7 @@ import io.quorate.coordinator.request.RangeRead;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
+import io.quorate.coordinator.request.Transaction;
 import io.quorate.coordinator.write.BatchLog;
 import io.quorate.coordinator.write.WriteCoordination;
 import io.quorate.environment.Answer;
@@ -330,6 +331,17 @@ public final class RingCoordinator implements Coordinator {
   @Override
   public boolean answersAlone(TableMetadata table, long token, ConsistencyLevel level) {
     return !table.isView() && ReadCoordination.answersAlone(replicas, table, token, level);
+  }
+
+  @Override
+  public void transact(
+      UUID id,
+      boolean isRepeatable,
+      Transaction transaction,
+      ConsistencyLevel serialLevel,
+      RequestContext context,
+      Answer<Transaction.Outcome, RequestFailure> answer) {
+    answer.failed(RequestFailure.invalid("Transactions over several partitions are not supported"));
   }
 
   @Override

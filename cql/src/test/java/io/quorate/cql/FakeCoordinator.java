@@ -11,6 +11,7 @@ import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.ScanReducer;
 import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.coordinator.request.Traces;
+import io.quorate.coordinator.request.Transaction;
 import io.quorate.coordinator.tracing.TraceRecord;
 import io.quorate.cql.read.ReplicaReducer;
 import io.quorate.cql.where.ClusteringSlices;
@@ -153,6 +154,17 @@ final class FakeCoordinator implements Coordinator, Traces {
   }
 
   /** Decides at once, and sends the statement through its encoding before, as nodes do. */
+  @Override
+  public void transact(
+      UUID id,
+      boolean isRepeatable,
+      Transaction transaction,
+      ConsistencyLevel serialLevel,
+      RequestContext context,
+      Answer<Transaction.Outcome, RequestFailure> answer) {
+    answer.failed(RequestFailure.invalid("Transactions over several partitions are not supported"));
+  }
+
   @Override
   public void decide(
       UUID id,

@@ -20,10 +20,13 @@ public final class Feature {
   /** Tables have materialized views, whose postings are searched in the order of their terms. */
   public static final String VIEWS = "materialized-views";
 
+  /** Transactions: their statements, their messages, and the intents in Paxos proposals. */
+  public static final String TRANSACTIONS = "transactions";
+
   /** The features that this build supports. */
   public static final SortedSet<String> KNOWN =
       Collections.unmodifiableSortedSet(
-          new TreeSet<>(List.of(REPLICA_SCANS, VECTOR_SEARCH, VIEWS)));
+          new TreeSet<>(List.of(REPLICA_SCANS, VECTOR_SEARCH, VIEWS, TRANSACTIONS)));
 
   private Feature() {}
 }

@@ -67,6 +67,19 @@ public interface Coordinator extends ClusterView {
       Answer<SerialStatement.Outcome, RequestFailure> answer);
 
   /**
+   * Runs a transaction over several partitions. The parameters are those of {@link #decide}.
+   *
+   * @param transaction has at least two parts, and at most {@link Transaction#MAX_PARTITIONS}
+   */
+  void transact(
+      UUID id,
+      boolean isRepeatable,
+      Transaction transaction,
+      ConsistencyLevel serialLevel,
+      RequestContext context,
+      Answer<Transaction.Outcome, RequestFailure> answer);
+
+  /**
    * Writes to tables with counters. Each mutation either deletes, or has {@link
    * TableMutation#isIncrement}. After a failure that may have had an effect, an increment must not
    * be repeated.
