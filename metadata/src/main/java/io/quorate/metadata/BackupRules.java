@@ -179,7 +179,13 @@ final class BackupRules {
     } else if (attempts > MAX_ATTEMPTS) {
       fail(
           next,
-          "the schema or the owners of rows changed during each of " + MAX_ATTEMPTS + " attempts");
+          "the schema or the owners of rows changed"
+              + (metadata.transactions().tables().isEmpty()
+                  ? ""
+                  : ", or transactions could not be paused,")
+              + " during each of "
+              + MAX_ATTEMPTS
+              + " attempts");
     } else {
       goOnIfEnoughNodes(next);
     }

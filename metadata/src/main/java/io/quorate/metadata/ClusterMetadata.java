@@ -41,7 +41,8 @@ public final class ClusterMetadata {
           RepairRounds.NONE,
           Roles.NONE,
           ClusterSettings.NONE,
-          BackupState.NONE);
+          BackupState.NONE,
+          TransactionState.NONE);
 
   private final long epoch;
   private final long schemaEpoch;
@@ -52,6 +53,7 @@ public final class ClusterMetadata {
   private final Roles roles;
   private final ClusterSettings settings;
   private final BackupState backups;
+  private final TransactionState transactions;
   private final UUID schemaVersion;
 
   /** Computed at the first use, so that a replay of many changes does not compute it for each. */
@@ -82,7 +84,8 @@ public final class ClusterMetadata {
       RepairRounds repairRounds,
       Roles roles,
       ClusterSettings settings,
-      BackupState backups) {
+      BackupState backups,
+      TransactionState transactions) {
     this(
         null,
         epoch,
@@ -93,7 +96,8 @@ public final class ClusterMetadata {
         repairRounds,
         roles,
         settings,
-        backups);
+        backups,
+        transactions);
   }
 
   /**
@@ -110,11 +114,13 @@ public final class ClusterMetadata {
       RepairRounds repairRounds,
       Roles roles,
       ClusterSettings settings,
-      BackupState backups) {
+      BackupState backups,
+      TransactionState transactions) {
     this.repairRounds = repairRounds;
     this.roles = roles;
     this.settings = settings;
     this.backups = backups;
+    this.transactions = transactions;
     this.features = Collections.unmodifiableSortedSet(features);
     this.epoch = epoch;
     this.schemaEpoch = schemaEpoch;
@@ -148,6 +154,7 @@ public final class ClusterMetadata {
     Roles roles = ClusterMetadata.this.roles;
     ClusterSettings settings = ClusterMetadata.this.settings;
     BackupState backups = ClusterMetadata.this.backups;
+    TransactionState transactions = ClusterMetadata.this.transactions;
   }
 
   /** Returns the value of the next epoch, with the parts that a change replaces. */
@@ -164,7 +171,8 @@ public final class ClusterMetadata {
         draft.repairRounds,
         draft.roles,
         draft.settings,
-        draft.backups);
+        draft.backups,
+        draft.transactions);
   }
 
   /**
@@ -364,7 +372,8 @@ public final class ClusterMetadata {
         repairRounds,
         roles,
         settings,
-        backups);
+        backups,
+        transactions);
   }
 
   /**
@@ -423,14 +432,62 @@ public final class ClusterMetadata {
    * acknowledged at QUORUM or LOCAL_QUORUM; empty if there are none, or if the order accepts them.
    */
   public String backupGaps(BackupOrder order, Set<UUID> absent) {
-    return absent.isEmpty() || order.acceptsGaps()
+    return order.acceptsGaps()
         ? ""
-        : DataLossCheck.ranges(
-            reading, keyspaces.values().stream().filter(order::covers).toList(), missed(), absent);
+        : rangesWithQuorumIn(absent, keyspaces.values().stream().filter(order::covers).toList());
+  }
+
+  /** Describes the ranges in which some nodes alone are a quorum; empty if there are none. */
+  String rangesWithQuorumIn(Set<UUID> hosts, List<KeyspaceMetadata> within) {
+    return hosts.isEmpty() ? "" : DataLossCheck.ranges(reading, within, missed(), hosts);
   }
 
   ClusterMetadata with(BackupState changed) {
-    return next(draft -> draft.backups = changed);
+    return next(draft -> draft.backups = changed).followedByPauses();
+  }
+
+  /** Returns the tables that may have intents, and the pauses of their transactions. */
+  public TransactionState transactions() {
+    return transactions;
+  }
+
+  /** Returns whether a backup or a {@code DROP} forbids new intents in a table now. */
+  public boolean pausesTransactions(UUID table) {
+    for (TransactionPause pause : transactions.pauses()) {
+      if (isPausedBy(pause, table)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Returns whether a pause keeps a node out of the Paxos registers of a table now. */
+  public boolean isAbsentFromPause(UUID hostId, UUID table) {
+    for (TransactionPause pause : transactions.pauses()) {
+      if (pause.absent().contains(hostId)
+          && transactions.tables().contains(table)
+          && isPausedBy(pause, table)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean isPausedBy(TransactionPause pause, UUID id) {
+    TableMetadata table = table(id);
+    return table != null && pause.isInForce() && pause.covers(table);
+  }
+
+  ClusterMetadata with(TransactionState changed, long newEpoch) {
+    return next(draft -> {
+      draft.epoch = newEpoch;
+      draft.transactions = changed;
+    });
+  }
+
+  /** Lets the pauses of transactions follow a change of the tables or of the running backup. */
+  private ClusterMetadata followedByPauses() {
+    return transactions.tables().isEmpty() ? this : with(PauseRules.follow(this), epoch);
   }
 
   /** Returns the repair rounds, which decide when tombstones are purged. */
@@ -440,10 +497,12 @@ public final class ClusterMetadata {
 
   /**
    * Returns the epoch from which on requests must be planned. Replicas refuse older ones: the row
-   * may have other replicas now, or a tombstone that deletes it may have been purged.
+   * may have other replicas now, a tombstone that deletes it may have been purged, or transactions
+   * may be paused.
    */
   public long fence() {
-    return Math.max(topology.ownershipEpoch(), repairRounds.fence());
+    return Math.max(
+        Math.max(topology.ownershipEpoch(), repairRounds.fence()), transactions.fence());
   }
 
   /**
@@ -675,9 +734,14 @@ public final class ClusterMetadata {
     return switch (change) {
       case MetadataChange.CreateKeyspace create -> schema.createKeyspace(create);
       case MetadataChange.AlterKeyspace alter -> schema.alterKeyspace(alter);
+      case MetadataChange.DropKeyspace drop when PauseRules.holdsUpDrop(this, drop.name(), "") ->
+          new ChangeOutcome.Conflict();
       case MetadataChange.DropKeyspace drop -> schema.dropKeyspace(drop);
       case MetadataChange.CreateTable create -> schema.createTable(create);
       case MetadataChange.AlterTable alter -> schema.alterTable(alter);
+      case MetadataChange.DropTable drop
+          when PauseRules.holdsUpDrop(this, drop.keyspace(), drop.name()) ->
+          new ChangeOutcome.Conflict();
       case MetadataChange.DropTable drop -> schema.dropTable(drop);
       case MetadataChange.TruncateTable truncate -> truncate(truncate.table());
       case MetadataChange.RaiseLifetimeLimit raise -> raise(raise);
@@ -689,6 +753,7 @@ public final class ClusterMetadata {
       case MetadataChange.RoundChange round -> change(round);
       case MetadataChange.ChangeSetting setting -> changeSetting(setting);
       case MetadataChange.BackupChange ofBackups -> BackupRules.apply(this, ofBackups);
+      case MetadataChange.TransactionChange ofPauses -> PauseRules.apply(this, ofPauses);
       case MetadataChange.CreateAs create -> createAs(create);
       case MetadataChange.ChangeRoles ofRoles -> changeRoles(ofRoles);
     };
@@ -912,12 +977,14 @@ public final class ClusterMetadata {
                 epoch + 1)
             : roles;
     return followedByRounds(
-        next(draft -> {
-          draft.schemaEpoch = epoch + 1;
-          draft.keyspaces = changed;
-          draft.topology = owned;
-          draft.roles = kept;
-        }));
+        next(
+                draft -> {
+                  draft.schemaEpoch = epoch + 1;
+                  draft.keyspaces = changed;
+                  draft.topology = owned;
+                  draft.roles = kept;
+                })
+            .followedByPauses());
   }
 
   /** Returns whether a change drops a keyspace or a table. No change also creates one. */

@@ -322,6 +322,31 @@ public sealed interface MetadataChange {
    */
   record EndComparison(long step, UUID hostId) implements RoundChange {}
 
+  /** A change of the {@link TransactionState}. One that comes twice or late has no effect. */
+  sealed interface TransactionChange extends MetadataChange {
+
+    /** Tables are about to be in their first transaction over several partitions. */
+    record Admit(SortedSet<UUID> tables) implements TransactionChange {}
+
+    /**
+     * Begins the pause that a {@code DROP} needs.
+     *
+     * @param table empty for all tables of the keyspace
+     * @param down the nodes that do not take part
+     */
+    record PauseForDrop(String keyspace, String table, SortedSet<UUID> down)
+        implements TransactionChange {}
+
+    /** A node has completed a step of a pause. */
+    record Report(long pause, long stepEpoch, UUID hostId) implements TransactionChange {}
+
+    /** A pause drains without nodes that are down. */
+    record LeaveOut(long pause, SortedSet<UUID> down) implements TransactionChange {}
+
+    /** A pause has lasted too long, and ends. Its backup begins again. */
+    record Expire(long pause) implements TransactionChange {}
+  }
+
   /** A change of the {@link BackupState}. One that comes twice or late has no effect. */
   sealed interface BackupChange extends MetadataChange {
 

@@ -32,7 +32,8 @@ import java.util.function.Function;
  *                 of its truncation | [7] {@link RoundsCodec repair rounds} | [8] {@link RolesCodec roles}
  *               | [9] map of table id to its lifetime limit | [10] list of newcomer
  *               | [11] list of missed | [12] map of key to (text | epoch i64) of a setting
- *               | [13] {@link BackupCodec backups} | 0 u8
+ *               | [13] {@link BackupCodec backups} | [14] {@link TransactionStateCodec transactions}
+ *               | 0 u8
  *   node       := components of {@link NodeInfo} in their order, without the name | [1] name | 0 u8
  *   transition := number i64 | kind | step | awaited | receivers | absent | dead | list of node
  *               | [1] keyspace | its previous replication | 0 u8
@@ -64,6 +65,7 @@ public final class MetadataCodec {
   private static final int MISSED = 11;
   private static final int SETTINGS = 12;
   private static final int BACKUPS = 13;
+  private static final int TRANSACTIONS = 14;
 
   private static final int NAME = 1;
   private static final int REPLACED = 1;
@@ -103,6 +105,7 @@ public final class MetadataCodec {
       case MetadataChange.DropNewcomer c -> 28;
       case MetadataChange.LeaveOutOfTransition c -> 29;
       case MetadataChange.BackupChange c -> 31;
+      case MetadataChange.TransactionChange c -> 32;
     };
   }
 
@@ -213,6 +216,7 @@ public final class MetadataCodec {
         out.writeUuid(c.hostId());
       }
       case MetadataChange.BackupChange c -> BackupCodec.writeChange(out, c);
+      case MetadataChange.TransactionChange c -> TransactionStateCodec.writeChange(out, c);
       case MetadataChange.ChangeSetting c -> {
         out.writeUTF(c.key());
         out.writeBoolean(c.text() != null);
@@ -290,6 +294,7 @@ public final class MetadataCodec {
       case 28 -> new MetadataChange.DropNewcomer(in.readUuid());
       case 29 -> new MetadataChange.LeaveOutOfTransition(in.readLong(), in.readUuid());
       case 31 -> BackupCodec.readChange(in);
+      case 32 -> TransactionStateCodec.readChange(in);
       default -> throw MetadataInput.unknown("kind " + code + " of change");
     };
   }
@@ -347,6 +352,10 @@ public final class MetadataCodec {
     if (!metadata.backups().equals(BackupState.NONE)) {
       out.beginSection(BACKUPS);
       BackupCodec.write(out, metadata.backups());
+    }
+    if (!metadata.transactions().equals(TransactionState.NONE)) {
+      out.beginSection(TRANSACTIONS);
+      TransactionStateCodec.write(out, metadata.transactions());
     }
     out.endRecord();
   }
@@ -416,6 +425,8 @@ public final class MetadataCodec {
             ? new ClusterSettings(in.readMap(MetadataInput::readText, MetadataCodec::readSetting))
             : ClusterSettings.NONE;
     BackupState backups = in.beginSection(BACKUPS) ? BackupCodec.read(in) : BackupState.NONE;
+    TransactionState transactions =
+        in.beginSection(TRANSACTIONS) ? TransactionStateCodec.read(in) : TransactionState.NONE;
     return in.endRecord(
         new ClusterMetadata(
             epoch,
@@ -426,7 +437,8 @@ public final class MetadataCodec {
             rounds,
             roles,
             settings,
-            backups));
+            backups,
+            transactions));
   }
 
   private static SortedMap<UUID, Long> ofTables(KeyspaceMetadata keyspace, Map<UUID, Long> all) {

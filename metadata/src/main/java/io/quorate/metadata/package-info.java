@@ -60,6 +60,10 @@
  * {@link io.quorate.metadata.KeptBackup}. A {@link io.quorate.metadata.BackupOrder} asks for one.
  * {@code BackupRules} applies the changes, and {@code BackupCodec} encodes them.
  *
+ * <p>Transactions: {@link io.quorate.metadata.TransactionState} has the tables that may have
+ * intents, and each {@link io.quorate.metadata.TransactionPause}. {@code PauseRules} applies the
+ * changes, and {@code TransactionStateCodec} encodes them.
+ *
  * <p>Invariants:
  *
  * <ul>

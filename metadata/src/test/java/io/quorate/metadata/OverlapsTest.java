@@ -396,7 +396,8 @@ class OverlapsTest {
           now.repairRounds(),
           now.roles(),
           ClusterSettings.NONE,
-          BackupState.NONE);
+          BackupState.NONE,
+          TransactionState.NONE);
     }
 
     /**

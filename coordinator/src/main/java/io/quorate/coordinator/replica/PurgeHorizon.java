@@ -159,7 +159,7 @@ public final class PurgeHorizon implements PurgeRule {
     RepairRounds rounds = metadata.repairRounds();
     boolean hasAll =
         isSameTable
-            && origin.epoch() >= Math.max(rounds.newest().number(), metadata.fence())
+            && origin.epoch() >= Math.max(rounds.newest().number(), metadata.ownershipEpoch())
             && files.files().stream().noneMatch(SnapshotManifest.DataFile::missing);
     long seconds =
         Math.max(rounds.horizonSeconds(), rounds.equalSeconds() - rounds.newest().marginSeconds());

@@ -1,0 +1,240 @@
+package io.quorate.metadata;
+
+import io.quorate.metadata.MetadataChange.TransactionChange;
+import io.quorate.metadata.TransactionPause.Step;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Applies one change to the {@link TransactionState}. Deterministic. */
+final class PauseRules {
+  private static final int MAX_PAUSES = 100;
+
+  private final ClusterMetadata metadata;
+
+  /** The epoch of the change. */
+  private final long epoch;
+
+  // The components of the next state.
+  private final SortedSet<UUID> tables;
+  private final List<TransactionPause> pauses;
+  private long fence;
+
+  private PauseRules(ClusterMetadata metadata, long epoch) {
+    this.metadata = metadata;
+    this.epoch = epoch;
+    this.tables = new TreeSet<>(metadata.transactions().tables());
+    this.pauses = new ArrayList<>(metadata.transactions().pauses());
+    this.fence = metadata.transactions().fence();
+  }
+
+  static ChangeOutcome apply(ClusterMetadata metadata, TransactionChange change) {
+    if (!metadata.features().contains(Feature.TRANSACTIONS)) {
+      return new ChangeOutcome.Invalid("transactions need a finalized upgrade");
+    }
+    PauseRules rules = new PauseRules(metadata, metadata.epoch() + 1);
+    return switch (change) {
+      case TransactionChange.Admit admit -> rules.admit(admit.tables());
+      case TransactionChange.PauseForDrop drop -> rules.pauseForDrop(drop);
+      case TransactionChange.Report report -> rules.report(report);
+      case TransactionChange.LeaveOut leave -> rules.leaveOut(leave);
+      case TransactionChange.Expire expire -> rules.expire(expire.pause());
+    };
+  }
+
+  /** Returns the state that fits metadata whose tables or running backup may have changed. */
+  static TransactionState follow(ClusterMetadata changed) {
+    PauseRules rules = new PauseRules(changed, changed.epoch());
+    rules.tables.removeIf(id -> changed.table(id) == null);
+    rules.pauses.removeIf(pause -> pause.backup() == 0 && rules.keyspacesOf(pause).isEmpty());
+    rules.followBackup();
+    return rules.state();
+  }
+
+  /**
+   * Returns whether a {@code DROP} has to wait for a pause. It could delete the only commit record
+   * of a transaction, whose other partitions would then abort.
+   */
+  static boolean holdsUpDrop(ClusterMetadata metadata, String keyspace, String table) {
+    PauseRules rules = new PauseRules(metadata, metadata.epoch() + 1);
+    TransactionPause pause = metadata.transactions().pauseOfDrop(keyspace, table);
+    return !rules.keyspacesOf(rules.created(0, keyspace, table)).isEmpty()
+        && (pause == null || pause.step() != Step.DRAINED);
+  }
+
+  private TransactionState state() {
+    return new TransactionState(tables, pauses, fence);
+  }
+
+  private ChangeOutcome applied() {
+    return new ChangeOutcome.Applied(metadata.with(state(), epoch));
+  }
+
+  /** Gives a backup a new number. It then gets a new pause, and takes all snapshots again. */
+  private ChangeOutcome restarted(RunningBackup backup) {
+    return BackupRules.apply(
+        metadata.with(state(), metadata.epoch()),
+        new MetadataChange.BackupChange.Restart(backup.number()));
+  }
+
+  private @Nullable RunningBackup uploading() {
+    RunningBackup backup = metadata.backups().running();
+    return backup != null && backup.step() == RunningBackup.Step.UPLOADING ? backup : null;
+  }
+
+  /** Returns the keyspaces in which a pause covers a table that may have intents. */
+  private List<KeyspaceMetadata> keyspacesOf(TransactionPause pause) {
+    return tables.stream()
+        .map(metadata::table)
+        .filter(table -> table != null && pause.covers(table))
+        .map(table -> Objects.requireNonNull(table).keyspace())
+        .distinct()
+        .map(name -> Objects.requireNonNull(metadata.keyspace(name)))
+        .toList();
+  }
+
+  private TransactionPause created(long backup, String keyspace, String table) {
+    return new TransactionPause(
+        epoch, backup, keyspace, table, Step.PREPARING, epoch, new TreeSet<>(), new TreeSet<>());
+  }
+
+  private TransactionPause created(RunningBackup backup) {
+    return created(backup.number(), backup.order().keyspace(), backup.order().table());
+  }
+
+  private @Nullable TransactionPause find(Predicate<TransactionPause> isWanted) {
+    return pauses.stream().filter(isWanted).findAny().orElse(null);
+  }
+
+  private void replace(TransactionPause next) {
+    pauses.replaceAll(each -> each.number() == next.number() ? next : each);
+  }
+
+  private ChangeOutcome admit(SortedSet<UUID> ids) {
+    if (!tables.addAll(ids.stream().filter(id -> metadata.table(id) != null).toList())) {
+      return new ChangeOutcome.Unchanged();
+    }
+    RunningBackup backup = uploading();
+    boolean lacksPause =
+        backup != null
+            && state().pauseOf(backup) == null
+            && !keyspacesOf(created(backup)).isEmpty();
+    return backup != null && lacksPause ? restarted(backup) : applied();
+  }
+
+  private void followBackup() {
+    RunningBackup backup = uploading();
+    pauses.removeIf(
+        pause -> pause.backup() != 0 && (backup == null || pause.backup() != backup.number()));
+    if (backup == null) {
+      return;
+    }
+    TransactionPause pause = state().pauseOf(backup);
+    if (pause == null) {
+      pause = created(backup).at(Step.PREPARING, epoch, backup.awaited());
+      if (!keyspacesOf(pause).isEmpty()) {
+        pauses.add(pause);
+      }
+    } else if (pause.step() == Step.PREPARING || pause.step() == Step.DRAINED) {
+      stopAwaiting(pause, host -> !backup.awaited().contains(host));
+    }
+  }
+
+  private ChangeOutcome pauseForDrop(TransactionChange.PauseForDrop drop) {
+    TransactionPause pause = created(0, drop.keyspace(), drop.table()).withAbsent(drop.down());
+    if (keyspacesOf(pause).isEmpty()
+        || state().pauseOfDrop(drop.keyspace(), drop.table()) != null) {
+      return new ChangeOutcome.Unchanged();
+    }
+    if (pauses.size() >= MAX_PAUSES) {
+      return new ChangeOutcome.Invalid(MAX_PAUSES + " tables are being dropped; try again later");
+    }
+    String gaps = gaps(pause);
+    if (!gaps.isEmpty()) {
+      return new ChangeOutcome.Invalid(
+          "Nothing was dropped: transactions may be in progress on nodes that are down ("
+              + gaps
+              + "). Start or remove these nodes first");
+    }
+    pauses.add(pause);
+    drain(pause);
+    return applied();
+  }
+
+  /** Describes the ranges whose intents the nodes that are not absent may not know. */
+  private String gaps(TransactionPause pause) {
+    return metadata.rangesWithQuorumIn(pause.absent(), keyspacesOf(pause));
+  }
+
+  /** Begins to drain. Earlier reports do not count, because they have an older fence. */
+  private void drain(TransactionPause pause) {
+    SortedSet<UUID> awaited = new TreeSet<>();
+    metadata.members().stream()
+        .filter(node -> !node.isWitness() && !pause.absent().contains(node.hostId()))
+        .forEach(node -> awaited.add(node.hostId()));
+    fence = epoch;
+    replace(pause.at(Step.DRAINING, epoch, awaited));
+  }
+
+  private ChangeOutcome report(TransactionChange.Report report) {
+    TransactionPause pause = find(each -> each.number() == report.pause());
+    if (pause == null
+        || pause.stepEpoch() != report.stepEpoch()
+        || !pause.awaited().contains(report.hostId())) {
+      return new ChangeOutcome.Conflict();
+    }
+    stopAwaiting(pause, report.hostId()::equals);
+    return applied();
+  }
+
+  private void stopAwaiting(TransactionPause pause, Predicate<UUID> isDone) {
+    SortedSet<UUID> awaited = new TreeSet<>(pause.awaited());
+    awaited.removeIf(isDone);
+    RunningBackup backup = pause.backup() == 0 ? null : uploading();
+    if (!awaited.isEmpty()) {
+      replace(pause.at(pause.step(), pause.stepEpoch(), awaited));
+    } else if (pause.step() == Step.DRAINED) {
+      replace(pause.at(Step.ENDED, epoch, awaited));
+    } else if (pause.step() == Step.PREPARING || metadata.ownershipEpoch() > pause.stepEpoch()) {
+      drain(pause); // intents may have moved to a node that has reported already
+    } else {
+      replace(pause.at(Step.DRAINED, epoch, backup == null ? awaited : backup.awaited()));
+    }
+  }
+
+  private ChangeOutcome leaveOut(TransactionChange.LeaveOut leave) {
+    TransactionPause before = find(each -> each.number() == leave.pause());
+    if (before == null
+        || before.step() != Step.DRAINING
+        || !before.awaited().containsAll(leave.down())) {
+      return new ChangeOutcome.Conflict();
+    }
+    SortedSet<UUID> absent = new TreeSet<>(before.absent());
+    absent.addAll(leave.down());
+    TransactionPause pause = before.withAbsent(absent);
+    RunningBackup backup = pause.backup() == 0 ? null : uploading();
+    if (gaps(pause).isEmpty()) {
+      drain(pause);
+    } else if (backup != null && backup.order().acceptsGaps()) {
+      replace(pause.at(Step.ENDED, epoch, new TreeSet<>()));
+    } else {
+      return expire(pause.number());
+    }
+    return applied();
+  }
+
+  private ChangeOutcome expire(long number) {
+    TransactionPause pause = find(each -> each.number() == number && each.isInForce());
+    if (pause == null) {
+      return new ChangeOutcome.Conflict();
+    }
+    pauses.remove(pause);
+    RunningBackup backup = pause.backup() == 0 ? null : uploading();
+    return backup == null ? applied() : restarted(backup);
+  }
+}

@@ -1,0 +1,200 @@
+package io.quorate.metadata;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.environment.Endpoint;
+import io.quorate.metadata.MetadataChange.BackupChange;
+import io.quorate.metadata.MetadataChange.TransactionChange;
+import io.quorate.metadata.TransactionPause.Step;
+import io.quorate.protocol.types.CqlType.Scalar;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/**
+ * If this breaks, a backup or a DROP goes on while a transaction commits, or transactions stay
+ * paused. Each change and each state here is also encoded and decoded.
+ */
+class PauseRulesTest {
+  private static final UUID A = new UUID(0, 1);
+  private static final UUID B = new UUID(0, 2);
+  private static final UUID C = new UUID(0, 3);
+  private static final UUID ACCOUNTS = new UUID(1, 1);
+  private static final UUID OTHER = new UUID(1, 2);
+  private static final MetadataChange DROP = new MetadataChange.DropTable("ks", "accounts", false);
+
+  private ClusterMetadata metadata = ClusterMetadata.EMPTY;
+
+  PauseRulesTest() {
+    for (UUID host : List.of(A, B, C)) {
+      long number = host.getLeastSignificantBits();
+      Endpoint address = new Endpoint("10.0.0." + number, 7000);
+      apply(
+          new MetadataChange.RegisterNode(
+              new NodeInfo(
+                  host, address, address, "dc", "r", "5", List.of(number), Feature.KNOWN, "")));
+    }
+    apply(
+        new MetadataChange.CreateKeyspace(
+            new KeyspaceMetadata("ks", new Replication.Simple(3), true), false));
+    create(ACCOUNTS, "accounts");
+    create(OTHER, "other");
+  }
+
+  private void create(UUID id, String name) {
+    ColumnMetadata key =
+        new ColumnMetadata("k", Scalar.INT, ColumnMetadata.Kind.PARTITION_KEY, 0, false, 0);
+    apply(
+        new MetadataChange.CreateTable(
+            new TableMetadata(id, "ks", name, List.of(key), List.of(), 1, TableOptions.DEFAULT),
+            false));
+  }
+
+  private static SortedSet<UUID> ids(UUID... ids) {
+    return new TreeSet<>(List.of(ids));
+  }
+
+  private ChangeOutcome apply(MetadataChange change) {
+    assertThat(MetadataCodec.decodeChange(MetadataCodec.encode(change))).isEqualTo(change);
+    ChangeOutcome outcome = metadata.apply(change);
+    if (outcome instanceof ChangeOutcome.Applied applied) {
+      assertThat(applied.metadata().epoch()).isEqualTo(metadata.epoch() + 1);
+      metadata = MetadataCodec.decode(MetadataCodec.encode(applied.metadata()));
+      assertThat(metadata.transactions()).isEqualTo(applied.metadata().transactions());
+    }
+    return outcome;
+  }
+
+  private TransactionPause pause() {
+    assertThat(metadata.transactions().pauses()).hasSize(1);
+    return metadata.transactions().pauses().getFirst();
+  }
+
+  private void report(UUID... hosts) {
+    for (UUID host : hosts) {
+      apply(new TransactionChange.Report(pause().number(), pause().stepEpoch(), host));
+    }
+  }
+
+  private long backup() {
+    return metadata.backups().lastNumber();
+  }
+
+  private void beginBackup(boolean acceptsGaps) {
+    BackupOrder order = new BackupOrder("b", "", "", false, acceptsGaps);
+    apply(new BackupChange.Begin(backup(), order, 0, A, ids()));
+    apply(new BackupChange.Claimed(backup()));
+  }
+
+  @Test
+  void tablesWithoutTransactionsNeedNoPause() {
+    beginBackup(false);
+    assertThat(apply(DROP)).isInstanceOf(ChangeOutcome.Applied.class);
+    assertThat(metadata.transactions()).isEqualTo(TransactionState.NONE);
+  }
+
+  @Test
+  void nothingChangesBeforeTheUpgradeIsFinalized() {
+    assertThat(ClusterMetadata.EMPTY.apply(new TransactionChange.Admit(ids(ACCOUNTS))))
+        .isInstanceOf(ChangeOutcome.Invalid.class);
+  }
+
+  @Test
+  void aDropWaitsUntilAllNodesHaveDrained() {
+    apply(new TransactionChange.Admit(ids(ACCOUNTS, OTHER)));
+    assertThat(apply(DROP)).isInstanceOf(ChangeOutcome.Conflict.class);
+    assertThat(apply(new MetadataChange.DropKeyspace("ks", true)))
+        .isInstanceOf(ChangeOutcome.Conflict.class);
+
+    apply(new TransactionChange.PauseForDrop("ks", "accounts", ids()));
+    assertThat(metadata.fence()).isEqualTo(metadata.epoch());
+    assertThat(metadata.pausesTransactions(ACCOUNTS)).isTrue();
+    assertThat(metadata.pausesTransactions(OTHER)).isFalse();
+    report(A, B);
+    assertThat(apply(DROP)).isInstanceOf(ChangeOutcome.Conflict.class);
+    report(C);
+
+    assertThat(apply(DROP)).isInstanceOf(ChangeOutcome.Applied.class);
+    assertThat(metadata.transactions().pauses()).isEmpty();
+    assertThat(metadata.transactions().tables()).containsExactly(OTHER);
+  }
+
+  @Test
+  void allNodesReportAgainWhenOneIsLeftOut() {
+    apply(new TransactionChange.Admit(ids(ACCOUNTS)));
+    apply(new TransactionChange.PauseForDrop("ks", "", ids()));
+    TransactionPause first = pause();
+    report(A);
+
+    apply(new TransactionChange.LeaveOut(first.number(), ids(C)));
+
+    assertThat(metadata.fence()).isEqualTo(metadata.epoch());
+    assertThat(metadata.isAbsentFromPause(C, ACCOUNTS)).isTrue();
+    assertThat(metadata.isAbsentFromPause(C, OTHER)).isFalse();
+    assertThat(apply(new TransactionChange.Report(first.number(), first.stepEpoch(), B)))
+        .isInstanceOf(ChangeOutcome.Conflict.class);
+    assertThat(pause().awaited()).containsExactly(A, B);
+  }
+
+  @Test
+  void aDropNeedsAMajority() {
+    apply(new TransactionChange.Admit(ids(ACCOUNTS)));
+    assertThat(apply(new TransactionChange.PauseForDrop("ks", "accounts", ids(B, C))))
+        .isInstanceOf(ChangeOutcome.Invalid.class);
+
+    apply(new TransactionChange.PauseForDrop("ks", "accounts", ids(C)));
+    apply(new TransactionChange.LeaveOut(pause().number(), ids(B)));
+
+    assertThat(metadata.transactions().pauses()).isEmpty();
+  }
+
+  @Test
+  void aBackupPausesTransactionsOnlyBetweenTheFlushesAndTheLastSnapshot() {
+    apply(new TransactionChange.Admit(ids(ACCOUNTS)));
+    beginBackup(false);
+    report(A, B);
+    assertThat(metadata.pausesTransactions(ACCOUNTS)).isFalse();
+    report(C);
+    assertThat(metadata.pausesTransactions(OTHER)).isTrue();
+    report(A, B, C);
+    assertThat(pause().step()).isEqualTo(Step.DRAINED);
+    report(A, B);
+    assertThat(metadata.pausesTransactions(ACCOUNTS)).isTrue();
+    apply(new BackupChange.LeaveOut(backup(), C, "its disk is full"));
+    assertThat(metadata.pausesTransactions(ACCOUNTS)).isFalse();
+
+    long number = backup();
+    apply(new TransactionChange.Admit(ids(OTHER)));
+    assertThat(backup()).isEqualTo(number);
+    apply(new BackupChange.Cancel(number));
+    assertThat(metadata.transactions().pauses()).isEmpty();
+  }
+
+  @Test
+  void aBackupBeginsAgainAfterTheFirstTransactionAndAfterAnExpiry() {
+    beginBackup(false);
+    long first = backup();
+    apply(new TransactionChange.Admit(ids(ACCOUNTS)));
+    assertThat(pause().backup()).isEqualTo(first + 1).isEqualTo(backup());
+    report(A, B, C);
+
+    apply(new TransactionChange.Expire(pause().number()));
+
+    assertThat(metadata.pausesTransactions(ACCOUNTS)).isFalse();
+    assertThat(pause().backup()).isEqualTo(first + 2).isEqualTo(backup());
+  }
+
+  @Test
+  void aBackupThatAcceptsGapsGoesOnWithoutAMajority() {
+    apply(new TransactionChange.Admit(ids(ACCOUNTS)));
+    beginBackup(true);
+    apply(new BackupChange.LeaveOut(backup(), B, "it is down"));
+    apply(new BackupChange.LeaveOut(backup(), C, "it is down"));
+    report(A);
+    apply(new TransactionChange.LeaveOut(pause().number(), ids(B, C)));
+
+    assertThat(pause().step()).isEqualTo(Step.ENDED);
+  }
+}
