@@ -200,6 +200,7 @@ final class FakeCoordinator implements Coordinator, Traces {
     long now = 1_000_000; // the clock of Cql
     byte[] wanted = merger.begin().add(rows).merge(statement.rows(now)).fragment();
     switch (statement.evaluate(wanted, nextTimestampMicros(), now)) {
+      case SerialStatement.Answered answered -> throw new UnsupportedOperationException();
       case SerialStatement.Applied applied -> {
         if (applied.mutation().length > 0) {
           apply(applied.mutation());

@@ -100,7 +100,8 @@ public final class ForwardedStatements {
       SerialCodec.Request request,
       SerialStatement statement,
       long deadlineNanos,
-      Answer<Outcome, RequestFailure> answer) {
+      Decided answer) {
+    answer.isTransaction = statement.isTransaction();
     proposer.submit(
         request.id(),
         request.isRepetition(),
@@ -127,6 +128,7 @@ public final class ForwardedStatements {
       implements Answer<Outcome, RequestFailure> {
     private final Reply reply;
     private int bytes;
+    private boolean isTransaction;
 
     Decided(Reply reply, int bytes) {
       this.reply = reply;
@@ -148,7 +150,7 @@ public final class ForwardedStatements {
     public void succeeded(Outcome outcome) {
       release();
       ByteBuf message = reply.begin(Status.OK, SerialCodec.sizeBytes(outcome));
-      SerialCodec.writeOutcome(message, outcome);
+      SerialCodec.writeOutcome(message, outcome, isTransaction);
       reply.send(message);
     }
 

@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  *            | 6 | message                server error, nothing was done
  *            | 7 | count u16 | name keyspace | name function | name argument type* | message
  *                                         a function has failed
+ *            | 8 | applied u8 | result of a transaction, to the end
  *   name    := length u32 | text
  * </pre>
  */
@@ -120,10 +121,13 @@ final class SerialCodec {
     return 16 + outcome.rows().fragment().length;
   }
 
-  static void writeOutcome(ByteBuf out, Outcome outcome) {
-    out.writeBoolean(outcome.applied());
-    if (!outcome.applied()) {
-      ReadCodec.writeResult(out, outcome.rows());
+  static void writeOutcome(ByteBuf out, Outcome outcome, boolean isTransaction) {
+    if (isTransaction) {
+      out.writeByte(8).writeBoolean(outcome.applied()).writeBytes(outcome.rows().fragment());
+    } else if (outcome.applied()) {
+      out.writeByte(1);
+    } else {
+      ReadCodec.writeResult(out.writeByte(0), outcome.rows());
     }
   }
 
@@ -205,6 +209,9 @@ final class SerialCodec {
                   WriteType.CAS));
       case 6 -> failed(RequestFailure.notEvaluated(in.toString(StandardCharsets.UTF_8)));
       case 7 -> failed(readFunctionFailure(in));
+      case 8 ->
+          succeeded(
+              new Outcome(in.readBoolean(), new ReadResult(ByteBufUtil.getBytes(in), 0, null)));
       default -> throw new IllegalArgumentException("unknown kind of reply " + kind);
     };
   }

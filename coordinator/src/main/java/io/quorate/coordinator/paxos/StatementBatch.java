@@ -223,7 +223,7 @@ final class StatementBatch {
       Outcome first = before.get(each.id);
       if (first != null) {
         each.outcome =
-            first.rows().fragment().length == 0
+            first.rows().fragment().length == 0 && !each.statement.isTransaction()
                 ? outcome(
                     false, Reconciliation.limit(found, each.statement.rows(rows.nowSeconds())))
                 : first;
@@ -239,23 +239,32 @@ final class StatementBatch {
       if (next == HybridClock.NONE) {
         return false;
       }
-      switch (evaluate(each.statement, found, next)) {
-        case SerialStatement.Applied applied when applied.mutation().length > maxBytes / 8 * 7 ->
-            refused.put(
-                each,
-                RequestFailure.invalid(
-                    "The update has "
-                        + applied.mutation().length
-                        + " bytes; the limit for conditional updates is "
-                        + maxBytes / 8 * 7));
+      SerialStatement.Evaluation evaluation = evaluate(each.statement, found, next);
+      byte[] mutation = mutationOf(evaluation);
+      if (mutation.length > maxBytes / 8 * 7) {
+        refused.put(
+            each,
+            RequestFailure.invalid(
+                "The update has "
+                    + mutation.length
+                    + " bytes; the limit for conditional updates is "
+                    + maxBytes / 8 * 7));
+        continue;
+      }
+      if (mutation.length > 0) {
+        byte[] change = fragment(mutation);
+        changes.add(change);
+        found = new FragmentMerger().begin().add(found).add(change).merge();
+      }
+      switch (evaluation) {
         case SerialStatement.Applied applied -> {
-          bytes += applied.mutation().length + OUTCOME_BYTES;
-          if (applied.mutation().length > 0) {
-            byte[] change = fragment(applied.mutation());
-            changes.add(change);
-            found = new FragmentMerger().begin().add(found).add(change).merge();
-          }
+          bytes += mutation.length + OUTCOME_BYTES;
           decide(each, true, new byte[] {0}, true, before);
+        }
+        case SerialStatement.Answered answered -> {
+          boolean isRecorded = mutation.length > 0 || each.isRepetition;
+          bytes += mutation.length + 2L * recorded(answered.result()).length + OUTCOME_BYTES;
+          decide(each, mutation.length > 0, answered.result(), isRecorded, before);
         }
         case SerialStatement.NotApplied notApplied -> {
           byte[] seen = Reconciliation.limit(found, each.statement.rows(rows.nowSeconds()));
@@ -278,9 +287,8 @@ final class StatementBatch {
   private SerialStatement.Evaluation evaluate(
       SerialStatement statement, byte[] found, long clockMicros) {
     SerialStatement.Evaluation first = evaluateAt(statement, found, clockMicros);
-    if (!(first instanceof SerialStatement.Applied applied)
-        || applied.mutation().length == 0
-        || newestMicros(found) < clockMicros) {
+    byte[] mutation = mutationOf(first);
+    if (mutation.length == 0 || newestMicros(found) < clockMicros) {
       return first;
     }
     Set<Integer> lists =
@@ -288,14 +296,22 @@ final class StatementBatch {
             .filter(column -> column.type() instanceof CqlType.ListType)
             .map(ColumnMetadata::id)
             .collect(Collectors.toSet());
-    long replaced =
-        FragmentOverlap.newestMicros(found, fragment(applied.mutation()), lists::contains);
+    long replaced = FragmentOverlap.newestMicros(found, fragment(mutation), lists::contains);
     if (replaced == Long.MAX_VALUE) {
       return new SerialStatement.Refused(
           RequestFailure.invalid(
               "A value has the greatest possible timestamp, so no update can replace it"));
     }
     return replaced < clockMicros ? first : evaluateAt(statement, found, replaced + 1);
+  }
+
+  private static byte[] mutationOf(SerialStatement.Evaluation evaluation) {
+    return switch (evaluation) {
+      case SerialStatement.Applied applied -> applied.mutation();
+      case SerialStatement.Answered answered -> answered.mutation();
+      case SerialStatement.NotApplied notApplied -> new byte[0];
+      case SerialStatement.Refused refused -> new byte[0];
+    };
   }
 
   private static byte[] fragment(byte[] encoded) {

@@ -39,6 +39,11 @@ public interface SerialStatement {
    */
   Evaluation evaluate(byte[] fragment, long timestampMicros, long nowSeconds);
 
+  /** Returns whether this is a transaction, whose evaluation is {@link Answered} or a refusal. */
+  default boolean isTransaction() {
+    return false;
+  }
+
   /** The result of an evaluation. */
   sealed interface Evaluation {}
 
@@ -53,6 +58,15 @@ public interface SerialStatement {
   /** The conditions do not hold. */
   record NotApplied() implements Evaluation {}
 
+  /**
+   * The change and the result of a transaction. It counts as applied if it changes rows.
+   *
+   * @param mutation as in {@link Applied}
+   * @param result the data from which the query language builds its answer, at least one byte
+   */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  record Answered(byte[] mutation, byte[] result) implements Evaluation {}
+
   /** The statement cannot be evaluated. */
   record Refused(RequestFailure failure) implements Evaluation {}
 
@@ -60,7 +74,8 @@ public interface SerialStatement {
    * The outcome of a statement.
    *
    * @param applied whether the conditions held; false for reads
-   * @param rows the rows that were read; empty if the statement was applied
+   * @param rows the rows that were read; empty if the statement was applied. For a transaction, the
+   *     fragment is its result; that has no bytes if an earlier execution was too large to keep
    */
   record Outcome(boolean applied, ReadResult rows) {}
 
