@@ -10,6 +10,7 @@ import io.quorate.cql.request.Permissions;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.system.ActivityTables;
 import io.quorate.cql.system.SystemTables;
+import io.quorate.cql.transaction.TransactionPlan;
 import io.quorate.cql.write.ModificationPlan;
 import io.quorate.metadata.ColumnMetadata;
 import io.quorate.metadata.TableMetadata;
@@ -40,6 +41,7 @@ final class Authorization {
       case Plan.Explained explained -> check(explained.select(), access);
       case Plan.Write write -> check(write.modification(), access);
       case Plan.WriteBatch batch -> batch.modifications().forEach(each -> check(each, access));
+      case Plan.Transact transact -> check(transact.transaction(), access);
       case Plan.ReadVirtual virtual -> {
         TableMetadata table = virtual.select().table();
         // A role that may look at the nodes gets the same facts from nodetool.
@@ -70,7 +72,7 @@ final class Authorization {
     if (table.hasMasks()) {
       // The error for a wrong index shows the length of a list. A client could also remove a
       // guessed value, and see whether the length changes.
-      checkConditions(access, table, modification.readLists());
+      checkConditions(access, table, modification.readColumns());
     }
     if (modification.isConditional()) {
       Permissions.require(access, SELECT, table);
@@ -78,6 +80,27 @@ final class Authorization {
         // The outcome shows whether a row has the given key and the given values.
         checkConditions(access, table, modification.restrictions().columns(table));
         checkConditions(access, table, modification.conditions().shown());
+      }
+    }
+  }
+
+  private static void check(TransactionPlan transaction, Access access) {
+    transaction.reads().forEach(select -> check(select, access));
+    for (ModificationPlan change : transaction.allChanges()) {
+      check(change, access);
+      if (change.readsRows()) {
+        Permissions.require(access, SELECT, change.table());
+        checkConditions(access, change.table(), change.restrictions().columns(change.table()));
+      }
+    }
+    transaction
+        .compared()
+        .forEach(each -> checkConditions(access, each.table(), List.of(each.column())));
+    for (TransactionPlan.MaskedColumn each : transaction.copied()) {
+      if (!Permissions.has(access, UNMASK, each.table())) {
+        throw RequestException.unauthorized(
+            "User %s has no UNMASK permission on table %s, cannot use masked column %s in a change"
+                .formatted(access.name(), each.table(), each.column().name()));
       }
     }
   }

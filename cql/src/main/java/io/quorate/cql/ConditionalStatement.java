@@ -1,41 +1,29 @@
 package io.quorate.cql;
 
 import io.quorate.coordinator.request.Coordinator.TableMutation;
-import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.cql.expression.WantedCells;
 import io.quorate.cql.parser.ParsedStatement.Conditions.Kind;
 import io.quorate.cql.request.ChangeSize;
 import io.quorate.cql.request.ElementIds;
+import io.quorate.cql.request.Errors;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Work;
 import io.quorate.cql.where.ClusteringSlices;
 import io.quorate.cql.write.BatchMerge;
-import io.quorate.cql.write.Conditions;
+import io.quorate.cql.write.BoundModification;
 import io.quorate.cql.write.ModificationPlan;
-import io.quorate.cql.write.StoredLists;
+import io.quorate.cql.write.StoredCells;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.BoundValues;
-import io.quorate.protocol.Envelope;
-import io.quorate.protocol.ErrorDetails;
-import io.quorate.protocol.Md5;
-import io.quorate.protocol.Opcode;
-import io.quorate.protocol.ProtocolVersion;
-import io.quorate.protocol.QueryParameters;
-import io.quorate.protocol.Request;
-import io.quorate.protocol.RequestCodec;
-import io.quorate.protocol.types.ByteSink;
 import io.quorate.protocol.types.InvalidValueException;
-import io.quorate.protocol.types.RowKey;
 import io.quorate.sstable.row.CellSelection;
 import io.quorate.sstable.row.FragmentMerger;
 import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.Slice;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -45,19 +33,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A conditional statement, or a batch with conditions, with its values. The node that proposes the
- * updates of the partition evaluates it. It may get it from another node:
- *
- * <pre>
- *   encoded := name | count u16 | (name | id)* | body of a BATCH request, protocol version 5
- *   name    := length u16 | bytes
- * </pre>
- *
- * <p>The first name is the partition key. The others are the keyspaces in which the statements were
- * planned, one for each of them; empty if there was none. The {@link StatementId} of each statement
- * shows whether the receiver expects values of the same types.
- *
- * <p>The partition key is sent too, because the statement may contain functions such as {@code
- * uuid()}, which have another value at each evaluation.
+ * updates of the partition evaluates it. It may get it from another node, as a {@link
+ * ForwardedStatement}.
  */
 final class ConditionalStatement implements SerialStatement {
   private final List<PlannedStatement> statements;
@@ -108,31 +85,9 @@ final class ConditionalStatement implements SerialStatement {
     }
     ClusteringSlices.checkCount(parts.stream().mapToInt(part -> part.rows().size()).sum());
     this.table = parts.get(0).plan().table();
-    checkKinds();
-  }
-
-  /** Refuses different kinds of conditions on one row. The static columns count as a row. */
-  private void checkKinds() {
     Map<byte[], Kind> kinds = new TreeMap<>(Arrays::compareUnsigned);
     for (Part part : parts) {
-      Conditions conditions = part.plan().conditions();
-      byte[] row = part.plan().conditionalRow(part.rows());
-      if (conditions.areOnRow() && row != null) {
-        checkKind(conditions.kind(), kinds.putIfAbsent(row, conditions.kind()));
-      }
-      if (conditions.areOnStaticRow()) {
-        checkKind(conditions.kind(), kinds.putIfAbsent(RowKey.staticRow(), conditions.kind()));
-      }
-    }
-  }
-
-  private static void checkKind(Kind kind, @Nullable Kind earlier) {
-    if (earlier != null && earlier != kind) {
-      throw RequestException.invalid(
-          kind != Kind.COLUMNS && earlier != Kind.COLUMNS
-              ? "Cannot mix IF EXISTS and IF NOT EXISTS conditions for the same row"
-              : "Cannot mix IF conditions and IF %sEXISTS for the same row"
-                  .formatted(kind == Kind.EXISTS ? "" : "NOT "));
+      part.plan().conditions().checkKind(part.plan().conditionalRow(part.rows()), kinds);
     }
   }
 
@@ -146,30 +101,20 @@ final class ConditionalStatement implements SerialStatement {
     };
   }
 
-  /**
-   * Returns the partition key of some statements.
-   *
-   * @throws RequestException if they are for different tables or partitions
-   */
-  static byte[] keyOf(
-      List<PlannedStatement> statements, List<BoundValues> values, ExecutionContext context) {
+  /** Returns the key of the only partition of some statements; null if they have several. */
+  static byte @Nullable [] keyOf(List<BoundModification> statements) {
     byte[] key = null;
-    TableMetadata table = null;
-    for (int i = 0; i < statements.size(); i++) {
-      for (ModificationPlan plan : modifications(statements.get(i))) {
-        if (table != null && !table.id().equals(plan.table().id())) {
-          throw RequestException.invalid("Batch with conditions cannot span multiple tables");
-        }
-        table = plan.table();
-        byte[] its = plan.singleKey(context.withValues(values.get(i)));
-        if (key != null && !Arrays.equals(key, its)) {
-          throw RequestException.invalid("Batch with conditions cannot span multiple partitions");
-        }
-        key = its;
+    for (BoundModification each : statements) {
+      TableMetadata table = each.plan().table();
+      if (!table.id().equals(statements.getFirst().plan().table().id())) {
+        return null;
       }
-    }
-    if (key == null) {
-      throw new IllegalStateException("a conditional statement has a part");
+      List<byte[]> its =
+          each.plan().restrictions().keys(table.partitionKey().size(), each.context());
+      if (its.size() != 1 || (key != null && !Arrays.equals(key, its.getFirst()))) {
+        return null;
+      }
+      key = its.getFirst();
     }
     return key;
   }
@@ -195,78 +140,7 @@ final class ConditionalStatement implements SerialStatement {
 
   @Override
   public byte[] encoded() {
-    ByteSink out = new ByteSink(256);
-    writeName(out, key);
-    out.writeShort(statements.size());
-    List<Request.Batch.Statement> texts = new ArrayList<>();
-    for (int i = 0; i < statements.size(); i++) {
-      String keyspace = statements.get(i).keyspace();
-      writeName(out, (keyspace == null ? "" : keyspace).getBytes(StandardCharsets.UTF_8));
-      statements.get(i).id().write(out);
-      texts.add(new Request.Batch.Text(statements.get(i).query(), values.get(i)));
-    }
-    QueryParameters given = context.parameters();
-    RequestCodec.encode(
-        new Request.Batch(
-            Request.Batch.Kind.UNLOGGED,
-            texts,
-            new QueryParameters(
-                given.consistency(),
-                BoundValues.NONE,
-                true,
-                0,
-                null,
-                given.serialConsistency(),
-                QueryParameters.NO_TIMESTAMP,
-                null,
-                given.nowSeconds(),
-                null)),
-        ProtocolVersion.V5,
-        out);
-    return out.toByteArray();
-  }
-
-  private static void writeName(ByteSink out, byte[] name) {
-    out.writeShort(name.length);
-    out.write(name);
-  }
-
-  /**
-   * A statement as another node has sent it.
-   *
-   * @param keyspaces in which each statement of the batch was planned; empty if in none
-   */
-  @SuppressWarnings("ArrayRecordComponent") // never compared
-  record Received(byte[] key, List<String> keyspaces, List<Md5> ids, Request.Batch batch) {
-    static Received decode(byte[] encoded) {
-      ByteBuffer in = ByteBuffer.wrap(encoded);
-      byte[] key = readName(in);
-      int count = Short.toUnsignedInt(in.getShort());
-      List<String> keyspaces = new ArrayList<>();
-      List<Md5> ids = new ArrayList<>();
-      for (int i = 0; i < count; i++) {
-        keyspaces.add(new String(readName(in), StandardCharsets.UTF_8));
-        ids.add(new Md5(in.getLong(), in.getLong()));
-      }
-      byte[] body = Arrays.copyOfRange(encoded, in.position(), encoded.length);
-      Envelope envelope = new Envelope(ProtocolVersion.V5, 0, 0, Opcode.BATCH, body);
-      Request.Batch batch = (Request.Batch) RequestCodec.decode(envelope);
-      if (batch.statements().size() != count) {
-        throw new IllegalArgumentException(
-            count + " keyspaces for " + batch.statements().size() + " statements");
-      }
-      return new Received(key, keyspaces, ids, batch);
-    }
-
-    private static byte[] readName(ByteBuffer in) {
-      int length = Short.toUnsignedInt(in.getShort());
-      if (length > in.remaining()) {
-        throw new IllegalArgumentException("a name of " + length + " bytes is truncated");
-      }
-      byte[] name = new byte[length];
-      in.get(name);
-      return name;
-    }
+    return ForwardedStatement.encode(key, null, statements, values, context.parameters());
   }
 
   @Override
@@ -321,16 +195,8 @@ final class ConditionalStatement implements SerialStatement {
       }
       return new Applied(change(fragment, timestampMicros, nowSeconds, ids, size, work));
     } catch (RequestException | InvalidValueException e) {
-      return new Refused(failure(e));
+      return new Refused(Errors.failure(e));
     }
-  }
-
-  private RequestFailure failure(RuntimeException e) {
-    String message = String.valueOf(e.getMessage());
-    return e instanceof RequestException refusal
-            && refusal.response().details() instanceof ErrorDetails.FunctionFailure function
-        ? RequestFailure.ofFunction(message, function)
-        : RequestFailure.invalid(message);
   }
 
   private byte[] change(
@@ -343,13 +209,13 @@ final class ConditionalStatement implements SerialStatement {
     if (parts.size() > 1 && parts.stream().anyMatch(part -> part.plan().changesListElements())) {
       ids.appendNewLists();
     }
-    StoredLists stored = null;
-    if (parts.stream().anyMatch(part -> part.plan().readsLists())) {
-      stored = new StoredLists(table, nowSeconds);
+    StoredCells stored = null;
+    if (parts.stream().anyMatch(part -> part.plan().readsRows())) {
+      stored = new StoredCells(table, nowSeconds);
       stored.add(key, fragment);
     } else if (FragmentReader.hasPartialRows(fragment)
         && parts.stream().anyMatch(part -> part.plan().changesListElements())) {
-      new StoredLists(table, nowSeconds).add(key, fragment); // refuses a list that was not read
+      new StoredCells(table, nowSeconds).add(key, fragment); // refuses a list that was not read
     }
     List<TableMutation> changes = new ArrayList<>();
     FragmentWriter writer = new FragmentWriter();

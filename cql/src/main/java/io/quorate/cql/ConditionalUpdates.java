@@ -1,24 +1,37 @@
 package io.quorate.cql;
 
 import io.quorate.coordinator.request.PartitionRead;
+import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
+import io.quorate.coordinator.request.Transaction;
 import io.quorate.cql.functions.TimeUuids;
 import io.quorate.cql.request.Errors;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.RequestException;
+import io.quorate.cql.request.RequestKind;
+import io.quorate.cql.request.ResponseReceiver;
+import io.quorate.cql.transaction.BoundTransaction;
+import io.quorate.cql.transaction.ConditionalBatch;
+import io.quorate.cql.transaction.ResultForm;
+import io.quorate.cql.transaction.TransactionPlan;
+import io.quorate.cql.write.BoundModification;
 import io.quorate.environment.Answer;
+import io.quorate.metadata.Feature;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.Md5;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;
 import io.quorate.sstable.row.ReadResult;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Executes the conditional updates of clients. Immutable. */
+/** Executes the conditional updates and the transactions of clients. Immutable. */
 final class ConditionalUpdates {
   /** Shorter than the time for which replicas keep outcomes, as clocks differ. */
   private static final long MAX_REQUEST_AGE_SECONDS = 300;
@@ -30,7 +43,7 @@ final class ConditionalUpdates {
   }
 
   /**
-   * Decides statements of one partition together.
+   * Decides statements together. Those of several partitions become a transaction.
    *
    * @param values of each statement
    * @param isBatch whether the client has sent a batch, whose answer has more columns
@@ -44,10 +57,7 @@ final class ConditionalUpdates {
       Consumer<Response> answer) {
     ConsistencyLevel serial = context.parameters().serialConsistency();
     ConsistencyLevel level = context.parameters().consistency();
-    if (!serial.isSerial()) {
-      throw RequestException.invalid(
-          "Invalid consistency for conditional update. Must be one of SERIAL or LOCAL_SERIAL");
-    }
+    checkSerial(serial);
     if (level.isSerial()) {
       throw RequestException.invalid(
           level
@@ -55,17 +65,24 @@ final class ConditionalUpdates {
               + " \"make sure it is accepted but I don't care how many replicas commit it for"
               + " non-SERIAL reads\"");
     }
-    byte[] key = ConditionalStatement.keyOf(statements, values, context);
+    List<BoundModification> modifications = new ArrayList<>();
+    for (int i = 0; i < statements.size(); i++) {
+      ExecutionContext its = context.withValues(values.get(i));
+      ConditionalStatement.modifications(statements.get(i))
+          .forEach(plan -> modifications.add(new BoundModification(plan, its)));
+    }
+    byte[] key = ConditionalStatement.keyOf(modifications);
+    if (key == null) {
+      decideBatch(modifications, context, deadlineNanos, answer);
+      return;
+    }
     ConditionalStatement statement = new ConditionalStatement(statements, values, context, key);
     context.largeData().checkPartition(statement.table(), key, context);
     UUID requestId = context.parameters().requestId();
-    if (requestId != null) {
-      checkAge(requestId);
-    }
     context
         .coordinator()
         .decide(
-            requestId == null ? services.random().nextUuid() : requestId,
+            checkedOrNew(requestId),
             requestId != null,
             statement,
             serial,
@@ -86,6 +103,125 @@ final class ConditionalUpdates {
             });
   }
 
+  private static void checkSerial(ConsistencyLevel serial) {
+    if (!serial.isSerial()) {
+      throw RequestException.invalid(
+          "Invalid consistency for conditional update. Must be one of SERIAL or LOCAL_SERIAL");
+    }
+  }
+
+  private void decideBatch(
+      List<BoundModification> statements,
+      ExecutionContext context,
+      long deadlineNanos,
+      Consumer<Response> answer) {
+    boolean isAllowed = context.coordinator().metadata().features().contains(Feature.TRANSACTIONS);
+    ConditionalBatch batch = isAllowed ? new ConditionalBatch(statements, context) : null;
+    if (batch == null || batch.parts().size() < 2) {
+      long tables = statements.stream().map(each -> each.plan().table().id()).distinct().count();
+      throw RequestException.invalid(
+          "Batch with conditions cannot span multiple " + (tables > 1 ? "tables" : "partitions"));
+    }
+    QueryParameters parameters = context.parameters();
+    warnOfLargeData(batch, context);
+    context
+        .coordinator()
+        .transact(
+            checkedOrNew(parameters.requestId()),
+            parameters.requestId() != null,
+            batch,
+            parameters.serialConsistency(),
+            context.request(parameters.consistency(), deadlineNanos),
+            answering(answer, batch::response));
+  }
+
+  /**
+   * Executes a transaction.
+   *
+   * @param knownMetadata the id of the columns that the client knows; null if it needs them
+   */
+  void transact(
+      PlannedStatement statement,
+      TransactionPlan plan,
+      @Nullable Md5 knownMetadata,
+      ExecutionContext context,
+      long deadlineNanos) {
+    // Clients of Cassandra send transactions at SERIAL. The changes are then committed at QUORUM.
+    ConsistencyLevel given = context.parameters().consistency();
+    ConsistencyLevel serial = given.isSerial() ? given : context.parameters().serialConsistency();
+    ConsistencyLevel level = given.isSerial() ? quorumOf(given) : given;
+    ResponseReceiver answer = context.receiver();
+    answer.begins(RequestKind.TRANSACTION, serial);
+    checkSerial(serial);
+    context.refuseCausality("A transaction");
+    ResultForm form = ResultForm.of(statement.id(), plan, context.access());
+    BoundTransaction transaction = new BoundTransaction(plan, form, context, null);
+    // A transaction that only reads can be repeated without its outcome.
+    UUID requestId = transaction.mayWrite() ? context.parameters().requestId() : null;
+    transaction.check(statement.query().length(), requestId != null);
+    warnOfLargeData(transaction, context);
+    Md5 known = context.parameters().skipMetadata() ? knownMetadata : null;
+    Answer<Transaction.Outcome, RequestFailure> outcome =
+        answering(answer, found -> form.response(found, plan.result(), known));
+    UUID id = checkedOrNew(requestId);
+    RequestContext request = context.request(level, deadlineNanos);
+    switch (transaction.parts().size()) {
+      case 0 -> answerWithoutRows(transaction, context, outcome);
+      case 1 ->
+          context
+              .coordinator()
+              .decide(
+                  id,
+                  requestId != null,
+                  new PartitionTransaction(statement, transaction, context.parameters()),
+                  serial,
+                  request,
+                  Answer.of(
+                      decided ->
+                          outcome.succeeded(
+                              new Transaction.Outcome(
+                                  decided.applied(), decided.rows().fragment())),
+                      outcome::failed));
+      default ->
+          context
+              .coordinator()
+              .transact(id, requestId != null, transaction, serial, request, outcome);
+    }
+  }
+
+  /** Evaluates a transaction in which each partition key is an empty {@code IN}. */
+  private static void answerWithoutRows(
+      Transaction transaction,
+      ExecutionContext context,
+      Answer<Transaction.Outcome, RequestFailure> answer) {
+    switch (transaction.evaluate(List.of(), 0, context.nowSeconds())) {
+      case Transaction.Evaluated evaluated ->
+          answer.succeeded(new Transaction.Outcome(false, evaluated.result()));
+      case Transaction.Refused refused -> answer.failed(refused.failure());
+    }
+  }
+
+  private static void warnOfLargeData(Transaction transaction, ExecutionContext context) {
+    for (Transaction.Part part : transaction.parts()) {
+      if (part.writesStatic() || !part.written().isEmpty()) {
+        context.largeData().checkPartition(part.table(), part.key(), context);
+      }
+    }
+  }
+
+  private static Answer<Transaction.Outcome, RequestFailure> answering(
+      Consumer<Response> answer, Function<Transaction.Outcome, Response> response) {
+    return Answer.of(
+        outcome -> Errors.answering(answer, () -> answer.accept(response.apply(outcome))),
+        failure -> answer.accept(failure.response()));
+  }
+
+  private static ConsistencyLevel quorumOf(ConsistencyLevel serial) {
+    return serial == ConsistencyLevel.LOCAL_SERIAL
+        ? ConsistencyLevel.LOCAL_QUORUM
+        : ConsistencyLevel.QUORUM;
+  }
+
   /** Answers with a result, after reading the first row of the partition if it is shown. */
   private static void answer(
       ConditionalResult result,
@@ -99,15 +235,22 @@ final class ConditionalUpdates {
     }
     Consumer<@Nullable ReadResult> finish =
         row -> Errors.answering(answer, () -> answer.accept(result.response(row)));
-    boolean isLocal = context.parameters().serialConsistency() == ConsistencyLevel.LOCAL_SERIAL;
     context
         .coordinator()
         .read(
             firstRow,
-            context.request(
-                isLocal ? ConsistencyLevel.LOCAL_QUORUM : ConsistencyLevel.QUORUM, deadlineNanos),
+            context.request(quorumOf(context.parameters().serialConsistency()), deadlineNanos),
             // The outcome is known without the row. An error would hide it from the client.
             Answer.of(finish, failure -> finish.accept(null)));
+  }
+
+  /** Returns the id that the client has sent, or a new one. */
+  private UUID checkedOrNew(@Nullable UUID requestId) {
+    if (requestId == null) {
+      return services.random().nextUuid();
+    }
+    checkAge(requestId);
+    return requestId;
   }
 
   /** Refuses the id of a request whose outcome the replicas may have forgotten already. */

@@ -4,6 +4,7 @@ import io.quorate.cql.parser.ParsedStatement;
 import io.quorate.cql.read.Explanation;
 import io.quorate.cql.read.SelectPlan;
 import io.quorate.cql.system.VirtualTable;
+import io.quorate.cql.transaction.TransactionPlan;
 import io.quorate.cql.write.ModificationPlan;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.protocol.ResultMetadata;
@@ -69,6 +70,18 @@ sealed interface Plan {
     @Override
     public List<TableMetadata> tables() {
       return modifications.stream().map(ModificationPlan::table).distinct().toList();
+    }
+  }
+
+  record Transact(TransactionPlan transaction) implements Plan {
+    @Override
+    public ResultMetadata result() {
+      return transaction.result();
+    }
+
+    @Override
+    public List<TableMetadata> tables() {
+      return transaction.tables();
     }
   }
 

@@ -17,13 +17,14 @@ final class PlanText {
           "writing to "
               + write.modification().table()
               + (write.modification().isConditional() ? ", if a condition holds" : "");
-      case Plan.WriteBatch batch ->
-          "writing a batch to "
-              + batch.tables().stream()
-                  .map(TableMetadata::toString)
-                  .collect(Collectors.joining(", "));
+      case Plan.WriteBatch batch -> "writing a batch to " + tablesOf(batch);
+      case Plan.Transact transact -> "running a transaction on " + tablesOf(transact);
       case Plan.Direct direct -> "executing a statement that is not about rows";
     };
+  }
+
+  private static String tablesOf(Plan plan) {
+    return plan.tables().stream().map(TableMetadata::toString).collect(Collectors.joining(", "));
   }
 
   private static String of(SelectPlan select) {

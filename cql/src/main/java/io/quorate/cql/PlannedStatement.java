@@ -52,7 +52,7 @@ record PlannedStatement(
   @Override
   public Subject subject() {
     return switch (plan) {
-      case Plan.Read _, Plan.Write _, Plan.WriteBatch _ -> Subject.ROWS;
+      case Plan.Read _, Plan.Write _, Plan.WriteBatch _, Plan.Transact _ -> Subject.ROWS;
       case Plan.ReadVirtual _ -> usesAny(Set.of(SystemTables.AUTH)) ? Subject.ROWS : Subject.OTHER;
       case Plan.Explained _ -> Subject.OTHER;
       case Plan.Direct direct ->
@@ -77,7 +77,7 @@ record PlannedStatement(
   @Override
   public long fingerprintId() {
     return switch (plan) {
-      case Plan.Read _, Plan.Write _, Plan.WriteBatch _ -> fingerprint.id();
+      case Plan.Read _, Plan.Write _, Plan.WriteBatch _, Plan.Transact _ -> fingerprint.id();
       case Plan.ReadVirtual _, Plan.Explained _, Plan.Direct _ -> NOT_COUNTED;
     };
   }
@@ -146,11 +146,13 @@ record PlannedStatement(
         values);
   }
 
+  /** Returns whether the statement needs Paxos: it has an IF, or is a transaction. */
   boolean isConditional() {
     return switch (plan) {
       case Plan.Write write -> write.modification().isConditional();
       case Plan.WriteBatch batch ->
           batch.modifications().stream().anyMatch(ModificationPlan::isConditional);
+      case Plan.Transact _ -> true;
       default -> false;
     };
   }

@@ -12,6 +12,7 @@ import io.quorate.cql.read.SelectPlanner;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Schema;
 import io.quorate.cql.system.VirtualTable;
+import io.quorate.cql.transaction.TransactionPlanner;
 import io.quorate.cql.write.ModificationPlan;
 import io.quorate.cql.write.ModificationPlanner;
 import io.quorate.metadata.ColumnMetadata;
@@ -75,6 +76,8 @@ final class Planner {
       case ParsedStatement.Modification modification -> modification.table().keyspace() != null;
       case ParsedStatement.Batch batch ->
           batch.modifications().stream().allMatch(Planner::isQualified);
+      case ParsedStatement.TransactionBlock block ->
+          block.statements().stream().allMatch(Planner::isQualified);
       default -> false;
     };
   }
@@ -83,9 +86,9 @@ final class Planner {
     return switch (plan) {
       case Plan.Read read -> partitionKeyIndexes(read.select().table(), markers);
       case Plan.Write write -> partitionKeyIndexes(write.modification().table(), markers);
-      case Plan.WriteBatch batch ->
-          batch.tables().size() == 1
-              ? partitionKeyIndexes(batch.tables().get(0), markers)
+      case Plan.WriteBatch _, Plan.Transact _ ->
+          plan.tables().size() == 1
+              ? partitionKeyIndexes(plan.tables().get(0), markers)
               : List.of();
       case Plan.ReadVirtual _, Plan.Explained _ -> List.of();
       case Plan.Direct direct -> List.of();
@@ -110,6 +113,10 @@ final class Planner {
       case ParsedStatement.Modification modification ->
           new Plan.Write(modification(modification, schema, markers, size));
       case ParsedStatement.Batch batch -> batch(batch, schema, markers, size);
+      case ParsedStatement.TransactionBlock block ->
+          new Plan.Transact(
+              new TransactionPlanner(schema, table -> expressions(table, schema, markers, size))
+                  .plan(block));
       case ParsedStatement.Unsupported unsupported ->
           throw RequestException.notYet(unsupported.what());
       case ParsedStatement.Truncate _,

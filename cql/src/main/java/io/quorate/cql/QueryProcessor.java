@@ -26,6 +26,7 @@ import io.quorate.cql.roles.RoleListings;
 import io.quorate.cql.schema.Descriptions;
 import io.quorate.cql.schema.SchemaChanges;
 import io.quorate.cql.system.SystemTables;
+import io.quorate.cql.transaction.ResultForm;
 import io.quorate.cql.write.BoundModification;
 import io.quorate.cql.write.ModificationPlan;
 import io.quorate.cql.write.Writes;
@@ -358,10 +359,12 @@ public final class QueryProcessor {
     Authorization.check(statement.plan(), context.access());
     if (!statement.timeouts().isEmpty()) {
       boolean isWrite =
-          statement.plan() instanceof Plan.Write || statement.plan() instanceof Plan.WriteBatch;
+          statement.plan() instanceof Plan.Write
+              || statement.plan() instanceof Plan.WriteBatch
+              || statement.plan() instanceof Plan.Transact;
       TimeoutClauses.apply(statement.timeouts().nanos(context), isWrite, context);
     }
-    if (statement.isConditional()) {
+    if (statement.isConditional() && !(statement.plan() instanceof Plan.Transact)) {
       boolean isBatch = statement.plan() instanceof Plan.WriteBatch;
       decide(List.of(statement), List.of(values), isBatch, context, answer);
       return;
@@ -378,6 +381,13 @@ public final class QueryProcessor {
                 .toList();
         writes.writeBatch(parts, batch.logged(), context);
       }
+      case Plan.Transact transact ->
+          conditionalUpdates.transact(
+              statement,
+              transact.transaction(),
+              knownMetadata,
+              context,
+              context.deadlineNanos(timeouts.get().writeMillis()));
       case Plan.Direct direct ->
           direct(direct.statement(), schema(statement.keyspace()), context, client, answer);
     }
@@ -404,9 +414,9 @@ public final class QueryProcessor {
 
   /** Plans a conditional statement that another node has forwarded. Answers on this shard. */
   public void decode(byte[] encoded, Answer<SerialStatement, RequestFailure> answer) {
-    ConditionalStatement.Received received;
+    ForwardedStatement received;
     try {
-      received = ConditionalStatement.Received.decode(encoded);
+      received = ForwardedStatement.decode(encoded);
     } catch (RuntimeException e) {
       answer.failed(
           RequestFailure.invalid("A forwarded statement is malformed: " + e.getMessage()));
@@ -434,13 +444,22 @@ public final class QueryProcessor {
           // The node that has forwarded the statement has checked the permissions.
           ExecutionContext context =
               new ExecutionContext(
-                  services, forwarded, Access.ANONYMOUS, parameters, response -> {});
-          answer.succeeded(new ConditionalStatement(statements, values, context, received.key()));
+                  services,
+                  forwarded,
+                  Access.ANONYMOUS,
+                  parameters.withValues(values.getFirst()),
+                  response -> {});
+          ResultForm form = received.form();
+          answer.succeeded(
+              form == null
+                  ? new ConditionalStatement(statements, values, context, received.key())
+                  : PartitionTransaction.received(
+                      statements.getFirst(), received.key(), form, context));
         });
   }
 
   /** Returns the plans of forwarded statements, which are kept like prepared ones. */
-  private List<PlannedStatement> planned(ConditionalStatement.Received received, PlanSize size) {
+  private List<PlannedStatement> planned(ForwardedStatement received, PlanSize size) {
     List<PlannedStatement> statements = new ArrayList<>();
     for (int i = 0; i < received.keyspaces().size(); i++) {
       if (!(received.batch().statements().get(i) instanceof Request.Batch.Text text)) {
@@ -494,6 +513,7 @@ public final class QueryProcessor {
       case ParsedStatement.Explain explain -> throw planned();
       case ParsedStatement.Modification modification -> throw planned();
       case ParsedStatement.Batch batch -> throw planned();
+      case ParsedStatement.TransactionBlock block -> throw planned();
       case ParsedStatement.Unsupported unsupported -> throw planned();
     }
   }

@@ -21,8 +21,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code USING TIMEOUT} clauses of a statement. A batch can have several, and the shortest one
- * counts. Immutable.
+ * The {@code USING TIMEOUT} clauses of a statement. A batch or a transaction can have several, and
+ * the shortest one counts. Immutable.
  */
 final class TimeoutClauses {
   /** The result of {@link #nanos} if no clause has a value. */
@@ -47,6 +47,8 @@ final class TimeoutClauses {
       add(explain.select(), schema, markers, size);
     } else if (statement instanceof ParsedStatement.Batch batch) {
       batch.modifications().forEach(each -> add(each, schema, markers, size));
+    } else if (statement instanceof ParsedStatement.TransactionBlock block) {
+      block.statements().forEach(each -> add(each, schema, markers, size));
     }
   }
 

@@ -14,7 +14,8 @@
  *   <li>{@code Authorization}: the permissions that a plan needs.
  *   <li>{@code ConditionalUpdates}: starts statements with {@code IF}. A {@code
  *       ConditionalStatement} is sent to the proposer, which evaluates it. {@code
- *       ConditionalResult} is the answer.
+ *       ConditionalResult} is the answer. It also starts transactions. One on a single partition is
+ *       a {@code PartitionTransaction}. Both are sent as a {@code ForwardedStatement}.
  * </ul>
  *
  * <p>The packages, from the lowest to the highest. Each may use only those before it:
@@ -28,6 +29,7 @@
  *   <li>{@code where}: the WHERE clause.
  *   <li>{@code read}: SELECT.
  *   <li>{@code write}: INSERT, UPDATE, DELETE and BATCH.
+ *   <li>{@code transaction}: BEGIN TRANSACTION, and conditional batches over several partitions.
  *   <li>{@code schema}: CREATE, ALTER, DROP and DESCRIBE.
  *   <li>{@code roles}: CREATE ROLE, GRANT and LIST.
  * </ol>

@@ -353,7 +353,7 @@ class ConditionalStatementTest {
     cql.processor.decode(
         empty, Answer.of(statement -> {}, failure -> message.set(failure.message())));
     cql.shards.run();
-    assertThat(message).hasValue("A conditional update needs a statement");
+    assertThat(message.get()).startsWith("A forwarded statement is malformed");
   }
 
   /**

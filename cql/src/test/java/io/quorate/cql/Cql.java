@@ -15,9 +15,13 @@ import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.Randomness;
 import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.roles.Login;
+import io.quorate.metadata.roles.Role;
+import io.quorate.metadata.roles.RoleUsage;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.CustomPayload;
 import io.quorate.protocol.Md5;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Request;
@@ -27,10 +31,13 @@ import io.quorate.protocol.types.JavaValues;
 import io.quorate.protocol.types.ValueFormat;
 import io.quorate.sstable.row.Outlier;
 import io.quorate.sstable.row.SizeEstimate;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -42,7 +49,7 @@ public final class Cql {
 
   final FakeCoordinator coordinator = new FakeCoordinator();
   final MemoryBudget memory = new MemoryBudget(64 << 20);
-  final ClientState client = new ClientState(memory.open(), null);
+  ClientState client = new ClientState(memory.open(), null);
   final TestShards shards = new TestShards(2);
   final QueryProcessor processor;
   long wallSeconds = 1_000_000;
@@ -53,6 +60,8 @@ public final class Cql {
   private long passedNanos;
   int pageSize;
   byte @Nullable [] pagingState;
+  ConsistencyLevel level = ConsistencyLevel.ONE;
+  @Nullable UUID requestId;
 
   /** The warnings of all requests so far. */
   final List<String> warnings = new ArrayList<>();
@@ -141,7 +150,17 @@ public final class Cql {
   }
 
   private QueryParameters parameters(BoundValues values) {
-    return QueryParameters.of(ConsistencyLevel.ONE, values).withPage(pageSize, pagingState);
+    return new QueryParameters(
+        level,
+        values,
+        false,
+        pageSize,
+        pagingState,
+        ConsistencyLevel.SERIAL,
+        QueryParameters.NO_TIMESTAMP,
+        null,
+        QueryParameters.NO_NOW,
+        requestId == null ? null : new CustomPayload(requestId, null));
   }
 
   Response query(String text) {
@@ -231,6 +250,16 @@ public final class Cql {
     } while (pagingState != null);
     pageSize = 0;
     return all;
+  }
+
+  /** Sends the next requests as a role. */
+  void logIn(String role) {
+    Role found = Objects.requireNonNull(coordinator.metadata.roles().named(role));
+    client =
+        new ClientState(
+            memory.open(),
+            new Login(found, "", InetAddress.getLoopbackAddress(), "dc", new RoleUsage(0)));
+    client.use("ks");
   }
 
   /** Switches on all features of this build, as the end of an upgrade does. */

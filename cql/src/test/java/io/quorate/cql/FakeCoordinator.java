@@ -1,5 +1,7 @@
 package io.quorate.cql;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.quorate.coordinator.index.IndexCondition;
 import io.quorate.coordinator.request.Coordinator;
 import io.quorate.coordinator.request.NearestRead;
@@ -59,6 +61,9 @@ final class FakeCoordinator implements Coordinator, Traces {
   private static final ScanReducer.Factory REDUCERS =
       ReplicaReducer.factory(new SimulatedWorld(1).addHost("replica", 1).boot().clock());
 
+  /** The time of the clock of {@link Cql}. */
+  private static final long NOW_SECONDS = 1_000_000;
+
   static final UUID HOST = new UUID(7, 7);
 
   @SuppressWarnings("ArrayRecordComponent") // compared by its own comparator
@@ -105,6 +110,11 @@ final class FakeCoordinator implements Coordinator, Traces {
 
   /** The last conditional statement, as another node would get it. */
   byte[] forwarded = {};
+
+  /** The parts of the last transaction; empty if it had one partition. */
+  List<Transaction.Part> parts = List.of();
+
+  private final Map<UUID, Transaction.Outcome> outcomes = new HashMap<>();
 
   /** Decodes conditional statements; set with the query processor. */
   SerialStatement.Decoder decoder =
@@ -153,7 +163,7 @@ final class FakeCoordinator implements Coordinator, Traces {
     return clockRefusal;
   }
 
-  /** Decides at once, and sends the statement through its encoding before, as nodes do. */
+  /** Evaluates twice, as after a lost lock, and checks that each change is in its part. */
   @Override
   public void transact(
       UUID id,
@@ -162,9 +172,76 @@ final class FakeCoordinator implements Coordinator, Traces {
       ConsistencyLevel serialLevel,
       RequestContext context,
       Answer<Transaction.Outcome, RequestFailure> answer) {
-    answer.failed(RequestFailure.invalid("Transactions over several partitions are not supported"));
+    if (fails(answer)) {
+      return;
+    }
+    parts = transaction.parts();
+    assertThat(parts).hasSizeBetween(2, Transaction.MAX_PARTITIONS);
+    if (outcomes.containsKey(id)) {
+      answer.succeeded(outcomes.get(id));
+      return;
+    }
+    List<byte[]> fragments =
+        parts.stream().map(part -> rows(part.table(), part.key(), part.rows())).toList();
+    transaction.evaluate(fragments, nextTimestampMicros(), NOW_SECONDS);
+    switch (transaction.evaluate(fragments, nextTimestampMicros(), NOW_SECONDS)) {
+      case Transaction.Evaluated evaluated -> {
+        assertThat(evaluated.mutations()).hasSameSizeAs(parts);
+        for (int i = 0; i < parts.size(); i++) {
+          checkClaimed(evaluated.mutations().get(i), parts.get(i));
+        }
+        answer.succeeded(commit(id, isRepeatable, evaluated.mutations(), evaluated.result()));
+      }
+      case Transaction.Refused refused -> answer.failed(refused.failure());
+    }
   }
 
+  private static void checkClaimed(byte[] bytes, Transaction.Part part) {
+    if (bytes.length == 0) {
+      return;
+    }
+    Mutation mutation = Mutation.parse(bytes);
+    assertThat(mutation.tableId()).isEqualTo(part.table().id());
+    assertThat(
+            Arrays.copyOfRange(
+                bytes, mutation.keyOffset(), mutation.keyOffset() + mutation.keyLength()))
+        .isEqualTo(part.key());
+    FragmentReader rows =
+        new FragmentReader().reset(bytes, mutation.fragmentOffset(), mutation.fragmentLength());
+    for (var entry = rows.next(); entry != FragmentReader.Entry.END; entry = rows.next()) {
+      if (entry == FragmentReader.Entry.ROW) {
+        byte[] row = rows.rowKey();
+        assertThat(
+                rows.isStaticRow()
+                    ? part.writesStatic()
+                    : part.written().stream().anyMatch(slice -> slice.contains(row, 0, row.length)))
+            .as("the row is claimed")
+            .isTrue();
+      }
+    }
+  }
+
+  private Transaction.Outcome commit(
+      UUID id, boolean isRepeatable, List<byte[]> mutations, byte[] result) {
+    List<byte[]> changes = mutations.stream().filter(each -> each.length > 0).toList();
+    changes.forEach(this::apply);
+    if (isRepeatable) {
+      byte[] kept = result.length > 8 << 10 ? new byte[0] : result;
+      outcomes.put(id, new Transaction.Outcome(!changes.isEmpty(), kept));
+    }
+    return new Transaction.Outcome(!changes.isEmpty(), result);
+  }
+
+  private byte[] rows(TableMetadata table, byte[] key, ReadLimits limits) {
+    return read(table(table.id()), token(key), key, limits.at(NOW_SECONDS)).fragment();
+  }
+
+  private static SerialStatement.Outcome serial(Transaction.Outcome outcome) {
+    return new SerialStatement.Outcome(
+        outcome.applied(), new ReadResult(outcome.result(), 0, null));
+  }
+
+  /** Decides at once, and sends the statement through its encoding before, as nodes do. */
   @Override
   public void decide(
       UUID id,
@@ -176,13 +253,18 @@ final class FakeCoordinator implements Coordinator, Traces {
     if (fails(answer)) {
       return;
     }
+    if (outcomes.containsKey(id)) {
+      answer.succeeded(serial(outcomes.get(id)));
+      return;
+    }
+    parts = List.of();
     forwarded = statement.encoded();
     decoder.decode(
         forwarded,
         new Answer<>() {
           @Override
           public void succeeded(SerialStatement decoded) {
-            answer(decoded, answer);
+            answer(id, isRepeatable, decoded, answer);
           }
 
           @Override
@@ -193,14 +275,15 @@ final class FakeCoordinator implements Coordinator, Traces {
   }
 
   private void answer(
-      SerialStatement statement, Answer<SerialStatement.Outcome, RequestFailure> answer) {
-    byte[] rows =
-        table(statement.table().id())
-            .getOrDefault(new Key(token(statement.key()), statement.key()), new byte[] {0});
-    long now = 1_000_000; // the clock of Cql
-    byte[] wanted = merger.begin().add(rows).merge(statement.rows(now)).fragment();
-    switch (statement.evaluate(wanted, nextTimestampMicros(), now)) {
-      case SerialStatement.Answered answered -> throw new UnsupportedOperationException();
+      UUID id,
+      boolean isRepeatable,
+      SerialStatement statement,
+      Answer<SerialStatement.Outcome, RequestFailure> answer) {
+    byte[] wanted = rows(statement.table(), statement.key(), statement.rows(NOW_SECONDS));
+    switch (statement.evaluate(wanted, nextTimestampMicros(), NOW_SECONDS)) {
+      case SerialStatement.Answered answered ->
+          answer.succeeded(
+              serial(commit(id, isRepeatable, List.of(answered.mutation()), answered.result())));
       case SerialStatement.Applied applied -> {
         if (applied.mutation().length > 0) {
           apply(applied.mutation());

@@ -117,6 +117,7 @@ class ArchitectureTest {
           "io.quorate.cql.where",
           "io.quorate.cql.read",
           "io.quorate.cql.write",
+          "io.quorate.cql.transaction",
           "io.quorate.cql.schema",
           "io.quorate.cql.roles",
           "io.quorate.cql");

@@ -15,6 +15,7 @@ statement
     | updateStatement
     | deleteStatement
     | batchStatement
+    | transactionStatement
     | useStatement
     | truncateStatement
     | createKeyspaceStatement
@@ -169,6 +170,41 @@ batchEntry : insertStatement | updateStatement | deleteStatement ;
 truncateStatement : TRUNCATE (TABLE | COLUMNFAMILY)? tableName usingTimeout? ;
 
 useStatement : USE identifier ;
+
+// ---- transactions
+
+transactionStatement
+    : BEGIN TRANSACTION
+      (let ';')*
+      (selectStatement ';' | SELECT returned (',' returned)* ';')?
+      (branch (ELSE branch)* otherwise? END IF ';'?)?
+      (batchEntry ';')*
+      COMMIT TRANSACTION
+    ;
+
+let : LET identifier '=' '(' selectStatement ')' ;
+
+returned : term (AS identifier)? ;
+
+branch : IF disjunction THEN (batchEntry ';')* ;
+
+otherwise : ELSE (batchEntry ';')* ;
+
+disjunction : conjunction (OR conjunction)* ;
+
+conjunction : predicate (AND predicate)* ;
+
+predicate
+    : NOT predicate                                              # notPredicate
+    | '(' disjunction ')'                                        # nestedPredicate
+    | identifier IS NOT? NULL                                    # rowPredicate
+    | term (IS NOT? NULL | comparison term | NOT? IN inValues)   # valuePredicate
+    ;
+
+// A value that a LET has read. Only a transaction may have it.
+reference : row=identifier '.' column=identifier referencePart* ;
+
+referencePart : '[' term ']' | '.' identifier ;
 
 // ---- schema
 
@@ -380,6 +416,7 @@ term
     | '(' type ')' term                                          # hintTerm
     | CAST '(' term AS type ')'                                  # castTerm
     | functionName '(' (term (',' term)*)? ')'                   # callTerm
+    | reference                                                  # referenceTerm
     | collectionTerm                                             # collection
     | '(' term (',' term)* ')'                                   # tupleTerm
     | '-' term                                                   # negatedTerm
@@ -438,7 +475,10 @@ cassandraKeyword
     ;
 
 // Keywords that are plain names in Cassandra 5.0.
-ownKeyword : BETWEEN | BYPASS | CACHE | EXPLAIN | GENERATED | INDEXES | NODES | TIMEOUT ;
+ownKeyword
+    : BETWEEN | BYPASS | CACHE | COMMIT | ELSE | END | EXPLAIN | GENERATED | INDEXES | LET | NODES
+    | THEN | TIMEOUT | TRANSACTION
+    ;
 
 // ---- identifiers and keywords
 
@@ -467,6 +507,7 @@ CLUSTER : 'CLUSTER' ;
 CLUSTERING : 'CLUSTERING' ;
 COLUMNFAMILIES : 'COLUMNFAMILIES' ;
 COLUMNFAMILY : 'COLUMNFAMILY' ;
+COMMIT : 'COMMIT' ;
 COMPACT : 'COMPACT' ;
 CONTAINS : 'CONTAINS' ;
 COUNT : 'COUNT' ;
@@ -480,6 +521,8 @@ DESC : 'DESC' ;
 DESCRIBE : 'DESCRIBE' ;
 DISTINCT : 'DISTINCT' ;
 DROP : 'DROP' ;
+ELSE : 'ELSE' ;
+END : 'END' ;
 ENTRIES : 'ENTRIES' ;
 EXECUTE : 'EXECUTE' ;
 EXISTS : 'EXISTS' ;
@@ -509,6 +552,7 @@ KEY : 'KEY' ;
 KEYS : 'KEYS' ;
 KEYSPACE : 'KEYSPACE' ;
 KEYSPACES : 'KEYSPACES' ;
+LET : 'LET' ;
 LIKE : 'LIKE' ;
 LIMIT : 'LIMIT' ;
 LIST : 'LIST' ;
@@ -550,10 +594,12 @@ STORAGE : 'STORAGE' ;
 SUPERUSER : 'SUPERUSER' ;
 TABLE : 'TABLE' ;
 TABLES : 'TABLES' ;
+THEN : 'THEN' ;
 TIMEOUT : 'TIMEOUT' ;
 TIMESTAMP : 'TIMESTAMP' ;
 TO : 'TO' ;
 TOKEN : 'TOKEN' ;
+TRANSACTION : 'TRANSACTION' ;
 TRIGGER : 'TRIGGER' ;
 TRUNCATE : 'TRUNCATE' ;
 TTL : 'TTL' ;

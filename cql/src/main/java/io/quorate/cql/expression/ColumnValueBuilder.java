@@ -121,7 +121,8 @@ public final class ColumnValueBuilder {
           when tuple.elements().size() == 1 && !(type(term, expected) instanceof TupleType) ->
           value(tuple.elements().getFirst(), expected);
       case Term.ListOf _, Term.SetOf _, Term.MapOf _, Term.TupleOf _ -> composite(term, expected);
-      case Term.Fields _, Term.InList _ -> throw new IllegalStateException(term + " is selected");
+      case Term.Fields _, Term.InList _, Term.Reference _ ->
+          throw new IllegalStateException(term + " is selected");
     };
   }
 

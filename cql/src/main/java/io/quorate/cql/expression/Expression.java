@@ -5,12 +5,15 @@ import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.ValueSlot;
 import io.quorate.protocol.BoundValues;
+import io.quorate.protocol.types.BigEndian;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.InvalidValueException;
 import io.quorate.protocol.types.NormalForm;
+import io.quorate.protocol.types.Parts;
 import io.quorate.protocol.types.ValueCheck;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +44,30 @@ public sealed interface Expression {
     boolean passes =
         this instanceof Constant constant && (constant.value != null || ifNull == null);
     return passes ? this : new Checked(this, ifNull, ifUnset);
+  }
+
+  /** Returns whether the value depends on a row that a transaction reads. */
+  default boolean dependsOnRead() {
+    return contains(each -> each instanceof Referenced);
+  }
+
+  /** Returns whether each evaluation may give another value, as for {@code now()}. */
+  default boolean isVolatile() {
+    return contains(each -> each instanceof Applied call && call.arguments.isEmpty());
+  }
+
+  private boolean contains(Predicate<Expression> test) {
+    List<Expression> inner =
+        switch (this) {
+          case Applied call -> call.arguments;
+          case Composite composite -> composite.parts;
+          case Checked checked -> List.of(checked.value);
+          case Element element -> List.of(element.of, element.key);
+          case Field field -> List.of(field.of);
+          case Retyped retyped -> List.of(retyped.value);
+          case Constant _, Bound _, JsonColumn _, Referenced _ -> List.of();
+        };
+    return test.test(this) || inner.stream().anyMatch(each -> each.contains(test));
   }
 
   /** A value that is known when the statement is prepared. */
@@ -125,6 +152,74 @@ public sealed interface Expression {
     @Override
     public void evaluate(ExecutionContext context, ValueSlot out) {
       out.set(values(parts, context).join(type, context));
+    }
+  }
+
+  /**
+   * A column of the row that a LET has read. It is null if there is no such row.
+   *
+   * @param row the position of the LET in its transaction
+   * @param column the position of the column in the selection of the LET
+   */
+  record Referenced(CqlType type, int row, int column) implements Expression {
+    @Override
+    public void evaluate(ExecutionContext context, ValueSlot out) {
+      List<byte @Nullable []> values = context.letRow(row);
+      out.set(values.isEmpty() ? null : values.get(column));
+      context.work().computed(Math.max(0, out.length));
+    }
+  }
+
+  /** The value for a key of a map or an index of a list, or an element of a set. May be null. */
+  record Element(Expression of, Expression key) implements Expression {
+    @Override
+    public CqlType type() {
+      return of.type().parts().getLast();
+    }
+
+    @Override
+    public void evaluate(ExecutionContext context, ValueSlot out) {
+      byte[] whole = of.bytes(context);
+      byte[] wanted = key.bytes(context);
+      out.set(whole == null || wanted == null ? null : find(Parts.split(of.type(), whole), wanted));
+    }
+
+    private byte @Nullable [] find(List<byte @Nullable []> parts, byte[] wanted) {
+      if (of.type() instanceof CqlType.ListType) {
+        int index = wanted.length == 0 ? -1 : BigEndian.readInt(wanted, 0);
+        return index >= 0 && index < parts.size() ? parts.get(index) : null;
+      }
+      ValuePart.Span span = ValuePart.between(of.type(), parts, wanted, wanted);
+      return span.isEmpty() ? null : parts.get(span.end() * of.type().parts().size() - 1);
+    }
+  }
+
+  /** A field of a value of a user type. */
+  record Field(Expression of, int index) implements Expression {
+    @Override
+    public CqlType type() {
+      return of.type().parts().get(index);
+    }
+
+    @Override
+    public void evaluate(ExecutionContext context, ValueSlot out) {
+      byte[] whole = of.bytes(context);
+      List<byte @Nullable []> fields = whole == null ? List.of() : Parts.split(of.type(), whole);
+      out.set(index < fields.size() ? fields.get(index) : null);
+    }
+  }
+
+  /** A value that was read, for a receiver whose type it fits. */
+  record Retyped(CqlType type, Expression value) implements Expression {
+    @Override
+    public void evaluate(ExecutionContext context, ValueSlot out) {
+      value.evaluate(context, out);
+      if (!out.isAbsent()) {
+        ValueCheck.check(type, out.bytes, out.offset, out.length); // not every bigint is a time
+        if (NormalForm.isNeededBy(type)) {
+          out.set(NormalForm.of(type, out.bytes, out.offset, out.length));
+        }
+      }
     }
   }
 

@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class ExpressionBuilder {
   private final Markers markers;
   private final PlanSize size;
+  private final References references;
   private final TermTypes types;
 
   /**
@@ -39,7 +40,24 @@ public final class ExpressionBuilder {
       Markers markers, PlanSize size, TypeParser.UserTypes userTypes, List<CqlType> keyTypes) {
     this.markers = markers;
     this.size = size;
-    this.types = new TermTypes(userTypes, new Functions(keyTypes), size, null);
+    this.references = References.NONE;
+    this.types = new TermTypes(userTypes, new Functions(keyTypes), size, references, null);
+  }
+
+  private ExpressionBuilder(ExpressionBuilder other, References references) {
+    this.markers = other.markers;
+    this.size = other.size;
+    this.references = references;
+    this.types = other.types.with(references);
+  }
+
+  /** Returns a builder for terms that may refer to the rows that a transaction reads. */
+  public ExpressionBuilder with(References allowed) {
+    return new ExpressionBuilder(this, allowed);
+  }
+
+  public boolean allowsReferences() {
+    return !references.equals(References.NONE);
   }
 
   public Markers markers() {
@@ -74,8 +92,51 @@ public final class ExpressionBuilder {
       case Term.TupleOf tuple -> tuple(tuple.elements(), receiver);
       case Term.InList in ->
           throw RequestException.invalid("Invalid list of values for " + receiver.name());
+      case Term.Reference _, Term.FieldOf _, Term.ElementOf _ -> fitted(term, receiver);
       case Term.OfRow ofRow -> throw new IllegalStateException(term + " is not in a selection");
     };
+  }
+
+  private Expression fitted(Term reference, ColumnSpec receiver) {
+    Expression value = reference(reference, receiver);
+    if (Match.of(value.type(), receiver.type()) == Match.NONE) {
+      throw RequestException.invalid(
+          "Invalid reference %s of type %s for \"%s\" of type %s"
+              .formatted(reference, value.type(), receiver.name(), receiver.type()));
+    }
+    return value.type().equals(receiver.type())
+        ? value
+        : new Expression.Retyped(receiver.type(), value);
+  }
+
+  /**
+   * Converts a reference, or one of its fields or elements, to a value of its own type.
+   *
+   * @param owner names the table for the markers in the term
+   */
+  public Expression reference(Term term, ColumnSpec owner) {
+    if (!(term instanceof Term.Part part)) {
+      return references.value((Term.Reference) term);
+    }
+    Expression of = reference(part.of(), owner);
+    CqlType type = of.type();
+    if (part instanceof Term.FieldOf field
+        && type instanceof UserType user
+        && user.fieldIndex(field.name()) >= 0) {
+      return new Expression.Field(of, user.fieldIndex(field.name()));
+    }
+    if (part instanceof Term.ElementOf element && type.isCollection()) {
+      ColumnSpec key =
+          type instanceof ListType
+              ? Markers.as(owner, Markers.shortened("idx(" + part.of() + ")"), Scalar.INT)
+              : Markers.as(
+                  owner, Markers.shortened("key(" + part.of() + ")"), type.parts().getFirst());
+      return new Expression.Element(
+          of, build(element.key(), key).refusing(null, "Invalid unset value for " + key.name()));
+    }
+    throw RequestException.invalid(
+        "Invalid reference %s: %s of type %s has no such %s"
+            .formatted(term, part.of(), type, part instanceof Term.FieldOf ? "field" : "element"));
   }
 
   private Expression literal(Term.Literal literal, ColumnSpec receiver) {

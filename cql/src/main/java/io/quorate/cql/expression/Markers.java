@@ -29,7 +29,7 @@ public final class Markers {
   }
 
   /** Returns the name of a marker or result column, cut to a length that the protocol can carry. */
-  static String shortened(String name) {
+  public static String shortened(String name) {
     return name.length() > MAX_NAME_LENGTH ? name.substring(0, MAX_NAME_LENGTH) : name;
   }
 

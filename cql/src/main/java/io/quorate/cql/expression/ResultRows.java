@@ -52,6 +52,11 @@ public class ResultRows {
     count++;
   }
 
+  /** Appends the encoded rows. */
+  public final void writeTo(ByteSink out) {
+    out.write(rows.array(), 0, rows.length());
+  }
+
   /** Returns the response, which takes over the collected bytes. */
   public final Response.Rows toResponse(
       ResultMetadata metadata,

@@ -150,6 +150,13 @@ public final class RowSource {
     }
   }
 
+  /** Refuses a statement if it is unknown whether one of the rows that it has passed exists. */
+  public void requireDecided() {
+    if (undecidedRow != null) {
+      throw undecided(slots.table(), partitionKey, undecidedRow);
+    }
+  }
+
   /** Returns the error for a large row of which one read cannot tell whether it exists. */
   public static RequestException undecided(
       TableMetadata table, byte[] partitionKey, byte[] rowKey) {

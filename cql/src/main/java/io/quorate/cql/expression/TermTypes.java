@@ -50,6 +50,7 @@ public final class TermTypes {
   private final TypeParser.UserTypes userTypes;
   private final Functions functions;
   private final PlanSize size;
+  private final References references;
 
   /** The table of a selection; null for other terms. */
   private final @Nullable TableMetadata table;
@@ -60,16 +61,23 @@ public final class TermTypes {
       TypeParser.UserTypes userTypes,
       Functions functions,
       PlanSize size,
+      References references,
       @Nullable TableMetadata table) {
     this.userTypes = userTypes;
     this.functions = functions;
     this.size = size;
+    this.references = references;
     this.table = table;
   }
 
   /** Returns the rules for a selection from a table. */
   TermTypes selecting(TableMetadata selected) {
-    return new TermTypes(userTypes, functions, size, selected);
+    return new TermTypes(userTypes, functions, size, references, selected);
+  }
+
+  /** Returns the rules for terms that may have references. */
+  TermTypes with(References allowed) {
+    return new TermTypes(userTypes, functions, size, allowed, table);
   }
 
   /** A term with the answers that were found for it. */
@@ -80,12 +88,18 @@ public final class TermTypes {
     private boolean hasPreference;
     private @Nullable CqlType preferred;
 
+    /** The type of an argument beside a reference; null if the usual rules apply. */
+    private @Nullable CqlType adapted;
+
     Known(Term term) {
       this.term = term;
     }
 
     @Override
     public Match match(CqlType parameter) {
+      if (adapted != null) {
+        return Match.of(adapted, parameter);
+      }
       Match match = matches.get(parameter);
       if (match == null) {
         match = TermTypes.this.match(term, parameter);
@@ -124,7 +138,61 @@ public final class TermTypes {
   }
 
   private List<Argument> arguments(Term.Call call) {
-    return call.arguments().stream().<Argument>map(this::known).toList();
+    List<Term> terms = call.arguments();
+    if (!references.equals(References.NONE) && hasReference(call)) {
+      terms.forEach(this::keepOwnType);
+      if (isOperator(call)) {
+        adapt(terms.getFirst(), terms.getLast());
+        adapt(terms.getLast(), terms.getFirst());
+      }
+    }
+    return terms.stream().<Argument>map(this::known).toList();
+  }
+
+  private static boolean isOperator(Term.Call call) {
+    return call.arguments().size() == 2
+        && Arithmetic.symbol(Functions.plain(call.function())) != null;
+  }
+
+  /**
+   * Fixes the type of a computed argument. Otherwise {@code row.n / (row.m - 1)} could be computed
+   * with doubles, because 1 is also a double.
+   */
+  private void keepOwnType(Term argument) {
+    if (argument instanceof Term.Call call && isOperator(call) && hasReference(call)) {
+      known(argument).adapted = function(call).result();
+    } else if ((argument instanceof Term.Call || argument instanceof Term.TupleOf)
+        && own(argument) instanceof Scalar type) {
+      known(argument).adapted = type;
+    }
+  }
+
+  /**
+   * Gives an operand the type of the other one. So {@code row.balance - ?} is not ambiguous, and
+   * {@code row.price - 1} does not turn the 1 into 1.0 if the price is a decimal.
+   */
+  private void adapt(Term operand, Term other) {
+    boolean isMarker = operand instanceof Term.Marker;
+    boolean isNumber =
+        operand instanceof Term.Literal literal && accepts(Scalar.DECIMAL, literal.kind());
+    if ((isMarker || isNumber) && known(operand).adapted == null && hasReference(other)) {
+      CqlType type = own(other);
+      if (type != null && (isMarker || type == Scalar.DECIMAL)) {
+        known(operand).adapted = Arithmetic.operandType(type);
+      }
+    }
+  }
+
+  private static boolean hasReference(Term term) {
+    return term instanceof Term.Reference
+        || term.parts().stream().anyMatch(TermTypes::hasReference);
+  }
+
+  /** Returns the type of a term that may be in parentheses; null if it depends on the receiver. */
+  public @Nullable CqlType own(Term term) {
+    return term instanceof Term.TupleOf tuple && tuple.elements().size() == 1
+        ? own(tuple.elements().getFirst())
+        : exact(term);
   }
 
   CqlType parse(String type) {
@@ -142,7 +210,7 @@ public final class TermTypes {
   }
 
   /** Returns the function for a call without a receiver. */
-  Function function(Term.Call call) {
+  public Function function(Term.Call call) {
     Known its = known(call);
     if (its.function == null) {
       if (table != null) {
@@ -285,6 +353,7 @@ public final class TermTypes {
       case Term.Cast cast -> parse(cast.type());
       case Term.Call call -> table == null ? resultIfClear(call) : function(call).result();
       case Term.Column column -> Schema.column(Objects.requireNonNull(table), column.name()).type();
+      case Term.Reference reference -> references.value(reference).type();
       case Term.FieldOf field ->
           exact(field.owner()) instanceof UserType user && user.fieldIndex(field.name()) >= 0
               ? user.fieldTypes().get(user.fieldIndex(field.name()))
@@ -388,7 +457,7 @@ public final class TermTypes {
   // ---- names
 
   /** Returns the name of the result column for a term of a selection. */
-  String name(Term term) {
+  public String name(Term term) {
     return switch (term) {
       case Term.Call call -> name(call);
       case Term.Cast cast ->

@@ -90,7 +90,8 @@ sealed interface ValuePart extends ColumnValue {
     }
   }
 
-  private static Span between(
+  /** Returns the entries of a set or map from one key to another, inclusive. */
+  static Span between(
       CqlType type, List<byte @Nullable []> parts, byte @Nullable [] from, byte @Nullable [] to) {
     int start = from == null ? 0 : countBelow(type, parts, from, false);
     int end = to == null ? parts.size() / type.parts().size() : countBelow(type, parts, to, true);

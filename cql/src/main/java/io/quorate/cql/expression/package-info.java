@@ -7,7 +7,8 @@
  *   <li>{@code TermTypes}: infers the types of parsed terms. {@code Markers} collects the types of
  *       bind markers. {@code PlanSize} limits the size of all these types.
  *   <li>{@code ExpressionBuilder}: converts a term to an {@code Expression}. {@code JsonRow}: the
- *       values of an INSERT JSON. {@code ComputedValues}: the arguments of a call.
+ *       values of an INSERT JSON. {@code ComputedValues}: the arguments of a call. {@code
+ *       References}: the values that the terms of a transaction may refer to.
  *   <li>{@code Selection}: the columns of a result. {@code ColumnValueBuilder} converts each
  *       selected term to a {@code ColumnValue}. A {@code ValuePart} is a field, element or slice, a
  *       {@code CellTime} is a write time or TTL, and an {@code Aggregate} is the result of many

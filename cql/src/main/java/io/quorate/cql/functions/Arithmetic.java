@@ -69,6 +69,11 @@ public final class Arithmetic {
     return SYMBOLS.get(function);
   }
 
+  /** Returns the type of the values that are usually added to a value of a type. */
+  public static CqlType operandType(CqlType type) {
+    return type == Scalar.TIMESTAMP || type == Scalar.DATE ? Scalar.DURATION : type;
+  }
+
   static List<ScalarFunction> all() {
     List<ScalarFunction> all = new ArrayList<>();
     for (Scalar left : NUMBERS) {
@@ -102,7 +107,8 @@ public final class Arithmetic {
     return all;
   }
 
-  private static Scalar resultType(Scalar left, Scalar right) {
+  /** Returns the type of the result of an operator for two numbers. */
+  public static Scalar resultType(Scalar left, Scalar right) {
     boolean isInteger = left.isInteger() && right.isInteger();
     return switch (Math.max(sizeBytes(left), sizeBytes(right))) {
       case 1 -> Scalar.TINYINT;

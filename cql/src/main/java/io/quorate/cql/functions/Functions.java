@@ -82,6 +82,16 @@ public final class Functions {
     return OVERLOADS.containsKey(plain) || TEMPLATES.containsKey(plain) || plain.equals(TOKEN);
   }
 
+  /** Returns the operator for two types; null if there is none. */
+  public static @Nullable ScalarFunction operator(String symbol, CqlType left, CqlType right) {
+    for (Function each : OVERLOADS.getOrDefault(Arithmetic.function(symbol), List.of())) {
+      if (each instanceof ScalarFunction scalar && each.parameters().equals(List.of(left, right))) {
+        return scalar;
+      }
+    }
+    return null;
+  }
+
   /**
    * Returns the function for a call.
    *

@@ -58,6 +58,9 @@ public record Fingerprint(long id, String text) {
     private int previousType = Token.EOF;
     private int previousEnd;
 
+    /** True inside a transaction. Unlike a batch, it keeps its order and its semicolons. */
+    private boolean isInTransaction;
+
     /** True if the next token is the name of a marker. */
     private boolean isMarkerName;
 
@@ -76,7 +79,7 @@ public record Fingerprint(long id, String text) {
       char first = source.charAt(token.getStartIndex());
       if (listDepth > 0 && type != CqlParser.NUMBERS) {
         listDepth += "([{".indexOf(first) >= 0 ? 1 : ")]}".indexOf(first) >= 0 ? -1 : 0;
-      } else if (listDepth == 0 && first != ';' && !isMarkerName) {
+      } else if (listDepth == 0 && (first != ';' || isInTransaction) && !isMarkerName) {
         separate(token);
         write(token, first);
       }
@@ -94,6 +97,11 @@ public record Fingerprint(long id, String text) {
           };
       if (token.getType() == CqlLexer.BEGIN) {
         parts = new HashSet<>();
+      } else if (token.getType() == CqlLexer.TRANSACTION && previousType == CqlLexer.BEGIN) {
+        parts = null;
+        isInTransaction = true;
+      } else if (token.getType() == CqlLexer.TRANSACTION && previousType == CqlLexer.COMMIT) {
+        isInTransaction = false;
       } else if (beginsPart && parts != null) {
         endPart(parts);
       }

@@ -17,8 +17,9 @@ final class Nesting {
   private int angles;
 
   void add(Token token) {
-    if (token.getType() == CqlLexer.WHERE || token.getType() == CqlLexer.AND) {
-      angles = 0;
+    switch (token.getType()) {
+      case CqlLexer.WHERE, CqlLexer.AND, CqlLexer.OR, CqlLexer.IF -> angles = 0;
+      default -> {}
     }
     if (token.getStartIndex() != token.getStopIndex()) {
       return;

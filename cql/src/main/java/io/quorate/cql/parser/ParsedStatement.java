@@ -2,6 +2,7 @@ package io.quorate.cql.parser;
 
 import io.quorate.metadata.roles.Permission;
 import io.quorate.metadata.roles.Resource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -143,6 +144,38 @@ public sealed interface ParsedStatement {
       COUNTER
     }
   }
+
+  /**
+   * A transaction. It has a SELECT from a table, or returned values, or neither.
+   *
+   * @param branches the branches of its IF. An ELSE is a branch whose condition always holds
+   * @param changes the changes outside the IF
+   */
+  record TransactionBlock(
+      List<Let> lets,
+      @Nullable Select select,
+      List<Selector> returned,
+      List<Branch> branches,
+      List<Modification> changes)
+      implements ParsedStatement {
+
+    /** Returns all SELECT, INSERT, UPDATE and DELETE statements. */
+    public List<ParsedStatement> statements() {
+      List<ParsedStatement> all = new ArrayList<>();
+      lets.forEach(let -> all.add(let.select()));
+      if (select != null) {
+        all.add(select);
+      }
+      branches.forEach(branch -> all.addAll(branch.changes()));
+      all.addAll(changes);
+      return all;
+    }
+  }
+
+  /** {@code LET name = (SELECT ...)}. */
+  record Let(String name, Select select) {}
+
+  record Branch(ParsedCondition condition, List<Modification> changes) {}
 
   record Truncate(QualifiedName table, @Nullable Term timeout) implements ParsedStatement {}
 

@@ -1,5 +1,7 @@
 package io.quorate.cql.parser;
 
+import io.quorate.cql.functions.Arithmetic;
+import io.quorate.cql.functions.Functions;
 import io.quorate.cql.parser.ParsedStatement.Assignment;
 import io.quorate.cql.parser.ParsedStatement.Attributes;
 import io.quorate.cql.parser.ParsedStatement.ColumnDefinition;
@@ -29,17 +31,14 @@ final class StatementBuilder {
     ParserRuleContext child = (ParserRuleContext) tree.getChild(0);
     return switch (child.getRuleIndex()) {
       case CqlParser.RULE_selectStatement -> select(tree.selectStatement());
-      case CqlParser.RULE_explainStatement -> {
-        ParsedStatement query = select(tree.explainStatement().selectStatement());
-        // A query that is not supported is refused as it is.
-        yield query instanceof ParsedStatement.Select select
-            ? new ParsedStatement.Explain(select)
-            : query;
-      }
+      case CqlParser.RULE_explainStatement ->
+          new ParsedStatement.Explain(select(tree.explainStatement().selectStatement()));
       case CqlParser.RULE_insertStatement -> insert(tree.insertStatement());
       case CqlParser.RULE_updateStatement -> update(tree.updateStatement());
       case CqlParser.RULE_deleteStatement -> delete(tree.deleteStatement());
       case CqlParser.RULE_batchStatement -> batch(tree.batchStatement());
+      case CqlParser.RULE_transactionStatement ->
+          new TransactionBuilder(terms).transaction(tree.transactionStatement());
       case CqlParser.RULE_useStatement ->
           new ParsedStatement.Use(TermBuilder.name(tree.useStatement().identifier()));
       case CqlParser.RULE_truncateStatement ->
@@ -101,7 +100,7 @@ final class StatementBuilder {
 
   // ---- SELECT
 
-  private ParsedStatement select(CqlParser.SelectStatementContext tree) {
+  ParsedStatement.Select select(CqlParser.SelectStatementContext tree) {
     SelectorBuilder selection = new SelectorBuilder(terms);
     List<Selector> selectors = new ArrayList<>();
     for (CqlParser.AliasedSelectorContext aliased : tree.selection().aliasedSelector()) {
@@ -241,13 +240,13 @@ final class StatementBuilder {
       }
       case CqlParser.AddAssignmentContext add -> {
         sameColumn(add.identifier(0), add.source);
+        boolean adds = add.op.getText().equals("+");
+        Term value = terms.term(add.term());
         yield new Assignment(
             TermBuilder.name(add.source),
-            add.op.getText().equals("+")
-                ? Assignment.Operation.APPEND
-                : Assignment.Operation.REMOVE,
+            adds ? Assignment.Operation.APPEND : Assignment.Operation.REMOVE,
             null,
-            terms.term(add.term()));
+            adds || !terms.isInTransaction() ? value : subtrahend(value));
       }
       case CqlParser.CounterAssignmentContext counter -> {
         sameColumn(counter.identifier(0), counter.source);
@@ -279,6 +278,23 @@ final class StatementBuilder {
               terms.term(field.term()));
       default -> throw new IllegalStateException("unknown form of assignment");
     };
+  }
+
+  /**
+   * Returns the value that {@code n = n - a + b} subtracts, which is {@code a - b}. Outside a
+   * transaction it is {@code a + b}, as in Cassandra.
+   */
+  private static Term subtrahend(Term rest) {
+    if (!(rest instanceof Term.Call call)) {
+      return rest;
+    }
+    String symbol = Arithmetic.symbol(Functions.plain(call.function()));
+    if (call.arguments().size() != 2 || !("+".equals(symbol) || "-".equals(symbol))) {
+      return rest;
+    }
+    return new Term.Call(
+        "system." + Arithmetic.function("+".equals(symbol) ? "-" : "+"),
+        List.of(subtrahend(call.arguments().getFirst()), call.arguments().getLast()));
   }
 
   private static void sameColumn(

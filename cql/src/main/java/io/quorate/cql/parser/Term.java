@@ -22,7 +22,7 @@ public sealed interface Term {
       case Cast cast -> List.of(cast.term());
       case Part part -> List.of(part.of());
       case CellTime time -> List.of(time.of());
-      case Literal _, Marker _, Column _, Fields _, InList _ -> List.of();
+      case Literal _, Marker _, Column _, Reference _, Fields _, InList _ -> List.of();
     };
   }
 
@@ -139,7 +139,15 @@ public sealed interface Term {
     }
   }
 
-  /** A term that only a selection can have. */
+  /** {@code row.column} in a transaction, where {@code row} is the name of a LET. */
+  record Reference(String row, String column) implements Term {
+    @Override
+    public String toString() {
+      return row + "." + column;
+    }
+  }
+
+  /** A term that only a selection can have. A {@link Reference} can have fields and elements. */
   sealed interface OfRow extends Term {}
 
   record Column(String name) implements OfRow {
@@ -187,12 +195,22 @@ public sealed interface Term {
     public String suffix() {
       return "." + name;
     }
+
+    @Override
+    public String toString() {
+      return of + suffix();
+    }
   }
 
   record ElementOf(Term of, Term key) implements Part {
     @Override
     public String suffix() {
       return "[" + key + "]";
+    }
+
+    @Override
+    public String toString() {
+      return of + suffix();
     }
   }
 

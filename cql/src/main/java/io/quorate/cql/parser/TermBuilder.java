@@ -23,6 +23,7 @@ final class TermBuilder {
       Pattern.compile("(list|set) type|map type type|vector type number|tuple( type)++");
 
   private int callCount;
+  private boolean isInTransaction;
 
   /** The index of each marker, by the index of its first token. */
   private final Map<Integer, Integer> markerByToken = new TreeMap<>();
@@ -30,6 +31,15 @@ final class TermBuilder {
   /** Gives the next number to a marker. The order of the text differs from that of the visit. */
   void number(CqlParser.BindMarkerContext marker) {
     markerByToken.put(marker.getStart().getTokenIndex(), markerByToken.size());
+  }
+
+  /** Allows references in the terms that follow. */
+  void beginTransaction() {
+    isInTransaction = true;
+  }
+
+  boolean isInTransaction() {
+    return isInTransaction;
   }
 
   int markerCount() {
@@ -129,10 +139,27 @@ final class TermBuilder {
       case CqlParser.NegatedTermContext negated -> negation(operand(negated.term()));
       case CqlParser.OperationTermContext operation ->
           operation(operation.op.getText(), terms(operation.term()));
+      case CqlParser.ReferenceTermContext reference -> reference(reference.reference());
       case CqlParser.CollectionContext collection -> collection(collection.collectionTerm());
       case CqlParser.TupleTermContext tuple -> new Term.TupleOf(terms(tuple.term()));
       default -> throw new IllegalStateException("unknown form of term");
     };
+  }
+
+  private Term reference(CqlParser.ReferenceContext tree) {
+    if (!isInTransaction) {
+      throw SyntaxException.at(
+          tree.getStart(), "a reference such as row.column is only allowed in a transaction");
+    }
+    RuleDepth.check(tree.referencePart().size(), tree);
+    Term value = new Term.Reference(name(tree.row), name(tree.column));
+    for (CqlParser.ReferencePartContext part : tree.referencePart()) {
+      value =
+          part.term() != null
+              ? new Term.ElementOf(value, term(part.term()))
+              : new Term.FieldOf(value, name(part.identifier()));
+    }
+    return value;
   }
 
   /** Converts the term after a sign, or in a cast. As in Cassandra, it has no operator. */
@@ -349,7 +376,7 @@ final class TermBuilder {
     return value;
   }
 
-  private Term inValues(CqlParser.InValuesContext tree) {
+  Term inValues(CqlParser.InValuesContext tree) {
     return tree.bindMarker() != null
         ? marker(tree.bindMarker())
         : new Term.InList(terms(tree.term()));
@@ -364,7 +391,7 @@ final class TermBuilder {
     return tree.NOT() != null ? Relation.Operator.NOT_CONTAINS : Relation.Operator.CONTAINS;
   }
 
-  private static Relation.Operator operator(CqlParser.ComparisonContext tree) {
+  static Relation.Operator operator(CqlParser.ComparisonContext tree) {
     return switch (tree.getText()) {
       case "=" -> Relation.Operator.EQUAL;
       case "<" -> Relation.Operator.LESS;

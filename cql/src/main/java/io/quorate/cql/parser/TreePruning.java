@@ -51,6 +51,8 @@ final class TreePruning implements ParseTreeListener {
   public void enterEveryRule(ParserRuleContext rule) {
     if (rule instanceof CqlParser.BindMarkerContext marker) {
       terms.number(marker);
+    } else if (rule instanceof CqlParser.TransactionStatementContext) {
+      terms.beginTransaction();
     } else if (rule instanceof CqlParser.BatchEntryContext) {
       List<ParseTree> siblings = rule.getParent().children;
       int before = siblings.size() - 2;

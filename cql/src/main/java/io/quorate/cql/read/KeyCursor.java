@@ -37,7 +37,7 @@ final class KeyCursor extends SelectCursor implements Answer<ReadResult, Request
     }
   }
 
-  private static List<Slice> slices(SelectPlan plan, ExecutionContext context) {
+  static List<Slice> slices(SelectPlan plan, ExecutionContext context) {
     List<ClusteringRestriction> clustering = plan.restrictions().clustering();
     if (!plan.restrictions().namesRows(plan.table())) {
       return ClusteringSlices.of(clustering, context);

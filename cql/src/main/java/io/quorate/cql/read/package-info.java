@@ -16,6 +16,7 @@
  *   <li>{@code PageBudget}: the number of rows that the page may still have. {@code PagingState}:
  *       the position of the next page.
  *   <li>{@code VirtualExecution}: executes a SELECT on a system table.
+ *   <li>{@code LockedSelect}: a SELECT in a transaction, which gets its rows from there.
  *   <li>{@code Explanation}: the answer to EXPLAIN.
  *   <li>{@code VectorOrder}: the plan of a vector search. {@code NearestCursor} reads its
  *       candidates, and {@code NearestRows} keeps the nearest ones.

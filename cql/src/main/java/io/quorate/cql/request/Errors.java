@@ -1,7 +1,9 @@
 package io.quorate.cql.request;
 
+import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.cql.parser.SyntaxException;
 import io.quorate.protocol.ErrorCode;
+import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.Response;
 import io.quorate.protocol.types.InvalidTypeException;
 import io.quorate.protocol.types.InvalidValueException;
@@ -46,6 +48,15 @@ public final class Errors {
       throw e;
     }
     answer.accept(refusal);
+  }
+
+  /** Returns the failure for a statement that cannot be evaluated on the rows that were read. */
+  public static RequestFailure failure(RuntimeException e) {
+    String message = String.valueOf(e.getMessage());
+    return e instanceof RequestException refusal
+            && refusal.response().details() instanceof ErrorDetails.FunctionFailure function
+        ? RequestFailure.ofFunction(message, function)
+        : RequestFailure.invalid(message);
   }
 
   /** Returns the response for a refusal, and null for a bug. */

@@ -45,6 +45,9 @@ public final class ExecutionContext implements ScalarFunction.Context {
 
   private Map<String, byte @Nullable []> jsonValues = Map.of();
 
+  /** The columns of the row of each LET of a transaction; empty if a LET has found no row. */
+  private List<List<byte @Nullable []>> letRows = List.of();
+
   /** A row whose columns are all in one value, such as a JSON object. */
   public interface EncodedRow {
     /** Returns the values by the names of their columns. */
@@ -159,6 +162,36 @@ public final class ExecutionContext implements ScalarFunction.Context {
         size,
         itsWork,
         receiver);
+  }
+
+  /**
+   * Returns a context for the terms of a transaction.
+   *
+   * @param viewer decides whether values are masked
+   * @param rows the columns of the row of each LET; empty if a LET has found no row
+   */
+  public ExecutionContext reading(Access viewer, List<List<byte @Nullable []>> rows) {
+    ExecutionContext context =
+        new ExecutionContext(
+            node,
+            session,
+            memory,
+            viewer,
+            parameters,
+            values,
+            timestampMicros,
+            nowSeconds,
+            elementIds,
+            changeSize,
+            work,
+            receiver);
+    context.letRows = rows;
+    return context;
+  }
+
+  /** Returns the columns of the row that a LET has read; empty if it has found no row. */
+  public List<byte @Nullable []> letRow(int index) {
+    return letRows.get(index);
   }
 
   public MemoryBudget.Account memory() {

@@ -18,5 +18,8 @@ public enum RequestKind {
   COUNTER,
 
   /** A conditional update: a statement with IF. */
-  CONDITIONAL
+  CONDITIONAL,
+
+  /** A statement from BEGIN TRANSACTION to COMMIT TRANSACTION. */
+  TRANSACTION
 }

@@ -88,6 +88,9 @@ final class OptionWarnings {
     if (!given.getOrDefault("extensions", Map.of()).equals(Map.of())) {
       noEffect("extensions", "it is not stored");
     }
+    if (given.containsKey("transactional_mode")) {
+      noEffect("transactional_mode", "each table allows transactions, beside all other statements");
+    }
     if (given.containsKey("compaction")) {
       ofCompaction(options.compaction());
     }

@@ -95,8 +95,13 @@ final class TableProperties {
           additionalWritePolicy = RetryPolicies.normal(text(name, value));
       case "allow_auto_snapshot" -> allowAutoSnapshot = bool(name, value);
       case "incremental_backups" -> incrementalBackups = bool(name, value);
-      // Cassandra's tools write the next two properties into scripts. They have no effect.
+      // Cassandra's tools write the next three properties into scripts. They have no effect.
       case "extensions" -> map(name, value);
+      case "transactional_mode" -> {
+        if (!text(name, value).matches("(?i)off|mixed_reads|full")) {
+          throw RequestException.config("transactional_mode must be off, mixed_reads or full");
+        }
+      }
       case "id" -> {
         if (!text(name, value).matches("\\p{XDigit}{8}(-\\p{XDigit}{4}){4}\\p{XDigit}{8}")) {
           throw RequestException.config("Invalid table id");

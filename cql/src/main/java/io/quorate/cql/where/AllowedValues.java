@@ -28,6 +28,15 @@ public sealed interface AllowedValues {
     return this instanceof One || (this instanceof Many many && many.values().size() == 1);
   }
 
+  /** Returns whether each evaluation may give other values. */
+  default boolean isVolatile() {
+    return switch (this) {
+      case One one -> one.expression.isVolatile();
+      case Many many -> many.values.stream().anyMatch(One::isVolatile);
+      case Listed listed -> listed.list.isVolatile();
+    };
+  }
+
   /** {@code = value}, or one value of an {@code IN}. */
   record One(String column, Expression expression) implements AllowedValues {
     @Override

@@ -87,6 +87,14 @@ public record ClusteringRestriction(
             .toList());
   }
 
+  /** Returns whether each evaluation may give other rows. */
+  public boolean isVolatile() {
+    return (equal != null && equal.isVolatile())
+        || (lower != null && lower.value.isVolatile())
+        || (upper != null && upper.value.isVolatile())
+        || excluded.stream().anyMatch(each -> each.values.isVolatile());
+  }
+
   boolean isRange() {
     return equal == null;
   }

@@ -35,9 +35,12 @@ final class CellChanges {
   private int operation;
 
   /** The stored rows and the key of the current row, if an operation needs them. */
-  private @Nullable StoredLists stored;
+  private @Nullable StoredCells stored;
 
   private byte @Nullable [] rowKey;
+
+  /** The earlier changes of a transaction; null if they are not checked. */
+  private @Nullable ChangedValues changed;
 
   /** The sum of the amounts to add to a counter; null for other columns. */
   private @Nullable Long increment;
@@ -71,11 +74,12 @@ final class CellChanges {
     return ttlSeconds;
   }
 
-  void changeLists(StoredLists lists) {
-    stored = lists;
+  void useStored(StoredCells cells) {
+    stored = cells;
+    changed = cells.changed();
   }
 
-  boolean changesLists() {
+  boolean usesStored() {
     return stored != null;
   }
 
@@ -83,8 +87,23 @@ final class CellChanges {
     rowKey = key;
   }
 
-  void beginOperation() {
+  void beginOperation(ColumnOperation next) {
     operation++;
+    if (changed != null) {
+      changed.begin(next);
+    }
+  }
+
+  private void check(byte @Nullable [] path) {
+    if (changed != null) {
+      changed.add(Objects.requireNonNull(rowKey), path);
+    }
+  }
+
+  /** Returns the stored value of a column with one cell, which the operation will replace. */
+  byte @Nullable [] replacedValue() {
+    check(null);
+    return Objects.requireNonNull(stored).value(Objects.requireNonNull(rowKey), columnId);
   }
 
   /** Returns the elements of the column's list by path, after the earlier operations. */
@@ -116,6 +135,7 @@ final class CellChanges {
     if (value.isNull()) {
       remove(path);
     } else if (path == null) {
+      check(null);
       value(null, value.bytes, value.offset, value.length);
     } else {
       change(path, value.copy());
@@ -127,6 +147,7 @@ final class CellChanges {
   }
 
   private void change(byte[] path, byte @Nullable [] value) {
+    check(path);
     byPath.merge(path, new Change(operation, value), Change::merge);
   }
 
@@ -137,6 +158,7 @@ final class CellChanges {
 
   void remove(byte @Nullable [] path) {
     if (path == null) {
+      check(null);
       writer.tombstone(columnId, null, timestampMicros, nowSeconds);
     } else {
       change(path, null);
@@ -148,11 +170,13 @@ final class CellChanges {
    * microsecond older than the new elements, so that it does not delete them too.
    */
   void replaceAll() {
+    check(null);
     byPath.clear();
     deletedUpToMicros = timestampMicros - 1;
   }
 
   void removeAll() {
+    check(null);
     byPath.clear();
     deletedUpToMicros = timestampMicros;
   }

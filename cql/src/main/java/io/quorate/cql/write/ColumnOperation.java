@@ -2,6 +2,7 @@ package io.quorate.cql.write;
 
 import io.quorate.coordinator.index.ColumnIndex;
 import io.quorate.cql.expression.Expression;
+import io.quorate.cql.functions.ScalarFunction;
 import io.quorate.cql.request.ElementIds;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.RequestException;
@@ -15,6 +16,7 @@ import io.quorate.protocol.types.ByteSink;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.CqlType.ListType;
 import io.quorate.protocol.types.CqlType.MapType;
+import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.CqlType.SetType;
 import io.quorate.protocol.types.CqlType.UserType;
 import io.quorate.protocol.types.ElementCell;
@@ -41,6 +43,7 @@ sealed interface ColumnOperation {
           AssignViewKey _,
           Append _,
           Increment _,
+          Compute _,
           Prepend _,
           SetAtIndex _,
           PutEntry _,
@@ -99,8 +102,8 @@ sealed interface ColumnOperation {
     }
   }
 
-  /** {@code c = value}, for a column in the key of a materialized view. */
-  record AssignViewKey(Assign assign) implements ColumnOperation {
+  /** An {@link Assign} or a {@link Compute}, for a column in the key of a materialized view. */
+  record AssignViewKey(ColumnOperation assign) implements ColumnOperation {
     @Override
     public ColumnMetadata column() {
       return assign.column();
@@ -152,6 +155,36 @@ sealed interface ColumnOperation {
                 + " overflows supported counter precision (signed 8 bytes integer)");
       }
       changes.increment(isNegative ? -value : value);
+    }
+  }
+
+  /**
+   * {@code c = c + operand} and the like in a transaction, for a column with one cell. As in
+   * Cassandra, a column without a value stays without one.
+   *
+   * @param isOperandFirst whether the form is {@code c = operand + c}
+   */
+  record Compute(
+      ColumnMetadata column, ScalarFunction operator, Expression operand, boolean isOperandFirst)
+      implements ColumnOperation {
+    @Override
+    public void apply(ExecutionContext context, CellChanges changes) {
+      ValueSlot slot = changes.slot();
+      operand.evaluate(context, slot);
+      if (slot.isUnset()) {
+        return;
+      }
+      if (slot.isNull() || (slot.length == 0 && !((Scalar) operand.type()).isText())) {
+        throw RequestException.invalid(
+            "Invalid null value for an addition to, or subtraction from, column " + column.name());
+      }
+      Expression given = Expression.Constant.of(operand.type(), slot.copy());
+      Expression stored = Expression.Constant.of(column.type(), changes.replacedValue());
+      List<Expression> arguments = isOperandFirst ? List.of(given, stored) : List.of(stored, given);
+      new Expression.Applied(column.type(), operator, arguments).evaluate(context, slot);
+      if (!slot.isNull()) {
+        changes.set(null, slot);
+      }
     }
   }
 
@@ -377,6 +410,7 @@ sealed interface ColumnOperation {
   default boolean isPartial() {
     return !(this instanceof Assign
         || this instanceof AssignViewKey
+        || this instanceof Compute
         || this instanceof DeleteColumn);
   }
 
@@ -387,10 +421,28 @@ sealed interface ColumnOperation {
             && (this instanceof Append || this instanceof Prepend));
   }
 
-  /** Returns whether the operation needs the stored elements of its list. */
-  default boolean readsList() {
+  /** Returns whether the operation needs the stored value of its column. */
+  default boolean readsRow() {
     return this instanceof RemoveValues
         || this instanceof SetAtIndex
-        || this instanceof DeleteAtIndex;
+        || this instanceof DeleteAtIndex
+        || this instanceof Compute
+        || (this instanceof AssignViewKey key && key.assign.readsRow());
+  }
+
+  /** Returns whether the change depends on its own row, or on a row that a LET has read. */
+  default boolean dependsOnRead() {
+    return switch (this) {
+      case Assign assign -> assign.value.dependsOnRead();
+      case AssignViewKey key -> key.assign.dependsOnRead();
+      case Append append -> append.value.dependsOnRead();
+      case Prepend prepend -> prepend.value.dependsOnRead();
+      case Remove remove -> remove.keys.dependsOnRead();
+      case PutEntry put -> put.key.dependsOnRead() || put.value.dependsOnRead();
+      case SetField set -> set.value.dependsOnRead();
+      case DeleteEntry delete -> delete.key.dependsOnRead();
+      case Compute _, RemoveValues _, SetAtIndex _, DeleteAtIndex _ -> true;
+      case Increment _, DeleteColumn _, DeleteField _ -> false;
+    };
   }
 }

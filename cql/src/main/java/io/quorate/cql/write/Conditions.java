@@ -29,6 +29,7 @@ import io.quorate.protocol.types.CqlType.SetType;
 import io.quorate.protocol.types.CqlType.UserType;
 import io.quorate.protocol.types.ElementCursor;
 import io.quorate.protocol.types.NormalForm;
+import io.quorate.protocol.types.RowKey;
 import io.quorate.sstable.row.FragmentMerger;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.RowKeys;
@@ -38,6 +39,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -100,6 +102,31 @@ public record Conditions(
     return kind == Kind.COLUMNS
         ? columns.stream().anyMatch(each -> each.column().kind() == ColumnMetadata.Kind.STATIC)
         : kind != Kind.NONE && isOfStaticRow;
+  }
+
+  /**
+   * Refuses different kinds of conditions on one row. The static columns count as a row.
+   *
+   * @param row key of the row of these conditions; null if they are only about the static row
+   * @param kinds the kinds of the earlier conditions in the partition, by row. Gets these ones
+   */
+  public void checkKind(byte @Nullable [] row, Map<byte[], Kind> kinds) {
+    if (areOnRow() && row != null) {
+      checkKind(kinds.putIfAbsent(row, kind));
+    }
+    if (areOnStaticRow()) {
+      checkKind(kinds.putIfAbsent(RowKey.staticRow(), kind));
+    }
+  }
+
+  private void checkKind(@Nullable Kind earlier) {
+    if (earlier != null && earlier != kind) {
+      throw RequestException.invalid(
+          kind != Kind.COLUMNS && earlier != Kind.COLUMNS
+              ? "Cannot mix IF EXISTS and IF NOT EXISTS conditions for the same row"
+              : "Cannot mix IF conditions and IF %sEXISTS for the same row"
+                  .formatted(kind == Kind.EXISTS ? "" : "NOT "));
+    }
   }
 
   // ---- planning

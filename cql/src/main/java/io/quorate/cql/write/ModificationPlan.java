@@ -120,18 +120,24 @@ public record ModificationPlan(
     return seconds == 0 ? Lifetime.UNLIMITED : seconds;
   }
 
-  /** Returns the key of the only partition that the statement writes. */
-  public byte[] singleKey(ExecutionContext context) {
-    List<byte[]> keys = restrictions.keys(table.partitionKey().size(), context);
-    if (keys.size() != 1) {
-      throw RequestException.invalid("Batch with conditions cannot span multiple partitions");
-    }
-    return keys.get(0);
+  /** Returns whether a change depends on its own row, or on a row that a LET has read. */
+  public boolean dependsOnRead() {
+    return Stream.concat(staticOperations.stream(), rowOperations.stream())
+        .anyMatch(ColumnOperation::dependsOnRead);
   }
 
-  /** Returns whether the statement needs the stored elements of lists. */
-  public boolean readsLists() {
-    return readsLists(rowOperations) || readsLists(staticOperations);
+  public boolean deletesRows() {
+    return target == Target.DELETED_PARTITION || target == Target.DELETED_ROWS;
+  }
+
+  /** Returns whether the statement changes static columns, or deletes the partition. */
+  public boolean writesStatic() {
+    return !staticOperations.isEmpty() || target == Target.DELETED_PARTITION;
+  }
+
+  /** Returns whether the statement needs stored values, such as the elements of lists. */
+  public boolean readsRows() {
+    return readsRows(rowOperations) || readsRows(staticOperations);
   }
 
   /** Returns whether the statement changes elements of a list without replacing it. */
@@ -148,18 +154,18 @@ public record ModificationPlan(
     return false;
   }
 
-  /** Returns the lists whose stored elements the statement needs. */
-  public List<ColumnMetadata> readLists() {
+  /** Returns the columns whose stored values the statement needs. */
+  public List<ColumnMetadata> readColumns() {
     return Stream.concat(staticOperations.stream(), rowOperations.stream())
-        .filter(ColumnOperation::readsList)
+        .filter(ColumnOperation::readsRow)
         .map(ColumnOperation::column)
         .distinct()
         .toList();
   }
 
-  private static boolean readsLists(List<ColumnOperation> operations) {
+  private static boolean readsRows(List<ColumnOperation> operations) {
     for (int i = 0; i < operations.size(); i++) {
-      if (operations.get(i).readsList()) {
+      if (operations.get(i).readsRow()) {
         return true;
       }
     }
@@ -169,15 +175,15 @@ public record ModificationPlan(
   /**
    * Returns the mutation of one partition; empty if there is nothing to write.
    *
-   * @param stored its rows; null unless the statement {@link #readsLists}
+   * @param stored its rows; may be null unless the statement {@link #readsRows}
    */
   public byte[] change(
-      byte[] key, @Nullable StoredLists stored, ExecutionContext context, FragmentWriter writer) {
+      byte[] key, @Nullable StoredCells stored, ExecutionContext context, FragmentWriter writer) {
     long timestampMicros = timestampMicros(context);
     CellChanges changes =
         new CellChanges(writer, timestampMicros, ttlSeconds(context), context.nowSeconds());
     if (stored != null) {
-      changes.changeLists(stored);
+      changes.useStored(stored);
     }
     MutationList out = new MutationList(writer, context);
     write(key, context, out, changes, timestampMicros);
@@ -188,11 +194,12 @@ public record ModificationPlan(
   /** Adds the cells that the statement reads or changes. Of sets and maps, only the elements. */
   public void addCellsTo(WantedCells cells, byte[] key, ExecutionContext context) {
     boolean changesElements = false;
+    boolean isKnown = !dependsOnRead();
     for (ColumnOperation operation :
         Stream.concat(staticOperations.stream(), rowOperations.stream()).toList()) {
       // A new element of a list must be newer than all stored ones, because that gives its place.
       boolean needsList = operation.isPartial() && operation.column().type() instanceof ListType;
-      if (operation.column().isMultiCell() && !needsList && !readsLists()) {
+      if (operation.column().isMultiCell() && !needsList && isKnown) {
         changesElements = true;
       } else {
         cells.addColumn(operation.column());
@@ -246,7 +253,7 @@ public record ModificationPlan(
       long timestampMicros) {
     FragmentWriter writer = out.writer();
     boolean onlyRows = target == Target.ROWS && staticOperations.isEmpty() && changesRows();
-    ByteSink single = onlyRows && !changes.changesLists() ? singleRowKey(context) : null;
+    ByteSink single = onlyRows && !changes.usesStored() ? singleRowKey(context) : null;
     if (single != null) {
       out.beginRow(this, key, single);
       writeRow(context, writer, changes, timestampMicros);
@@ -385,7 +392,7 @@ public record ModificationPlan(
       int id = operations.get(first).column().id();
       changes.begin(id);
       while (next < operations.size() && operations.get(next).column().id() == id) {
-        changes.beginOperation();
+        changes.beginOperation(operations.get(next));
         operations.get(next++).apply(context, changes);
         context.changeSize().check(writer.sizeBytes());
       }

@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class ModificationPlanner {
   private final TableMetadata table;
   private final ExpressionBuilder expressions;
+  private final ExpressionBuilder values;
   private final OperationBuilder operations;
   private final List<ColumnOperation> staticOperations = new ArrayList<>();
   private final List<ColumnOperation> rowOperations = new ArrayList<>();
@@ -44,9 +45,21 @@ public final class ModificationPlanner {
   private List<Conditions.Condition> columnConditions = List.of();
 
   public ModificationPlanner(TableMetadata table, ExpressionBuilder expressions) {
+    this(table, expressions, expressions);
+  }
+
+  /**
+   * Creates a planner for a change in a transaction.
+   *
+   * @param expressions converts the keys and the attributes
+   * @param values converts the values that are written, which may have references
+   */
+  public ModificationPlanner(
+      TableMetadata table, ExpressionBuilder expressions, ExpressionBuilder values) {
     this.table = table;
     this.expressions = expressions;
-    this.operations = new OperationBuilder(table, expressions);
+    this.values = values;
+    this.operations = new OperationBuilder(table, values);
   }
 
   /** Plans the parts in the order of Cassandra, which decides which of two faults is named. */
@@ -85,9 +98,11 @@ public final class ModificationPlanner {
         throw new SyntaxException("Multiple incompatible setting of column " + column.name());
       }
     }
+    boolean assigns =
+        operation instanceof ColumnOperation.Assign || operation instanceof ColumnOperation.Compute;
     ofRow.add(
-        operation instanceof ColumnOperation.Assign assign && isInKeyOfView(column)
-            ? new ColumnOperation.AssignViewKey(assign)
+        assigns && isInKeyOfView(column)
+            ? new ColumnOperation.AssignViewKey(operation)
             : operation);
   }
 
@@ -208,7 +223,7 @@ public final class ModificationPlanner {
       if (column.isPrimaryKey()) {
         keys.add(new Relation(new Relation.Column(name), Relation.Operator.EQUAL, value));
       } else {
-        add(ColumnOperation.Assign.of(table, column, expressions.build(value, spec(column))));
+        add(ColumnOperation.Assign.of(table, column, values.build(value, spec(column))));
       }
     }
     boolean onlyStatic =

@@ -3,7 +3,10 @@ package io.quorate.cql.write;
 import io.quorate.cql.expression.Expression;
 import io.quorate.cql.expression.ExpressionBuilder;
 import io.quorate.cql.expression.TermTypes;
+import io.quorate.cql.functions.Arithmetic;
+import io.quorate.cql.functions.Functions;
 import io.quorate.cql.functions.Match;
+import io.quorate.cql.functions.ScalarFunction;
 import io.quorate.cql.parser.ParsedStatement;
 import io.quorate.cql.parser.ParsedStatement.Assignment;
 import io.quorate.cql.parser.Term;
@@ -19,6 +22,7 @@ import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.CqlType.SetType;
 import io.quorate.protocol.types.CqlType.UserType;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the assignments of an UPDATE and the deletions of a DELETE, and converts them to {@link
@@ -40,6 +44,10 @@ final class OperationBuilder {
     if (column.isPrimaryKey()) {
       throw RequestException.invalid("PRIMARY KEY part " + column.name() + " found in SET part");
     }
+    ColumnOperation computed = expressions.allowsReferences() ? computed(column, assignment) : null;
+    if (computed != null) {
+      return computed;
+    }
     return switch (assignment.operation()) {
       case SET -> set(column, assignment.value());
       case APPEND -> add(column, assignment);
@@ -48,6 +56,36 @@ final class OperationBuilder {
       case SET_ELEMENT -> setElement(column, assignment);
       case SET_FIELD -> setField(column, assignment);
     };
+  }
+
+  /** Returns {@code n = n + 1} and the like, for a transaction; null for other assignments. */
+  private @Nullable ColumnOperation computed(ColumnMetadata column, Assignment assignment) {
+    String symbol =
+        switch (assignment.operation()) {
+          case APPEND, PREPEND -> "+";
+          case REMOVE -> "-";
+          case SET, SET_ELEMENT, SET_FIELD -> null;
+        };
+    if (symbol == null || !(column.type() instanceof Scalar type)) {
+      return null;
+    }
+    CqlType operand =
+        expressions.types().own(assignment.value()) instanceof Scalar own
+                && own.isNumeric()
+                && type.isNumeric()
+                && Arithmetic.resultType(type, own) == type
+            ? own
+            : Arithmetic.operandType(type);
+    boolean isOperandFirst = assignment.operation() == Assignment.Operation.PREPEND;
+    ScalarFunction operator =
+        isOperandFirst
+            ? Functions.operator(symbol, operand, type)
+            : Functions.operator(symbol, type, operand);
+    if (operator == null) {
+      throw invalid(assignment, type.toString());
+    }
+    return new ColumnOperation.Compute(
+        column, operator, build(assignment.value(), column.name(), operand), isOperandFirst);
   }
 
   private Expression build(Term term, String name, CqlType type) {

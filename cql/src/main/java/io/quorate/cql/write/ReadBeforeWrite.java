@@ -58,7 +58,7 @@ final class ReadBeforeWrite implements Answer<ReadResult, RequestFailure> {
   /** The partition that is being read, with the rows that are still missing. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Partition(
-      BoundModification part, byte[] key, StoredLists stored, List<Slice> missing) {}
+      BoundModification part, byte[] key, StoredCells stored, List<Slice> missing) {}
 
   private ReadBeforeWrite(
       List<BoundModification> parts,
@@ -107,7 +107,7 @@ final class ReadBeforeWrite implements Answer<ReadResult, RequestFailure> {
   private void step() {
     while (partition == null) {
       if (part != null && !keys.isEmpty()) {
-        StoredLists stored = new StoredLists(part.plan().table(), part.context().nowSeconds());
+        StoredCells stored = new StoredCells(part.plan().table(), part.context().nowSeconds());
         partition = new Partition(part, keys.remove(), stored, part.plan().rows(part.context()));
       } else if (parts.hasNext()) {
         begin(parts.next());
@@ -120,7 +120,7 @@ final class ReadBeforeWrite implements Answer<ReadResult, RequestFailure> {
   }
 
   private void begin(BoundModification next) {
-    if (!next.plan().readsLists()) {
+    if (!next.plan().readsRows()) {
       MutationList out = new MutationList(writer, next.context());
       next.plan().write(next.context(), out);
       mutations.addAll(out.finish());
@@ -147,7 +147,7 @@ final class ReadBeforeWrite implements Answer<ReadResult, RequestFailure> {
             false,
             Integer.MAX_VALUE,
             context.nowSeconds(),
-            WantedCells.ofColumns(table, wanted.part.plan().readLists()));
+            WantedCells.ofColumns(table, wanted.part.plan().readColumns()));
     Coordinator coordinator = context.coordinator();
     coordinator.read(
         new PartitionRead(table, coordinator.token(wanted.key), wanted.key, limits),

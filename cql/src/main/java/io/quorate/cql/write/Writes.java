@@ -36,7 +36,7 @@ public final class Writes {
   /** Executes a single statement. */
   public void write(ModificationPlan plan, ExecutionContext context) {
     List<BoundModification> parts = List.of(new BoundModification(plan, context));
-    if (plan.readsLists()) {
+    if (plan.readsRows()) {
       ReadBeforeWrite.start(
           parts,
           context.deadlineNanos(timeouts.get().writeMillis()),
@@ -59,7 +59,7 @@ public final class Writes {
     if (parts.size() > 1 && parts.stream().anyMatch(part -> part.plan().changesListElements())) {
       context.elementIds().appendNewLists();
     }
-    if (parts.stream().anyMatch(part -> part.plan().readsLists())) {
+    if (parts.stream().anyMatch(part -> part.plan().readsRows())) {
       ReadBeforeWrite.start(
           parts, context.deadlineNanos(timeouts.get().writeMillis()), context.receiver(), write);
       return;

@@ -9,8 +9,9 @@
  *   <li>{@code Writes}: the entry point for executions. It sends the mutations to the coordinator.
  *       A {@code MutationList} collects them, and {@code BatchMerge} merges those of the same
  *       partition.
- *   <li>{@code ReadBeforeWrite}: reads the {@code StoredLists} for changes of a list by index or by
+ *   <li>{@code ReadBeforeWrite}: reads the {@code StoredCells} for changes of a list by index or by
  *       value. A {@code BoundModification} is a plan with the values of its markers.
+ *   <li>{@code ChangedValues}: refuses two changes of one value in a transaction.
  * </ul>
  *
  * <p>Threading: a plan is immutable. An execution stays on the shard that received the request.

@@ -17,6 +17,9 @@ public final class Access {
   public static final Access ANONYMOUS =
       new Access(Role.named(new UUID(0, 0), "").withStatus(true, true), new TreeMap<>());
 
+  /** An access without any permission. */
+  public static final Access NONE = new Access(Role.named(new UUID(0, 0), ""), new TreeMap<>());
+
   private final Role role;
   private final SortedMap<String, Role> held;
   private final boolean isSuperuser;

@@ -6,27 +6,49 @@ import io.quorate.cql.request.RequestException;
 import io.quorate.metadata.TableMetadata;
 import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.RowReader;
+import io.quorate.sstable.row.Slice;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The stored rows of one partition, for changes of lists by index or by value. Such a change needs
- * the paths of the stored elements. Owned by its execution.
+ * The stored rows of one partition, for changes that depend on them. A change of a list by index or
+ * by value needs the paths of the stored elements, and {@code n = n + 1} in a transaction needs the
+ * stored value. Owned by its execution.
  */
-public final class StoredLists {
+public final class StoredCells {
+  private static final byte[] NO_PATH = {};
+
   private final TableMetadata table;
   private final long nowSeconds;
   private final Map<byte[], Body> rows = new TreeMap<>(Arrays::compareUnsigned);
+  private final @Nullable ChangedValues changed;
   private long bytes;
 
   @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Body(byte[] fragment, int offset, int length) {}
 
-  public StoredLists(TableMetadata table, long nowSeconds) {
+  public StoredCells(TableMetadata table, long nowSeconds) {
+    this(table, nowSeconds, null);
+  }
+
+  private StoredCells(TableMetadata table, long nowSeconds, @Nullable ChangedValues changed) {
     this.table = table;
     this.nowSeconds = nowSeconds;
+    this.changed = changed;
+  }
+
+  /** Returns rows for the changes of a transaction, which are checked against each other. */
+  public static StoredCells ofTransaction(TableMetadata table, long nowSeconds) {
+    return new StoredCells(table, nowSeconds, new ChangedValues(table));
+  }
+
+  /** Returns the changes of these rows so far; null outside a transaction. */
+  @Nullable ChangedValues changed() {
+    return changed;
   }
 
   /** Adds the rows of a fragment that was read. */
@@ -48,12 +70,30 @@ public final class StoredLists {
     }
   }
 
+  /** Refuses a deletion of rows in which the earlier changes have written a computed value. */
+  public void checkDeletion(List<Slice> deleted) {
+    if (changed != null) {
+      changed.checkDeletion(deleted);
+    }
+  }
+
   /** Returns the elements of a list by their paths, in their order. */
   NavigableMap<byte[], byte[]> elements(byte[] rowKey, int columnId) {
-    NavigableMap<byte[], byte[]> elements = new TreeMap<>(Arrays::compareUnsigned);
+    NavigableMap<byte[], byte[]> elements = cells(rowKey, columnId);
+    elements.remove(NO_PATH);
+    return elements;
+  }
+
+  /** Returns the value of a column that is stored as one cell; null if it has none. */
+  byte @Nullable [] value(byte[] rowKey, int columnId) {
+    return cells(rowKey, columnId).get(NO_PATH);
+  }
+
+  private NavigableMap<byte[], byte[]> cells(byte[] rowKey, int columnId) {
+    NavigableMap<byte[], byte[]> cells = new TreeMap<>(Arrays::compareUnsigned);
     Body body = rows.get(rowKey);
     if (body == null) {
-      return elements;
+      return cells;
     }
     long hiddenUpToMicros = table.hiddenUpToMicros(columnId);
     RowReader row = new RowReader();
@@ -61,15 +101,14 @@ public final class StoredLists {
     while (row.nextCell()) {
       if (row.columnId() == columnId
           && !row.isComplexDeletion()
-          && row.hasPath()
           && row.isLiveCell(nowSeconds)
           && row.timestampMicros() > hiddenUpToMicros) {
-        elements.put(
-            copy(row.bytes(), row.pathOffset(), row.pathLength()),
+        cells.put(
+            row.hasPath() ? copy(row.bytes(), row.pathOffset(), row.pathLength()) : NO_PATH,
             copy(row.bytes(), row.valueOffset(), row.valueLength()));
       }
     }
-    return elements;
+    return cells;
   }
 
   private static byte[] copy(byte[] bytes, int offset, int length) {
