@@ -191,6 +191,9 @@ final class Connection {
   /** The shard that serves this connection, or null if the node did not tell it. */
   private @Nullable ServerShard shard;
 
+  /** False for Cassandra, which ignores request ids. Set before the connection is used. */
+  private boolean knowsRequestIds;
+
   private Connection(
       EventLoop loop,
       InetSocketAddress address,
@@ -213,6 +216,10 @@ final class Connection {
   }
 
   /** Does not change after the connection is ready. */
+  boolean knowsRequestIds() {
+    return knowsRequestIds;
+  }
+
   @Nullable ServerShard shard() {
     return shard;
   }
@@ -516,6 +523,7 @@ final class Connection {
           public void responded(Response response, List<String> warnings) {
             if (response instanceof Response.Supported supported) {
               shard = ServerShard.of(supported.options());
+              knowsRequestIds = supported.options().containsKey(ConditionalMark.OPTION);
             }
             useKeyspace(config, opened, ready);
           }

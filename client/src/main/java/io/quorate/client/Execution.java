@@ -38,6 +38,10 @@ import org.jspecify.annotations.Nullable;
  * applies x = 1 instead. The application then writes x = 2. When A resumes, it applies x = 1 too,
  * but x = 2 stays, because its timestamp is newer. Conditional updates get a new timestamp each
  * time they are applied, so a silent node is no reason to repeat them.
+ *
+ * <p>A transaction has the same request id each time it is sent, so the cluster applies it once. It
+ * is repeated when its outcome is unknown. If no repetition gets the outcome, the first error is
+ * reported, because a later refusal does not mean that the transaction was not applied.
  */
 final class Execution implements Connection.Callback {
   private final Session session;
@@ -50,6 +54,12 @@ final class Execution implements Connection.Callback {
 
   /** The timestamp of the statement or of an idempotent write, or none. */
   private final long timestampMicros;
+
+  /** The id of a transaction, or of a statement that has its own; otherwise null. */
+  private final @Nullable UUID requestId;
+
+  /** The first error after which the outcome of a transaction was unknown. */
+  private @Nullable RuntimeException unknownOutcome;
 
   /** The nodes that are left to try. */
   private Routes.Route nodes;
@@ -86,6 +96,10 @@ final class Execution implements Connection.Callback {
     this.nodes = session.cluster().route(statement);
     this.deadlineNanos = deadlineNanos;
     this.keyspace = statement.keyspace() == null ? session.keyspace() : statement.keyspace();
+    this.requestId =
+        statement.requestId() == null && statement.isTransaction()
+            ? Statement.newRequestId()
+            : statement.requestId();
     // Servers ignore it for conditional updates, counters and changes of the schema.
     this.timestampMicros =
         statement.timestampMicros() == QueryParameters.NO_TIMESTAMP
@@ -151,6 +165,21 @@ final class Execution implements Connection.Callback {
     return true;
   }
 
+  private void fail(RuntimeException error) {
+    // A refusal that names the request id tells the outcome of the first execution.
+    boolean tellsOutcome =
+        error instanceof RequestError refused
+            && refused.code() == ErrorCode.INVALID
+            && String.valueOf(error.getMessage()).contains(QueryParameters.REQUEST_ID);
+    future.completeExceptionally(unknownOutcome == null || tellsOutcome ? error : unknownOutcome);
+  }
+
+  private void noteUnknownOutcome(RuntimeException error) {
+    if (unknownOutcome == null && statement.isTransaction()) {
+      unknownOutcome = error;
+    }
+  }
+
   private boolean isTooLate() {
     return System.nanoTime() - deadlineNanos >= 0;
   }
@@ -165,7 +194,7 @@ final class Execution implements Connection.Callback {
       return; // the second node had the result
     }
     if (isTooLate()) {
-      future.completeExceptionally(last);
+      fail(last);
     } else if (!sendToNext(skipsOverloaded)) {
       tryLater(last);
     }
@@ -182,9 +211,9 @@ final class Execution implements Connection.Callback {
               nodes = cluster.route(statement);
               tryNext(last, false);
             },
-            () -> future.completeExceptionally(last));
+            () -> fail(last));
     if (!isRetried) {
-      future.completeExceptionally(last);
+      fail(last);
     }
   }
 
@@ -192,7 +221,7 @@ final class Execution implements Connection.Callback {
     PreparedStatement stale = statement.stale();
     if (stale != null) {
       // The values are encoded for the old types. Only the application can bind them again.
-      future.completeExceptionally(stale.staleError());
+      fail(stale.staleError());
       return;
     }
     health().sending();
@@ -224,7 +253,9 @@ final class Execution implements Connection.Callback {
             timestampMicros,
             prepared == null ? to.named(keyspace) : null,
             QueryParameters.NO_NOW,
-            scope == null ? null : new CustomPayload(null, scope.context()));
+            scope == null && requestId == null
+                ? null
+                : new CustomPayload(requestId, scope == null ? null : scope.context()));
     BatchParts batch = statement.batch();
     if (batch != null) {
       return batch.request(parameters);
@@ -266,7 +297,7 @@ final class Execution implements Connection.Callback {
     } else if (response instanceof Response.Failure failure) {
       refused(failure);
     } else {
-      future.completeExceptionally(new ConnectionError("unexpected " + response));
+      fail(new ConnectionError("unexpected " + response));
     }
   }
 
@@ -278,7 +309,7 @@ final class Execution implements Connection.Callback {
     CausalScope scope = statement.scope();
     if (scope != null) {
       if (context == null) {
-        future.completeExceptionally(
+        fail(
             new ConnectionError(
                 "the node has executed the statement, but ignored its causal scope, because its"
                     + " version has no causal scopes: upgrade all nodes, or use no scope"));
@@ -306,7 +337,7 @@ final class Execution implements Connection.Callback {
       return true;
     }
     used.close(); // it has another keyspace than the others now
-    future.completeExceptionally(
+    fail(
         new ConnectionError(
             "USE needs version 5 of the protocol, and the node has version 4: open a session with"
                 + " keyspace(\""
@@ -321,6 +352,11 @@ final class Execution implements Connection.Callback {
       return; // the second node had the result
     }
     ErrorCode code = failure.code();
+    if (code == ErrorCode.WRITE_TIMEOUT
+        || code == ErrorCode.READ_TIMEOUT
+        || code == ErrorCode.CAS_WRITE_UNKNOWN) {
+      noteUnknownOutcome(new RequestError(failure, traceId));
+    }
     PreparedStatement unknown = unknownStatement(failure);
     if (unknown != null) {
       preparations++;
@@ -330,7 +366,7 @@ final class Execution implements Connection.Callback {
       refusal = error;
       tryNext(error, code == ErrorCode.OVERLOADED);
     } else if (!mayAskAnother(code) || isTooLate() || !sendToNext(false)) {
-      future.completeExceptionally(new RequestError(failure, traceId));
+      fail(new RequestError(failure, traceId));
     }
   }
 
@@ -361,6 +397,7 @@ final class Execution implements Connection.Callback {
         switch (code) {
           case UNAVAILABLE -> true;
           case READ_TIMEOUT, WRITE_TIMEOUT -> mayRepeatElsewhere();
+          case CAS_WRITE_UNKNOWN -> isRepeatableTransaction();
           default -> false;
         };
     boolean isFirst = !hasAskedAnother;
@@ -412,10 +449,11 @@ final class Execution implements Connection.Callback {
   @Override
   public void failed(ConnectionError error) {
     health().unanswered(error);
+    noteUnknownOutcome(error);
     if (mayRepeatElsewhere()) {
       tryNext(error, false);
     } else {
-      future.completeExceptionally(error);
+      fail(error);
     }
   }
 
@@ -426,12 +464,17 @@ final class Execution implements Connection.Callback {
 
   @Override
   public void notEncoded(ConnectionError error) {
-    future.completeExceptionally(error);
+    fail(error);
   }
 
   @Override
   public boolean mayRepeatElsewhere() {
-    return statement.isIdempotent() || statement.isRead();
+    return statement.isIdempotent() || statement.isRead() || isRepeatableTransaction();
+  }
+
+  private boolean isRepeatableTransaction() {
+    Connection used = connection;
+    return requestId != null && statement.isTransaction() && used != null && used.knowsRequestIds();
   }
 
   /** Returns whether two nodes may execute the statement, one of them later. */

@@ -36,6 +36,7 @@ public final class PreparedStatement {
   private final int[] partitionKeyIndexes;
   private final boolean isConditional;
   private final boolean isRead;
+  private final boolean isTransaction;
   private final UsualTime usualTime = new UsualTime();
   private final long preparedNanos = System.nanoTime();
   private volatile Md5 id;
@@ -54,6 +55,7 @@ public final class PreparedStatement {
         response.partitionKeyIndexes().stream().mapToInt(Integer::intValue).toArray();
     this.isConditional = response.isMarked();
     this.isRead = Statement.isRead(query);
+    this.isTransaction = Statement.isTransaction(query);
     this.result = response.result();
   }
 
@@ -78,6 +80,10 @@ public final class PreparedStatement {
 
   boolean isRead() {
     return isRead;
+  }
+
+  boolean isTransaction() {
+    return isTransaction;
   }
 
   /** The time that responses to this statement usually take. */

@@ -7,6 +7,7 @@ import io.quorate.protocol.Request;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,8 @@ public final class Statement {
 
   private static final Pattern WRITE =
       Pattern.compile("\\s*(INSERT|UPDATE|DELETE|BEGIN)\\b", Pattern.CASE_INSENSITIVE);
+  private static final Pattern TRANSACTION =
+      Pattern.compile("\\s*BEGIN\\s+TRANSACTION\\b", Pattern.CASE_INSENSITIVE);
   private static final Pattern IF = Pattern.compile("\\bIF\\b", Pattern.CASE_INSENSITIVE);
 
   private final String text;
@@ -65,8 +68,10 @@ public final class Statement {
       @Nullable ConsistencyLevel serialConsistency,
       @Nullable Duration timeout,
       long timestampMicros,
-      @Nullable CausalScope scope) {
-    static final RareOptions NONE = new RareOptions(null, null, QueryParameters.NO_TIMESTAMP, null);
+      @Nullable CausalScope scope,
+      @Nullable UUID requestId) {
+    static final RareOptions NONE =
+        new RareOptions(null, null, QueryParameters.NO_TIMESTAMP, null, null);
   }
 
   private Statement(
@@ -136,6 +141,11 @@ public final class Statement {
   /** Like {@link #unloggedBatch}, for updates of counters. */
   public static Statement counterBatch(List<Statement> statements) {
     return of("").with(new BatchParts(Request.Batch.Kind.COUNTER, statements));
+  }
+
+  /** Begins a transaction, which reads and changes rows of several partitions as one step. */
+  public static TransactionBuilder transaction() {
+    return new TransactionBuilder();
   }
 
   Statement with(BatchParts parts) {
@@ -220,7 +230,9 @@ public final class Statement {
   /** Returns a copy whose condition is decided at {@code SERIAL} or {@code LOCAL_SERIAL}. */
   public Statement withSerialConsistency(ConsistencyLevel level) {
     Statement copy = copy();
-    copy.rare = new RareOptions(checkSerial(level), rare.timeout, rare.timestampMicros, rare.scope);
+    copy.rare =
+        new RareOptions(
+            checkSerial(level), rare.timeout, rare.timestampMicros, rare.scope, rare.requestId);
     return copy;
   }
 
@@ -275,7 +287,9 @@ public final class Statement {
   /** Returns a copy with another time limit. */
   public Statement withTimeout(Duration limit) {
     Statement copy = copy();
-    copy.rare = new RareOptions(rare.serialConsistency, limit, rare.timestampMicros, rare.scope);
+    copy.rare =
+        new RareOptions(
+            rare.serialConsistency, limit, rare.timestampMicros, rare.scope, rare.requestId);
     return copy;
   }
 
@@ -293,7 +307,8 @@ public final class Statement {
    */
   public Statement withTimestampMicros(long micros) {
     Statement copy = copy();
-    copy.rare = new RareOptions(rare.serialConsistency, rare.timeout, micros, rare.scope);
+    copy.rare =
+        new RareOptions(rare.serialConsistency, rare.timeout, micros, rare.scope, rare.requestId);
     return copy;
   }
 
@@ -308,8 +323,37 @@ public final class Statement {
    */
   public Statement withScope(CausalScope scope) {
     Statement copy = copy();
-    copy.rare = new RareOptions(rare.serialConsistency, rare.timeout, rare.timestampMicros, scope);
+    copy.rare =
+        new RareOptions(
+            rare.serialConsistency, rare.timeout, rare.timestampMicros, scope, rare.requestId);
     return copy;
+  }
+
+  @Nullable UUID requestId() {
+    return rare.requestId;
+  }
+
+  /**
+   * Returns a copy of a transaction or conditional update that is applied at most once, however
+   * often the application executes it. Each execution within five minutes gets the first answer.
+   * Use this to learn the outcome after a time-out. It has no effect on other statements.
+   *
+   * <p>Without this, each execution of a transaction is a new one. The driver itself repeats it
+   * safely in any case.
+   */
+  public Statement once() {
+    Statement copy = copy();
+    copy.rare =
+        new RareOptions(
+            rare.serialConsistency, rare.timeout, rare.timestampMicros, rare.scope, newRequestId());
+    return copy;
+  }
+
+  /** Returns a timeuuid with the present time. Its 62 random bits make it unique. */
+  static UUID newRequestId() {
+    long steps = 0x01B2_1DD2_1381_4000L + System.currentTimeMillis() * 10_000; // since 1582
+    long high = steps << 32 | (steps >>> 16 & 0xFFFF_0000L) | 0x1000 | (steps >>> 48 & 0x0FFF);
+    return new UUID(high, UUID.randomUUID().getLeastSignificantBits());
   }
 
   /** Returns whether this may be sent again when its outcome is unknown. */
@@ -366,12 +410,20 @@ public final class Statement {
     return query.stripLeading().regionMatches(true, 0, "select", 0, 6);
   }
 
+  boolean isTransaction() {
+    return prepared == null ? isTransaction(text) : prepared.isTransaction();
+  }
+
+  static boolean isTransaction(String query) {
+    return TRANSACTION.matcher(query).lookingAt();
+  }
+
   /**
    * Returns whether this changes rows without a condition. A text that contains the word IF in
    * another place is taken for a conditional one.
    */
   boolean isUnconditionalWrite() {
-    return WRITE.matcher(query()).lookingAt() && !IF.matcher(query()).find();
+    return WRITE.matcher(query()).lookingAt() && !IF.matcher(query()).find() && !isTransaction();
   }
 
   /** The CQL text, without the values. */

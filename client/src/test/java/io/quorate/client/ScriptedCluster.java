@@ -3,6 +3,7 @@ package io.quorate.client;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.quorate.protocol.ColumnSpec;
+import io.quorate.protocol.ConditionalMark;
 import io.quorate.protocol.Envelope;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.FrameDecoder;
@@ -28,6 +29,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -45,6 +47,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class ScriptedCluster implements AutoCloseable {
   private final List<Node> nodes = new ArrayList<>();
+
+  /** True for Cassandra. To be set before the session connects. */
+  volatile boolean ignoresRequestIds;
 
   ScriptedCluster(int count) {
     for (int i = 0; i < count; i++) {
@@ -263,7 +268,12 @@ final class ScriptedCluster implements AutoCloseable {
         return new Response.Ready();
       }
       if (request instanceof Request.Options) {
-        return new Response.Supported(shard == null ? Map.of() : shard.options());
+        Map<String, List<String>> options =
+            new HashMap<>(shard == null ? Map.of() : shard.options());
+        if (!ignoresRequestIds) {
+          options.put(ConditionalMark.OPTION, List.of(ConditionalMark.DESCRIPTION));
+        }
+        return new Response.Supported(options);
       }
       if (request instanceof Request.Query query && !isOfTest(request)) {
         return systemRows(query.query());
