@@ -361,6 +361,11 @@ class TransactionStatementTest {
   }
 
   @Test
+  void aTransactionCannotBeExplained() {
+    assertThat(cql.error("EXPLAIN " + TRANSFER)).contains("EXPLAIN takes one SELECT");
+  }
+
+  @Test
   void theNewKeywordsAreStillNames() {
     cql.run(
         "CREATE TABLE transaction (let int PRIMARY KEY, end int, then int, else int, commit int)");

@@ -102,6 +102,12 @@ public final class CqlText {
         String message,
         @Nullable RecognitionException error) {
       Token token = symbol instanceof Token wrong ? wrong : tokens.get(tokens.size() - 1);
+      if (token.getTokenIndex() == 1
+          && token.getType() == CqlLexer.BEGIN
+          && tokens.get(0).getType() == CqlLexer.EXPLAIN) {
+        throw SyntaxException.at(
+            token, "EXPLAIN takes one SELECT; a trace shows the steps of a transaction or batch");
+      }
       throw SyntaxException.at(
           token,
           "no viable alternative at input '"

@@ -38,7 +38,7 @@ final class StatementBuilder {
       case CqlParser.RULE_deleteStatement -> delete(tree.deleteStatement());
       case CqlParser.RULE_batchStatement -> batch(tree.batchStatement());
       case CqlParser.RULE_transactionStatement ->
-          new TransactionBuilder(terms).transaction(tree.transactionStatement());
+          new TransactionBlockBuilder(terms).transaction(tree.transactionStatement());
       case CqlParser.RULE_useStatement ->
           new ParsedStatement.Use(TermBuilder.name(tree.useStatement().identifier()));
       case CqlParser.RULE_truncateStatement ->

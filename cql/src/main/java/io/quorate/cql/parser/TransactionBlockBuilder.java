@@ -4,11 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Converts the parse tree of a transaction. Used for one statement. */
-final class TransactionBuilder {
+final class TransactionBlockBuilder {
   private final TermBuilder terms;
   private final StatementBuilder statements;
 
-  TransactionBuilder(TermBuilder terms) {
+  TransactionBlockBuilder(TermBuilder terms) {
     this.terms = terms;
     this.statements = new StatementBuilder(terms);
   }

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * @param beginning the text of the statement before the word
- * @param before the words and symbols of the beginning. A qualified name is one word
+ * @param before the words and symbols of the beginning, after its last semicolon. A qualified name
+ *     is one word
  * @param word the word at the cursor, up to the cursor; inside a string, the text of the string
  * @param after the words behind the cursor
  * @param isInString whether the cursor is inside a string
@@ -50,7 +51,8 @@ record CursorContext(
       }
       if (first == ';') {
         before.clear();
-        beginOfStatement = end;
+        String statement = StatementSplitter.withoutComments(typed.substring(beginOfStatement, at));
+        beginOfStatement = StatementSplitter.isInBlock(statement) ? beginOfStatement : end;
       } else if (!isComment && !Character.isWhitespace(first)) {
         before.add(typed.substring(at, end));
       }

@@ -88,6 +88,26 @@ final class HelpText {
           DELETE FROM shop.users WHERE name = 'benjamin';
         APPLY BATCH;
 
+      BEGIN TRANSACTION
+        BEGIN TRANSACTION
+          [LET name = (SELECT ... one row); ...]
+          [SELECT ... FROM ...; | SELECT name.column, ...;]
+          [IF condition THEN change; ... [ELSE IF ...] [ELSE change; ...] END IF]
+          [change; ...]
+        COMMIT TRANSACTION
+        Reads and changes rows of several partitions as one step. The result
+        shows the values before the changes.
+      Example:
+        BEGIN TRANSACTION
+          LET payer = (SELECT balance FROM bank.accounts WHERE name = 'anna');
+          LET payee = (SELECT balance FROM bank.accounts WHERE name = 'ben');
+          SELECT payer.balance, payee.balance;
+          IF payer.balance >= 30 AND payee.balance IS NOT NULL THEN
+            UPDATE bank.accounts SET balance -= 30 WHERE name = 'anna';
+            UPDATE bank.accounts SET balance += 30 WHERE name = 'ben';
+          END IF
+        COMMIT TRANSACTION;
+
       TRUNCATE
         TRUNCATE table
         Removes all rows.

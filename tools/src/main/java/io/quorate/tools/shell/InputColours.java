@@ -12,6 +12,11 @@ import org.jline.utils.AttributedStringBuilder;
 /** Colours the keywords, strings and comments of a statement while it is typed. */
 final class InputColours extends DefaultHighlighter {
   private static final Pattern WORD = Pattern.compile("\\w+");
+  private static final Pattern TRANSACTION = Pattern.compile("(?i)\\s*BEGIN\\s+TRANSACTION\\b");
+
+  /** The keywords of a transaction. Elsewhere they are names. */
+  private static final Pattern OF_TRANSACTION =
+      Pattern.compile("(?i)TRANSACTION|LET|THEN|ELSE|END|COMMIT");
 
   @Override
   public AttributedString highlight(LineReader reader, String buffer) {
@@ -23,12 +28,14 @@ final class InputColours extends DefaultHighlighter {
   static AttributedString of(String text) {
     AttributedStringBuilder coloured = new AttributedStringBuilder();
     Matcher word = WORD.matcher(text);
+    boolean isTransaction = TRANSACTION.matcher(text).lookingAt();
     for (int at = 0, end; at < text.length(); at = end) {
       boolean isWord = word.region(at, text.length()).lookingAt();
       end = isWord ? word.end() : StatementSplitter.afterToken(text, at);
       end = end < 0 ? text.length() : end;
       String token = text.substring(at, end);
-      if (isWord && isReserved(token)) {
+      if (isWord
+          && (isReserved(token) || (isTransaction && OF_TRANSACTION.matcher(token).matches()))) {
         coloured.append(Colour.KEYWORD.of(token));
       } else if (token.startsWith("'") || token.startsWith("$$")) {
         coloured.append(Colour.STRING.of(token));

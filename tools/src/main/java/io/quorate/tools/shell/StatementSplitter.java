@@ -7,8 +7,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Splits text into statements at semicolons, except for those in strings, quoted names, comments
- * and batches. A command of the shell ends at the end of its line. Pure.
+ * Splits text into statements at semicolons, except for those in strings, quoted names, comments,
+ * batches and transactions. A command of the shell ends at the end of its line. Pure.
  */
 public final class StatementSplitter {
   /** Commands of the shell, which need no semicolon. */
@@ -34,10 +34,18 @@ public final class StatementSplitter {
           "SERIAL",
           "TRACING");
 
-  private static final Pattern BATCH_END = Pattern.compile("(?i)APPLY\\s+BATCH\\s*$");
+  /**
+   * A block with EXPLAIN is refused as a whole. If it were split, its changes would be executed.
+   */
+  private static final Pattern BLOCK_START = Pattern.compile("(?i)\\s*(EXPLAIN\\s+)?BEGIN\\b");
 
-  /** Only the end of a batch is searched, since it is tested at each semicolon. */
-  private static final int MAX_BATCH_END_LENGTH = 1_000;
+  /** The COMMIT and ROLLBACK of SQL also end a block, so that the user gets an error. */
+  private static final Pattern BLOCK_END =
+      Pattern.compile(
+          "(?i)(APPLY\\s+BATCH|COMMIT\\s+TRANSACTION|(;|END\\s+IF)\\s*(COMMIT|ROLLBACK))\\s*$");
+
+  /** Only the end of a block is searched, since it is tested at each semicolon. */
+  private static final int MAX_BLOCK_END_LENGTH = 1_000;
 
   /**
    * The result of splitting.
@@ -81,7 +89,7 @@ public final class StatementSplitter {
       if (c == ';' || c == '\n') {
         first = first.isEmpty() ? firstWord(plain.toString()) : first;
         plain.setLength(first.isEmpty() ? 0 : plain.length());
-        if (c == '\n' ? isCommand(first) : !first.equals("BEGIN") || endsBatch(plain)) {
+        if (c == '\n' ? isCommand(first) : !isInBlock(plain)) {
           return at;
         }
       }
@@ -95,10 +103,12 @@ public final class StatementSplitter {
     return first.isEmpty() || isCommand(first) ? text.length() : -1;
   }
 
-  private static boolean endsBatch(StringBuilder statement) {
-    return BATCH_END
-        .matcher(statement)
-        .find(Math.max(0, statement.length() - MAX_BATCH_END_LENGTH));
+  /** Returns whether a text without comments begins a batch or transaction, and does not end it. */
+  static boolean isInBlock(CharSequence statement) {
+    return BLOCK_START.matcher(statement).lookingAt()
+        && !BLOCK_END
+            .matcher(statement)
+            .find(Math.max(0, statement.length() - MAX_BLOCK_END_LENGTH));
   }
 
   static boolean isComment(String text, int at) {

@@ -111,7 +111,7 @@ final class Suggestions {
     }
     ExpectedTokens expected = ExpectedTokens.after(cursor.beginning());
     List<String> found = new ArrayList<>(expected.words());
-    if (cursor.before().isEmpty()) {
+    if (StatementSplitter.withoutComments(cursor.beginning()).isBlank()) {
       found.addAll(StatementSplitter.COMMANDS);
       found.add("COPY");
     }

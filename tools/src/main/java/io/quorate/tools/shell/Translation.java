@@ -48,8 +48,8 @@ final class Translation {
       Map.of(
           "\\COPY", "type COPY table TO 'file' WITH HEADER = true; see HELP COPY",
           "\\TIMING", "the time is always printed after the result",
-          "COMMIT", "there are no transactions; see HELP BATCH, and IF in HELP UPDATE",
-          "ROLLBACK", "there are no transactions; see HELP BATCH, and IF in HELP UPDATE");
+          "COMMIT", "a transaction is one statement; see HELP TRANSACTION",
+          "ROLLBACK", "a transaction is one statement, with IF; see HELP TRANSACTION");
 
   /** Commands of psql that have no other name here. */
   private static final Set<String> OWN = Set.of("\\D", "\\E", "\\WATCH");

@@ -74,6 +74,18 @@ class CompletionsTest {
   }
 
   @Test
+  void aTransactionGoesOnAfterItsSemicolons() {
+    String begin = "BEGIN TRANSACTION\n LET a = (SELECT * FROM mail.letters WHERE id = 1);\n";
+    assertThat(complete("BEGIN |")).contains("BATCH", "TRANSACTION");
+    assertThat(complete(begin + "|"))
+        .contains("LET", "IF", "COMMIT")
+        .doesNotContain("DROP", "HELP");
+    assertThat(complete(begin + "IF a.id = 1 |")).contains("AND", "OR", "THEN");
+    assertThat(complete(begin + "UPDATE shop.orders SET |")).contains("placed");
+    assertThat(complete(begin + "SELECT a.id; COMMIT TRANSACTION; |")).contains("DROP", "HELP");
+  }
+
+  @Test
   void namesFollowTheKeywordBeforeTheCursor() {
     assertThat(complete("SELECT * FROM |")).contains("shop.", "system.").doesNotContain("shop");
     assertThat(complete("INSERT INTO shop.|")).containsExactly("shop.orders");

@@ -2,6 +2,7 @@ package io.quorate.tools.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -41,5 +42,21 @@ class StatementSplitterTest {
     assertThat(split("consistency quorum\nSELECT 1;\nexit").statements())
         .containsExactly("consistency quorum", "SELECT 1", "exit");
     assertThat(split("-- note\nUSE ks").statements()).hasSize(1);
+  }
+
+  @Test
+  void aTransactionIsOneStatement() {
+    String open =
+        "BEGIN TRANSACTION\n SELECT commit FROM t;\n IF a IS NULL THEN DELETE x;\n END IF\n";
+    assertThat(StatementSplitter.split(open + ";").statements()).isEmpty();
+    for (String block :
+        List.of(
+            open + "commit /* c */ transaction",
+            "EXPLAIN " + open + "COMMIT TRANSACTION",
+            open + "COMMIT",
+            "BEGIN; DELETE x; ROLLBACK")) {
+      assertThat(StatementSplitter.split(block + "; SELECT 1;").statements())
+          .containsExactly(block, "SELECT 1");
+    }
   }
 }

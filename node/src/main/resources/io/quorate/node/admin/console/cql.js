@@ -10,9 +10,10 @@ const RESERVED = wordsOf(`
   schema select set table to token truncate unlogged update use using view where with`);
 
 export const KEYWORDS = RESERVED.union(wordsOf(`
-  all ann as cast clustering contains count distinct exists explain false filtering group json key
-  keyspaces like list login masked options partition password per permissions replication role roles
-  static superuser tables true ttl type unmask values writetime`));
+  all ann as cast clustering commit contains count distinct else end exists explain false filtering
+  group json key keyspaces let like list login masked options partition password per permissions
+  replication role roles static superuser tables then transaction true ttl type unmask values
+  writetime`));
 
 export const TYPES = wordsOf(`
   ascii bigint blob boolean counter date decimal double duration float frozen inet int map smallint
@@ -64,14 +65,16 @@ export function tokens(text) {
 
 export const is = (token, word) => token?.text.toLowerCase() === word;
 
-/** Returns the statements of a text, each as its tokens. A batch is one statement. */
+/** Returns the statements of a text, each as its tokens. A batch or transaction is one. */
 export function statements(text) {
   const found = [[]];
   for (const token of tokens(text).filter(each => each.kind !== 'comment')) {
     const current = found.at(-1);
-    const isInBatch = is(current[0], 'begin') && !is(current.at(-2), 'apply');
+    const isBlock = is(current[is(current[0], 'explain') ? 1 : 0], 'begin');
+    const isEnded = is(current.at(-2), 'apply')
+      || (is(current.at(-2), 'commit') && is(current.at(-1), 'transaction'));
     if (current.length > 0 || token.text !== ';') current.push(token);
-    if (token.text === ';' && !isInBatch) found.push([]);
+    if (token.text === ';' && (!isBlock || isEnded)) found.push([]);
   }
   return found.filter(each => each.length > 0);
 }
