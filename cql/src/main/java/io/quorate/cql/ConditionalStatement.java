@@ -10,6 +10,7 @@ import io.quorate.cql.request.Errors;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Work;
+import io.quorate.cql.transaction.ResultForm;
 import io.quorate.cql.where.ClusteringSlices;
 import io.quorate.cql.write.BatchMerge;
 import io.quorate.cql.write.BoundModification;
@@ -240,6 +241,7 @@ final class ConditionalStatement implements SerialStatement {
    * @param isBatch whether the client sent a batch
    */
   ConditionalResult result(Outcome outcome, boolean isBatch) {
+    ResultForm.refuseResult(outcome);
     List<Part> onRows = parts.stream().filter(part -> part.plan().conditions().areOnRow()).toList();
     // A batch may have read other rows, which it only writes.
     ReadLimits rows = rowsOf(onRows, 0); // the proposer has removed expired values

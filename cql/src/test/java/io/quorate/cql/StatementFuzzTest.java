@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.ErrorCode;
+import io.quorate.protocol.Request;
 import io.quorate.protocol.Response;
 import io.quorate.protocol.types.CqlDuration;
 import io.quorate.protocol.types.CqlType;
@@ -65,6 +66,97 @@ class StatementFuzzTest {
       understood += refused ? 0 : 1;
     }
     assertThat(understood).as("statements that pass the grammar").isGreaterThan(500);
+  }
+
+  /** Transactions whose terms are replaced at random, with random bytes for their markers. */
+  @Test
+  void everyTransactionGetsAnAnswer() {
+    Cql cql = new Cql();
+    cql.finalizeUpgrade();
+    cql.run("CREATE TYPE u (x int, y frozen<list<int>>)");
+    cql.run(
+        "CREATE TABLE t (k int, c int, v int, d decimal, w text, at timestamp, m map<text, int>,"
+            + " l list<int>, e set<int>, u u, s varint static, PRIMARY KEY (k, c))");
+    Random random = new Random(SEED);
+    List<String> forms =
+        List.of(
+            "SELECT @;",
+            "SELECT # FROM t WHERE k IN (1, @) AND c > @ LIMIT 2;",
+            "IF @ < @ THEN DELETE # FROM t WHERE k = 1 AND c = 1; END IF",
+            "IF @ IN (@) OR @ IS NULL THEN END IF UPDATE t SET # = @ WHERE k = 2 AND c = 1;",
+            "IF @ NOT IN ? THEN DELETE #[@] FROM t WHERE k = 1 AND c = 1; END IF",
+            "UPDATE t SET # += @ WHERE k = 1 AND c IN (1, 2);",
+            "UPDATE t SET # -= @ WHERE k = 1 AND c = 1; DELETE FROM t WHERE k = 1 AND c > @;",
+            "UPDATE t SET #[@] = @ WHERE k = 1 AND c = 1;");
+    int executed = 0;
+    for (int round = 0; round < Integer.getInteger("quorate.fuzz.transactions", 4_000); round++) {
+      cql.run(
+          "INSERT INTO t (k, c, v, d, w, at, m, l, e, u, s) VALUES"
+              + " (1, 1, 1, 1.5, 'a', 5, {'a': 1}, [1, 2], {1}, {x: 1, y: [1]}, 1)");
+      String text =
+          "BEGIN TRANSACTION LET a = (SELECT * FROM t WHERE k = 1 AND c = 1); %s COMMIT TRANSACTION"
+              .formatted(filled(forms.get(random.nextInt(forms.size())), random, 0));
+      try {
+        Response response =
+            cql.answer(
+                to -> cql.processor.prepare(new Request.Prepare(text, null), cql.client, to));
+        if (response instanceof Response.Prepared prepared) {
+          List<byte @Nullable []> values = new ArrayList<>();
+          prepared.markers().columns().forEach(each -> values.add(extreme(each.type(), random)));
+          response = cql.execute(prepared.statementId(), BoundValues.of(values));
+        }
+        executed += response instanceof Response.Failure ? 0 : 1;
+      } catch (RuntimeException | AssertionError e) {
+        throw new AssertionError("round " + round + " of seed " + SEED + ": " + text, e);
+      }
+    }
+    assertThat(executed).as("transactions without an error").isGreaterThan(100);
+  }
+
+  /** Replaces each @ by a term, and each # by a column. */
+  private static String filled(String form, Random random, int depth) {
+    List<String> columns = List.of("v", "d", "w", "at", "m", "l", "e", "u", "s");
+    List<String> terms =
+        List.of(
+            "a.#",
+            "a.#",
+            "a.#",
+            "a.v",
+            "?",
+            "?",
+            "1",
+            "null",
+            "'a'",
+            "a.u.x",
+            "{}",
+            "a.#[@]",
+            "a.u.y[@]",
+            "@ + @",
+            "@ / @",
+            "(@)",
+            "(@, @)",
+            "[@]",
+            "{@}",
+            "{@: @}",
+            "{x: @}",
+            "abs(@)",
+            "max(@)",
+            "to_json(@)",
+            "token(@)",
+            "(blob) @",
+            "CAST(@ AS text)",
+            "-@");
+    StringBuilder text = new StringBuilder();
+    for (char next : form.toCharArray()) {
+      text.append(
+          switch (next) {
+            case '#' -> columns.get(random.nextInt(columns.size()));
+            case '@' ->
+                filled(terms.get(random.nextInt(depth < 2 ? terms.size() : 11)), random, depth + 1);
+            default -> String.valueOf(next);
+          });
+    }
+    return text.toString();
   }
 
   @Test

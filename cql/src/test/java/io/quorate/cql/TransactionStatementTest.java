@@ -210,6 +210,48 @@ class TransactionStatementTest {
         .containsExactly(expected);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          ascii                               | 'a'
+          blob                                | 0x
+          boolean                             | false
+          date                                | '2020-02-29'
+          decimal                             | 1.50
+          double                              | NaN
+          duration                            | 1mo2d
+          float                               | -0.0
+          inet                                | '::1'
+          smallint                            | -1
+          time                                | '23:59:59'
+          timeuuid                            | 50554d6e-29bb-11e5-b345-feff819cdc9f
+          tinyint                             | 127
+          uuid                                | 00000000-0000-4000-8000-000000000000
+          varint                              | 123456789012345678901234567890
+          vector<float, 2>                    | [1.5, 2]
+          tuple<int, text>                    | (1, null)
+          frozen<place>                       | {zip: 1}
+          place                               | {street: 'x'}
+          frozen<list<int>>                   | []
+          set<decimal>                        | {2.0, 1}
+          list<frozen<set<text>>>             | [{'b', 'a'}, {}]
+          map<frozen<place>, duration>        | {{zip: 2}: 1h, {zip: 1}: 2h}
+          """)
+  void valuesOfEachTypeAreComparedCopiedAndReturned(String type, String literal) {
+    cql.run("CREATE TABLE typed (k int PRIMARY KEY, v " + type + ")");
+    cql.run("INSERT INTO typed (k, v) VALUES (1, " + literal + ")");
+    List<String> stored = cql.rows("SELECT v FROM typed WHERE k = 1");
+    String copy =
+        "LET a = (SELECT v FROM typed WHERE k = 1); SELECT a.v;"
+            + " IF a.v = %1$s AND a.v IN (%1$s) AND NOT a.v != a.v THEN"
+            + " INSERT INTO typed (k, v) VALUES (2, a.v); END IF";
+    assertThat(cql.rows(block(copy.formatted(literal)))).isEqualTo(stored);
+    assertThat(cql.rows("SELECT v FROM typed WHERE k = 2")).isEqualTo(stored);
+  }
+
   @Test
   void anAdditionReadsEachOfItsRowsAndLeavesMissingValuesMissing() {
     cql.run(block("UPDATE t SET v += 1 WHERE k IN (1, 2, 3) AND c IN (1, 2);"));
@@ -466,6 +508,11 @@ class TransactionStatementTest {
     String large = withRows("SELECT a.w; IF a.v = 0 THEN DELETE FROM t WHERE k = 2; END IF");
     cql.run(large);
     assertThat(cql.error(large)).contains("was not applied", "too large to keep");
+
+    newRequestId(3);
+    transfer("anna", "ben", 1_000);
+    assertThat(cql.error("DELETE FROM accounts WHERE id = 'anna' IF balance = 1"))
+        .contains("was not applied", "another statement");
   }
 
   @Test

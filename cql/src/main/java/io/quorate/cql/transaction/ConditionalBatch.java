@@ -28,7 +28,7 @@ import java.util.function.Function;
 
 /**
  * A batch with conditions on several partitions, with its values. It is applied if all conditions
- * hold. Its result is one byte: 1 if they hold. Owned by the shard that evaluates it.
+ * hold. Its result is {@link ResultForm#MARK} and a boolean. Owned by the shard that evaluates it.
  */
 public final class ConditionalBatch implements Transaction {
   private final ExecutionContext context;
@@ -92,10 +92,12 @@ public final class ConditionalBatch implements Transaction {
       for (Footprint.Change change : changes) {
         if (change.plan().isConditional() && !holds(change, fragments, contexts.apply(change))) {
           return new Evaluated(
-              Collections.nCopies(parts.size(), Footprint.NO_MUTATION), new byte[] {0});
+              Collections.nCopies(parts.size(), Footprint.NO_MUTATION),
+              new byte[] {ResultForm.MARK, 0});
         }
       }
-      return new Evaluated(footprint.mutations(changes, fragments, contexts, true), new byte[] {1});
+      return new Evaluated(
+          footprint.mutations(changes, fragments, contexts, true), new byte[] {ResultForm.MARK, 1});
     } catch (RequestException | InvalidValueException e) {
       return new Refused(Errors.failure(e));
     }
@@ -112,14 +114,15 @@ public final class ConditionalBatch implements Transaction {
 
   /** Returns the answer to the client, which has only the column {@code [applied]}. */
   public Response response(Outcome outcome) {
-    if (outcome.result().length != 1) {
+    byte[] result = outcome.result();
+    if (result.length != 2 || result[0] != ResultForm.MARK) {
       throw ResultForm.ofOtherStatement(outcome);
     }
     TableMetadata table = parts.getFirst().table();
     ColumnSpec applied =
         new ColumnSpec(table.keyspace(), table.name(), "[applied]", Scalar.BOOLEAN);
     ResultRows rows = new ResultRows();
-    rows.add(List.of(outcome.result()));
+    rows.add(List.of(new byte[] {result[1]}));
     return rows.toResponse(new ResultMetadata(List.of(applied)), true, false, null);
   }
 }

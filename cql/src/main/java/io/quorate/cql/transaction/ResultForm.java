@@ -2,6 +2,7 @@ package io.quorate.cql.transaction;
 
 import static io.quorate.metadata.roles.Permission.UNMASK;
 
+import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.coordinator.request.Transaction;
 import io.quorate.cql.expression.ResultRows;
 import io.quorate.cql.request.Permissions;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * apply. Replicas keep an encoded result, and return it to each request with the same request id.
  *
  * <pre>
- *   result := form u64 | [count u32 | rows as in the native protocol]
+ *   result := 0xFF | form u64 | [count u32 | rows as in the native protocol]
  * </pre>
  *
  * <p>A result is shown only to a request with the same form. So a role cannot get the rows of
@@ -31,6 +32,18 @@ import org.jspecify.annotations.Nullable;
  * @param hash a hash of the form
  */
 public record ResultForm(long hash) {
+  /** The first byte of a result. No fragment, as kept for a conditional update, begins with it. */
+  static final byte MARK = (byte) 0xFF;
+
+  private static final int HEAD_BYTES = 1 + Long.BYTES;
+
+  /** Refuses the outcome of a transaction for a conditional update that has reused its id. */
+  public static void refuseResult(SerialStatement.Outcome outcome) {
+    byte[] kept = outcome.rows().fragment();
+    if (kept.length > 0 && kept[0] == MARK) {
+      throw ofOtherStatement(new Transaction.Outcome(outcome.applied(), kept));
+    }
+  }
 
   /** Returns the form of a statement for a client. */
   public static ResultForm of(Md5 statementId, TransactionPlan plan, Access access) {
@@ -52,7 +65,8 @@ public record ResultForm(long hash) {
    * @param rows null if the transaction returns nothing
    */
   byte[] encode(@Nullable ResultRows rows) {
-    ByteSink out = new ByteSink(Long.BYTES + (rows == null ? 0 : Integer.BYTES + rows.sizeBytes()));
+    ByteSink out = new ByteSink(HEAD_BYTES + (rows == null ? 0 : Integer.BYTES + rows.sizeBytes()));
+    out.writeByte(MARK);
     out.writeLong(hash);
     if (rows != null) {
       out.writeInt(rows.count());
@@ -72,20 +86,20 @@ public record ResultForm(long hash) {
     if (result.length == 0) {
       throw repeated(outcome, "Its result was too large to keep");
     }
-    if (result.length < Long.BYTES || BigEndian.readLong(result, 0) != hash) {
+    if (result.length < HEAD_BYTES || result[0] != MARK || BigEndian.readLong(result, 1) != hash) {
       throw ofOtherStatement(outcome);
     }
-    if (result.length == Long.BYTES) {
+    if (result.length == HEAD_BYTES) {
       return Response.VoidResult.INSTANCE;
     }
-    byte[] rows = Arrays.copyOfRange(result, Long.BYTES + Integer.BYTES, result.length);
+    byte[] rows = Arrays.copyOfRange(result, HEAD_BYTES + Integer.BYTES, result.length);
     boolean isKnown = columns.id().equals(knownMetadata);
     return new Response.Rows(
         columns,
         !isKnown,
         knownMetadata != null && !isKnown,
         null,
-        BigEndian.readInt(result, Long.BYTES),
+        BigEndian.readInt(result, HEAD_BYTES),
         rows,
         rows.length);
   }
