@@ -27,6 +27,7 @@ import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.coordinator.request.Transaction;
+import io.quorate.coordinator.transaction.TransactionService;
 import io.quorate.coordinator.write.BatchLog;
 import io.quorate.coordinator.write.WriteCoordination;
 import io.quorate.environment.Answer;
@@ -63,6 +64,7 @@ public final class RingCoordinator implements Coordinator {
   private final LocalReplica local;
   private final BatchLog batchLog;
   private final SerialService serial;
+  private final TransactionService transactions;
   private final CounterService counters;
 
   public RingCoordinator(
@@ -71,6 +73,7 @@ public final class RingCoordinator implements Coordinator {
       Replicas replicas,
       BatchLog batchLog,
       SerialService serial,
+      TransactionService transactions,
       CounterService counters) {
     this.shards = shards;
     this.timestamps = timestamps;
@@ -79,6 +82,7 @@ public final class RingCoordinator implements Coordinator {
     this.local = replicas.local();
     this.batchLog = batchLog;
     this.serial = serial;
+    this.transactions = transactions;
     this.counters = counters;
   }
 
@@ -341,7 +345,16 @@ public final class RingCoordinator implements Coordinator {
       ConsistencyLevel serialLevel,
       RequestContext context,
       Answer<Transaction.Outcome, RequestFailure> answer) {
-    answer.failed(RequestFailure.invalid("Transactions over several partitions are not supported"));
+    for (Transaction.Part part : transaction.parts()) {
+      long limit = ring.metadata().lifetimeLimitSeconds(part.table());
+      if (limit != Lifetime.UNLIMITED && part.longestLifetimeSeconds() > limit) {
+        Runnable again =
+            () -> transact(id, isRepeatable, transaction, serialLevel, context, answer);
+        raiseLimit(part.table(), part.longestLifetimeSeconds(), context, answer, again);
+        return;
+      }
+    }
+    transactions.transact(id, isRepeatable, transaction, serialLevel, context, answer);
   }
 
   @Override

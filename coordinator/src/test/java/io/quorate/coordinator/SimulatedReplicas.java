@@ -30,6 +30,7 @@ import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RangeRead;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.coordinator.transaction.TransactionService;
 import io.quorate.coordinator.write.BatchLog;
 import io.quorate.coordinator.write.HintDelivery;
 import io.quorate.environment.Answer;
@@ -266,6 +267,7 @@ public final class SimulatedReplicas {
               replicas,
               batchLog,
               serial,
+              new TransactionService(environment, clock, replicas, serial),
               new CounterService(environment, generation, clock, replicas, requests));
       ForwardedStatements.serve(replicas, requests, serial, SwapStatement::decode);
       environment

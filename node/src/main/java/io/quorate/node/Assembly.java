@@ -20,6 +20,7 @@ import io.quorate.coordinator.replica.PurgeHorizon;
 import io.quorate.coordinator.replica.ReplicaService;
 import io.quorate.coordinator.request.Traces;
 import io.quorate.coordinator.tracing.Tracing;
+import io.quorate.coordinator.transaction.TransactionService;
 import io.quorate.coordinator.write.BatchLog;
 import io.quorate.coordinator.write.HintDelivery;
 import io.quorate.cql.QueryProcessor;
@@ -262,7 +263,14 @@ final class Assembly {
     CounterService counters =
         new CounterService(environment, identity.generation(), clock, replicas, requests);
     RingCoordinator coordinator =
-        new RingCoordinator(environment.shards(), clock, replicas, batchLog, serial, counters);
+        new RingCoordinator(
+            environment.shards(),
+            clock,
+            replicas,
+            batchLog,
+            serial,
+            new TransactionService(environment, clock, replicas, serial),
+            counters);
 
     // Clients
     Passwords passwords =

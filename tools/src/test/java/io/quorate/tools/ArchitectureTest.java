@@ -102,7 +102,9 @@ class ArchitectureTest {
           "io.quorate.coordinator.write",
           "io.quorate.coordinator.read",
           "io.quorate.coordinator.counter",
+          "io.quorate.coordinator.lock",
           "io.quorate.coordinator.paxos",
+          "io.quorate.coordinator.transaction",
           "io.quorate.coordinator.repair",
           "io.quorate.coordinator");
 

@@ -1,9 +1,12 @@
 package io.quorate.coordinator.paxos;
 
 import io.quorate.coordinator.internode.ReplicaRefusal;
+import io.quorate.coordinator.lock.HeldIntent;
+import io.quorate.coordinator.lock.Intent;
 import io.quorate.coordinator.paxos.PaxosRequest.Evidence;
 import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.replica.LocalReplica;
+import io.quorate.coordinator.request.StatementOutcome;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.Clock;
@@ -60,7 +63,20 @@ public final class Acceptor {
   private final List<OfShard> parts = new ArrayList<>();
   private final RegisterFloor floor;
   private final Consumer<Partition> settle;
+  private final IntentRules intentRules;
   private final Backoff backoff;
+
+  /** The decisions about intents that need the metadata. */
+  interface IntentRules {
+    /**
+     * Returns whether the intents of a register concern this node. A former owner ignores them, and
+     * so does a replica outside the data centre that decides: they may never learn of their end.
+     */
+    boolean concern(Partition partition, PaxosRegister register);
+
+    /** Begins the recovery of an old intent or commit record. Called on its shard. */
+    void recover(Partition partition, HeldIntent old);
+  }
 
   /**
    * @param takesPart whether this node may decide on a partition. A new owner may not before all
@@ -75,13 +91,15 @@ public final class Acceptor {
       LocalReplica local,
       PaxosBarrier barrier,
       Predicate<Partition> takesPart,
-      Consumer<Partition> settle) {
+      Consumer<Partition> settle,
+      IntentRules intentRules) {
     this.clock = clock;
     this.shards = shards;
     this.local = local;
     this.engine = local.engine();
     this.takesPart = takesPart;
     this.settle = settle;
+    this.intentRules = intentRules;
     this.floor = new RegisterFloor(clock, shards, local);
     this.backoff = Backoff.afterFailure(random);
     shards.all().forEach(shard -> parts.add(new OfShard(shard, barrier.of(shard))));
@@ -193,6 +211,12 @@ public final class Acceptor {
     parts.forEach(part -> part.shard.execute(part.open::allNoted));
   }
 
+  /** Lists the intents of a shard, once those on the disk are known. Called on that shard. */
+  void intents(Shard shard, Answer<List<HeldIntent>, ReplicaRefusal> answer) {
+    OfShard part = parts.get(shard.index());
+    part.open.whenNoted(answer, () -> answer.succeeded(part.intents.all()));
+  }
+
   /** Deletes the register of a table that does not exist any more. Called on any shard. */
   void drop(Partition partition) {
     Shard owner = shards.owner(partition.token());
@@ -224,12 +248,30 @@ public final class Acceptor {
     private final Shard shard;
     private final HeldRegisters registers = new HeldRegisters(this::load);
     private final OpenProposals open;
+    private final HeldIntents intents;
     private final Consumer<Partition> settler = this::settle;
     private boolean isInDoubt;
 
     OfShard(Shard shard, OpenProposals open) {
       this.shard = shard;
       this.open = open;
+      this.intents = new HeldIntents(clock, shard, this::recover);
+    }
+
+    private void note(Partition partition, PaxosRegister register) {
+      List<Intent> list = register.intents();
+      if (!list.isEmpty() && !intentRules.concern(partition, register)) {
+        list = List.of();
+      }
+      intents.note(partition, list);
+      open.note(partition, register, list, settler);
+    }
+
+    private void recover(Partition partition) {
+      // This node may have lost the partition since its intents were noted.
+      Runnable recover =
+          () -> intents.old(partition).forEach(old -> intentRules.recover(partition, old));
+      look(List.of(partition), Answer.ended(recover));
     }
 
     private void settle(Partition partition) {
@@ -248,7 +290,7 @@ public final class Acceptor {
           next,
           answer,
           register -> {
-            open.note(next, register, settler);
+            note(next, register);
             if (partitions.size() == 1) {
               answer.succeeded(Done.DONE);
             } else { // in a new task, because a key may have registers in thousands of tables
@@ -361,10 +403,7 @@ public final class Acceptor {
       Partition partition = accept.partition();
       ProposalNumber number = accept.proposal().number();
       if (number.equals(register.acceptedNumber())) {
-        open.note(
-            partition, register,
-            settler); // the register may have been restored from another replica
-
+        note(partition, register); // the register may have been restored from another replica
         engine.whenSynced(
             partition.token(), SyncStart.AT_ONCE, synced(answer, new PaxosReply.Accepted()));
       } else if (isReady(
@@ -463,7 +502,7 @@ public final class Acceptor {
               clock.wallSeconds());
       if (write(List.of(deletion), Long.MAX_VALUE, answer)) {
         registers.forget(partition);
-        open.note(partition, PaxosRegister.EMPTY, settler);
+        note(partition, PaxosRegister.EMPTY);
         answer.succeeded(new PaxosReply.Accepted());
       }
     }
@@ -523,7 +562,7 @@ public final class Acceptor {
         return false;
       }
       if (register.isNew(chosen)) {
-        open.note(partition, between.withCommitted(chosen), settler);
+        note(partition, between.withCommitted(chosen));
       }
       return true;
     }
@@ -587,7 +626,7 @@ public final class Acceptor {
         PaxosReply reply) {
       if (write(List.of(change(partition, before, after, List.of())), Long.MAX_VALUE, answer)) {
         registers.replace(partition, after);
-        open.note(partition, after, settler);
+        note(partition, after);
         engine.whenSynced(partition.token(), SyncStart.AT_ONCE, synced(answer, reply));
       }
     }

@@ -1,18 +1,22 @@
 package io.quorate.coordinator.paxos;
 
 import io.quorate.coordinator.internode.ReplicaRefusal;
+import io.quorate.coordinator.lock.Intent;
 import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.replica.AwaitedRange;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Shard;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * client is told "applied". Its next read at QUORUM asks B and C. C has never heard of the update,
  * and B has not applied it yet. B answers when it has. If B never learns whether the update was
  * chosen, it refuses the read ({@link SkippedProposals}).
+ *
+ * <p><b>Intents.</b> A transaction is answered before its intents are applied. So a read also waits
+ * for the intents with changes that the replica has when the read arrives.
  *
  * <p><b>Settling.</b> If the proposer fails, nobody tells this replica whether the proposal was
  * chosen. After a second, or earlier if a read waits, the partition is settled: its proposer
@@ -80,7 +87,17 @@ final class OpenProposals {
   private static final class Open {
     final Partition partition;
     final Consumer<Partition> settle;
-    final Set<WaitingRead> reads = new LinkedHashSet<>();
+
+    /** The waiting reads, each with the attempts whose intents it waits for. */
+    final Map<WaitingRead, List<UUID>> reads = new LinkedHashMap<>();
+
+    /** The reads that still wait for the open proposal. */
+    final Set<WaitingRead> readsOfProposal = new LinkedHashSet<>();
+
+    /** The attempts whose intents have changes. */
+    List<UUID> writers = List.of();
+
+    boolean hasProposal;
     long sinceNanos;
 
     Open(Partition partition, Consumer<Partition> settle) {
@@ -147,13 +164,19 @@ final class OpenProposals {
   /**
    * Notes a register that has changed, or was found on the disk.
    *
+   * @param intents the intents of the register that concern this replica
    * @param settle called when the partition has been open for a second, and once a second until it
    *     is closed
    */
-  void note(Partition partition, PaxosRegister register, Consumer<Partition> settle) {
-    Open known = open.remove(partition);
-    if (register.open() != null) {
-      Open its = known;
+  void note(
+      Partition partition,
+      PaxosRegister register,
+      List<Intent> intents,
+      Consumer<Partition> settle) {
+    boolean hasProposal = register.open() != null;
+    List<UUID> writers = writers(intents);
+    Open its = open.remove(partition);
+    if (hasProposal || !writers.isEmpty()) {
       if (its == null) {
         its = new Open(partition, settle);
         byToken.computeIfAbsent(partition.token(), token -> new ArrayList<>(1)).add(its);
@@ -161,15 +184,42 @@ final class OpenProposals {
       its.sinceNanos = clock.nanos();
       open.put(partition, its);
       plan();
-    } else if (known != null) {
-      byToken.computeIfPresent(
-          partition.token(),
-          (token, ofToken) -> {
-            ofToken.remove(known);
-            return ofToken.isEmpty() ? null : ofToken;
-          });
-      known.reads.forEach(read -> arrived(read, known));
+    } else if (its != null) {
+      List<Open> ofToken = Objects.requireNonNull(byToken.get(partition.token()));
+      ofToken.remove(its);
+      if (ofToken.isEmpty()) {
+        byToken.remove(partition.token());
+      }
     }
+    if (its != null) {
+      its.hasProposal = hasProposal;
+      its.writers = writers;
+      release(its);
+    }
+  }
+
+  private static List<UUID> writers(List<Intent> intents) {
+    return intents.isEmpty()
+        ? List.of()
+        : intents.stream().filter(Intent::writes).map(each -> each.attempt().id()).toList();
+  }
+
+  /** Continues the reads that have nothing more to wait for in a partition. */
+  private void release(Open its) {
+    if (its.reads.isEmpty()) {
+      return;
+    }
+    if (!its.hasProposal) {
+      its.readsOfProposal.clear();
+    }
+    List<WaitingRead> ready = new ArrayList<>();
+    its.reads.forEach((read, attempts) -> {
+      if (!its.readsOfProposal.contains(read) && Collections.disjoint(attempts, its.writers)) {
+        ready.add(read);
+      }
+    });
+    ready.forEach(its.reads::remove);
+    ready.forEach(read -> arrived(read, its));
   }
 
   private void arrived(WaitingRead read, Open closed) {
@@ -195,14 +245,8 @@ final class OpenProposals {
    * @param answer gets a refusal if that takes too long, or if the rows may lack a proposal
    */
   void await(AwaitedRange range, Answer<?, ReplicaRefusal> answer, Runnable read) {
-    List<EarlyRead> earlier = early;
-    if (earlier != null) {
-      if (earlier.size() < MAX_READS) {
-        Runnable await = () -> await(range, answer, read);
-        earlier.add(new EarlyRead(answer, await));
-      } else {
-        answer.failed(TOO_MANY_READS);
-      }
+    if (early != null) {
+      whenNoted(answer, () -> await(range, answer, read));
       return;
     }
     if (open.isEmpty() || range.isEmpty()) {
@@ -228,17 +272,31 @@ final class OpenProposals {
     }
   }
 
-  private void await(Open each, WaitingRead read) {
-    if (each.reads.isEmpty()) {
-      shard.schedule(
-          WAITED_AGE_NANOS,
-          () -> {
-            if (open.get(each.partition) == each && !each.reads.isEmpty()) {
-              each.settle.accept(each.partition);
-            }
-          });
+  /** Runs a task once the registers on the disk were noted. */
+  void whenNoted(Answer<?, ReplicaRefusal> answer, Runnable task) {
+    if (early == null) {
+      task.run();
+    } else if (early.size() < MAX_READS) {
+      early.add(new EarlyRead(answer, task));
+    } else {
+      answer.failed(TOO_MANY_READS);
     }
-    each.reads.add(read);
+  }
+
+  private void await(Open each, WaitingRead read) {
+    each.reads.put(read, each.writers);
+    if (each.hasProposal) {
+      if (each.readsOfProposal.isEmpty()) {
+        shard.schedule(
+            WAITED_AGE_NANOS,
+            () -> {
+              if (each.readsOfProposal.contains(read)) {
+                each.settle.accept(each.partition);
+              }
+            });
+      }
+      each.readsOfProposal.add(read);
+    }
   }
 
   private void plan() {
@@ -264,6 +322,7 @@ final class OpenProposals {
       each.sinceNanos = now;
       open.put(each.partition, each);
     }
+    old.removeIf(each -> !each.hasProposal); // intents end by their recovery
     old.forEach(each -> each.settle.accept(each.partition));
     if (!open.isEmpty()) {
       plan();
@@ -280,9 +339,13 @@ final class OpenProposals {
     }
     for (WaitingRead each : old) {
       reads.remove(each);
-      each.awaited.forEach(open -> open.reads.remove(each));
+      for (Open awaited : each.awaited) {
+        awaited.reads.remove(each);
+        awaited.readsOfProposal.remove(each);
+      }
       each.answer.failed(
-          new ReplicaRefusal("the outcome of a conditional update is not known yet"));
+          new ReplicaRefusal(
+              "the outcome of a conditional update or a transaction is not known yet"));
     }
   }
 }

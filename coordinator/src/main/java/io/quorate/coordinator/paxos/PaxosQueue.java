@@ -1,12 +1,19 @@
 package io.quorate.coordinator.paxos;
 
 import io.quorate.coordinator.internode.TimeoutWheel;
+import io.quorate.coordinator.lock.Intent;
+import io.quorate.coordinator.lock.LockTable;
+import io.quorate.coordinator.lock.LockedPartition;
+import io.quorate.coordinator.lock.Step;
+import io.quorate.coordinator.lock.StepBatch;
+import io.quorate.coordinator.lock.StepReply;
 import io.quorate.coordinator.paxos.PaxosRequest.Evidence;
 import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.replica.Reconciliation;
 import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.coordinator.request.StatementOutcome;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
@@ -16,13 +23,16 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.WriteType;
 import io.quorate.sstable.row.FragmentDiff;
 import io.quorate.sstable.row.FragmentReader;
+import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +58,9 @@ import org.jspecify.annotations.Nullable;
  * of them have accepted would not prove that its rows are those of a majority, and the next
  * proposer could not know whether to complete it.
  *
+ * <p>The steps of transactions are decided in the same way, in a {@link StepBatch}. While a
+ * partition has locks or intents, its {@link LockTable} says which requests may run.
+ *
  * <p>Owned by the shard of the partition.
  */
 final class PaxosQueue {
@@ -55,6 +68,9 @@ final class PaxosQueue {
   private static final long MIN_PAUSE_NANOS = 1_000_000;
   private static final int MAX_DOUBLINGS = 7;
   private static final int MAX_WAITING = 4_096;
+
+  /** The interval at which locks expire, and delayed steps are looked at. */
+  private static final long TICK_NANOS = 25_000_000;
 
   /**
    * The latest proposal is asked for again after this time. The replicas delete it after {@link
@@ -111,6 +127,24 @@ final class PaxosQueue {
   /** The majority of the last request. */
   private int required = 1;
 
+  /** Null while no transaction concerns the partition. */
+  private @Nullable LockTable locks;
+
+  private long arrivals;
+  private boolean isTickPlanned;
+
+  /** Batches of steps and of statements take turns. */
+  private boolean wereStepsLast;
+
+  /** When a majority has last granted a request, or this queue has begun to work. */
+  private long progressNanos;
+
+  /** When a majority has last granted a request. */
+  private long confirmedNanos;
+
+  /** The latest time at which a transaction has seen values expire. */
+  private long leastNowSeconds;
+
   /**
    * @param idle called when the queue is empty again
    */
@@ -125,8 +159,14 @@ final class PaxosQueue {
     return partition;
   }
 
+  /** Returns whether the queue has work or locks, so that it must be kept. */
   boolean isBusy() {
-    return busy;
+    return busy || locks != null;
+  }
+
+  /** Describes the locks of the partition; null if there are none, and nothing waits. */
+  @Nullable LockedPartition describeLocks() {
+    return locks == null ? null : locks.describe(partition.participant(), node.clock().nanos());
   }
 
   /** Returns the memory that the queue takes while it is empty. */
@@ -146,6 +186,7 @@ final class PaxosQueue {
           .filter(each -> each.id.equals(submission.id))
           .forEach(each -> each.isRepetition = true);
     }
+    submission.arrival = ++arrivals;
     queue.add(submission);
     submission.onTimeout =
         () -> RequestFailure.writeTimeout(submission.serial, grants, required, WriteType.CAS);
@@ -155,11 +196,64 @@ final class PaxosQueue {
         .enter(
             submission,
             TimeoutWheel.delegatedDeadline(submission.deadlineNanos, node.clock().nanos()));
+    wake();
+  }
+
+  /** Takes a step of a transaction. The receiver must not call this queue before it returns. */
+  void add(Step step, Consumer<StepReply> receiver) {
+    lockTable().add(step, ++arrivals, node.clock().nanos(), receiver);
+    if (step instanceof Step.Renew) {
+      planTick();
+    } else {
+      wake();
+    }
+  }
+
+  private LockTable lockTable() {
+    if (locks == null) {
+      locks = new LockTable(node.metrics());
+    }
+    return locks;
+  }
+
+  private void wake() {
     if (!busy) {
       busy = true;
       grants = 0;
+      progressNanos = node.clock().nanos();
       batch();
     }
+  }
+
+  /** Ends the work until a request arrives, or a lock may have expired. */
+  private void rest() {
+    busy = false;
+    if (locks != null && (!locks.isEmpty() || !queue.isEmpty())) {
+      planTick();
+      return;
+    }
+    locks = null;
+    if (intents().isEmpty()) {
+      idle.accept(this);
+    }
+  }
+
+  private void planTick() {
+    if (!isTickPlanned) {
+      isTickPlanned = true;
+      shard.schedule(TICK_NANOS, this::tick);
+    }
+  }
+
+  private void tick() {
+    isTickPlanned = false;
+    if (locks != null) {
+      wake();
+    }
+  }
+
+  private List<Intent> intents() {
+    return chosen == null ? List.of() : chosen.intents();
   }
 
   private void batch() {
@@ -171,9 +265,14 @@ final class PaxosQueue {
       }
       return isLate;
     });
-    if (queue.isEmpty()) {
-      busy = false;
-      idle.accept(this);
+    if (locks != null) {
+      locks.expire(now);
+    }
+    if (queue.isEmpty() && (locks == null || !locks.hasSteps())) {
+      if (locks != null) {
+        locks.endWaits(now);
+      }
+      rest();
       return;
     }
     ClusterMetadata metadata = node.ring().metadata();
@@ -194,7 +293,7 @@ final class PaxosQueue {
     } else if (ballot == null || now - chosenNanos > MAX_CHOSEN_NANOS) {
       prepare(owners);
     } else {
-      read(owners);
+      choose(owners);
     }
   }
 
@@ -225,6 +324,10 @@ final class PaxosQueue {
     List<Submission> failed = List.copyOf(queue);
     queue.clear();
     busy = false;
+    if (locks != null) {
+      locks.clear();
+      locks = null;
+    }
     // A proposal of an earlier batch may still be completed by another node.
     failed.forEach(each -> each.fail(each.isRepetition ? each.timeout() : failure));
   }
@@ -290,6 +393,8 @@ final class PaxosQueue {
               public void granted(Map<NodeInfo, PaxosReply> replies) {
                 failures = 0;
                 grants = 0;
+                confirmedNanos = node.clock().nanos();
+                progressNanos = confirmedNanos;
                 step(owners, () -> granted.accept(replies));
               }
 
@@ -306,6 +411,9 @@ final class PaxosQueue {
   private void endBallot(Ballot higher) {
     highest = Ballot.later(highest, higher);
     ballot = null;
+    if (locks != null && node.clock().nanos() - progressNanos >= ROUND_NANOS) {
+      locks.clear(); // another proposer may reach a majority
+    }
     long longest = MIN_PAUSE_NANOS << Math.min(failures++, MAX_DOUBLINGS);
     shard.schedule(MIN_PAUSE_NANOS + node.random().nextLong(longest), this::batch);
   }
@@ -327,6 +435,9 @@ final class PaxosQueue {
   private void prepare(Owners owners) {
     Ballot next = highest.next(node.clock().wallMicros(), node.hostId());
     highest = next;
+    if (locks != null) {
+      locks.endBallot();
+    }
     ask(
         owners,
         new PaxosRequest.Prepare(partition, next),
@@ -352,9 +463,9 @@ final class PaxosQueue {
     }
     if (open != null && open.number().compareTo(predecessor()) > 0) {
       // A majority may have accepted it, so it must be completed as it is.
-      propose(owners, open.under(nextNumber(), predecessor()), List.of(), null);
+      propose(owners, open.under(nextNumber(), predecessor()), null, List.of());
     } else {
-      read(owners);
+      choose(owners);
     }
   }
 
@@ -367,52 +478,107 @@ final class PaxosQueue {
 
   // ---- read
 
-  private void read(Owners owners) {
-    long now = node.clock().wallSeconds();
-    if (chosen != null) {
-      now = Math.max(now, chosen.nowSeconds());
+  /** Begins a batch with the requests that no lock and no intent holds back. */
+  private void choose(Owners owners) {
+    if (locks == null && intents().isEmpty()) {
+      readStatements(owners, queue);
+      return;
     }
-    StatementBatch batch = StatementBatch.next(partition, queue, maxStatements, now);
-    if (!batch.fitsIntoMessage()) {
+    long now = node.clock().nanos();
+    LockTable table = lockTable();
+    LockTable.Admitted<Submission> admitted = table.admit(intents(), queue, now);
+    boolean hasStatements = !admitted.statements().isEmpty();
+    wereStepsLast = !admitted.steps().isEmpty() && !(hasStatements && wereStepsLast);
+    if (wereStepsLast) {
+      readSteps(owners, admitted.steps());
+    } else if (hasStatements) {
+      readStatements(owners, admitted.statements());
+    } else if (Math.min(table.longestWaitNanos(now), now - confirmedNanos)
+        > LockTable.LEASE_NANOS) {
+      // Another proposer may have resolved the intents that requests wait for.
+      check(owners, null, confirmed -> batch());
+    } else {
+      rest();
+    }
+  }
+
+  private long nowSeconds() {
+    long now = Math.max(node.clock().wallSeconds(), leastNowSeconds);
+    return chosen == null ? now : Math.max(now, chosen.nowSeconds());
+  }
+
+  private void readStatements(Owners owners, Collection<Submission> admitted) {
+    StatementBatch batch = StatementBatch.next(partition, admitted, maxStatements, nowSeconds());
+    if (batch.fitsIntoMessage()) {
+      read(owners, batch.rows(), batch.ids(), found -> evaluate(owners, batch, found));
+    } else {
       batch.refuseAsTooLarge();
       failRefused(batch);
       batch();
-      return;
     }
+  }
+
+  private void readSteps(Owners owners, LockTable.Steps admitted) {
+    StepBatch batch =
+        new StepBatch(
+            lockTable(), partition.participant(), intents(), admitted, maxStatements, nowSeconds());
+    if (batch.readsRows()) {
+      differs |= batch.readsMajority();
+      read(owners, batch.rows(), batch.requests(), found -> evaluate(owners, batch, found));
+    } else {
+      evaluate(owners, batch, Found.NOTHING);
+    }
+  }
+
+  /**
+   * The rows that a batch has read.
+   *
+   * @param known the outcomes of its requests that were decided before
+   * @param evidence the rows, if only this node has read them; null if a majority has them
+   * @param mayShowMore whether replicas were just repaired in a large row
+   */
+  private record Found(
+      ReadResult rows,
+      List<StatementOutcome> known,
+      @Nullable Evidence evidence,
+      boolean mayShowMore) {
+    static final Found NOTHING =
+        new Found(new ReadResult(new byte[] {0}, 0, null), List.of(), null, false);
+  }
+
+  private void read(Owners owners, ReadLimits rows, List<UUID> ids, Consumer<Found> then) {
     if (differs || !owners.areTwoEnough()) {
       differs = false;
-      readMajority(owners, batch);
+      readMajority(owners, rows, ids, then);
       return;
     }
     node.acceptor()
         .readOwn(
             partition,
             chosen,
-            batch.rows(),
-            batch.ids(),
+            rows,
+            ids,
             Answer.of(
                 reply -> {
                   if (reply instanceof PaxosReply.Rows own) {
-                    step(owners, () -> evaluateOwn(owners, batch, own));
+                    Evidence evidence = new Evidence(rows, ids, own.digest());
+                    Found found = new Found(own.result(), own.outcomes(), evidence, false);
+                    step(owners, () -> then.accept(found));
                   }
                 },
-                refusal -> step(owners, () -> readMajority(owners, batch))));
+                refusal -> step(owners, () -> readMajority(owners, rows, ids, then))));
   }
 
-  private void evaluateOwn(Owners owners, StatementBatch batch, PaxosReply.Rows own) {
-    Evidence evidence = new Evidence(batch.rows(), batch.ids(), own.digest());
-    evaluate(owners, batch, own.result(), own.outcomes(), evidence, false);
-  }
-
-  private void readMajority(Owners owners, StatementBatch batch) {
+  private void readMajority(Owners owners, ReadLimits rows, List<UUID> ids, Consumer<Found> then) {
     ask(
         owners,
-        new PaxosRequest.Read(partition, ballot(), predecessor(), batch.rows(), batch.ids()),
-        replies -> repair(owners, batch, replies));
+        new PaxosRequest.Read(partition, ballot(), predecessor(), rows, ids),
+        replies -> repair(owners, rows, replies, then));
   }
 
   /** Merges the rows of the replicas, and makes sure that a majority has them. */
-  private void repair(Owners owners, StatementBatch batch, Map<NodeInfo, PaxosReply> replies) {
+  private void repair(
+      Owners owners, ReadLimits wanted, Map<NodeInfo, PaxosReply> replies, Consumer<Found> then) {
     List<ReadResult> results = new ArrayList<>();
     List<StatementOutcome> known = new ArrayList<>();
     for (PaxosReply reply : replies.values()) {
@@ -421,40 +587,29 @@ final class PaxosQueue {
         known.addAll(rows.outcomes());
       }
     }
-    Reconciliation merged = Reconciliation.of(results, batch.rows());
+    Reconciliation merged = Reconciliation.of(results, wanted);
     // After their repair, the replicas may return other cells of a large row.
     boolean mayShowMore =
         FragmentReader.hasPartialRows(merged.everything())
             && results.stream()
                 .anyMatch(its -> FragmentDiff.missing(merged.everything(), its.fragment()) != null);
+    Found found = new Found(merged.result(), known, null, mayShowMore);
     new PaxosRepair(
             node.replicas(),
             owners.deciding(),
-            new PartitionRead(owners.table, partition.token(), partition.key(), batch.rows()),
+            new PartitionRead(owners.table, partition.token(), partition.key(), wanted),
             node.clock().nanos() + ROUND_NANOS,
             Answer.of(
-                done ->
-                    step(
-                        owners,
-                        () -> evaluate(owners, batch, merged.result(), known, null, mayShowMore)),
+                done -> step(owners, () -> then.accept(found)),
                 refusal -> step(owners, () -> endBallot(highest))))
         .start(merged.everything(), replies);
   }
 
   // ---- evaluate
 
-  /**
-   * @param evidence the rows, if only this node has read them; null if a majority has them
-   * @param mayShowMore whether replicas were just repaired in a large row
-   */
-  private void evaluate(
-      Owners owners,
-      StatementBatch batch,
-      ReadResult rows,
-      List<StatementOutcome> known,
-      @Nullable Evidence evidence,
-      boolean mayShowMore) {
-    if (!batch.isComplete(rows)) {
+  private void evaluate(Owners owners, StatementBatch batch, Found found) {
+    Evidence evidence = found.evidence();
+    if (!batch.isComplete(found.rows())) {
       if (batch.canBeSmaller()) {
         maxStatements = 1;
         batch();
@@ -463,14 +618,18 @@ final class PaxosQueue {
       batch.refuseAsTooLarge();
     } else {
       maxStatements = StatementBatch.MAX_STATEMENTS;
-      int maxBytes =
-          node.acceptor().maxMutationBytes() - REGISTER_BYTES - 2 * partition.key().length;
-      if (!batch.evaluate(rows, known, node.timestamps()::nextMicros, maxBytes)) {
+      long maxBytes =
+          node.acceptor().maxMutationBytes()
+              - REGISTER_BYTES
+              - 2L * partition.key().length
+              - Intent.sizeBytes(intents());
+      if (!batch.evaluate(found.rows(), found.known(), node.timestamps()::nextMicros, maxBytes)) {
         failAll(RequestFailure.overloaded(node.timestamps().refusal()));
         return;
       }
     }
-    if (!batch.refused.isEmpty() && (evidence != null || (mayShowMore && batch.takesReread()))) {
+    if (!batch.refused.isEmpty()
+        && (evidence != null || (found.mayShowMore() && batch.takesReread()))) {
       differs = true; // perhaps the rows were too old
       batch();
       return;
@@ -478,22 +637,61 @@ final class PaxosQueue {
     failRefused(batch);
     if (!clean || !batch.changesNothing()) {
       Proposal proposal =
-          new Proposal(
-              nextNumber(),
-              predecessor(),
-              owners.metadata.epoch(),
-              batch.rows().nowSeconds(),
-              batch.outcomes,
-              batch.mutation());
-      propose(owners, proposal, batch.decided, evidence);
+          next(owners, batch.rows().nowSeconds(), batch.outcomes, batch.mutation(), intents());
+      propose(owners, proposal, evidence, batch.decided);
     } else if (evidence == null || batch.decided.isEmpty()) {
       answer(batch.decided);
     } else {
-      ask(
-          owners,
-          new PaxosRequest.Check(partition, ballot(), predecessor(), evidence),
-          replies -> answer(batch.decided));
+      check(owners, evidence, confirmed -> answer(batch.decided));
     }
+  }
+
+  private void evaluate(Owners owners, StepBatch batch, Found found) {
+    if (batch.needsSmallerBatch(found.rows())) {
+      maxStatements = 1;
+      batch();
+      return;
+    }
+    maxStatements = StatementBatch.MAX_STATEMENTS;
+    batch.evaluate(
+        new StepBatch.Input(
+            owners.metadata,
+            found.rows(),
+            found.known(),
+            found.evidence() != null,
+            Intent.maxListBytes(node.acceptor().maxMutationBytes()),
+            node.random()::nextLong));
+    leastNowSeconds = batch.nowSeconds();
+    Evidence evidence = batch.provesRows() ? found.evidence() : null;
+    Consumer<Set<NodeInfo>> answer =
+        confirmed -> {
+          batch.answer(confirmed.stream().map(NodeInfo::hostId).toList());
+          batch();
+        };
+    if (!batch.needsConfirmation()) {
+      answer.accept(Set.of());
+    } else if (clean && !batch.changesList()) {
+      check(owners, evidence, answer);
+    } else {
+      Proposal proposal =
+          next(owners, batch.nowSeconds(), batch.outcomes(), batch.mutation(), batch.intents());
+      accept(
+          owners,
+          proposal,
+          evidence,
+          accepted -> {
+            commit(owners, proposal, List.of(), accepted);
+            answer.accept(accepted);
+          });
+    }
+  }
+
+  /** Continues when a majority still follows the ballot, and has the rows of the evidence. */
+  private void check(Owners owners, @Nullable Evidence evidence, Consumer<Set<NodeInfo>> then) {
+    ask(
+        owners,
+        new PaxosRequest.Check(partition, ballot(), predecessor(), evidence),
+        replies -> then.accept(replies.keySet()));
   }
 
   private void failRefused(StatementBatch batch) {
@@ -516,10 +714,35 @@ final class PaxosQueue {
     return new ProposalNumber(ballot(), ++sequence);
   }
 
+  private Proposal next(
+      Owners owners,
+      long nowSeconds,
+      List<StatementOutcome> outcomes,
+      byte[] mutation,
+      List<Intent> intents) {
+    long epoch = owners.metadata.epoch();
+    return new Proposal(
+        nextNumber(), predecessor(), epoch, nowSeconds, outcomes, mutation, intents);
+  }
+
   private void propose(
-      Owners owners, Proposal proposal, List<Submission> decided, @Nullable Evidence evidence) {
+      Owners owners, Proposal proposal, @Nullable Evidence evidence, List<Submission> decided) {
     // If the round fails, the proposal may be completed all the same.
     decided.forEach(each -> each.isRepetition = true);
+    accept(
+        owners,
+        proposal,
+        evidence,
+        accepted -> {
+          queue.removeAll(decided);
+          commit(owners, proposal, decided, accepted);
+          batch();
+        });
+  }
+
+  /** Continues when the proposal is chosen, with the replicas that have accepted it. */
+  private void accept(
+      Owners owners, Proposal proposal, @Nullable Evidence evidence, Consumer<Set<NodeInfo>> then) {
     ask(
         owners,
         new PaxosRequest.Accept(partition, evidence, proposal),
@@ -527,9 +750,7 @@ final class PaxosQueue {
           chosen = proposal;
           chosenNanos = node.clock().nanos();
           clean = true;
-          queue.removeAll(decided);
-          commit(owners, proposal, decided, replies.keySet());
-          batch();
+          then.accept(replies.keySet());
         });
   }
 

@@ -1,5 +1,8 @@
 package io.quorate.coordinator.paxos;
 
+import io.quorate.coordinator.lock.Intent;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,10 +45,31 @@ public record PaxosRegister(
 
   /**
    * Returns whether a proposal is the last one, as far as this replica knows. A replica that knows
-   * none may have deleted its register before the others.
+   * none may have deleted its register before the others. A proposal with intents is never the
+   * last.
    */
   public boolean endsWith(ProposalNumber last) {
-    return open() == null && (committed == null || committed.number().equals(last));
+    return isSettled() && (committed == null || committed.number().equals(last));
+  }
+
+  /** Returns whether the register has no open proposal, no intent and no commit record. */
+  boolean isSettled() {
+    return open() == null && chosenIntents().isEmpty();
+  }
+
+  private List<Intent> chosenIntents() {
+    return committed == null ? List.of() : committed.intents();
+  }
+
+  /** Returns the list of the applied proposal, and after it the list of the open one. */
+  public List<Intent> intents() {
+    Proposal open = open();
+    if (open == null || open.intents().isEmpty()) {
+      return chosenIntents();
+    }
+    List<Intent> all = new ArrayList<>(chosenIntents());
+    all.addAll(open.intents());
+    return all;
   }
 
   /** Returns the latest ballot that this register knows. */
@@ -104,12 +128,13 @@ public record PaxosRegister(
 
   /**
    * Returns whether a chosen proposal ends the open one, and leaves it unknown whether that was
-   * chosen: this replica has missed the proposals in between.
+   * chosen: this replica has missed the proposals in between. The same holds for an intent, which
+   * one of them may have applied.
    */
   public boolean isSkippedBy(Proposal chosen) {
-    return open() != null
-        && chosen.number().compareTo(acceptedNumber()) > 0
-        && chosen.predecessor().compareTo(committedNumber()) > 0;
+    boolean endsOpen = open() != null && chosen.number().compareTo(acceptedNumber()) > 0;
+    return chosen.predecessor().compareTo(committedNumber()) > 0
+        && (endsOpen || chosenIntents().stream().anyMatch(Intent::writes));
   }
 
   public PaxosRegister withCommitted(Proposal chosen) {

@@ -3,6 +3,7 @@ package io.quorate.coordinator.paxos;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.quorate.coordinator.replica.ReadCodec;
+import io.quorate.coordinator.request.StatementOutcome;
 import io.quorate.sstable.row.Digest;
 import io.quorate.sstable.row.ReadResult;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.quorate.coordinator.paxos;
 
 import io.netty.buffer.ByteBuf;
+import io.quorate.coordinator.lock.Participant;
 import io.quorate.coordinator.replica.AwaitedRange;
 import io.quorate.coordinator.replica.AwaitedUpdates;
 import io.quorate.coordinator.replica.ReadCodec;
@@ -41,6 +42,24 @@ public sealed interface PaxosRequest {
    */
   @SuppressWarnings("ArrayRecordComponent") // compared by content below
   record Partition(UUID table, long token, byte[] key, String scope) {
+
+    Participant participant() {
+      return new Participant(table, token, key);
+    }
+
+    /** Refuses an encoded mutation from another node if it changes another partition. */
+    void check(byte[] encoded) {
+      if (encoded.length == 0) {
+        return;
+      }
+      Mutation mutation = Mutation.parse(encoded);
+      int keyEnd = mutation.keyOffset() + mutation.keyLength();
+      if (!mutation.tableId().equals(table)
+          || mutation.token() != token
+          || !Arrays.equals(mutation.bytes(), mutation.keyOffset(), keyEnd, key, 0, key.length)) {
+        throw new IllegalArgumentException("a proposal that changes another partition");
+      }
+    }
 
     byte[] registerKey() {
       return RegisterRows.key(table, scope);
@@ -290,22 +309,8 @@ public sealed interface PaxosRequest {
   /** Decodes a proposal and checks that it changes this partition only. */
   private static Proposal readProposal(ByteBuf in, Partition partition) {
     Proposal proposal = ProposalCodec.read(in);
-    if (!proposal.isEmpty()) {
-      Mutation mutation = Mutation.parse(proposal.mutation());
-      boolean isOfPartition =
-          mutation.tableId().equals(partition.table())
-              && mutation.token() == partition.token()
-              && Arrays.equals(
-                  mutation.bytes(),
-                  mutation.keyOffset(),
-                  mutation.keyOffset() + mutation.keyLength(),
-                  partition.key(),
-                  0,
-                  partition.key().length);
-      if (!isOfPartition) {
-        throw new IllegalArgumentException("a proposal that changes another partition");
-      }
-    }
+    partition.check(proposal.mutation());
+    proposal.intents().forEach(intent -> partition.check(intent.mutation()));
     return proposal;
   }
 }

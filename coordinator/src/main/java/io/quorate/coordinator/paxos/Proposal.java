@@ -1,5 +1,7 @@
 package io.quorate.coordinator.paxos;
 
+import io.quorate.coordinator.lock.Intent;
+import io.quorate.coordinator.request.StatementOutcome;
 import java.util.List;
 
 /**
@@ -13,6 +15,8 @@ import java.util.List;
  * @param nowSeconds the time at which expiring values were considered
  * @param outcomes the outcomes of its statements
  * @param mutation an encoded {@code sstable.row.Mutation}; empty if no row changes
+ * @param intents the complete list of the partition's intents and commit records. So the list is
+ *     replicated, recovered and moved with the register
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record Proposal(
@@ -21,15 +25,16 @@ public record Proposal(
     long epoch,
     long nowSeconds,
     List<StatementOutcome> outcomes,
-    byte[] mutation) {
+    byte[] mutation,
+    List<Intent> intents) {
 
   boolean isEmpty() {
     return mutation.length == 0;
   }
 
-  /** Returns the memory that its update and its outcomes take. */
+  /** Returns the memory that its update, its outcomes and its intents take. */
   long sizeBytes() {
-    long bytes = mutation.length;
+    long bytes = mutation.length + Intent.sizeBytes(intents);
     for (StatementOutcome outcome : outcomes) {
       bytes += outcome.rows().length;
     }
@@ -40,6 +45,6 @@ public record Proposal(
    * Returns the same update under another proposal number. Used to complete it in a later ballot.
    */
   public Proposal under(ProposalNumber other, ProposalNumber itsPredecessor) {
-    return new Proposal(other, itsPredecessor, epoch, nowSeconds, outcomes, mutation);
+    return new Proposal(other, itsPredecessor, epoch, nowSeconds, outcomes, mutation, intents);
   }
 }

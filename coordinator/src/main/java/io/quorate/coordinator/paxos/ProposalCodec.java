@@ -1,9 +1,11 @@
 package io.quorate.coordinator.paxos;
 
 import io.netty.buffer.ByteBuf;
-import java.util.ArrayList;
+import io.quorate.coordinator.lock.Intent;
+import io.quorate.coordinator.lock.StepCodec;
+import io.quorate.coordinator.replica.ReadCodec;
+import io.quorate.coordinator.request.StatementOutcome;
 import java.util.List;
-import java.util.UUID;
 
 /**
  * The encoding of ballots, proposal numbers and proposals, in messages and on disk.
@@ -12,19 +14,24 @@ import java.util.UUID;
  *   ballot   := micros i64 | node 16 bytes
  *   number   := ballot | sequence u32
  *   proposal := number | predecessor number | epoch i64 | now in seconds i64
- *             | outcome count u16 | outcome* | mutation length u32 | mutation
+ *             | has intents 1 bit | outcome count 15 bits | outcome*
+ *             | mutation length u32 | mutation | [intent count u16 | intent*]
  *   outcome  := statement 16 bytes | applied u8 | rows length u32 | rows
  * </pre>
+ *
+ * <p>{@link StepCodec} encodes intents. Version 0.1.0 reads only proposals without them.
  */
 final class ProposalCodec {
   /** The year 2200. A later ballot is damaged; it would leave no room for the ballots after it. */
   private static final long LATEST_MICROS = 7_258_118_400_000_000L;
 
+  private static final int HAS_INTENTS = 0x8000;
+
   private ProposalCodec() {}
 
   static void writeBallot(ByteBuf out, Ballot ballot) {
     out.writeLong(ballot.micros());
-    writeUuid(out, ballot.node());
+    ReadCodec.writeUuid(out, ballot.node());
   }
 
   /** Decodes a ballot, and checks its time. */
@@ -33,7 +40,7 @@ final class ProposalCodec {
     if (micros < 0 || micros > LATEST_MICROS) {
       throw new IllegalArgumentException("a ballot at the invalid time " + micros);
     }
-    return new Ballot(micros, readUuid(in));
+    return new Ballot(micros, ReadCodec.readUuid(in));
   }
 
   static void writeNumber(ByteBuf out, ProposalNumber number) {
@@ -50,57 +57,38 @@ final class ProposalCodec {
     writeNumber(out, proposal.predecessor());
     out.writeLong(proposal.epoch());
     out.writeLong(proposal.nowSeconds());
-    writeOutcomes(out, proposal.outcomes());
-    writeBytes(out, proposal.mutation());
+    List<Intent> intents = proposal.intents();
+    out.writeShort(proposal.outcomes().size() | (intents.isEmpty() ? 0 : HAS_INTENTS));
+    proposal.outcomes().forEach(outcome -> StepCodec.writeOutcome(out, outcome));
+    StepCodec.writeBytes(out, proposal.mutation());
+    if (!intents.isEmpty()) {
+      out.writeShort(intents.size());
+      intents.forEach(intent -> StepCodec.writeIntent(out, intent));
+    }
   }
 
   static Proposal read(ByteBuf in) {
-    return new Proposal(
-        readNumber(in),
-        readNumber(in),
-        in.readLong(),
-        in.readLong(),
-        readOutcomes(in),
-        readBytes(in));
+    ProposalNumber number = readNumber(in);
+    ProposalNumber predecessor = readNumber(in);
+    long epoch = in.readLong();
+    long nowSeconds = in.readLong();
+    int head = in.readUnsignedShort();
+    List<StatementOutcome> outcomes =
+        StepCodec.readList(head & ~HAS_INTENTS, () -> StepCodec.readOutcome(in));
+    byte[] mutation = StepCodec.readBytes(in);
+    List<Intent> intents =
+        (head & HAS_INTENTS) == 0
+            ? List.of()
+            : StepCodec.readList(in.readUnsignedShort(), () -> StepCodec.readIntent(in));
+    return new Proposal(number, predecessor, epoch, nowSeconds, outcomes, mutation, intents);
   }
 
   static void writeOutcomes(ByteBuf out, List<StatementOutcome> outcomes) {
     out.writeShort(outcomes.size());
-    for (StatementOutcome outcome : outcomes) {
-      writeUuid(out, outcome.statement());
-      out.writeBoolean(outcome.applied());
-      writeBytes(out, outcome.rows());
-    }
+    outcomes.forEach(outcome -> StepCodec.writeOutcome(out, outcome));
   }
 
   static List<StatementOutcome> readOutcomes(ByteBuf in) {
-    int count = in.readUnsignedShort();
-    List<StatementOutcome> outcomes = new ArrayList<>();
-    for (int i = 0; i < count; i++) {
-      outcomes.add(new StatementOutcome(readUuid(in), in.readBoolean(), readBytes(in)));
-    }
-    return List.copyOf(outcomes);
-  }
-
-  private static void writeUuid(ByteBuf out, UUID uuid) {
-    out.writeLong(uuid.getMostSignificantBits()).writeLong(uuid.getLeastSignificantBits());
-  }
-
-  private static UUID readUuid(ByteBuf in) {
-    return new UUID(in.readLong(), in.readLong());
-  }
-
-  private static void writeBytes(ByteBuf out, byte[] bytes) {
-    out.writeInt(bytes.length).writeBytes(bytes);
-  }
-
-  private static byte[] readBytes(ByteBuf in) {
-    int length = in.readInt();
-    if (length < 0 || length > in.readableBytes()) {
-      throw new IllegalArgumentException("a value of " + length + " bytes is truncated");
-    }
-    byte[] bytes = new byte[length];
-    in.readBytes(bytes);
-    return bytes;
+    return StepCodec.readList(in.readUnsignedShort(), () -> StepCodec.readOutcome(in));
   }
 }

@@ -1,6 +1,10 @@
 package io.quorate.coordinator.paxos;
 
 import io.quorate.coordinator.internode.ClusterClock;
+import io.quorate.coordinator.lock.LockedPartition;
+import io.quorate.coordinator.lock.Step;
+import io.quorate.coordinator.lock.StepReply;
+import io.quorate.coordinator.lock.TransactionMetrics;
 import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.request.MetadataRing;
@@ -18,7 +22,9 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
+import java.util.function.Consumer;
 
 /**
  * This node as the proposer of conditional updates. All coordinators send the statements of a
@@ -49,7 +55,8 @@ final class Proposer {
       ClusterClock timestamps,
       MetadataRing ring,
       Replicas replicas,
-      Acceptor acceptor) {}
+      Acceptor acceptor,
+      TransactionMetrics metrics) {}
 
   private final Services node;
   private final Shards shards;
@@ -127,10 +134,29 @@ final class Proposer {
     if (arrived.get(owner.index()).put(submission.id, true) != null && !submission.isRepetition) {
       return;
     }
+    use(owner, partition, queue -> queue.add(submission));
+  }
+
+  /** Decides a step of a transaction. Called on any shard, and answers in a later task of it. */
+  void submit(Partition partition, Step step, Consumer<StepReply> receiver) {
+    Shard caller = shards.currentOrFirst();
+    Shard owner = shards.owner(partition.token());
+    Consumer<StepReply> back = reply -> caller.execute(() -> receiver.accept(reply));
+    owner.execute(() -> use(owner, partition, queue -> queue.add(step, back)));
+  }
+
+  /** Describes the partitions with locks or waiting requests. Called on their shard. */
+  List<LockedPartition> lockedPartitions(Shard shard) {
+    return queues.get(shard.index()).values().stream()
+        .map(PaxosQueue::describeLocks)
+        .filter(Objects::nonNull)
+        .toList();
+  }
+
+  private void use(Shard owner, Partition partition, Consumer<PaxosQueue> use) {
     Map<Partition, PaxosQueue> known = queues.get(owner.index());
-    known
-        .computeIfAbsent(partition, added -> new PaxosQueue(node, owner, added, this::idle))
-        .add(submission);
+    use.accept(
+        known.computeIfAbsent(partition, added -> new PaxosQueue(node, owner, added, this::idle)));
     Iterator<PaxosQueue> oldest = known.values().iterator();
     while (known.size() > MAX_QUEUES && !oldest.next().isBusy()) {
       oldest.remove();

@@ -3,6 +3,7 @@ package io.quorate.coordinator.paxos;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.quorate.coordinator.request.StatementOutcome;
 import io.quorate.metadata.InternalTable;
 import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.FragmentReader;

@@ -31,8 +31,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Goes through the registers of this node. At the start it only looks for open proposals, because
- * reads have to wait for them ({@link OpenProposals}). Soon after, and then every few minutes:
+ * Goes through the registers of this node. At the start it only looks for open proposals and
+ * intents, because reads have to wait for them ({@link OpenProposals}). Soon after, and then every
+ * few minutes:
  *
  * <ul>
  *   <li>A proposal that is still open is settled.
@@ -92,7 +93,7 @@ final class RegisterSweep {
               for (PartitionRows rows : page.partitions()) {
                 RegisterRows.registers(rows.fragment())
                     .forEach((key, register) -> {
-                      if (register.open() != null) {
+                      if (!register.isSettled()) {
                         open.add(partition(rows, key));
                       }
                     });
@@ -182,7 +183,7 @@ final class RegisterSweep {
       if (register.epoch() <= metadata.epoch()) {
         acceptor.drop(partition);
       }
-    } else if (register.open() != null) {
+    } else if (!register.isSettled()) {
       acceptor.look(partition, Answer.ended(() -> {})); // if it fails, the next sweep looks again
     } else {
       long ageMicros = clock.wallMicros() - usedMicros(register);

@@ -6,6 +6,9 @@ import io.quorate.coordinator.internode.Internode.Reply;
 import io.quorate.coordinator.internode.Internode.Status;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.lock.HeldIntent;
+import io.quorate.coordinator.lock.LockedPartition;
+import io.quorate.coordinator.lock.TransactionMetrics;
 import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.replica.ReadCodec;
@@ -20,6 +23,7 @@ import io.quorate.coordinator.request.SerialStatement.Outcome;
 import io.quorate.environment.Answer;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Environment;
+import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.InternalTable;
@@ -30,8 +34,11 @@ import io.quorate.protocol.Murmur3;
 import io.quorate.sstable.RangeCommand;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
  * Conditional updates and SERIAL reads on this node. {@link SerialCoordination} sends a client's
@@ -48,6 +55,9 @@ public final class SerialService {
   private final Acceptor acceptor;
   private final Proposer proposer;
   private final RegisterSweep sweep;
+  private final ForwardedSteps steps;
+  private final TransactionMetrics metrics = new TransactionMetrics();
+  private volatile BiConsumer<Partition, HeldIntent> recovery = (partition, old) -> {};
 
   /**
    * Registers message handlers, so it must be created before the messaging starts.
@@ -74,12 +84,14 @@ public final class SerialService {
             replicas.local(),
             barrier,
             partition -> isKnownReplica(ring.metadata(), hostId, partition),
-            this::settle);
+            this::settle,
+            new OwnIntents());
     this.proposer =
         new Proposer(
             new Proposer.Services(
-                hostId, clock, environment.random(), timestamps, ring, replicas, acceptor),
+                hostId, clock, environment.random(), timestamps, ring, replicas, acceptor, metrics),
             shards);
+    this.steps = new ForwardedSteps(replicas, proposer, requests);
     this.sweep = new RegisterSweep(clock, environment.random(), shards.get(0), replicas, acceptor);
     sweep.start();
     requests.onOwned(
@@ -151,6 +163,80 @@ public final class SerialService {
     return sweep;
   }
 
+  public ForwardedSteps steps() {
+    return steps;
+  }
+
+  public TransactionMetrics transactionMetrics() {
+    return metrics;
+  }
+
+  /** Sets the receiver of old intents. It is called on their shard, again and again. */
+  public void recoverWith(BiConsumer<Partition, HeldIntent> recovery) {
+    this.recovery = recovery;
+  }
+
+  /**
+   * Lists the intents and commit records of this replica, also those of open proposals. Answers on
+   * the calling shard, after the registers on the disk were read.
+   */
+  public void intents(Answer<List<HeldIntent>, ReplicaRefusal> answer) {
+    collect(0, new ArrayList<>(), acceptor::intents, answer.on(caller()));
+  }
+
+  /** Lists the partitions with locks or waiting requests at this proposer, in the same way. */
+  public void lockedPartitions(Answer<List<LockedPartition>, ReplicaRefusal> answer) {
+    collect(
+        0,
+        new ArrayList<>(),
+        (shard, found) -> found.succeeded(proposer.lockedPartitions(shard)),
+        answer.on(caller()));
+  }
+
+  private Shard caller() {
+    return environment.shards().currentOrFirst();
+  }
+
+  /** Asks one shard after the other. */
+  private <T> void collect(
+      int shardIndex,
+      List<T> all,
+      BiConsumer<Shard, Answer<List<T>, ReplicaRefusal>> question,
+      Answer<List<T>, ReplicaRefusal> answer) {
+    if (shardIndex == environment.shards().count()) {
+      answer.succeeded(all);
+      return;
+    }
+    Shard shard = environment.shards().get(shardIndex);
+    Consumer<List<T>> next =
+        found -> {
+          all.addAll(found);
+          collect(shardIndex + 1, all, question, answer);
+        };
+    shard.execute(() -> question.accept(shard, Answer.of(next, answer::failed)));
+  }
+
+  private final class OwnIntents implements Acceptor.IntentRules {
+    @Override
+    public boolean concern(Partition partition, PaxosRegister register) {
+      ClusterMetadata metadata = ring.metadata();
+      TableMetadata table = metadata.table(partition.table());
+      long token = partition.token();
+      boolean isOwner =
+          table != null && metadata.ownsAll(replicas.localHostId(), table.keyspace(), token, token);
+      return isDecidedHere(partition) && (isOwner || metadata.epoch() < register.epoch());
+    }
+
+    @Override
+    public void recover(Partition partition, HeldIntent old) {
+      recovery.accept(partition, old);
+    }
+  }
+
+  private boolean isDecidedHere(Partition partition) {
+    return partition.scope().isEmpty() || partition.scope().equals(replicas.localDatacenter());
+  }
+
   /** Decides a statement of a client of this node; see {@code Coordinator.decide}. */
   public void decide(
       UUID id,
@@ -191,9 +277,7 @@ public final class SerialService {
    */
   private void settle(Partition partition) {
     TableMetadata table = ring.metadata().table(partition.table());
-    boolean isDecidedHere =
-        partition.scope().isEmpty() || partition.scope().equals(replicas.localDatacenter());
-    if (table != null && isDecidedHere) {
+    if (table != null && isDecidedHere(partition)) {
       ReadLimits nothing = new ReadLimits(List.of(), false, false, 1, 0);
       read(
           new PartitionRead(table, partition.token(), partition.key(), nothing),

@@ -1,33 +1,25 @@
 package io.quorate.coordinator.paxos;
 
 import io.quorate.coordinator.internode.HybridClock;
+import io.quorate.coordinator.lock.SerialRows;
 import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.replica.Reconciliation;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.coordinator.request.SerialStatement.Outcome;
-import io.quorate.metadata.ColumnMetadata;
-import io.quorate.protocol.types.CqlType;
-import io.quorate.sstable.row.CellSelection;
+import io.quorate.coordinator.request.StatementOutcome;
 import io.quorate.sstable.row.FragmentMerger;
-import io.quorate.sstable.row.FragmentOverlap;
 import io.quorate.sstable.row.FragmentReader;
-import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
-import io.quorate.sstable.row.RowKeys;
-import io.quorate.sstable.row.Slice;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
 import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,22 +39,7 @@ final class StatementBatch {
 
   static final int MAX_STATEMENTS = 256;
 
-  /** More rows are left to the next batch. */
-  private static final int MAX_SLICES = 8_192;
-
-  /** The number of slices that a message can contain. */
-  private static final int MAX_SLICES_OF_MESSAGE = 65_535;
-
   private static final int OUTCOME_BYTES = 128;
-
-  /**
-   * An outcome is recorded without its rows if they are larger. So the outcomes of a whole batch
-   * fit into one update, and into one read of a replica.
-   */
-  static final int MAX_RECORDED_BYTES = 8 << 10;
-
-  /** Stands for rows that were not recorded. Every fragment has at least one byte. */
-  private static final byte[] NOT_RECORDED = {};
 
   private final Partition partition;
   private final List<Submission> statements;
@@ -95,9 +72,8 @@ final class StatementBatch {
     Submission first = queue.iterator().next();
     ReadLimits rows = first.statement.rows(nowSeconds);
     List<Submission> statements = new ArrayList<>();
-    List<Slice> slices = new ArrayList<>();
-    List<Slice> cells = new ArrayList<>();
-    boolean includeStatic = false;
+    List<ReadLimits> reads = new ArrayList<>();
+    int slices = 0;
     for (Submission each : queue) {
       if (each.isRead() != first.isRead()) {
         continue;
@@ -109,25 +85,16 @@ final class StatementBatch {
         }
         continue;
       }
-      boolean isFull =
-          statements.size() == maxStatements || slices.size() + its.slices().size() > MAX_SLICES;
+      slices += its.slices().size();
+      boolean isFull = statements.size() == maxStatements || slices > SerialRows.MAX_SLICES;
       if (isFull && !statements.isEmpty()) {
         break;
       }
       statements.add(each);
-      slices.addAll(its.slices());
-      cells.addAll(its.cells().wanted());
-      includeStatic |= its.includeStatic();
+      reads.add(its);
     }
-    if (statements.size() > 1 && !first.isRead()) {
-      rows =
-          new ReadLimits(
-              Slice.union(slices),
-              includeStatic,
-              false,
-              Integer.MAX_VALUE,
-              nowSeconds,
-              CellSelection.of(cells));
+    if (reads.size() > 1) {
+      rows = SerialRows.union(reads, nowSeconds);
     }
     return new StatementBatch(partition, statements, rows);
   }
@@ -146,31 +113,13 @@ final class StatementBatch {
    * answer early.
    */
   boolean isComplete(ReadResult read) {
-    byte[] reached = read.reached();
     if (statements.getFirst().isRead()) {
       return true;
     }
     if (canBeSmaller() && FragmentReader.hasTooLargeRow(read.fragment())) {
       return false; // only the statement that wants too much of the row is refused
     }
-    if (reached == null || rows.slices().isEmpty()) {
-      return true;
-    }
-    byte[] behind = RowKeys.after(reached);
-    if (hasRow(read.fragment(), reached)) {
-      behind[reached.length] = (byte) 0xFF; // no other row begins with the key of a row
-    }
-    return Arrays.compareUnsigned(rows.slices().getLast().end(), behind) <= 0;
-  }
-
-  private static boolean hasRow(byte[] fragment, byte[] key) {
-    FragmentReader rows = new FragmentReader().reset(fragment);
-    for (var entry = rows.next(); entry != FragmentReader.Entry.END; entry = rows.next()) {
-      if (entry == FragmentReader.Entry.ROW && Arrays.equals(rows.rowKey(), key)) {
-        return true;
-      }
-    }
-    return false;
+    return SerialRows.isComplete(read, rows);
   }
 
   /** Returns whether a refused statement may have its rows read again. Each may have that once. */
@@ -185,7 +134,7 @@ final class StatementBatch {
 
   /** Returns whether replicas can be asked for the rows. If not, there is only one statement. */
   boolean fitsIntoMessage() {
-    return rows.slices().size() <= MAX_SLICES_OF_MESSAGE;
+    return rows.slices().size() <= SerialRows.MAX_SLICES_OF_MESSAGE;
   }
 
   /** Returns whether fewer statements would need fewer rows. */
@@ -252,7 +201,7 @@ final class StatementBatch {
         continue;
       }
       if (mutation.length > 0) {
-        byte[] change = fragment(mutation);
+        byte[] change = SerialRows.fragment(mutation);
         changes.add(change);
         found = new FragmentMerger().begin().add(found).add(change).merge();
       }
@@ -263,13 +212,13 @@ final class StatementBatch {
         }
         case SerialStatement.Answered answered -> {
           boolean isRecorded = mutation.length > 0 || each.isRepetition;
-          bytes += mutation.length + 2L * recorded(answered.result()).length + OUTCOME_BYTES;
+          bytes += mutation.length + recordedBytes(answered.result()) + OUTCOME_BYTES;
           decide(each, mutation.length > 0, answered.result(), isRecorded, before);
         }
         case SerialStatement.NotApplied notApplied -> {
           byte[] seen = Reconciliation.limit(found, each.statement.rows(rows.nowSeconds()));
           if (each.isRepetition) {
-            bytes += 2L * recorded(seen).length + OUTCOME_BYTES; // in the proposal, and as a row
+            bytes += recordedBytes(seen) + OUTCOME_BYTES;
           }
           decide(each, false, seen, each.isRepetition, before);
         }
@@ -281,26 +230,15 @@ final class StatementBatch {
 
   /**
    * Evaluates a statement with the time of the clock. If its update has to replace data that is not
-   * older, evaluates it again with a timestamp above that data. Other values may have wrong
-   * timestamps far in the future, which the update must not take over.
+   * older, evaluates it again with a timestamp above that data.
    */
   private SerialStatement.Evaluation evaluate(
       SerialStatement statement, byte[] found, long clockMicros) {
     SerialStatement.Evaluation first = evaluateAt(statement, found, clockMicros);
-    byte[] mutation = mutationOf(first);
-    if (mutation.length == 0 || newestMicros(found) < clockMicros) {
-      return first;
-    }
-    Set<Integer> lists =
-        statement.table().columns().stream()
-            .filter(column -> column.type() instanceof CqlType.ListType)
-            .map(ColumnMetadata::id)
-            .collect(Collectors.toSet());
-    long replaced = FragmentOverlap.newestMicros(found, fragment(mutation), lists::contains);
+    long replaced =
+        SerialRows.replacedMicros(statement.table(), found, mutationOf(first), clockMicros);
     if (replaced == Long.MAX_VALUE) {
-      return new SerialStatement.Refused(
-          RequestFailure.invalid(
-              "A value has the greatest possible timestamp, so no update can replace it"));
+      return new SerialStatement.Refused(SerialRows.NOT_REPLACEABLE);
     }
     return replaced < clockMicros ? first : evaluateAt(statement, found, replaced + 1);
   }
@@ -312,11 +250,6 @@ final class StatementBatch {
       case SerialStatement.NotApplied notApplied -> new byte[0];
       case SerialStatement.Refused refused -> new byte[0];
     };
-  }
-
-  private static byte[] fragment(byte[] encoded) {
-    Mutation mutation = Mutation.of(encoded);
-    return Arrays.copyOfRange(mutation.bytes(), mutation.fragmentOffset(), mutation.sizeBytes());
   }
 
   /** An exception refuses only its statement. If it left the batch, all waiting ones would fail. */
@@ -341,21 +274,17 @@ final class StatementBatch {
     decided.add(statement);
     before.put(statement.id, outcome); // the statement may be in the queue twice
     if (isRecorded) {
-      outcomes.add(new StatementOutcome(statement.id, applied, recorded(seen)));
+      outcomes.add(StatementOutcome.recorded(statement.id, applied, seen));
     }
   }
 
-  private static byte[] recorded(byte[] seen) {
-    return seen.length > MAX_RECORDED_BYTES ? NOT_RECORDED : seen;
+  /** The rows of an outcome are stored twice: in the proposal, and as a row. */
+  private static long recordedBytes(byte[] seen) {
+    return seen.length > StatementOutcome.MAX_RECORDED_BYTES ? 0 : 2L * seen.length;
   }
 
   private static Outcome outcome(boolean applied, byte[] rows) {
     return new Outcome(applied, new ReadResult(rows, 0, null));
-  }
-
-  private long newestMicros(byte[] fragment) {
-    return Mutation.of(partition.table(), partition.token(), partition.key(), fragment)
-        .newestMicros();
   }
 
   /** Returns whether the replicas have nothing to store. */
@@ -365,15 +294,6 @@ final class StatementBatch {
 
   /** Returns the update that results, as an encoded mutation; empty if no row changes. */
   byte[] mutation() {
-    if (changes.isEmpty()) {
-      return new byte[0];
-    }
-    byte[] fragment = changes.getFirst();
-    if (changes.size() > 1) {
-      FragmentMerger merger = new FragmentMerger().begin();
-      changes.forEach(merger::add);
-      fragment = merger.merge();
-    }
-    return Mutation.of(partition.table(), partition.token(), partition.key(), fragment).bytes();
+    return SerialRows.mutation(partition.table(), partition.token(), partition.key(), changes);
   }
 }

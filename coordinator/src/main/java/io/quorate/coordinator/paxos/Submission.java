@@ -1,6 +1,8 @@
 package io.quorate.coordinator.paxos;
 
 import io.quorate.coordinator.internode.TimeoutWheel;
+import io.quorate.coordinator.lock.Claim;
+import io.quorate.coordinator.lock.LockTable;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.coordinator.request.SerialStatement.Outcome;
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Owned by the shard of the partition; the answer arrives on the shard that has submitted it.
  */
-final class Submission extends TimeoutWheel.Entry {
+final class Submission extends TimeoutWheel.Entry implements LockTable.Claimant {
   final UUID id;
   final SerialStatement statement;
 
@@ -44,6 +46,12 @@ final class Submission extends TimeoutWheel.Entry {
   /** Describes a timeout at the present step: the replicas that are needed and have answered. */
   Supplier<RequestFailure> onTimeout;
 
+  /** Its place among the statements and locks of its partition. */
+  long arrival;
+
+  /** Null until a transaction may be in its way. */
+  private @Nullable Claim claim;
+
   final ConsistencyLevel serial;
   private final Shard caller;
   private @Nullable Answer<Outcome, RequestFailure> answer;
@@ -68,6 +76,19 @@ final class Submission extends TimeoutWheel.Entry {
     this.deadlineNanos = deadlineNanos;
     this.caller = caller;
     this.answer = answer;
+  }
+
+  @Override
+  public long arrival() {
+    return arrival;
+  }
+
+  @Override
+  public Claim claim() {
+    if (claim == null) {
+      claim = Claim.of(statement.table(), statement.rows(0), !isRead());
+    }
+    return claim;
   }
 
   boolean isRead() {

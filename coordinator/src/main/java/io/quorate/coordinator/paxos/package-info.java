@@ -8,7 +8,8 @@
  * <ul>
  *   <li>{@code SerialService}: connects the following. {@code SerialCoordination}: sends one
  *       statement to the proposer of its partition, in the form of {@code SerialCodec}. {@code
- *       ForwardedStatements} receives it there. {@code SerialRead}: a read as a statement.
+ *       ForwardedStatements} receives it there. {@code SerialRead}: a read as a statement. {@code
+ *       ForwardedSteps}: carries the steps of transactions, which use the same queues.
  *   <li>{@code Proposer}: has a {@code PaxosQueue} for each partition. {@code Submission}: a
  *       statement in a queue. {@code StatementBatch}: evaluates the statements that are decided
  *       together.
@@ -33,7 +34,7 @@
  *
  * <ul>
  *   <li>{@code PaxosBarrier}: makes reads wait for {@code OpenProposals}, and refuses them after
- *       {@code SkippedProposals}.
+ *       {@code SkippedProposals}. {@code HeldIntents}: finds intents that need a recovery.
  *   <li>{@code RegisterSweep}: finds open proposals after a restart, and deletes unused registers.
  *       {@code RegisterFloor}: replaces the promises of deleted registers.
  * </ul>

@@ -236,6 +236,30 @@ public final class CoordinationTrace implements ReadObserver {
     }
   }
 
+  public void locksPartitions(int partitions, int attempt) {
+    if (trace != null) {
+      trace.add("locking and reading " + count(partitions, "partition") + ", attempt " + attempt);
+    }
+  }
+
+  public void validates() {
+    if (trace != null) {
+      trace.add("nothing changes: validating the locks and the rows");
+    }
+  }
+
+  public void stages() {
+    if (trace != null) {
+      trace.add("storing the changes as intents (Paxos)");
+    }
+  }
+
+  public void committed() {
+    if (trace != null) {
+      trace.add("each partition has its intent: the transaction is committed");
+    }
+  }
+
   // ---- both
 
   public void refused(NodeInfo replica, String why) {

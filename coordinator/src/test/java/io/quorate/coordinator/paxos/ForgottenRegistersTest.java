@@ -61,7 +61,13 @@ class ForgottenRegistersTest {
   private PaxosReply acceptLate(Peer peer, Ballot ballot) {
     Proposal old =
         new Proposal(
-            new ProposalNumber(ballot, 1), ProposalNumber.NONE, 0, 0, List.of(), new byte[0]);
+            new ProposalNumber(ballot, 1),
+            ProposalNumber.NONE,
+            0,
+            0,
+            List.of(),
+            new byte[0],
+            List.of());
     RecordedAnswer<PaxosReply, ReplicaRefusal> reply = new RecordedAnswer<>();
     peer.onShard(() -> peer.serial.acceptor().handle(new Accept(PARTITION, null, old), reply));
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS);

@@ -20,7 +20,8 @@ class PaxosRequestTest {
     ByteBuf out = Unpooled.buffer();
     new Commit(
             partition,
-            new Proposal(ProposalNumber.NONE, ProposalNumber.NONE, 1, 1, List.of(), new byte[0]),
+            new Proposal(
+                ProposalNumber.NONE, ProposalNumber.NONE, 1, 1, List.of(), new byte[0], List.of()),
             isAwaited)
         .write(out);
     return out;

@@ -179,7 +179,8 @@ final class SerialSimulation {
         proposal.epoch(),
         proposal.nowSeconds(),
         List.of(),
-        proposal.mutation());
+        proposal.mutation(),
+        proposal.intents());
   }
 
   private Peer anyPeer() {

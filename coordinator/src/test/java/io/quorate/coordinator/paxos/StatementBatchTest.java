@@ -7,6 +7,7 @@ import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.coordinator.request.SerialStatement.Outcome;
+import io.quorate.coordinator.request.StatementOutcome;
 import io.quorate.environment.Shard;
 import io.quorate.environment.simulated.RecordedAnswer;
 import io.quorate.environment.simulated.SimulatedWorld;
@@ -161,7 +162,7 @@ class StatementBatchTest {
   /** A replica returns 4 MiB at most. An outcome behind them would count as unknown. */
   @Test
   void theOutcomesOfABatchFitIntoOneRead() {
-    byte[] rows = row(1, 500, StatementBatch.MAX_RECORDED_BYTES - 100);
+    byte[] rows = row(1, 500, StatementOutcome.MAX_RECORDED_BYTES - 100);
     List<Submission> queue = new ArrayList<>();
     for (int i = 0; i < StatementBatch.MAX_STATEMENTS; i++) {
       Submission each = submission(new SwapStatement(1, 7, i));

@@ -102,7 +102,13 @@ public class WaitingRequestsTest {
         new PaxosRequest.Commit(
                 new PaxosRequest.Partition(SimulatedReplicas.TABLE_ID, token, key, ""),
                 new Proposal(
-                    ProposalNumber.NONE, ProposalNumber.NONE, 1, 1, List.of(), nodes.mutation(KEY)),
+                    ProposalNumber.NONE,
+                    ProposalNumber.NONE,
+                    1,
+                    1,
+                    List.of(),
+                    nodes.mutation(KEY),
+                    List.of()),
                 true)
             .write(out);
       }

@@ -1,0 +1,381 @@
+package io.quorate.coordinator.lock;
+
+import io.quorate.coordinator.lock.StepReply.State;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The locks of one partition at its proposer, and the steps that wait there. Decides which requests
+ * may run: none that conflicts with a lock or an intent, and none that overtakes an earlier
+ * conflicting request.
+ *
+ * <p>Example: T1 holds a lock for writing row x. A SERIAL read of x and y arrives, and waits. A
+ * lock for writing y waits behind that read. A lock for z is granted.
+ *
+ * <p>Locks exist only in memory, and end with the ballot. Each step is answered exactly once.
+ *
+ * <p>Owned by the shard of the partition.
+ */
+public final class LockTable {
+  /** A lock or a waiting step expires after this time without a {@link Step.Renew}. */
+  public static final long LEASE_NANOS = 500_000_000;
+
+  /** A lock for which nobody waits is kept longer, because its coordinator may just be slow. */
+  private static final long UNWANTED_LEASE_NANOS = 10 * LEASE_NANOS;
+
+  /** A commit record waits this long for a proposal that is needed anyway. */
+  private static final long CLEAR_DELAY_NANOS = 20_000_000;
+
+  /** The limit of locks, intents and commit records together. */
+  private static final int MAX_ENTRIES = 64;
+
+  private static final int MAX_STEPS = 4_096;
+
+  /** After so many waiting requests, later ones wait without being compared. */
+  private static final int MAX_COMPARED = 256;
+
+  /** A request with a claim: a lock, a conditional update or a SERIAL read. */
+  public interface Claimant {
+    Claim claim();
+
+    /** Returns its place in the order of arrival. */
+    long arrival();
+  }
+
+  /** A step at the proposer. */
+  static final class Entry implements Claimant {
+    final Step step;
+    final long arrival;
+    final long arrivedNanos;
+    long renewedNanos;
+
+    /** Null once it is answered. */
+    @Nullable Consumer<StepReply> receiver;
+
+    /** The lock that it holds; null if there is none. */
+    StepReply.@Nullable Locked grant;
+
+    /** Whether only the proposer has read the rows of {@link #grant}. */
+    boolean isUnproven;
+
+    Entry(Step step, long arrival, long nowNanos, Consumer<StepReply> receiver) {
+      this.step = step;
+      this.arrival = arrival;
+      this.arrivedNanos = nowNanos;
+      this.renewedNanos = nowNanos;
+      this.receiver = receiver;
+    }
+
+    Step.Lock lock() {
+      return (Step.Lock) step;
+    }
+
+    boolean isLockOf(UUID attempt) {
+      return step instanceof Step.Lock && step.attemptId().equals(attempt);
+    }
+
+    void answer(StepReply reply) {
+      Consumer<StepReply> waiting = receiver;
+      receiver = null;
+      if (waiting != null) {
+        waiting.accept(reply);
+      }
+    }
+
+    @Override
+    public Claim claim() {
+      return lock().claim();
+    }
+
+    @Override
+    public long arrival() {
+      return arrival;
+    }
+  }
+
+  /**
+   * The requests that may run now.
+   *
+   * @param steps empty if no batch is needed for them
+   */
+  public record Admitted<S>(List<S> statements, Steps steps) {}
+
+  /** Steps that may be decided together. */
+  public static final class Steps {
+    final List<Entry> entries = new ArrayList<>();
+
+    public boolean isEmpty() {
+      return entries.isEmpty();
+    }
+  }
+
+  private final TransactionMetrics metrics;
+
+  /** The steps without an answer, in the order of their arrival. */
+  private final List<Entry> queue = new ArrayList<>();
+
+  private final List<Entry> locks = new ArrayList<>();
+
+  /** The requests that were blocked at the last admission, and since when. The oldest is first. */
+  private Map<Claimant, Long> blocked = new LinkedHashMap<>();
+
+  public LockTable(TransactionMetrics metrics) {
+    this.metrics = metrics;
+  }
+
+  public boolean isEmpty() {
+    return queue.isEmpty() && locks.isEmpty() && blocked.isEmpty();
+  }
+
+  public boolean hasSteps() {
+    return !queue.isEmpty();
+  }
+
+  /**
+   * Takes a step. Some steps are answered at once.
+   *
+   * @param receiver must not use this table before the call has returned
+   */
+  public void add(Step step, long arrival, long nowNanos, Consumer<StepReply> receiver) {
+    Entry entry = new Entry(step, arrival, nowNanos, receiver);
+    switch (step) {
+      case Step.Renew renew -> entry.answer(renew(step.attemptId(), nowNanos).vote());
+      case Step.Release release -> {
+        release(step.attemptId(), release.number());
+        entry.answer(State.UNKNOWN.vote());
+      }
+      case Step.Lock lock -> addLock(entry);
+      default -> enqueue(entry);
+    }
+  }
+
+  private State renew(UUID attempt, long nowNanos) {
+    State state = State.UNKNOWN;
+    for (List<Entry> entries : List.of(locks, queue)) {
+      for (Entry each : entries) {
+        if (each.step.attemptId().equals(attempt)) {
+          each.renewedNanos = nowNanos;
+          state = each.receiver == null ? state : State.WAITING;
+        }
+      }
+    }
+    return state;
+  }
+
+  private void release(UUID attempt, int lastNumber) {
+    remove(each -> each.isLockOf(attempt) && each.lock().number() <= lastNumber);
+  }
+
+  private void addLock(Entry entry) {
+    UUID attempt = entry.step.attemptId();
+    release(attempt, entry.lock().number() - 1); // its release may have been lost
+    Entry known = find(queue, attempt);
+    known = known == null ? find(locks, attempt) : known;
+    if (known == null) {
+      enqueue(entry);
+    } else if (known.lock().number() > entry.lock().number()) {
+      entry.answer(State.UNKNOWN.vote());
+    } else if (known.receiver == null) {
+      entry.answer(Objects.requireNonNull(known.grant));
+    } else { // a repetition keeps the place of the first copy
+      Consumer<StepReply> first = known.receiver;
+      known.receiver = first.andThen(Objects.requireNonNull(entry.receiver));
+    }
+  }
+
+  private static @Nullable Entry find(List<Entry> entries, UUID attempt) {
+    return entries.stream().filter(each -> each.isLockOf(attempt)).findFirst().orElse(null);
+  }
+
+  private void enqueue(Entry entry) {
+    // The other steps end locks and intents, so waiting locks must leave room for them.
+    if (queue.size() < (entry.step instanceof Step.Lock ? MAX_STEPS / 2 : MAX_STEPS)) {
+      queue.add(entry);
+    } else {
+      entry.answer(State.UNKNOWN.vote());
+    }
+  }
+
+  private void remove(Predicate<Entry> isRemoved) {
+    locks.removeIf(isRemoved);
+    queue.removeIf(each -> {
+      boolean removed = isRemoved.test(each);
+      if (removed) {
+        each.answer(State.UNKNOWN.vote());
+      }
+      return removed;
+    });
+  }
+
+  /** Removes the locks and steps whose senders are silent. */
+  public void expire(long nowNanos) {
+    long leaseNanos = blocked.isEmpty() ? UNWANTED_LEASE_NANOS : LEASE_NANOS;
+    remove(each -> nowNanos - each.renewedNanos > leaseNanos);
+  }
+
+  /** Ends all locks. Another proposer may change their rows before the next ballot begins. */
+  public void endBallot() {
+    locks.clear();
+  }
+
+  /** Notes that no request waits any more. */
+  public void endWaits(long nowNanos) {
+    blocked.values().forEach(sinceNanos -> metrics.waitNanos.add(nowNanos - sinceNanos));
+    blocked.clear();
+  }
+
+  /** Ends all locks and steps, because the proposer cannot decide. */
+  public void clear() {
+    queue.forEach(each -> each.answer(State.REFUSED.vote()));
+    queue.clear();
+    locks.clear();
+    blocked.clear();
+  }
+
+  /** Returns the lock of an attempt; null if it has none. */
+  @Nullable Entry lockOf(UUID attempt) {
+    return find(locks, attempt);
+  }
+
+  void lock(Entry entry) {
+    locks.add(entry);
+  }
+
+  void unlock(UUID attempt) {
+    locks.removeIf(each -> each.isLockOf(attempt));
+  }
+
+  void answer(Map<Entry, StepReply> replies) {
+    queue.removeIf(replies::containsKey);
+    replies.forEach(Entry::answer);
+  }
+
+  /**
+   * Returns the requests that may run. The other ones wait, or are answered {@code BUSY}.
+   *
+   * @param intents the list of the latest chosen proposal
+   * @param statements the waiting statements, in the order of their arrival
+   */
+  public <S extends Claimant> Admitted<S> admit(
+      List<Intent> intents, Collection<S> statements, long nowNanos) {
+    Admitted<S> admitted = new Admitted<>(new ArrayList<>(), new Steps());
+    Admission admission = new Admission(intents, nowNanos);
+    ArrayDeque<Entry> wanted = new ArrayDeque<>();
+    boolean isUrgent = intents.size() >= MAX_ENTRIES / 2;
+    for (Entry each : queue) {
+      if (each.step instanceof Step.Lock) {
+        wanted.add(each);
+      } else {
+        admitted.steps.entries.add(each);
+        admission.noteResolved(each.step);
+        isUrgent |=
+            !(each.step instanceof Step.Clear) || nowNanos - each.arrivedNanos >= CLEAR_DELAY_NANOS;
+      }
+    }
+    if (!isUrgent) {
+      admitted.steps.entries.clear();
+    }
+    for (S statement : statements) {
+      while (!wanted.isEmpty() && wanted.getFirst().arrival < statement.arrival()) {
+        admission.admitLock(wanted.removeFirst(), admitted.steps);
+      }
+      if (admission.admitsStatement(statement)) {
+        admitted.statements.add(statement);
+      }
+    }
+    wanted.forEach(lock -> admission.admitLock(lock, admitted.steps));
+    queue.removeIf(each -> each.receiver == null);
+    endWaits(nowNanos); // the requests that are still blocked were taken out
+    blocked = admission.stillBlocked;
+    return admitted;
+  }
+
+  /** One pass over the waiting requests, in the order of their arrival. */
+  private final class Admission {
+    private final long nowNanos;
+    private final List<Intent> intents;
+
+    /** The intents that remain after the steps of the batch. */
+    private final List<Intent> unresolved;
+
+    private final List<Claimant> held = new ArrayList<>(locks);
+    private final List<Claimant> runningStatements = new ArrayList<>();
+    private final Map<Claimant, Long> stillBlocked = new LinkedHashMap<>();
+
+    Admission(List<Intent> intents, long nowNanos) {
+      this.nowNanos = nowNanos;
+      this.intents = intents;
+      this.unresolved = new ArrayList<>(intents);
+    }
+
+    void noteResolved(Step step) {
+      if (step instanceof Step.Resolve) {
+        unresolved.removeIf(each -> each.attempt().id().equals(step.attemptId()));
+      }
+    }
+
+    boolean admitsStatement(Claimant statement) {
+      Claim claim = statement.claim();
+      if (conflicts(held, claim) || isStaged(intents, claim) || isBehind(claim)) {
+        block(statement);
+        return false;
+      }
+      runningStatements.add(statement);
+      return true;
+    }
+
+    void admitLock(Entry lock, Steps admitted) {
+      Claim claim = lock.claim();
+      boolean isFull = held.size() + intents.size() >= MAX_ENTRIES;
+      boolean isBusy = isFull || conflicts(held, claim) || isBehind(claim);
+      if (isBusy && !lock.lock().mayWait()) {
+        lock.answer(State.BUSY.vote()); // its attempt may hold later locks, which others wait for
+      } else if (isBusy || isStaged(unresolved, claim) || conflicts(runningStatements, claim)) {
+        block(lock);
+      } else {
+        held.add(lock);
+        admitted.entries.add(lock);
+      }
+    }
+
+    private boolean isBehind(Claim claim) {
+      return stillBlocked.size() < MAX_COMPARED
+          ? conflicts(stillBlocked.keySet(), claim)
+          : !claim.rows().isEmpty();
+    }
+
+    private void block(Claimant request) {
+      Long sinceNanos = blocked.remove(request);
+      if (sinceNanos == null) {
+        metrics.waits.increment();
+      }
+      stillBlocked.put(request, sinceNanos == null ? nowNanos : sinceNanos);
+    }
+  }
+
+  private static boolean conflicts(Collection<Claimant> others, Claim claim) {
+    return others.stream().anyMatch(other -> other.claim().conflicts(claim));
+  }
+
+  private static boolean isStaged(List<Intent> intents, Claim claim) {
+    return intents.stream().anyMatch(intent -> intent.claim().conflicts(claim));
+  }
+
+  /** Returns the time for which the first blocked request has waited; 0 if there is none. */
+  public long longestWaitNanos(long nowNanos) {
+    return blocked.isEmpty() ? 0 : nowNanos - blocked.values().iterator().next();
+  }
+
+  public LockedPartition describe(Participant partition, long nowNanos) {
+    return new LockedPartition(partition, locks.size(), blocked.size(), longestWaitNanos(nowNanos));
+  }
+}

@@ -1,0 +1,124 @@
+package io.quorate.coordinator.lock;
+
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.metadata.ColumnMetadata;
+import io.quorate.metadata.TableMetadata;
+import io.quorate.protocol.types.CqlType;
+import io.quorate.sstable.row.CellSelection;
+import io.quorate.sstable.row.FragmentMerger;
+import io.quorate.sstable.row.FragmentOverlap;
+import io.quorate.sstable.row.FragmentReader;
+import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.row.ReadLimits;
+import io.quorate.sstable.row.ReadResult;
+import io.quorate.sstable.row.RowKeys;
+import io.quorate.sstable.row.RowReader;
+import io.quorate.sstable.row.Slice;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+/** The rules about rows that conditional updates and transactions share. */
+public final class SerialRows {
+  /** More rows are left to the next batch. */
+  public static final int MAX_SLICES = 8_192;
+
+  /** The number of slices that a message can contain. */
+  public static final int MAX_SLICES_OF_MESSAGE = 65_535;
+
+  public static final RequestFailure NOT_REPLACEABLE =
+      RequestFailure.invalid(
+          "A value has the greatest possible timestamp, so no update can replace it");
+
+  private SerialRows() {}
+
+  /** Returns one read for the rows of several. These have no limit, and are not reversed. */
+  public static ReadLimits union(List<ReadLimits> reads, long nowSeconds) {
+    if (reads.size() == 1) {
+      return reads.getFirst().at(nowSeconds);
+    }
+    List<Slice> slices = new ArrayList<>();
+    List<Slice> cells = new ArrayList<>();
+    boolean includeStatic = false;
+    for (ReadLimits each : reads) {
+      slices.addAll(each.slices());
+      cells.addAll(each.cells().wanted());
+      includeStatic |= each.includeStatic();
+    }
+    return new ReadLimits(
+        Slice.union(slices),
+        includeStatic,
+        false,
+        Integer.MAX_VALUE,
+        nowSeconds,
+        CellSelection.of(cells));
+  }
+
+  /** Returns whether a read has returned all wanted rows. A replica ends a large answer early. */
+  public static boolean isComplete(ReadResult read, ReadLimits wanted) {
+    byte[] reached = read.reached();
+    if (reached == null || wanted.slices().isEmpty()) {
+      return true;
+    }
+    byte[] behind = RowKeys.after(reached);
+    if (hasRow(read.fragment(), reached)) {
+      behind[reached.length] = (byte) 0xFF; // no other row begins with the key of a row
+    }
+    return Arrays.compareUnsigned(wanted.slices().getLast().end(), behind) <= 0;
+  }
+
+  private static boolean hasRow(byte[] fragment, byte[] key) {
+    FragmentReader rows = new FragmentReader().reset(fragment);
+    for (var entry = rows.next(); entry != FragmentReader.Entry.END; entry = rows.next()) {
+      if (entry == FragmentReader.Entry.ROW && Arrays.equals(rows.rowKey(), key)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Returns the timestamp that a change has to exceed, because it replaces data with that
+   * timestamp. Other values may have wrong timestamps far in the future, which the change must not
+   * take over.
+   *
+   * @param mutation the encoded change; may be empty
+   * @param clockMicros the result is exact only if it is not below this
+   */
+  public static long replacedMicros(
+      TableMetadata table, byte[] found, byte[] mutation, long clockMicros) {
+    if (mutation.length == 0
+        || Mutation.of(table.id(), 0, new byte[1], found).newestMicros() < clockMicros) {
+      return RowReader.NO_TIMESTAMP;
+    }
+    Set<Integer> lists =
+        table.columns().stream()
+            .filter(column -> column.type() instanceof CqlType.ListType)
+            .map(ColumnMetadata::id)
+            .collect(Collectors.toSet());
+    return FragmentOverlap.newestMicros(found, fragment(mutation), lists::contains);
+  }
+
+  /** Returns the rows of an encoded mutation. */
+  public static byte[] fragment(byte[] encoded) {
+    Mutation mutation = Mutation.of(encoded);
+    return Arrays.copyOfRange(mutation.bytes(), mutation.fragmentOffset(), mutation.sizeBytes());
+  }
+
+  /** Returns one encoded mutation with several fragments; empty if there are none. */
+  public static byte[] mutation(UUID table, long token, byte[] key, List<byte[]> changes) {
+    if (changes.isEmpty()) {
+      return new byte[0];
+    }
+    byte[] fragment = changes.getFirst();
+    if (changes.size() > 1) {
+      FragmentMerger merger = new FragmentMerger().begin();
+      changes.forEach(merger::add);
+      fragment = merger.merge();
+    }
+    return Mutation.of(table, token, key, fragment).bytes();
+  }
+}

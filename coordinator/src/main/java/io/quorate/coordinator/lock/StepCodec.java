@@ -1,0 +1,221 @@
+package io.quorate.coordinator.lock;
+
+import io.netty.buffer.ByteBuf;
+import io.quorate.coordinator.replica.ReadCodec;
+import io.quorate.coordinator.request.StatementOutcome;
+import io.quorate.coordinator.request.Transaction;
+import io.quorate.sstable.row.FragmentValidator;
+import io.quorate.sstable.row.Slice;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Supplier;
+
+/**
+ * The encoding of steps and their replies, and of intents in messages and on disk.
+ *
+ * <pre>
+ *   step    := 1 | attempt id | number u32 | request id | limits | claim | may wait u8
+ *                | reads majority u8                                    lock
+ *            | 2 | intent | ticket i64 | now in seconds i64             stage
+ *            | 3 | attempt | ticket i64 | now in seconds i64            validate
+ *            | 4 | attempt id                                           query
+ *            | 5 | attempt id | commits u8                              resolve
+ *            | 6 | attempt id                                           clear
+ *            | 7 | attempt id                                           renew
+ *            | 8 | attempt id | number u32                              release
+ *   reply   := 1 | ticket i64 | now in seconds i64 | bytes fragment     locked
+ *            | 2 | outcome                                              known
+ *            | 3 | state u8 | count u16 | host id*                      vote
+ *   intent  := attempt | timestamp i64 | is committed u8 | claim | bytes mutation
+ *            | has outcome u8 | [outcome]
+ *   attempt := id | epoch i64 | count u16 | (table id | key length u16 | key)*
+ *   claim   := slices | slices                                          all rows, written rows
+ *   slices  := count u32 | (bytes start | bytes end)*
+ *   outcome := request id | applied u8 | bytes result
+ *   bytes   := length u32 | content                                     an id has 16 bytes
+ * </pre>
+ */
+public final class StepCodec {
+  private StepCodec() {}
+
+  public static void write(ByteBuf out, Step step) {
+    switch (step) {
+      case Step.Lock lock -> {
+        begin(out, 1, step).writeInt(lock.number());
+        ReadCodec.writeUuid(out, lock.request());
+        ReadCodec.writeLimits(out, lock.rows());
+        writeClaim(out, lock.claim());
+        out.writeBoolean(lock.mayWait()).writeBoolean(lock.readsMajority());
+      }
+      case Step.Stage stage -> {
+        writeIntent(out.writeByte(2), stage.intent());
+        out.writeLong(stage.ticket()).writeLong(stage.nowSeconds());
+      }
+      case Step.Validate validate -> {
+        writeAttempt(out.writeByte(3), validate.attempt());
+        out.writeLong(validate.ticket()).writeLong(validate.nowSeconds());
+      }
+      case Step.Query query -> begin(out, 4, step);
+      case Step.Resolve resolve -> begin(out, 5, step).writeBoolean(resolve.commits());
+      case Step.Clear clear -> begin(out, 6, step);
+      case Step.Renew renew -> begin(out, 7, step);
+      case Step.Release release -> begin(out, 8, step).writeInt(release.number());
+    }
+  }
+
+  private static ByteBuf begin(ByteBuf out, int kind, Step step) {
+    ReadCodec.writeUuid(out.writeByte(kind), step.attemptId());
+    return out;
+  }
+
+  public static Step readStep(ByteBuf in) {
+    int kind = in.readByte();
+    return switch (kind) {
+      case 1 -> readLock(in);
+      case 2 -> new Step.Stage(readIntent(in), in.readLong(), in.readLong());
+      case 3 -> new Step.Validate(readAttempt(in), in.readLong(), in.readLong());
+      case 4 -> new Step.Query(ReadCodec.readUuid(in));
+      case 5 -> new Step.Resolve(ReadCodec.readUuid(in), in.readBoolean());
+      case 6 -> new Step.Clear(ReadCodec.readUuid(in));
+      case 7 -> new Step.Renew(ReadCodec.readUuid(in));
+      case 8 -> new Step.Release(ReadCodec.readUuid(in), in.readInt());
+      default -> throw new IllegalArgumentException("unknown kind of step " + kind);
+    };
+  }
+
+  private static Step.Lock readLock(ByteBuf in) {
+    return new Step.Lock(
+        ReadCodec.readUuid(in),
+        in.readInt(),
+        ReadCodec.readUuid(in),
+        ReadCodec.readLimits(in),
+        readClaim(in),
+        in.readBoolean(),
+        in.readBoolean());
+  }
+
+  public static void write(ByteBuf out, StepReply reply) {
+    switch (reply) {
+      case StepReply.Locked locked -> {
+        out.writeByte(1).writeLong(locked.ticket()).writeLong(locked.nowSeconds());
+        writeBytes(out, locked.fragment());
+      }
+      case StepReply.Known known -> writeOutcome(out.writeByte(2), known.outcome());
+      case StepReply.Vote vote -> {
+        out.writeByte(3).writeByte(vote.state().ordinal()).writeShort(vote.confirmedBy().size());
+        vote.confirmedBy().forEach(host -> ReadCodec.writeUuid(out, host));
+      }
+    }
+  }
+
+  public static StepReply readReply(ByteBuf in) {
+    int kind = in.readByte();
+    return switch (kind) {
+      case 1 -> new StepReply.Locked(in.readLong(), in.readLong(), readFragment(in));
+      case 2 -> new StepReply.Known(readOutcome(in));
+      case 3 ->
+          new StepReply.Vote(
+              StepReply.State.values()[in.readUnsignedByte()],
+              readList(in.readUnsignedShort(), () -> ReadCodec.readUuid(in)));
+      default -> throw new IllegalArgumentException("unknown kind of reply " + kind);
+    };
+  }
+
+  private static byte[] readFragment(ByteBuf in) {
+    byte[] fragment = readBytes(in);
+    FragmentValidator.validate(fragment, 0, fragment.length);
+    return fragment;
+  }
+
+  public static void writeIntent(ByteBuf out, Intent intent) {
+    writeAttempt(out, intent.attempt());
+    out.writeLong(intent.timestampMicros()).writeBoolean(intent.isCommitted());
+    writeClaim(out, intent.claim());
+    writeBytes(out, intent.mutation());
+    StatementOutcome outcome = intent.outcome();
+    out.writeBoolean(outcome != null);
+    if (outcome != null) {
+      writeOutcome(out, outcome);
+    }
+  }
+
+  public static Intent readIntent(ByteBuf in) {
+    return new Intent(
+        readAttempt(in),
+        in.readLong(),
+        in.readBoolean(),
+        readClaim(in),
+        readBytes(in),
+        in.readBoolean() ? readOutcome(in) : null);
+  }
+
+  private static void writeAttempt(ByteBuf out, Attempt attempt) {
+    ReadCodec.writeUuid(out, attempt.id());
+    out.writeLong(attempt.epoch()).writeShort(attempt.participants().size());
+    for (Participant each : attempt.participants()) {
+      ReadCodec.writeUuid(out, each.table());
+      ReadCodec.writeBytes(out, each.key());
+    }
+  }
+
+  private static Attempt readAttempt(ByteBuf in) {
+    UUID id = ReadCodec.readUuid(in);
+    long epoch = in.readLong();
+    int count = in.readUnsignedShort();
+    if (count == 0 || count > Transaction.MAX_PARTITIONS) {
+      throw new IllegalArgumentException("a transaction with " + count + " partitions");
+    }
+    return new Attempt(
+        id,
+        epoch,
+        readList(count, () -> Participant.of(ReadCodec.readUuid(in), ReadCodec.readKey(in))));
+  }
+
+  private static void writeClaim(ByteBuf out, Claim claim) {
+    for (List<Slice> slices : List.of(claim.rows(), claim.written())) {
+      out.writeInt(slices.size());
+      for (Slice slice : slices) {
+        writeBytes(out, slice.start());
+        writeBytes(out, slice.end());
+      }
+    }
+  }
+
+  private static Claim readClaim(ByteBuf in) {
+    Supplier<Slice> slice = () -> new Slice(readBytes(in), readBytes(in));
+    return new Claim(readList(in.readInt(), slice), readList(in.readInt(), slice));
+  }
+
+  public static void writeOutcome(ByteBuf out, StatementOutcome outcome) {
+    ReadCodec.writeUuid(out, outcome.statement());
+    writeBytes(out.writeBoolean(outcome.applied()), outcome.rows());
+  }
+
+  public static StatementOutcome readOutcome(ByteBuf in) {
+    return new StatementOutcome(ReadCodec.readUuid(in), in.readBoolean(), readBytes(in));
+  }
+
+  /** Reads elements. The count is not trusted, so no memory is reserved for it. */
+  public static <T> List<T> readList(int count, Supplier<T> element) {
+    List<T> elements = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      elements.add(element.get());
+    }
+    return List.copyOf(elements);
+  }
+
+  public static void writeBytes(ByteBuf out, byte[] bytes) {
+    out.writeInt(bytes.length).writeBytes(bytes);
+  }
+
+  public static byte[] readBytes(ByteBuf in) {
+    int length = in.readInt();
+    if (length < 0 || length > in.readableBytes()) {
+      throw new IllegalArgumentException("a value of " + length + " bytes is truncated");
+    }
+    byte[] bytes = new byte[length];
+    in.readBytes(bytes);
+    return bytes;
+  }
+}

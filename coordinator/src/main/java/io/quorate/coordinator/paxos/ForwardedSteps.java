@@ -1,0 +1,116 @@
+package io.quorate.coordinator.paxos;
+
+import io.netty.buffer.ByteBuf;
+import io.quorate.coordinator.internode.Internode;
+import io.quorate.coordinator.internode.ReplicaRefusal;
+import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.lock.Step;
+import io.quorate.coordinator.lock.StepCodec;
+import io.quorate.coordinator.lock.StepReply;
+import io.quorate.coordinator.paxos.PaxosRequest.Partition;
+import io.quorate.coordinator.quorum.Replicas;
+import io.quorate.coordinator.replica.ReplicaService;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Endpoint;
+import io.quorate.metadata.NodeInfo;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Sends the steps of transactions to proposers, and receives the steps of other nodes.
+ *
+ * <pre>
+ *   request := partition | step      see {@link PaxosRequest} and {@link StepCodec}
+ * </pre>
+ *
+ * <p>Safe for use from every shard.
+ */
+public final class ForwardedSteps {
+  /** The most memory that steps of other nodes take while they wait here. */
+  private static final long MAX_FORWARDED_BYTES = 32 << 20;
+
+  private final Replicas replicas;
+  private final Proposer proposer;
+  private final AtomicLong forwardedBytes = new AtomicLong();
+
+  private record Request(Partition partition, Step step) {
+    static Request read(ByteBuf in) {
+      Partition partition = PaxosRequest.readPartition(in);
+      Step step = StepCodec.readStep(in);
+      if (step instanceof Step.Stage stage) {
+        partition.check(stage.intent().mutation());
+      }
+      return new Request(partition, step);
+    }
+
+    void write(ByteBuf out) {
+      PaxosRequest.writePartition(out, partition);
+      StepCodec.write(out, step);
+    }
+
+    ReplicaService.Target target() {
+      long token = partition.token();
+      int slices = step instanceof Step.Lock lock ? lock.rows().slices().size() : 0;
+      return new ReplicaService.Target(partition.table(), token, token, slices, false);
+    }
+  }
+
+  ForwardedSteps(Replicas replicas, Proposer proposer, ReplicaService requests) {
+    this.replicas = replicas;
+    this.proposer = proposer;
+    requests.onOwned(Verb.TRANSACTION_STEP, Request::read, Request::target, this::receive);
+  }
+
+  /**
+   * Sends a step to a proposer, which may be this node. Answers in a later task of this shard.
+   *
+   * @param epoch of the metadata with which the proposer was chosen
+   */
+  public void send(
+      NodeInfo to,
+      Partition partition,
+      Step step,
+      long epoch,
+      long deadlineNanos,
+      Answer<StepReply, ReplicaRefusal> answer) {
+    if (replicas.isLocal(to)) {
+      proposer.submit(partition, step, answer::succeeded);
+      return;
+    }
+    replicas
+        .internode()
+        .ask(
+            to.internode(),
+            Verb.TRANSACTION_STEP,
+            new Request(partition, step)::write,
+            epoch,
+            deadlineNanos,
+            StepCodec::readReply,
+            answer);
+  }
+
+  private void receive(
+      Endpoint from, long epoch, long deadlineNanos, Request request, Internode.Reply reply) {
+    // The other steps are small, and end waits.
+    boolean isCounted = request.step() instanceof Step.Lock || request.step() instanceof Step.Stage;
+    int bytes = isCounted ? ReplicaService.memoryBytes(reply, request.target().slices()) : 0;
+    if (forwardedBytes.addAndGet(bytes) > MAX_FORWARDED_BYTES && isCounted) {
+      forwardedBytes.addAndGet(-bytes);
+      send(reply, StepReply.State.UNKNOWN.vote());
+      return;
+    }
+    proposer.submit(
+        request.partition(),
+        request.step(),
+        result -> {
+          forwardedBytes.addAndGet(-bytes);
+          send(reply, result);
+        });
+  }
+
+  private static void send(Internode.Reply reply, StepReply result) {
+    int rowBytes = result instanceof StepReply.Locked locked ? locked.fragment().length : 0;
+    ByteBuf message = reply.begin(Internode.Status.OK, 64 + rowBytes);
+    StepCodec.write(message, result);
+    reply.send(message);
+  }
+}

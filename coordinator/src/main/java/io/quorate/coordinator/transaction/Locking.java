@@ -1,0 +1,104 @@
+package io.quorate.coordinator.transaction;
+
+import io.quorate.coordinator.lock.Step;
+import io.quorate.coordinator.lock.StepReply;
+import io.quorate.coordinator.lock.StepReply.State;
+import io.quorate.coordinator.request.Transaction;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes the locks of one attempt. Asks all partitions at once, so that it needs one round trip if
+ * there is no conflict. It waits for a lock only while it holds none of a later partition, so there
+ * is no deadlock.
+ *
+ * <p>Example: of the partitions A, B and C, B is busy. The attempt keeps A, releases C, and waits
+ * at B. Then it asks C again.
+ *
+ * <p>Owned by the shard of the transaction.
+ */
+final class Locking {
+
+  /** Creates the steps, and receives the end. One of the last two methods is called, once. */
+  interface Listener {
+    Step.Lock step(int index, int number, boolean mayWait);
+
+    void locked(List<StepReply.Locked> grants);
+
+    /**
+     * No lock is held any more.
+     *
+     * @param reply the answer of a proposer that makes further locks useless
+     */
+    void interrupted(StepReply reply);
+  }
+
+  private final List<ProposerLink> links;
+  private final Listener listener;
+  private final StepReply.@Nullable Locked[] grants;
+
+  /** Counts the rounds. */
+  private int number;
+
+  private int missing;
+
+  Locking(List<ProposerLink> links, Listener listener) {
+    this.links = links;
+    this.listener = listener;
+    this.grants = new StepReply.Locked[links.size()];
+  }
+
+  void start() {
+    ask(0, links.size(), false);
+  }
+
+  /** Asks the partitions in a range of indexes at once. All partitions before are locked. */
+  private void ask(int first, int end, boolean mayWait) {
+    if (first == end) {
+      listener.locked(Arrays.stream(grants).map(Objects::requireNonNull).toList());
+      return;
+    }
+    number++;
+    missing = end - first;
+    for (int i = first; i < end; i++) {
+      int index = i;
+      links.get(i).call(listener.step(i, number, mayWait), reply -> answered(index, end, reply));
+    }
+  }
+
+  private void answered(int index, int end, StepReply reply) {
+    if (reply instanceof StepReply.Locked grant) {
+      grants[index] = grant;
+    }
+    if (!reply.is(State.BUSY) && (grants[index] == null || rowBytes() > Transaction.MAX_BYTES)) {
+      releaseFrom(0);
+      listener.interrupted(reply instanceof StepReply.Locked ? State.TOO_LARGE.vote() : reply);
+    } else if (--missing == 0) {
+      int busy = Arrays.asList(grants).indexOf(null);
+      if (busy < 0 || busy == end) {
+        ask(end, links.size(), false);
+      } else {
+        releaseFrom(busy);
+        ask(busy, busy + 1, true);
+      }
+    }
+  }
+
+  private long rowBytes() {
+    long bytes = 0;
+    for (StepReply.Locked grant : grants) {
+      bytes += grant == null ? 0 : grant.fragment().length;
+    }
+    return bytes;
+  }
+
+  /** Gives up the locks and the requests of the partitions from an index on. */
+  void releaseFrom(int first) {
+    for (int i = first; i < links.size(); i++) {
+      links.get(i).release(number);
+      grants[i] = null;
+    }
+  }
+}

@@ -1,0 +1,211 @@
+package io.quorate.coordinator.transaction;
+
+import io.quorate.coordinator.internode.ReplicaRefusal;
+import io.quorate.coordinator.lock.Attempt;
+import io.quorate.coordinator.lock.Step;
+import io.quorate.coordinator.lock.StepReply;
+import io.quorate.coordinator.lock.StepReply.State;
+import io.quorate.coordinator.paxos.ForwardedSteps;
+import io.quorate.coordinator.paxos.PaxosRequest.Partition;
+import io.quorate.coordinator.quorum.Replicas;
+import io.quorate.coordinator.quorum.RequestQuorum;
+import io.quorate.environment.Answer;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.TableMetadata;
+import io.quorate.protocol.ConsistencyLevel;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The way from one attempt to the proposer of one partition, which is its first live replica. Has
+ * at most one step under way.
+ *
+ * <p>A step may wait for long. So at each {@link #tick} the link sends a renewal, which the
+ * proposer answers at once. If the proposer does not know the step, the link sends it again. If the
+ * proposer is silent or cannot decide, the link turns to the next replica.
+ *
+ * <p>Owned by the shard of the attempt.
+ */
+final class ProposerLink {
+  static final long TICK_NANOS = 100_000_000;
+
+  /** The silence after which the next replica is asked. It doubles each time. */
+  private static final long PATIENCE_NANOS = 400_000_000;
+
+  /** The factor for all times if replicas are in other data centres. */
+  private static final int DISTANCE_FACTOR = 3;
+
+  private static final int MAX_DOUBLINGS = 3;
+
+  private final Replicas replicas;
+  private final ForwardedSteps steps;
+  private final Attempt attempt;
+  private final Partition partition;
+  private final long deadlineNanos;
+
+  /** The step without an answer; null if there is none. */
+  private @Nullable Step step;
+
+  private Consumer<StepReply> receiver = reply -> {};
+  private @Nullable NodeInfo proposer;
+
+  /** Counts the copies of steps. Only the latest one is waited for. */
+  private int copies;
+
+  private boolean isSent;
+  private boolean holdsLock;
+  private int changes;
+  private long heardNanos;
+  private long patienceNanos = PATIENCE_NANOS;
+
+  ProposerLink(
+      Replicas replicas,
+      ForwardedSteps steps,
+      Attempt attempt,
+      Partition partition,
+      long deadlineNanos) {
+    this.replicas = replicas;
+    this.steps = steps;
+    this.attempt = attempt;
+    this.partition = partition;
+    this.deadlineNanos = deadlineNanos;
+  }
+
+  /** Returns the replicas that decide on a partition; null if its table is unknown. */
+  static @Nullable RequestQuorum deciding(Replicas replicas, Partition partition) {
+    ClusterMetadata metadata = replicas.ring().metadata();
+    TableMetadata table = metadata.table(partition.table());
+    ConsistencyLevel level =
+        partition.scope().isEmpty() ? ConsistencyLevel.SERIAL : ConsistencyLevel.LOCAL_SERIAL;
+    return table == null
+        ? null
+        : RequestQuorum.ofWrite(
+            metadata, table.keyspace(), partition.token(), level, replicas.localDatacenter());
+  }
+
+  /** Returns whether a deciding replica is in another data centre. */
+  static boolean isDistant(Replicas replicas, RequestQuorum quorum) {
+    return quorum.targets().stream()
+        .anyMatch(each ->
+            quorum.weight(each) > 0 && !each.datacenter().equals(replicas.localDatacenter()));
+  }
+
+  /** Sends a step instead of the one before. The receiver gets its answer in a later task. */
+  void call(Step next, Consumer<StepReply> nextReceiver) {
+    step = next;
+    receiver = nextReceiver;
+    holdsLock = false;
+    send(next);
+  }
+
+  /** Gives up the lock, or the wait for it. If the message is lost, the lock expires. */
+  void release(int number) {
+    if ((holdsLock || step != null) && proposer != null) {
+      ask(proposer, new Step.Release(attempt.id(), number), Answer.ended(() -> {}));
+    }
+    stop();
+  }
+
+  void stop() {
+    step = null;
+    holdsLock = false;
+    copies++;
+  }
+
+  private void send(Step sent) {
+    int copy = ++copies;
+    NodeInfo to = choose();
+    isSent = to != null;
+    heardNanos = replicas.nowNanos();
+    if (to != null) {
+      ask(to, sent, Answer.of(reply -> answered(copy, reply), refusal -> refused(copy, refusal)));
+    }
+  }
+
+  /** Returns the proposer that was asked last, if it is still possible; null if none is. */
+  private @Nullable NodeInfo choose() {
+    RequestQuorum quorum = deciding(replicas, partition);
+    if (quorum == null) {
+      return null;
+    }
+    List<NodeInfo> candidates =
+        quorum.targets().stream()
+            .filter(each -> quorum.weight(each) > 0 && replicas.canAnswer(each, quorum))
+            .toList();
+    if (proposer == null || !candidates.contains(proposer)) {
+      proposer = candidates.isEmpty() ? null : candidates.get(changes % candidates.size());
+      int factor = isDistant(replicas, quorum) ? DISTANCE_FACTOR : 1;
+      patienceNanos = (factor * PATIENCE_NANOS) << Math.min(changes, MAX_DOUBLINGS);
+    }
+    return proposer;
+  }
+
+  private void ask(NodeInfo to, Step sent, Answer<StepReply, ReplicaRefusal> answer) {
+    steps.send(to, partition, sent, replicas.ring().metadata().epoch(), deadlineNanos, answer);
+  }
+
+  private void answered(int copy, StepReply reply) {
+    if (copy != copies) {
+      return;
+    }
+    if (reply.is(State.REFUSED)) {
+      changeProposer();
+    } else if (reply.is(State.UNKNOWN)) {
+      isSent = false;
+    } else {
+      finish(reply);
+    }
+  }
+
+  private void finish(StepReply reply) {
+    stop();
+    holdsLock = reply instanceof StepReply.Locked;
+    receiver.accept(reply);
+  }
+
+  private void refused(int copy, ReplicaRefusal refusal) {
+    if (copy == copies && refusal.isStale()) {
+      isSent = false; // by the next tick, this node may have newer metadata
+    } else if (copy == copies) {
+      changeProposer();
+    }
+  }
+
+  private void changeProposer() {
+    changes++;
+    proposer = null;
+    isSent = false;
+  }
+
+  /** To be called every {@link #TICK_NANOS}. */
+  void tick() {
+    if (step != null && isDropped()) {
+      finish(State.ABSENT.vote()); // a table is dropped only when it has no intents
+      return;
+    }
+    if (step != null && isSent && replicas.nowNanos() - heardNanos > patienceNanos) {
+      changeProposer();
+    }
+    if (step != null && !isSent) {
+      send(step);
+    } else if ((step != null || holdsLock) && proposer != null) {
+      int copy = copies;
+      // Without an answer, the silence grows.
+      ask(proposer, new Step.Renew(attempt.id()), Answer.of(it -> renewed(copy, it), why -> {}));
+    }
+  }
+
+  private boolean isDropped() {
+    ClusterMetadata metadata = replicas.ring().metadata();
+    return metadata.epoch() >= attempt.epoch() && metadata.table(partition.table()) == null;
+  }
+
+  private void renewed(int copy, StepReply reply) {
+    if (copy == copies) {
+      heardNanos = replicas.nowNanos();
+      isSent &= reply.is(State.WAITING);
+    }
+  }
+}

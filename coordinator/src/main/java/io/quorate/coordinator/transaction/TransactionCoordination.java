@@ -1,0 +1,411 @@
+package io.quorate.coordinator.transaction;
+
+import io.quorate.coordinator.internode.HybridClock;
+import io.quorate.coordinator.internode.TimeoutWheel;
+import io.quorate.coordinator.lock.Attempt;
+import io.quorate.coordinator.lock.Claim;
+import io.quorate.coordinator.lock.Intent;
+import io.quorate.coordinator.lock.Participant;
+import io.quorate.coordinator.lock.SerialRows;
+import io.quorate.coordinator.lock.Step;
+import io.quorate.coordinator.lock.StepReply;
+import io.quorate.coordinator.lock.StepReply.State;
+import io.quorate.coordinator.quorum.CoordinationTrace;
+import io.quorate.coordinator.quorum.Replicas;
+import io.quorate.coordinator.quorum.RequestQuorum;
+import io.quorate.coordinator.replica.Reconciliation;
+import io.quorate.coordinator.request.RequestContext;
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.coordinator.request.StatementOutcome;
+import io.quorate.coordinator.request.Transaction;
+import io.quorate.coordinator.request.Transaction.Evaluated;
+import io.quorate.coordinator.request.Transaction.Outcome;
+import io.quorate.coordinator.request.Transaction.Part;
+import io.quorate.coordinator.write.WriteCoordination;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Done;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.WriteType;
+import io.quorate.sstable.row.Mutation;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One transaction at its coordinator. Each attempt takes the locks, evaluates the transaction, and
+ * then stages its changes or validates its reads. An attempt that has lost a lock is aborted, and
+ * the next one begins while there is time.
+ *
+ * <p>The outcome is stored with the changes of the <em>home</em>, the first partition that may be
+ * written. Each lock looks it up. So a transaction is applied once, also if the client repeats it,
+ * or if a recovery has completed an attempt that its coordinator took for aborted.
+ *
+ * <p>Owned by the calling shard.
+ */
+final class TransactionCoordination extends TimeoutWheel.Entry {
+  private static final long MAX_PAUSE_NANOS = 20_000_000;
+
+  private final TransactionService.Services node;
+  private final Replicas replicas;
+  private final UUID id;
+  private final boolean isRepeatable;
+  private final Transaction transaction;
+  private final ConsistencyLevel serial;
+  private final RequestContext context;
+  private final Answer<Outcome, RequestFailure> answer;
+
+  /** The parts in the order of their locks. */
+  private final List<Member> members = new ArrayList<>();
+
+  /** Null if the transaction only reads. */
+  private final @Nullable Member home;
+
+  /** Null unless an attempt is taking its locks. */
+  private @Nullable Run locking;
+
+  private int attempts;
+  private boolean hasStaged;
+  private boolean isAnswered;
+
+  /**
+   * @param index its place in {@link Transaction#parts}
+   */
+  private record Member(int index, Part part, Participant participant, Claim claim) {}
+
+  /** The parameters are those of {@code Coordinator.transact}. */
+  TransactionCoordination(
+      TransactionService.Services node,
+      UUID id,
+      boolean isRepeatable,
+      Transaction transaction,
+      ConsistencyLevel serial,
+      RequestContext context,
+      Answer<Outcome, RequestFailure> answer) {
+    this.node = node;
+    this.replicas = node.replicas();
+    this.id = id;
+    this.isRepeatable = isRepeatable;
+    this.transaction = transaction;
+    this.serial = serial;
+    this.context = context;
+    this.answer = answer;
+    for (Part part : transaction.parts()) {
+      Participant participant = Participant.of(part.table().id(), part.key());
+      members.add(new Member(members.size(), part, participant, Claim.of(part)));
+    }
+    members.sort(Comparator.comparing(Member::participant));
+    this.home =
+        members.stream().filter(each -> !each.claim().written().isEmpty()).findFirst().orElse(null);
+  }
+
+  void start() {
+    replicas.internode().timeouts().enter(this, context.deadlineNanos());
+    begin();
+  }
+
+  private void begin() {
+    if (isAnswered) {
+      return;
+    }
+    ClusterMetadata metadata = replicas.ring().metadata();
+    List<Participant> participants = members.stream().map(Member::participant).toList();
+    Attempt attempt = new Attempt(node.random().nextUuid(), metadata.epoch(), participants);
+    Optional<RequestFailure> obstacle =
+        members.stream().flatMap(each -> obstacle(metadata, attempt, each).stream()).findFirst();
+    if (obstacle.isPresent()) {
+      fail(obstacle.get());
+    } else if (home != null && attempt.isPaused(metadata)) {
+      node.shards().currentOrFirst().schedule(MAX_PAUSE_NANOS, this::begin);
+    } else {
+      attempts++;
+      Run run = new Run(metadata, attempt);
+      locking = run;
+      run.locks.start();
+    }
+  }
+
+  private Optional<RequestFailure> obstacle(ClusterMetadata metadata, Attempt attempt, Member of) {
+    if (metadata.table(of.participant().table()) == null) {
+      return Optional.of(
+          RequestFailure.invalid("Table " + of.part().table() + " does not exist any more"));
+    }
+    if (of.part().rows().slices().size() > SerialRows.MAX_SLICES_OF_MESSAGE
+        || attempt.sizeBytes() + of.claim().sizeBytes() > maxListBytes() / 4) {
+      return Optional.of(
+          RequestFailure.invalid("The keys of the transaction are too large together"));
+    }
+    return quorum(metadata, of, serial)
+        .unavailable(replicas::isAlive)
+        .or(() ->
+            of.claim().written().isEmpty() || context.level().isSerial()
+                ? Optional.empty()
+                : quorum(metadata, of, context.level()).unavailable(replicas::isAlive));
+  }
+
+  private int maxListBytes() {
+    return Intent.maxListBytes(replicas.local().maxMutationBytes());
+  }
+
+  private RequestQuorum quorum(ClusterMetadata metadata, Member of, ConsistencyLevel level) {
+    return RequestQuorum.ofWrite(
+        metadata,
+        of.part().table().keyspace(),
+        of.participant().token(),
+        level,
+        replicas.localDatacenter());
+  }
+
+  private void retry() {
+    node.metrics().aborted.increment();
+    long pauseNanos = attempts == 1 ? 0 : node.random().nextLong(MAX_PAUSE_NANOS);
+    node.shards().currentOrFirst().schedule(pauseNanos, this::begin);
+  }
+
+  @Override
+  public void timedOut() {
+    fail(timeout());
+  }
+
+  private RequestFailure timeout() {
+    ClusterMetadata metadata = replicas.ring().metadata();
+    boolean isKnown = metadata.table(members.getFirst().participant().table()) != null;
+    int required = isKnown ? quorum(metadata, members.getFirst(), serial).required() : 1;
+    return home == null
+        ? RequestFailure.readTimeout(serial, 0, required, false)
+        : RequestFailure.writeTimeout(serial, 0, required, WriteType.CAS);
+  }
+
+  /** Fails with an error that is found before or without a validation. */
+  private void fail(RequestFailure failure) {
+    // A recovery may have committed an earlier attempt.
+    refuse(hasStaged && failure.hasNoEffect() ? timeout() : failure);
+  }
+
+  private void refuse(RequestFailure failure) {
+    if (end()) {
+      node.metrics().failed.increment();
+      answer.failed(failure);
+    }
+  }
+
+  private void succeed(Outcome outcome) {
+    if (end()) {
+      (outcome.applied() ? node.metrics().applied : node.metrics().unchanged).increment();
+      answer.succeeded(outcome);
+    }
+  }
+
+  /** Returns false if the client has its answer. An attempt that is staging goes on. */
+  private boolean end() {
+    if (isAnswered) {
+      return false;
+    }
+    isAnswered = true;
+    leaveWheel();
+    if (locking != null) {
+      locking.abandon();
+    }
+    return true;
+  }
+
+  /** One attempt. */
+  private final class Run implements Locking.Listener {
+    private final ClusterMetadata metadata;
+    private final Attempt attempt;
+    private final AtomicCommit commit;
+    private final Locking locks;
+    private final CoordinationTrace trace = CoordinationTrace.of(context);
+    private long timestampMicros;
+    private long nowSeconds;
+
+    Run(ClusterMetadata metadata, Attempt attempt) {
+      this.metadata = metadata;
+      this.attempt = attempt;
+      String scope = serial == ConsistencyLevel.LOCAL_SERIAL ? replicas.localDatacenter() : "";
+      long deadlineNanos = context.deadlineNanos() + TransactionService.RESOLUTION_NANOS;
+      this.commit =
+          new AtomicCommit(replicas, node.steps(), attempt, scope, deadlineNanos, () -> {});
+      this.locks = new Locking(commit.links(), this);
+      trace.locksPartitions(members.size(), attempts);
+    }
+
+    void abandon() {
+      locking = null;
+      locks.releaseFrom(0);
+      commit.end();
+    }
+
+    @Override
+    public Step.Lock step(int index, int number, boolean mayWait) {
+      Member member = members.get(index);
+      // With the rows of the proposer alone, ordinary writes could abort each attempt.
+      boolean readsMajority = attempts > 1;
+      return new Step.Lock(
+          attempt.id(), number, id, member.part().rows(), member.claim(), mayWait, readsMajority);
+    }
+
+    @Override
+    public void interrupted(StepReply reply) {
+      abandon();
+      if (reply instanceof StepReply.Known known) {
+        succeed(new Outcome(known.outcome().applied(), known.outcome().rows()));
+      } else if (reply.is(State.TOO_LARGE)) {
+        fail(
+            RequestFailure.invalid(
+                "The rows that the transaction reads or may write are too large together. Name"
+                    + " fewer rows, or narrower ranges of rows"));
+      } else {
+        retry();
+      }
+    }
+
+    @Override
+    public void locked(List<StepReply.Locked> grants) {
+      timestampMicros = node.timestamps().nextMicros();
+      if (timestampMicros == HybridClock.NONE && home != null) {
+        fail(RequestFailure.overloaded(node.timestamps().refusal()));
+        return;
+      }
+      nowSeconds = grants.stream().mapToLong(StepReply.Locked::nowSeconds).max().orElseThrow();
+      Transaction.Evaluation evaluation = evaluate(fragments(grants));
+      locking = null;
+      switch (evaluation) {
+        case Transaction.Refused refused -> validate(grants, () -> refuse(refused.failure()));
+        case Evaluated result -> {
+          boolean applied = result.mutations().stream().anyMatch(each -> each.length > 0);
+          Outcome outcome = new Outcome(applied, result.result());
+          // Without a record, a repetition could be applied after the answer "not applied".
+          if (applied || (isRepeatable && home != null)) {
+            stage(grants, result, outcome);
+          } else {
+            validate(grants, () -> succeed(outcome));
+          }
+        }
+      }
+    }
+
+    /** Returns the rows in the order of the parts, all as of the same time. */
+    private List<byte[]> fragments(List<StepReply.Locked> grants) {
+      byte[][] fragments = new byte[members.size()][];
+      for (int i = 0; i < members.size(); i++) {
+        Member member = members.get(i);
+        byte[] rows = grants.get(i).fragment();
+        fragments[member.index()] =
+            grants.get(i).nowSeconds() == nowSeconds
+                ? rows
+                : Reconciliation.limit(rows, member.part().rows().at(nowSeconds));
+      }
+      return Arrays.asList(fragments);
+    }
+
+    /** Evaluates with the time of the clock, and again if newer data has to be replaced. */
+    private Transaction.Evaluation evaluate(List<byte[]> fragments) {
+      Transaction.Evaluation first = transaction.evaluate(fragments, timestampMicros, nowSeconds);
+      if (!(first instanceof Evaluated result)) {
+        return first;
+      }
+      long replaced = Long.MIN_VALUE;
+      long bytes = 0;
+      for (Member each : members) {
+        byte[] mutation = result.mutations().get(each.index());
+        bytes += mutation.length;
+        int limit = Math.min(Transaction.MAX_PARTITION_BYTES, maxListBytes() / 2);
+        if (mutation.length > limit || bytes > Transaction.MAX_BYTES) {
+          return new Transaction.Refused(
+              RequestFailure.invalid(
+                  "The changes of a transaction may have %d bytes, and %d bytes in one partition"
+                      .formatted(Transaction.MAX_BYTES, limit)));
+        }
+        byte[] rows = fragments.get(each.index());
+        long its = SerialRows.replacedMicros(each.part().table(), rows, mutation, timestampMicros);
+        replaced = Math.max(replaced, its);
+      }
+      if (replaced == Long.MAX_VALUE) {
+        return new Transaction.Refused(SerialRows.NOT_REPLACEABLE);
+      } else if (replaced < timestampMicros) {
+        return first;
+      }
+      timestampMicros = replaced + 1;
+      return transaction.evaluate(fragments, timestampMicros, nowSeconds);
+    }
+
+    /** Makes sure that all locks were held together, and that majorities have their rows. */
+    private void validate(List<StepReply.Locked> grants, Runnable then) {
+      trace.validates();
+      commit.decide(
+          index -> new Step.Validate(attempt, grants.get(index).ticket(), nowSeconds),
+          (isValid, votes) -> {
+            if (isValid) {
+              then.run();
+            } else {
+              retry();
+            }
+          });
+    }
+
+    private void stage(List<StepReply.Locked> grants, Evaluated result, Outcome outcome) {
+      trace.stages();
+      hasStaged = true;
+      StatementOutcome kept = StatementOutcome.recorded(id, outcome.applied(), outcome.result());
+      commit.decide(
+          index -> {
+            Member member = members.get(index);
+            Intent intent =
+                new Intent(
+                    attempt,
+                    timestampMicros,
+                    false,
+                    member.claim(),
+                    result.mutations().get(member.index()),
+                    home != null && member.index() == home.index() ? kept : null);
+            return new Step.Stage(intent, grants.get(index).ticket(), nowSeconds);
+          },
+          (commits, votes) -> {
+            if (commits) {
+              trace.committed();
+              publish(0, result, votes, outcome);
+            } else {
+              retry();
+            }
+          });
+    }
+
+    /**
+     * Answers when ordinary reads see the changes, as the consistency level demands. Normally they
+     * wait for the intents. At levels such as ALL they do not, so the committed changes are written
+     * as by a client.
+     */
+    private void publish(int from, Evaluated result, @Nullable StepReply[] votes, Outcome outcome) {
+      for (int i = from; i < members.size() && !isAnswered; i++) {
+        byte[] mutation = result.mutations().get(members.get(i).index());
+        if (mutation.length == 0 || context.level() == ConsistencyLevel.ANY) {
+          continue;
+        }
+        RequestQuorum quorum = quorum(metadata, members.get(i), context.level());
+        if (!quorum.isFoundAt(confirming(quorum, votes[i]), serial != ConsistencyLevel.SERIAL)) {
+          int next = i + 1;
+          Answer<Done, RequestFailure> written =
+              Answer.of(
+                  done -> publish(next, result, votes, outcome),
+                  failure -> fail(failure.ofOnePart(WriteType.CAS)));
+          new WriteCoordination(
+                  replicas, Mutation.of(mutation), quorum, WriteType.CAS, context, written)
+              .start();
+          return;
+        }
+      }
+      succeed(outcome);
+    }
+
+    private static List<NodeInfo> confirming(RequestQuorum quorum, @Nullable StepReply reply) {
+      List<UUID> hosts = reply instanceof StepReply.Vote vote ? vote.confirmedBy() : List.of();
+      return quorum.targets().stream().filter(each -> hosts.contains(each.hostId())).toList();
+    }
+  }
+}

@@ -1,0 +1,98 @@
+package io.quorate.coordinator.transaction;
+
+import io.quorate.coordinator.internode.ClusterClock;
+import io.quorate.coordinator.lock.Attempt;
+import io.quorate.coordinator.lock.HeldIntent;
+import io.quorate.coordinator.lock.Step;
+import io.quorate.coordinator.lock.TransactionMetrics;
+import io.quorate.coordinator.paxos.ForwardedSteps;
+import io.quorate.coordinator.paxos.PaxosRequest.Partition;
+import io.quorate.coordinator.paxos.SerialService;
+import io.quorate.coordinator.quorum.Replicas;
+import io.quorate.coordinator.quorum.RequestQuorum;
+import io.quorate.coordinator.request.RequestContext;
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.coordinator.request.Transaction;
+import io.quorate.environment.Answer;
+import io.quorate.environment.Environment;
+import io.quorate.environment.Randomness;
+import io.quorate.environment.Shards;
+import io.quorate.protocol.ConsistencyLevel;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Transactions over several partitions on this node: those of its clients, and the recovery of
+ * those whose coordinator has failed.
+ *
+ * <p>Safe for use from every shard.
+ */
+public final class TransactionService {
+  /** The time for which one node tries to resolve the intents of an attempt. */
+  static final long RESOLUTION_NANOS = 5_000_000_000L;
+
+  /** The least age of an intent that is recovered, if replicas are in other data centres. */
+  private static final long DISTANT_AGE_NANOS = 1_200_000_000;
+
+  private static final int MAX_RECOVERIES = 1_000;
+
+  /** The services of the node that a transaction uses. */
+  record Services(
+      Shards shards,
+      Randomness random,
+      ClusterClock timestamps,
+      Replicas replicas,
+      ForwardedSteps steps,
+      TransactionMetrics metrics) {}
+
+  private final Services node;
+  private final Set<UUID> recovering = ConcurrentHashMap.newKeySet();
+
+  public TransactionService(
+      Environment environment, ClusterClock timestamps, Replicas replicas, SerialService serial) {
+    this.node =
+        new Services(
+            environment.shards(),
+            environment.random(),
+            timestamps,
+            replicas,
+            serial.steps(),
+            serial.transactionMetrics());
+    serial.recoverWith(this::recover);
+  }
+
+  /** Runs a transaction of a client of this node; see {@code Coordinator.transact}. */
+  public void transact(
+      UUID id,
+      boolean isRepeatable,
+      Transaction transaction,
+      ConsistencyLevel serial,
+      RequestContext context,
+      Answer<Transaction.Outcome, RequestFailure> answer) {
+    new TransactionCoordination(node, id, isRepeatable, transaction, serial, context, answer)
+        .start();
+  }
+
+  /** Completes or aborts an attempt. If that fails, the replica reports the intent again. */
+  private void recover(Partition partition, HeldIntent old) {
+    Replicas replicas = node.replicas();
+    Attempt attempt = old.attempt();
+    RequestQuorum quorum = ProposerLink.deciding(replicas, partition);
+    if (quorum == null
+        || (ProposerLink.isDistant(replicas, quorum) && old.ageNanos() < DISTANT_AGE_NANOS)
+        || recovering.size() >= MAX_RECOVERIES
+        || !recovering.add(attempt.id())) {
+      return;
+    }
+    node.metrics().recoveries.increment();
+    new AtomicCommit(
+            replicas,
+            node.steps(),
+            attempt,
+            partition.scope(),
+            replicas.nowNanos() + RESOLUTION_NANOS,
+            () -> recovering.remove(attempt.id()))
+        .decide(index -> new Step.Query(attempt.id()), (commits, votes) -> {});
+  }
+}
