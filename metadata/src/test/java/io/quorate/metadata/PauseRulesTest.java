@@ -34,7 +34,15 @@ class PauseRulesTest {
       apply(
           new MetadataChange.RegisterNode(
               new NodeInfo(
-                  host, address, address, "dc", "r", "5", List.of(number), Feature.KNOWN, "")));
+                  host,
+                  address,
+                  address,
+                  "dc",
+                  "r",
+                  "5",
+                  List.of(number),
+                  Feature.WITH_UNFINISHED,
+                  "")));
     }
     apply(
         new MetadataChange.CreateKeyspace(
