@@ -1,6 +1,7 @@
 package io.quorate.coordinator.lock;
 
 import io.netty.buffer.ByteBuf;
+import io.quorate.coordinator.lock.StepReply.State;
 import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.coordinator.request.StatementOutcome;
 import io.quorate.coordinator.request.Transaction;
@@ -37,6 +38,19 @@ import java.util.function.Supplier;
  * </pre>
  */
 public final class StepCodec {
+  /** The code of a state is its index. */
+  private static final List<State> STATES =
+      List.of(
+          State.STAGED,
+          State.COMMITTED,
+          State.ABSENT,
+          State.VALID,
+          State.BUSY,
+          State.TOO_LARGE,
+          State.WAITING,
+          State.UNKNOWN,
+          State.REFUSED);
+
   private StepCodec() {}
 
   public static void write(ByteBuf out, Step step) {
@@ -103,7 +117,9 @@ public final class StepCodec {
       }
       case StepReply.Known known -> writeOutcome(out.writeByte(2), known.outcome());
       case StepReply.Vote vote -> {
-        out.writeByte(3).writeByte(vote.state().ordinal()).writeShort(vote.confirmedBy().size());
+        out.writeByte(3)
+            .writeByte(STATES.indexOf(vote.state()))
+            .writeShort(vote.confirmedBy().size());
         vote.confirmedBy().forEach(host -> ReadCodec.writeUuid(out, host));
       }
     }
@@ -116,7 +132,7 @@ public final class StepCodec {
       case 2 -> new StepReply.Known(readOutcome(in));
       case 3 ->
           new StepReply.Vote(
-              StepReply.State.values()[in.readUnsignedByte()],
+              STATES.get(in.readUnsignedByte()),
               readList(in.readUnsignedShort(), () -> ReadCodec.readUuid(in)));
       default -> throw new IllegalArgumentException("unknown kind of reply " + kind);
     };

@@ -26,7 +26,7 @@ public sealed interface StepReply {
    */
   record Vote(State state, List<UUID> confirmedBy) implements StepReply {}
 
-  /** The order is a part of the protocol. */
+  /** The answers without rows. */
   enum State {
     /** The partition has an intent of the attempt. */
     STAGED,
