@@ -102,6 +102,15 @@ class SuiteCommandTest {
     suite(0, "view-read --reload");
   }
 
+  @Test
+  void transactionsAreMeasuredOnRequest() {
+    String shapes = "txn-1 txn-2 txn-10 hot-if hot-txn --keyspace transacted";
+    assertThat(suite(0, shapes)).contains("\ntxn-10 ", "\nhot-txn ");
+
+    session.execute("TRUNCATE transacted.locks");
+    assertThat(suite(1, "txn-2 --keyspace transacted")).contains("is null");
+  }
+
   /** The negative control searches for other vectors than the table has. */
   @Test
   void theRecallOfVectorSearchesIsMeasured(@TempDir Path files) throws Exception {

@@ -38,7 +38,7 @@ final class SuiteCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "SHAPE",
-      description = "${COMPLETION-CANDIDATES} (default: all but the last three)")
+      description = "${COMPLETION-CANDIDATES} (default: all before view-read)")
   private List<SuiteShape> chosen = new ArrayList<>();
 
   @Option(names = "--list", description = "describe the shapes, and exit")
@@ -113,7 +113,7 @@ final class SuiteCommand implements Callable<Integer> {
   public Integer call() {
     List<SuiteShape> shapes =
         chosen.isEmpty()
-            ? Arrays.stream(SuiteShape.values()).filter(s -> list || !s.isAboutViews()).toList()
+            ? Arrays.stream(SuiteShape.values()).filter(s -> list || !s.isOnRequest()).toList()
             : chosen;
     if (list) {
       compared.print("%-14s  %s  %s\n".formatted("shape", "in flight", "request"));

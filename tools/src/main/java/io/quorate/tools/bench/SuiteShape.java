@@ -31,8 +31,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongBinaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -70,7 +72,12 @@ enum SuiteShape {
   YCSB_F(YCSB, 64, "50% reads, 50% read-modify-writes"),
   VIEW_READ(VIEWED, 16, "10 rows of a partition of a materialized view"),
   VIEW_WRITE(NEW_VIEWED, 64, "a new row of a table with one view"),
-  NO_VIEW_WRITE(NEW_TAGGED, 64, "the same without the view");
+  NO_VIEW_WRITE(NEW_TAGGED, 64, "the same without the view"),
+  TXN_1(LOCKS, 8, "a transaction that reads and writes 1 partition"),
+  TXN_2(LOCKS, 8, "the same with 2 partitions"),
+  TXN_10(LOCKS, 8, "the same with 10 partitions"),
+  HOT_IF(LOCKS, 64, "UPDATE ... IF EXISTS, always of the same row"),
+  HOT_TXN(LOCKS, 64, "txn-2, in which one row is always the same");
 
   private static final int SLICE_ROWS = 100;
   private static final int IN_KEYS = 10;
@@ -98,9 +105,12 @@ enum SuiteShape {
     return this == SCAN || this == SCAN_FILTER || this == SCAN_COUNT;
   }
 
-  /** These shapes run only on request, because Cassandra refuses views by default. */
-  boolean isAboutViews() {
-    return this == VIEW_READ || this == VIEW_WRITE || this == NO_VIEW_WRITE;
+  /**
+   * Returns whether the shape runs only if it is named. Cassandra 5 refuses views by default, and
+   * has no transactions.
+   */
+  boolean isOnRequest() {
+    return compareTo(VIEW_READ) >= 0;
   }
 
   /** Returns the requests of this shape, for tables that were loaded with {@code rows}. */
@@ -160,15 +170,19 @@ enum SuiteShape {
               client
                   .send("UPDATE counters SET n = n + 1 WHERE key = ?", anyKey(rows, random))
                   .applied();
-      case CONDITIONAL ->
+      case CONDITIONAL, HOT_IF ->
           // Consecutive keys, so that the requests in flight do not contend.
           (number, random) ->
               client
                   .send(
                       "UPDATE locks SET value = ? WHERE key = ? IF EXISTS",
                       value(random),
-                      key(number % loaded))
+                      key(this == HOT_IF ? 0 : number % loaded))
                   .applied();
+      case TXN_1 -> transaction(client, 1, (number, _) -> number % loaded);
+      case TXN_2 -> transaction(client, 2, (number, part) -> (2 * number + part) % loaded);
+      case TXN_10 -> transaction(client, 10, (number, part) -> (10 * number + part) % loaded);
+      case HOT_TXN -> transaction(client, 2, (number, part) -> part * (1 + number % (loaded - 1)));
       case BATCH ->
           (_, random) ->
               client
@@ -252,6 +266,40 @@ enum SuiteShape {
       case YCSB_D -> mix(95, ycsb::readLatest, ycsb::insert);
       case YCSB_E -> mix(95, ycsb::scan, ycsb::insert);
       case YCSB_F -> mix(50, ycsb::read, ycsb::readModifyWrite);
+    };
+  }
+
+  /**
+   * Returns transactions that replace the values of some rows if all of them exist. A row that does
+   * not exist gives a null in the answer.
+   *
+   * @param row gives the number of a row from the numbers of the request and of the partition
+   */
+  private static LoadGenerator.Source transaction(
+      ApacheClient client, int partitions, LongBinaryOperator row) {
+    StringBuilder reads = new StringBuilder();
+    StringJoiner results = new StringJoiner(", ");
+    StringJoiner conditions = new StringJoiner(" AND ");
+    for (int part = 0; part < partitions; part++) {
+      reads.append("LET r%d = (SELECT * FROM locks WHERE key = ?); ".formatted(part));
+      results.add("r" + part + ".value");
+      conditions.add("r" + part + " IS NOT NULL");
+    }
+    String cql =
+        "BEGIN TRANSACTION %sSELECT %s; IF %s THEN %sEND IF COMMIT TRANSACTION"
+            .formatted(
+                reads,
+                results,
+                conditions,
+                "UPDATE locks SET value = ? WHERE key = ?; ".repeat(partitions));
+    return (number, random) -> {
+      Object[] values = new Object[3 * partitions];
+      for (int part = 0; part < partitions; part++) {
+        values[part] = key(row.applyAsLong(number, part));
+        values[partitions + 2 * part] = value(random);
+        values[partitions + 2 * part + 1] = values[part];
+      }
+      return client.send(cql, values).rows(1);
     };
   }
 
