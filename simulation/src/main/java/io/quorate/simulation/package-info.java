@@ -28,6 +28,8 @@
  *       up to a thousand nodes.
  *   <li>{@link io.quorate.simulation.AbsenceLab}: shows a long absence on two tables, one of which
  *       purges tombstones by age.
+ *   <li>{@link io.quorate.simulation.BankLab}: compares transfers between {@code Accounts} by
+ *       logged batches and by transactions.
  *   <li>{@link io.quorate.simulation.Lab}: compares the consistency levels and the metadata ring in
  *       a network partition. {@code Additions}: clients that add to the same numbers. {@link
  *       io.quorate.simulation.Strip}: their requests over time.

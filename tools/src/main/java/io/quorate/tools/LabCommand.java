@@ -6,6 +6,8 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import io.quorate.environment.FileFailure;
 import io.quorate.simulation.AbsenceLab;
 import io.quorate.simulation.AbsenceReport;
+import io.quorate.simulation.BankLab;
+import io.quorate.simulation.BankReport;
 import io.quorate.simulation.DatacenterLab;
 import io.quorate.simulation.DatacenterReport;
 import io.quorate.simulation.Lab;
@@ -39,6 +41,7 @@ import picocli.CommandLine.Spec;
       "Prints the results by level.",
       "With --scenario DATACENTERS, the link between two data centres is cut.",
       "With --scenario ABSENCE, a node is down for long, and misses deletions.",
+      "With --scenario BANK, clients move money by batches and by transactions.",
       "Exits with 1 when a guarantee was violated."
     })
 public final class LabCommand implements Callable<Integer> {
@@ -50,14 +53,15 @@ public final class LabCommand implements Callable<Integer> {
   private enum Scenario {
     NODES,
     DATACENTERS,
-    ABSENCE
+    ABSENCE,
+    BANK
   }
 
   @Option(
       names = "--scenario",
       description =
-          "a partition of three nodes, a cut between two data centres, or a node that is down for"
-              + " long: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE})")
+          "a partition of three nodes, a cut between two data centres, a node that is down for"
+              + " long, or a bank: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE})")
   private Scenario scenario = Scenario.NODES;
 
   @Option(
@@ -115,21 +119,32 @@ public final class LabCommand implements Callable<Integer> {
         yield print(report.text(), json(report), report.broken());
       }
       case ABSENCE -> {
-        if (breakQuorum) {
-          throw new CommandLine.ParameterException(
-              spec.commandLine(),
-              "--break-quorum cannot be used with ABSENCE, which has its own negative control");
-        }
-        if (html != null) {
-          throw new CommandLine.ParameterException(
-              spec.commandLine(),
-              "--html cannot be used with ABSENCE, which has no requests to draw");
-        }
+        refuseOptionsOfCuts();
         progress("a node is down for a simulated minute");
         AbsenceReport report = AbsenceLab.run(seed);
         yield print(report.text(), json(report), report.broken());
       }
+      case BANK -> {
+        refuseOptionsOfCuts();
+        BankReport report = BankLab.run(seed, this::progress);
+        yield print(report.text(), json(report), report.broken());
+      }
     };
+  }
+
+  private void refuseOptionsOfCuts() {
+    if (breakQuorum) {
+      throw new CommandLine.ParameterException(
+          spec.commandLine(),
+          "--break-quorum cannot be used with "
+              + scenario
+              + ", which has its own negative control");
+    }
+    if (html != null) {
+      throw new CommandLine.ParameterException(
+          spec.commandLine(),
+          "--html cannot be used with " + scenario + ", which has no requests to draw");
+    }
   }
 
   private void progress(String phase) {
@@ -159,6 +174,25 @@ public final class LabCommand implements Callable<Integer> {
     }
     out.flush();
     return broken.isEmpty() ? 0 : 1;
+  }
+
+  private static Map<String, Object> json(BankReport report) {
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("seed", report.seed());
+    json.put("batches", json(report.batches()));
+    json.put("transactions", json(report.transactions()));
+    json.put("broken", report.broken());
+    json.put("trace_hash", Long.toHexString(report.traceHash()));
+    return json;
+  }
+
+  private static Map<String, Object> json(BankReport.Books books) {
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("transfers", books.transfers());
+    json.put("audits", books.audits());
+    json.put("wrong_audits", books.wrongAudits());
+    json.put("total", books.total());
+    return json;
   }
 
   private static Map<String, Object> json(AbsenceReport report) {

@@ -37,6 +37,7 @@ import java.util.stream.Stream;
  *   POST /node?node=&amp;action=                       kills, pauses, slows, cuts off or heals a node
  *   POST /experiment?key=&amp;n=&amp;w=&amp;r=&amp;writer=&amp;reader= writes and reads a key, with traces
  *   POST /deposits?if=                             lets two clients add to one balance
+ *   POST /transfers?transactions=                  lets two clients send money to a third
  * </pre>
  *
  * <p>Other web sites can make a browser send requests to this port. So {@code Host} must be the
@@ -140,6 +141,10 @@ final class PlaygroundServer implements AutoCloseable {
       case "POST /deposits" ->
           Reply.json(
               new LostUpdate(playground.runningNode(), given.text("if").equals("true")).run());
+      case "POST /transfers" ->
+          Reply.json(
+              new Transfers(playground.runningNode())
+                  .run(given.text("transactions").equals("true")));
       default -> file(path);
     };
   }

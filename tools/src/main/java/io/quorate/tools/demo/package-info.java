@@ -21,6 +21,7 @@
  *   <li>{@code Traffic}: one client, and the outcomes of its requests.
  *   <li>{@code QuorumExperiment}: a traced write and read with chosen N, R and W.
  *   <li>{@code LostUpdate}: two clients that add to one balance, with or without {@code IF}.
+ *   <li>{@code Transfers}: two clients that send money, by logged batches or by transactions.
  *   <li>{@code PlaygroundServer}: the HTTP interface for the page.
  * </ul>
  */

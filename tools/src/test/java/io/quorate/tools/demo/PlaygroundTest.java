@@ -175,6 +175,15 @@ class PlaygroundTest {
   }
 
   @Test
+  void theBankLosesMoneyUnlessItUsesTransactions() {
+    browser.click("A bank");
+    browser.click("Send with logged batches");
+    shows(".explanation", "The total is 270.*");
+    browser.click("Send with transactions");
+    shows(".explanation", "The total is 300.*");
+  }
+
+  @Test
   void aDataCentreThatIsCutOffKeepsItsLocalQuorum() {
     browser.click("A data centre is cut off");
     browser.click("Cut off west");

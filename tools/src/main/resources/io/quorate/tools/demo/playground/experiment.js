@@ -1,4 +1,4 @@
-// One write and one read with their traces, and the statements of the lost update.
+// One write and one read with their traces, and the statements of the lost update and the bank.
 
 import {attempt, byId, html, post, svg} from './page.js';
 
@@ -49,16 +49,29 @@ export async function writeAndRead(fields = {}) {
   }
 }
 
+function showStatements(lines, isRight, explanation) {
+  byId('result').replaceChildren(
+    html('p', {class: `explanation ${isRight ? 'fresh' : 'stale'}`}, explanation),
+    html('table', {}, lines.map(({client, statement, result}) => html('tr', {},
+      html('td', {}, html('b', {}, client)), html('td', {}, html('code', {}, statement)), html('td', {}, result)))));
+}
+
 /** Lets two clients add to one balance. Returns the balance at the end. */
 export async function deposit(usesIf) {
   const {lines, expected, balance} = await post('deposits', {if: usesIf});
   const isRight = balance === expected;
-  byId('result').replaceChildren(
-    html('p', {class: `explanation ${isRight ? 'fresh' : 'stale'}`},
-      `The balance is ${balance}. ${isRight ? 'Both deposits count.' : `It should be ${expected}: an update was lost.`}`),
-    html('table', {}, lines.map(({client, statement, result}) => html('tr', {},
-      html('td', {}, html('b', {}, client)), html('td', {}, html('code', {}, statement)), html('td', {}, result)))));
+  showStatements(lines, isRight,
+    `The balance is ${balance}. ${isRight ? 'Both deposits count.' : `It should be ${expected}: an update was lost.`}`);
   return balance;
+}
+
+/** Lets two clients send money to a third. Returns the total of the three accounts at the end. */
+export async function transfer(usesTransactions) {
+  const {lines, expected, total} = await post('transfers', {transactions: usesTransactions});
+  const isRight = total === expected;
+  showStatements(lines, isRight,
+    `The total is ${total}. ${isRight ? 'No money was lost.' : `It should be ${expected}: money has vanished.`}`);
+  return total;
 }
 
 form.addEventListener('submit', (event) => {

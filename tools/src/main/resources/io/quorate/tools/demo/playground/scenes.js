@@ -3,7 +3,7 @@
 
 import {workingNodes} from './clients.js';
 import {copies, loseHints, readAll} from './copies.js';
-import {deposit, writeAndRead} from './experiment.js';
+import {deposit, transfer, writeAndRead} from './experiment.js';
 import {act, isHealthy} from './nodes.js';
 import {byId, enable, get, html, onPress, sleep} from './page.js';
 
@@ -142,6 +142,22 @@ const SCENES = {
       button: 'Try with IF', look: 'experiment', run: () => expect(deposit(true), 120),
       text: 'With IF, the replicas check and write in one step (Paxos). Ben’s first update was not applied, ' +
         'so he read again and added to Anna’s result.',
+    },
+  ],
+  'A bank': [
+    {
+      run: healAll, look: 'experiment',
+      text: 'Three accounts hold 100 each, in three partitions. Anna and Ben each send 30 to Cleo, at the same time.',
+    },
+    {
+      button: 'Send with logged batches', look: 'experiment', run: () => expect(transfer(false), 270),
+      text: 'Each batch was applied completely. But both had read that Cleo has 100, and both wrote 130. ' +
+        'A batch does not keep other clients away from its rows.',
+    },
+    {
+      button: 'Send with transactions', look: 'experiment', run: () => expect(transfer(true), 300),
+      text: 'A transaction locks its rows, reads them and changes them in one step. The second transfer ' +
+        'added to the result of the first.',
     },
   ],
   'A data centre is cut off': [

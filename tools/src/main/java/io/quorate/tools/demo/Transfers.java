@@ -1,0 +1,85 @@
+package io.quorate.tools.demo;
+
+import io.quorate.client.Row;
+import io.quorate.client.Statement;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.tools.demo.LostUpdate.Line;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Anna and Ben each send money to Cleo at the same time. Each account is a partition. Used once.
+ */
+final class Transfers {
+  private static final long OPENING_BALANCE = 100;
+  private static final long AMOUNT = 30;
+  private static final List<String> OWNERS = List.of("anna", "ben", "cleo");
+
+  record Report(List<Line> lines, long expected, long total) {}
+
+  private final PlaygroundNode node;
+  private final List<Line> lines = new ArrayList<>();
+
+  /** Each run has new rows, because plain writes and transactions must not share one. */
+  private final String suffix = "-" + UUID.randomUUID().toString().substring(0, 8);
+
+  Transfers(PlaygroundNode node) {
+    this.node = node;
+  }
+
+  Report run(boolean usesTransactions) {
+    OWNERS.forEach(owner -> execute(update(owner, "" + OPENING_BALANCE)));
+    if (usesTransactions) {
+      sendTogether(transaction("anna"), transaction("ben"));
+    } else {
+      sendTogether(batch("Anna", "anna"), batch("Ben", "ben"));
+    }
+    long total = OWNERS.stream().mapToLong(owner -> read("Bank", owner)).sum();
+    return new Report(lines, OWNERS.size() * OPENING_BALANCE, total);
+  }
+
+  private String transaction(String sender) {
+    return "BEGIN TRANSACTION %s %s COMMIT TRANSACTION"
+        .formatted(update(sender, "value - " + AMOUNT), update("cleo", "value + " + AMOUNT));
+  }
+
+  /** A batch cannot read. So its client reads the balances first. */
+  private String batch(String client, String sender) {
+    return "BEGIN BATCH %s %s APPLY BATCH"
+        .formatted(
+            update(sender, "" + (read(client, sender) - AMOUNT)),
+            update("cleo", "" + (read(client, "cleo") + AMOUNT)));
+  }
+
+  private void sendTogether(String ofAnna, String ofBen) {
+    CompletableFuture<Void> anna =
+        CompletableFuture.runAsync(() -> execute(ofAnna), Thread::startVirtualThread);
+    execute(ofBen);
+    anna.join();
+    lines.add(new Line("Anna", ofAnna, "applied"));
+    lines.add(new Line("Ben", ofBen, "applied"));
+  }
+
+  private long read(String client, String owner) {
+    String select = "SELECT value FROM traffic.numbers" + where(owner);
+    long balance = Objects.requireNonNull(execute(select)).getLong("value");
+    lines.add(new Line(client, select, Long.toString(balance)));
+    return balance;
+  }
+
+  private String update(String owner, String balance) {
+    return "UPDATE traffic.numbers SET value = " + balance + where(owner) + ";";
+  }
+
+  private String where(String owner) {
+    return " WHERE key = '" + owner + suffix + "'";
+  }
+
+  private @Nullable Row execute(String cql) {
+    return node.execute(Statement.of(cql).withConsistency(ConsistencyLevel.QUORUM)).first();
+  }
+}
